@@ -95,6 +95,7 @@ bool has_quorum(const raft_node& n, const raft_config& config, time_point now) {
 
 // Returns whether the follower must be probed at an earlier position.
 bool step_back(progress& p, const append_response& response, const log_view& log) {
+  p.received = std::min(p.received, response.hint.index);
   if (p.state == progress::mode::snapshot) return false;
   // Only a node that has lost its disk refuses entries that it has acknowledged. An old answer may look like that; then
   // the next answer corrects it.
@@ -162,12 +163,13 @@ void raft_node::on_accepted(progress& p, raft_index match, raft_index received) 
   if (match > log_.last_index()) return;
   const bool moved = match > p.match;
   p.match = std::max(p.match, match);
+  p.received = std::max({p.received, p.match, std::min(received, log_.last_index())});
   p.next = std::max(p.next, p.match + 1);
   while (!p.in_flight.empty() && p.in_flight.front() <= std::max(p.match, received)) p.in_flight.pop_front();
   JD_ASSERT(p.next > p.match && p.next <= log_.last_index() + 1, p.next.value(), p.match.value());
   if (p.match == log_.last_index()) p.caught_up = now_;
   if (p.state == progress::mode::probe ||
-      (p.state == progress::mode::snapshot && p.match >= p.snapshot.position.index)) {
+      (p.state == progress::mode::snapshot && p.received >= p.snapshot.position.index)) {
     p.become_replicate();
   }
   const bool lacks_something = p.next <= log_.last_index() || p.commit_sent < commit_;

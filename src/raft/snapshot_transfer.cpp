@@ -7,7 +7,17 @@
 
 namespace jackdaw::raft {
 
-void raft_node::snapshot_taken(raft_index index, time_point now) {
+namespace {
+
+// Whether a transfer is not worth its snapshot and the entries after it.
+bool should_restart(const progress& p, raft_index first_retainable) {
+  const bool has_stored_nothing = p.snapshot_byte == 0 && p.snapshot_backoff == progress::snapshot_backoff_max;
+  return has_stored_nothing || p.snapshot.position.index + 1 < first_retainable;
+}
+
+}  // namespace
+
+void raft_node::snapshot_taken(raft_index index, raft_index first_retainable, time_point now) {
   now_ = now;
   JD_ASSERT(index <= handed_out_, index.value(), handed_out_.value());
   if (index <= snapshot_.position.index) return;
@@ -16,12 +26,20 @@ void raft_node::snapshot_taken(raft_index index, time_point now) {
   snapshot_ = {{index, *term}, membership_.at(index), log_.history().up_to(index)};
   membership_.forget_before(index);
   raft_index keep = index - config_.entries_behind_snapshot + 1;
+  // Without the entries that follow its snapshot, a receiver would need the next snapshot immediately.
   for (auto& [id, p] : lead_.followers) {
-    if (p.state != progress::mode::snapshot) continue;
-    if (p.is_gone(now_, config_.election_timeout)) start_snapshot(id, p);
-    // Without the entries that follow it, its receiver would need the next snapshot at once.
-    keep = std::min(keep, p.snapshot.position.index + 1);
+    const bool is_gone = p.is_gone(now_, config_.election_timeout);
+    if (p.state == progress::mode::snapshot) {
+      if (is_gone) start_snapshot(id, p);
+      if (should_restart(p, first_retainable) && p.snapshot.position != snapshot_.position)
+        p.restart_snapshot(snapshot_, now_, config_.election_timeout);
+      keep = std::min(keep, p.snapshot.position.index + 1);
+    } else if (p.is_catching_up) {
+      p.is_catching_up = !is_gone && p.received < index;
+      if (p.is_catching_up) keep = std::min(keep, p.received + 1);
+    }
   }
+  keep = std::max(keep, std::min(first_retainable, index + 1));
   if (keep <= log_.first_index()) return;
   log_.drop_before(keep);
   out_.drop_before = keep;
@@ -34,6 +52,7 @@ void raft_node::start_snapshot(broker_id to, progress& p) {
   p.snapshot = snapshot_;
   p.snapshot_byte = 0;
   p.snapshot_backoff = 1;
+  p.is_catching_up = true;
   p.snapshot_retry = now_ + config_.election_timeout;
   p.in_flight.clear();
   out_.snapshot_sends.push_back({to, p.snapshot, 0});
@@ -52,6 +71,7 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   p.heard = now_;
   if (p.state != progress::mode::snapshot || p.snapshot.position != response.position) return;
   if (response.installed) {
+    p.received = std::max(p.received, response.position.index);
     p.become_probe(std::max(p.match, response.position.index) + 1);
     p.next = std::min(p.next, log_.last_index() + 1);
     sends_due_ = true;
@@ -62,6 +82,8 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   // A prompt response shows that earlier pieces were lost rather than slow.
   const time_point sent = p.snapshot_retry - p.snapshot_backoff * config_.election_timeout;
   if (now_ < sent + config_.election_timeout / 4) p.snapshot_backoff = 1;
+  // The node has discarded the earlier pieces: it could not store them, or it has restarted.
+  if (response.next_byte == 0) return p.restart_snapshot(snapshot_, now_, config_.election_timeout);
   p.snapshot_byte = response.next_byte;
   p.snapshot_retry = now_ + p.snapshot_backoff * config_.election_timeout;
   out_.snapshot_sends.push_back({m.from, p.snapshot, p.snapshot_byte});

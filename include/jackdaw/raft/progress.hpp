@@ -4,6 +4,7 @@
 //   either --its next entry is no longer in the log--> snapshot --installed--> probe
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 
@@ -22,8 +23,9 @@ struct progress {
   bool voter = true;  // whether the node is a voter with this disk
   uuid directory{};   // its disk, as the node itself or the last set of voters with it said; zero: unknown
   mode state = mode::probe;
-  raft_index match;    // the last entry known to be durable on the node
-  raft_index next{1};  // to be sent next
+  raft_index match;     // the last entry known to be durable on the node
+  raft_index received;  // the last entry that it has, durable or not; it applies them as soon as they are committed
+  raft_index next{1};   // to be sent next
   raft_index commit_sent;
   bool probe_sent = false;           // in mode probe: an answer is outstanding
   std::deque<raft_index> in_flight;  // in mode replicate: the last index of each unanswered append
@@ -34,12 +36,16 @@ struct progress {
   time_point echoed = time_point::min();  // the latest message::leader_time in its responses
   bool lacks_echo = false;                // it runs a release that does not return that time
 
-  // In mode snapshot: the one that is sent. It stays the same, and the shell keeps it, until the node has it whole or
-  // is gone: a large one takes longer than the next one takes to come.
+  // In mode snapshot: the one that is sent. The shell keeps it until the transfer completes or is restarted, because
+  // sending a large snapshot can take longer than the interval between snapshots.
   snapshot_info snapshot;
   std::uint64_t snapshot_byte = 0;  // the piece that is outstanding
   time_point snapshot_retry{};
-  int snapshot_backoff = 1;  // election timeouts until a piece is sent again
+  int snapshot_backoff = 1;     // election timeouts until a piece is sent again
+  int snapshot_failures = 0;    // transfers that were restarted since the node last accepted entries
+  bool is_catching_up = false;  // with the entries after a snapshot that it was sent
+
+  static constexpr int snapshot_backoff_max = 8;
 
   // A node that answers nothing for so many election timeouts is gone: nothing is kept for it.
   bool is_gone(time_point now, duration election_timeout) const noexcept {
@@ -49,11 +55,19 @@ struct progress {
   // Whether to send the outstanding piece again. Backs off, because on a slow link the piece is still in flight and
   // copies of it would delay the following ones.
   bool take_snapshot_retry(time_point now, duration election_timeout) noexcept {
-    constexpr int backoff_max = 8;
     if (now < snapshot_retry) return false;
-    snapshot_backoff = std::min(2 * snapshot_backoff, backoff_max);
+    snapshot_backoff = std::min(2 * snapshot_backoff, snapshot_backoff_max);
     snapshot_retry = now + snapshot_backoff * election_timeout;
     return true;
+  }
+  // Abandons the transfer. The first piece of `newest` is sent as a retry, which is later after each failure.
+  void restart_snapshot(const snapshot_info& newest, time_point now, duration election_timeout) {
+    constexpr int doublings_max = 4;
+    const bool is_responding = snapshot_byte > 0;
+    snapshot = newest;
+    snapshot_byte = 0;
+    if (is_responding) snapshot_retry = now + ((1 << snapshot_failures) - 1) * election_timeout;
+    snapshot_failures = std::min(snapshot_failures + 1, doublings_max);
   }
   void become_probe(raft_index from) {
     state = mode::probe;
@@ -63,7 +77,9 @@ struct progress {
   }
   void become_replicate() {
     state = mode::replicate;
-    next = match + 1;
+    // The entries after `match` may no longer be in the log, and a node with a slow disk needs no snapshot for them.
+    next = std::max(match, received) + 1;
+    snapshot_failures = 0;
     in_flight.clear();
   }
 };

@@ -137,8 +137,8 @@ class raft_node {
   // Sends the voters a heartbeat immediately.
   void request_echoes() noexcept { sends_due_ = lead_.wants_echoes = true; }
   // The shell has a durable snapshot of the state after entry `index`, which was in `committed`. Of the older ones it
-  // keeps those that followers() are being sent.
-  void snapshot_taken(raft_index index, time_point now);
+  // keeps those that followers() are being sent. No follower makes it keep entries before `first_retainable`.
+  void snapshot_taken(raft_index index, raft_index first_retainable, time_point now);
   void snapshot_piece_written(const log_position& position, std::uint64_t next_byte, time_point now);
   void snapshot_installed(const snapshot_info& snapshot, time_point now);
   // The snapshot can't be used (bad bytes, full disk): it is received again. Followers that it is sent to get the

@@ -190,7 +190,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     roles_->balancer.applied();
     roles_->appends.committed(last.index);
   }
-  snapshots_.more_applied();
+  snapshots_.applied(entries);
   // An entry of the leader's own term comes after all entries that were committed before.
   const auto& raft = *quorum_.raft();
   if (roles_ || !raft.is_leader() || last.term != raft.term() || needs_seed(shard_, *state_.committed())) return {};

@@ -191,6 +191,7 @@ bool quorum::hand_over() {
 void quorum::on_wake() {
   if (!raft_ || shard_.now.steady < raft_->wake_at()) return;
   raft_->tick(shard_.now.steady);
+  hand_over_if_hung();
 }
 
 // A callback may end here again, by closing for example; the outermost call does the work.
@@ -289,9 +290,9 @@ void quorum::drop_before(raft_index first) {
       [] {});
 }
 
-void quorum::snapshot_taken(raft_index last) {
+void quorum::snapshot_taken(raft_index last, raft_index first_retainable) {
   if (!raft_) return;
-  raft_->snapshot_taken(last, shard_.now.steady);
+  raft_->snapshot_taken(last, first_retainable, shard_.now.steady);
   transfer_.remove_old();
   pump();
 }

@@ -132,8 +132,9 @@ class quorum {
   std::uint64_t bytes_since_snapshot() const noexcept { return bytes_since_snapshot_; }
   quorum_activity& activity() noexcept { return activity_; }
   void snapshot_begins() noexcept { bytes_since_snapshot_ = 0; }
-  // A durable snapshot of the state after this entry is there: the entries before it may go.
-  void snapshot_taken(raft_index last);
+  // A durable snapshot of the state after this entry is there: the entries before it may go. Those before
+  // `first_retainable` go even if other nodes need them.
+  void snapshot_taken(raft_index last, raft_index first_retainable);
 
   // Waits for syncs under way and closes the log. `done` gets whether that went well.
   void close(unique_function<void(bool)> done);
@@ -164,6 +165,7 @@ class quorum {
   void begin_sync();
   void sync_ended(std::uint64_t id, const raft_log::sync_job& job, const result<void>& outcome);
   void on_disk_trouble(const error& why);
+  void hand_over_if_hung();
   void retry();
   task<> repair();
   void begin_truncation();
@@ -187,6 +189,7 @@ class quorum {
   bool is_pumping_ = false;
   bool has_failed_ = false;
   time_point sync_began_{};
+  raft_index sync_covers_;  // the end of the log at that time
   std::optional<error> disk_trouble_;
   bool retry_due_ = false;
   say_once strangers_;  // nodes that lead another log

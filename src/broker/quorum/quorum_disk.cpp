@@ -86,6 +86,7 @@ void quorum::begin_sync() {
   if (persist_wanted_ == persist_done_) return;
   syncing_ = true;
   sync_began_ = shard_.now.steady;
+  sync_covers_ = raft_->last_index();
   struct attempt {
     std::uint64_t id;
     raft_log::sync_job job;
@@ -126,6 +127,18 @@ void quorum::on_disk_trouble(const error& why) {
   if (!closing_ && raft_->can_be_spared() && !raft_->is_transferring() && hand_over()) pump();
   if (std::exchange(retry_due_, true)) return;
   shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this] { retry(); });
+}
+
+// The followers can commit without the leader's disk, but the leader could send no snapshot and free no memory.
+void quorum::hand_over_if_hung() {
+  constexpr duration sync_timeout = std::chrono::seconds(5);
+  const bool is_syncing_entries = syncing_ && !disk_trouble_ && !log_->is_truncating();
+  if (!is_syncing_entries || shard_.now.steady < sync_began_ + sync_timeout) return;
+  if (!takes_proposals() || !raft_->can_be_spared()) return;
+  // The other voters must have newer entries on their disks, or they may be just as slow.
+  if (raft_->commit_index() <= sync_covers_ || !hand_over()) return;
+  shard_.log(log_level::error,
+             "Metadata log fsync is not completing; transferring quorum leadership. Check the disk of " + directory());
 }
 
 void quorum::retry() {

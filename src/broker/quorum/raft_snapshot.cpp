@@ -230,6 +230,17 @@ result<void> keep_snapshot_bytes(log::disk& d, const std::string& directory, con
   return (*file)->write_at({&bytes, 1}, at_byte);
 }
 
+result<void> remove_partial_snapshots(log::disk& d, const std::string& directory) {
+  auto all = d.list(directory);
+  if (!all) return all.error();
+  for (const auto& e : *all) {
+    if (!e.name.ends_with(received_suffix) || !parse_name(e.name.substr(0, e.name.size() - received_suffix.size())))
+      continue;
+    if (auto ok = d.remove(directory + '/' + e.name); !ok) return ok;
+  }
+  return {};
+}
+
 result<loaded_snapshot> finish_snapshot(log::disk& d, const std::string& directory, const raft::log_position& which) {
   const auto received = received_path(directory, which);
   const auto path = directory + '/' + name_of(which);

@@ -42,6 +42,8 @@ result<snapshot_bytes> read_snapshot_bytes(log::disk& d, const std::string& dire
 // Keeps a piece of another node's snapshot, under a name that isn't a snapshot's; at byte 0 the file starts anew.
 result<void> keep_snapshot_bytes(log::disk& d, const std::string& directory, const raft::log_position& which,
                                  std::uint64_t at_byte, bytes_view bytes);
+// Removes the pieces of all unfinished transfers.
+result<void> remove_partial_snapshots(log::disk& d, const std::string& directory);
 // All pieces are there: durable under the snapshot's name when this returns. errc::corrupt: the file isn't a whole
 // snapshot.
 result<loaded_snapshot> finish_snapshot(log::disk& d, const std::string& directory, const raft::log_position& which);

@@ -41,12 +41,23 @@ void snapshot_transfer::remove_old() {
       [] {});
 }
 
+void snapshot_transfer::receive(raft::snapshot_request piece) {
+  // A piece of an abandoned transfer is still being written. On a hung disk, each restart would block another worker.
+  if (is_writing_) return quorum_.raft_->snapshot_refused(piece.snapshot.position, shard_.now.steady);
+  is_writing_ = true;
+  spawn(write_piece(std::move(piece)));
+}
+
 task<> snapshot_transfer::write_piece(raft::snapshot_request piece) {
   const auto directory = quorum_.directory();
   const auto position = piece.snapshot.position;
   const auto written = co_await on_worker(shard_, work_class::quorum, [&, &disk = shard_.disk()] {
-    return keep_snapshot_bytes(disk, directory, position, piece.at_byte, piece.bytes);
+    if (piece.at_byte == 0) static_cast<void>(remove_partial_snapshots(disk, directory));
+    auto kept = keep_snapshot_bytes(disk, directory, position, piece.at_byte, piece.bytes);
+    if (!kept) static_cast<void>(remove_partial_snapshots(disk, directory));
+    return kept;
   });
+  is_writing_ = false;
   if (!quorum_.is_open()) co_return;
   if (written && piece.last) co_return spawn(install(position));
   if (written) {

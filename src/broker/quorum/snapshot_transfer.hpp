@@ -19,7 +19,7 @@ class snapshot_transfer {
   // Sends the piece at `piece.at_byte`. If it can't be read, raft asks again, or for the newest snapshot.
   void send(const raft::ready::snapshot_send& piece) { spawn(read_and_send(piece)); }
   // Keeps the piece; after the last one the snapshot becomes this node's state.
-  void receive(raft::snapshot_request piece) { spawn(write_piece(std::move(piece))); }
+  void receive(raft::snapshot_request piece);
   // Removes the snapshots before the newest one, but for those that are being sent.
   void remove_old();
   bool is_busy() const noexcept { return !tasks_.is_idle(); }
@@ -32,6 +32,7 @@ class snapshot_transfer {
 
   shard_context& shard_;
   quorum& quorum_;
+  bool is_writing_ = false;
   task_scope tasks_{shard_.tasks};
 };
 

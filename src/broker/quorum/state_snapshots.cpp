@@ -13,13 +13,23 @@
 namespace jackdaw::broker {
 
 void state_snapshots::found(std::uint64_t size_bytes) {
-  last_bytes_ = size_bytes;
+  set_last_size(size_bytes);
   quorum_.snapshot_begins();
 }
 
-void state_snapshots::more_applied() {
+void state_snapshots::set_last_size(std::uint64_t size_bytes) {
   const auto least = static_cast<std::uint64_t>(shard_.config().metadata_log_max_record_bytes_between_snapshots);
-  if (quorum_.bytes_since_snapshot() >= std::max(least, last_bytes_)) return tasks_.spawn(take_snapshot());
+  interval_bytes_ = std::max(least, size_bytes);
+  retention_.set_snapshot_interval(interval_bytes_);
+}
+
+void state_snapshots::applied(const std::vector<raft::entry>& entries) {
+  for (const auto& e : entries) retention_.add(e);
+  schedule();
+}
+
+void state_snapshots::schedule() {
+  if (quorum_.bytes_since_snapshot() >= interval_bytes_) return tasks_.spawn(take_snapshot());
   const auto interval_ms = shard_.config().metadata_log_max_snapshot_interval_ms;
   if (interval_ms == 0 || is_due_) return;
   is_due_ = true;
@@ -51,12 +61,12 @@ task<> state_snapshots::take_snapshot() {
                                           [&] { return write_snapshot(disk, directory, *image, parts, info); });
   is_running_ = false;
   if (outcome) {
-    last_bytes_ = *outcome;
-    quorum_.snapshot_taken(last);
+    set_last_size(*outcome);
+    quorum_.snapshot_taken(last, retention_.first_retainable());
   } else {
     shard_.log(log_level::error, fmt::format("Failed to write a metadata snapshot: {}", to_string(outcome.error())));
   }
-  if (!outcome || last < state_.committed()->position().index) more_applied();
+  if (!outcome || last < state_.committed()->position().index) schedule();
 }
 
 }  // namespace jackdaw::broker

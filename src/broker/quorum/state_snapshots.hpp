@@ -4,9 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
+#include "jackdaw/raft/log_retention.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -20,18 +22,21 @@ class state_snapshots {
 
   // More entries are committed and applied: by their bytes a snapshot is due at once, by time when they have waited for
   // so long.
-  void more_applied();
+  void applied(const std::vector<raft::entry>& entries);
   // The newest snapshot, of so many bytes, is of an earlier process or of another node.
   void found(std::uint64_t size_bytes);
   bool is_running() const noexcept { return is_running_; }
 
  private:
+  void set_last_size(std::uint64_t size_bytes);
+  void schedule();
   task<> take_snapshot();
 
   shard_context& shard_;
   quorum& quorum_;
   cluster_state& state_;
-  std::uint64_t last_bytes_ = 0;
+  std::uint64_t interval_bytes_ = 0;
+  raft::log_retention retention_;
   bool is_running_ = false;
   bool is_due_ = false;  // when timer_ says
   timer_queue::handle timer_{};

@@ -209,10 +209,10 @@ class cluster {
 
  public:
   // The shell takes a snapshot of what it has applied.
-  void take_snapshot(int i) {
+  void take_snapshot(int i, raft_index first_retainable = {}) {
     test_node& n = node(i);
     const raft_index index{static_cast<std::int64_t>(n.applied.size())};
-    n.raft->snapshot_taken(index, now);
+    n.raft->snapshot_taken(index, first_retainable, now);
     n.disk->save(n.raft->snapshot(), n.applied);
     n.disk->remove_old_snapshots(n.raft->followers());
     pump(node_name(i));
