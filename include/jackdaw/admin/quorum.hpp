@@ -15,6 +15,7 @@ struct quorum_member {
   std::optional<std::int64_t> caught_up_ms_ago = {};
   std::optional<uuid> directory = {};
   std::vector<std::string> endpoints = {};
+  bool has_stale_metadata = false;  // a broker that responds, but does not apply the metadata log
 };
 
 struct quorum_status {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "jackdaw/protocol/messages/add_raft_voter.hpp"
 #include "jackdaw/protocol/messages/remove_raft_voter.hpp"
+#include "jackdaw/protocol/stale_metadata.hpp"
 
 namespace jackdaw::admin {
 
@@ -80,6 +81,7 @@ quorum_status read_quorum(net::client& client) {
       member.caught_up_ms_ago = std::max<std::int64_t>(leader_time - v.last_caught_up_timestamp, 0);
     if (!v.replica_directory_id.is_zero()) member.directory = v.replica_directory_id;
     member.endpoints = endpoints_of_voter(response, v.replica_id);
+    member.has_stale_metadata = v.unknown_tags.find(protocol::stale_metadata_tag) != nullptr;
     out.members.push_back(std::move(member));
   };
   for (const auto& v : p.current_voters) add(v, "voter");

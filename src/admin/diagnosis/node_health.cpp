@@ -36,6 +36,17 @@ node_problem broker_down(broker_id broker) {
                broker.value())}};
 }
 
+node_problem broker_metadata_stale(broker_id broker) {
+  return {
+      "broker_metadata_stale",
+      {fmt::format("Broker {} has stale metadata", broker.value()),
+       "it is running, but it is not applying the metadata log, so it is not elected as leader. Its metadata disk is "
+       "probably full or hung",
+       "check its server log and the disk of metadata.log.dir; the broker catches up and is unfenced automatically"},
+      false,
+      broker};
+}
+
 std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
                                              const std::set<broker_id>& cordoned) {
   // Otherwise balancing would have nothing to give to an empty broker.

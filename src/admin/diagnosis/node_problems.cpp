@@ -1,6 +1,7 @@
 #include "jackdaw/admin/node_problems.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/link_findings.hpp"
+#include "jackdaw/admin/quorum.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
@@ -19,15 +21,28 @@ namespace jackdaw::admin {
 
 namespace {
 
+std::set<broker_id> find_stale_brokers(net::client& client) {
+  std::set<broker_id> stale;
+  const auto quorum = attempt([&client] { return read_quorum(client); });
+  if (!quorum) return stale;
+  for (const auto& member : quorum->members) {
+    if (member.has_stale_metadata) stale.insert(member.id);
+  }
+  return stale;
+}
+
 // Returns those that serve.
-std::vector<broker_id> find_brokers_down(net::client& client, std::vector<node_problem>& out) {
+std::vector<broker_id> find_brokers_down(net::client& client, const std::set<broker_id>& stale,
+                                         std::vector<node_problem>& out) {
   std::vector<broker_id> up;
   protocol::describe_cluster_request request;
   request.include_fenced_brokers = true;
   const auto answered = client.call<protocol::describe_cluster_response>(request);
   if (!answered) return up;
   for (const auto& b : answered->body.brokers) {
-    if (b.is_fenced) {
+    if (stale.contains(b.broker_id)) {
+      out.push_back(broker_metadata_stale(b.broker_id));
+    } else if (b.is_fenced) {
       out.push_back(broker_down(b.broker_id));
     } else {
       up.push_back(b.broker_id);
@@ -140,12 +155,15 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
   // Only the active controller can list reassignments.
   const auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
   const auto partitions = partition_states(client, selection, moves);
-  cluster_explanation out{!no_controller, partitions.size(), explain(partitions, brokers_up(client)), {}};
+  const auto stale = no_controller ? std::set<broker_id>() : find_stale_brokers(client);
+  auto running = brokers_up(client);
+  running.insert(stale.begin(), stale.end());
+  cluster_explanation out{!no_controller, partitions.size(), explain(partitions, running), {}};
   if (no_controller) {
     // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
     out.nodes.push_back(*no_controller);
   } else if (selection.empty()) {
-    const auto up = find_brokers_down(client, out.nodes);
+    const auto up = find_brokers_down(client, stale, out.nodes);
     for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
     compare_settings(client, up, out.nodes);
     check_placement(client, up, out.nodes);

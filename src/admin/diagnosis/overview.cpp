@@ -53,6 +53,11 @@ void add_voter_findings(net::client& client, const cluster_summary& cluster, hea
   const auto quorum = attempt([&client] { return read_quorum(client); });
   if (!quorum) return omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
   for (const auto& member : quorum->members) {
+    if (member.has_stale_metadata) {
+      const std::vector affected{std::to_string(member.id.value())};
+      std::erase_if(out, [&](const auto& f) { return f.problem == "broker_down" && f.resources == affected; });
+      out.push_back(finding_from(broker_metadata_stale(member.id)));
+    }
     if (member.role != "voter" || cluster.down.contains(member.id) || cluster.unresponsive.contains(member.id))
       continue;
     if (member.caught_up_ms_ago && *member.caught_up_ms_ago < behind_after_ms) continue;

@@ -49,6 +49,7 @@ struct connection {
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   produce_turns produces{};
+  time_point opened{};
 };
 
 }  // namespace jackdaw::broker

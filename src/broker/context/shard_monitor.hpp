@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
@@ -51,6 +52,15 @@ class shard_monitor {
   }
   now_t last_serving() const noexcept { return {serving_steady_.load(), timestamp_ms{serving_wall_ms_.load()}}; }
 
+  // Since when this broker is fenced although its image does not show it (quorum/self_fencing.hpp).
+  void set_self_fenced_since(std::optional<time_point> since) noexcept {
+    self_fenced_since_.store(since.value_or(time_point::max()));
+  }
+  std::optional<time_point> self_fenced_since() const noexcept {
+    const auto since = self_fenced_since_.load();
+    return since == time_point::max() ? std::nullopt : std::optional(since);
+  }
+
  private:
   static constexpr auto relaxed = std::memory_order_relaxed;
 
@@ -62,6 +72,7 @@ class shard_monitor {
   };
 
   std::vector<status> shards_;
+  std::atomic<time_point> self_fenced_since_{time_point::max()};
   alignas(64) std::atomic<time_point> serving_steady_{time_point{}};
   std::atomic<std::int64_t> serving_wall_ms_{0};
 };

@@ -11,6 +11,7 @@ namespace jackdaw::broker {
 
 // Notes how the client has to log in on this listener, and its principal if a certificate says so.
 void meet_client(const shard_state& shard, connection& c) {
+  c.opened = shard.now.steady;
   c.from = shard.caller_on(c.info, {}, {});
   c.is_for_controller = use_of(shard.config(), c.info.listener) == listener_use::controllers;
   c.is_for_nodes = takes_nodes(shard.config(), c.info.listener);
@@ -30,9 +31,25 @@ void meet_client(const shard_state& shard, connection& c) {
   }
 }
 
+namespace {
+
+// No error code makes every client fetch its metadata from another broker, but a closed connection does. The
+// connections from before the fencing are closed too, because their fetch sessions would not report the lost
+// partitions.
+bool must_use_another_broker(const shard_state& shard, const connection& c, const api_entry& entry) {
+  const auto since = shard.monitor().self_fenced_since();
+  if (!since || c.is_for_controller || entry.callers != audience::clients) return false;
+  // Other nodes, and the CLI that diagnoses this state.
+  if (c.software_name == "jackdaw" && c.software_version != "link") return false;
+  return c.opened < *since || entry.key == protocol::api_key::metadata ||
+         entry.key == protocol::api_key::find_coordinator;
+}
+
+}  // namespace
+
 // Why requests of this kind have no answer on this connection now; empty if they have.
-std::string why_not_asked(const connection& c, const api_entry& entry, const protocol::api_description& api,
-                          time_point now) {
+std::string why_not_asked(const shard_state& shard, const connection& c, const api_entry& entry,
+                          const protocol::api_description& api, time_point now) {
   if (!is_answered_on(entry, c)) {
     return fmt::format("{} is not supported on listener {}, which is for {}", api.name, c.info.listener,
                        c.is_for_controller ? "controllers" : "clients");
@@ -40,6 +57,8 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
   if (c.is_recovery_only && entry.callers != audience::recovery && entry.key != protocol::api_key::api_versions &&
       !client_login::is_part_of(entry.key))
     return fmt::format("{} request rejected: this connection is only for quorum recovery", api.name);
+  if (must_use_another_broker(shard, c, entry))
+    return fmt::format("{} request rejected: this broker is fenced and its metadata is stale", api.name);
   const auto why = c.login ? c.login->why_not(entry.key, now) : std::string_view();
   return why.empty() ? std::string() : fmt::format("{} request rejected: {}", api.name, why);
 }

@@ -17,8 +17,8 @@ void meet_client(const shard_state& shard, connection& c);
 std::string why_no_node(const shard_state& shard, const connection& c, time_point now);
 
 // Why requests of this kind have no answer on this connection now; empty if they have.
-std::string why_not_asked(const connection& c, const api_entry& entry, const protocol::api_description& api,
-                          time_point now);
+std::string why_not_asked(const shard_state& shard, const connection& c, const api_entry& entry,
+                          const protocol::api_description& api, time_point now);
 
 // Whether another request comes in the middle of a login: some clients take the refusal of a token for a success, and
 // go on.

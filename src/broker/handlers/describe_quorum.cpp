@@ -7,6 +7,7 @@
 #include "entry/request_checks.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
+#include "jackdaw/protocol/stale_metadata.hpp"
 #include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -31,6 +32,7 @@ struct quorum_state {
     // How long ago the leader last heard from this member, and last saw it caught up; nothing: never.
     std::optional<duration> heard{};
     std::optional<duration> caught_up{};
+    bool has_stale_metadata = false;
   };
   std::vector<member> members;
 };
@@ -72,6 +74,8 @@ quorum_state read_quorum(const shard_state& control_shard) {
   for (const auto& [id, progress] : raft->followers()) {
     if (!progress.voter) q.members.push_back(describe(raft::voter{id, progress.directory, "", 0}, progress, now));
   }
+  const auto* watch = control_shard.metadata->watch();
+  for (auto& m : q.members) m.has_stale_metadata = watch != nullptr && watch->has_stale_metadata(m.node.id);
   return q;
 }
 
@@ -97,6 +101,7 @@ describe_quorum_response::partition_data describe(const quorum_state& q, bool is
     row.log_end_offset = offset{m.end};
     row.last_fetch_timestamp = moment(m.heard, now);
     row.last_caught_up_timestamp = moment(m.caught_up, now);
+    if (m.has_stale_metadata) row.unknown_tags.add({protocol::stale_metadata_tag, {}});
   }
   return p;
 }

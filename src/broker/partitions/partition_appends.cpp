@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "stale_replicas.hpp"
 #include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
@@ -70,7 +71,8 @@ void partition_appends::append(append_job_ptr job) {
   for (std::size_t i = 0; i < job->items.size(); ++i) {
     auto& item = job->items[i];
     auto* p = table_.find({item.topic_id, item.partition});
-    if (p != nullptr && p->as_leading() != nullptr && !p->is_held && !verifications_.must_wait(item)) {
+    const bool leads = p != nullptr && p->as_leading() != nullptr && !is_stale_replica(shard_, p->key());
+    if (leads && !p->is_held && !verifications_.must_wait(item)) {
       append_one(*p, item, *job);
       if (item.check) apart.push_back(i);
       if (const auto first = as_verified(item)) verified.push_back(*first);

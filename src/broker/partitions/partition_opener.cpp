@@ -9,6 +9,7 @@
 #include "discarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/jobs.hpp"
+#include "stale_replicas.hpp"
 #include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
@@ -64,6 +65,7 @@ bool partition_opener::is_lost(const partition_key& key, const metadata::topic& 
 
 void partition_opener::with_led(const partition_key& key, opened_function then) {
   const partition_problem elsewhere{error_code::not_leader_or_follower, "another broker leads this partition"};
+  if (is_stale_replica(shard_, key)) return then(elsewhere);
   if (table_.find(key) == nullptr) {
     if (allocations_.contains(key)) return allocations_.wait(key, std::move(then));
     const auto topic = held_here(key);

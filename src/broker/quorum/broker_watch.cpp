@@ -1,5 +1,7 @@
 #include "broker_watch.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -17,6 +19,13 @@ constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 
 // Longer than a broker takes to find a new leader of the metadata log.
 constexpr duration brokers_follow_within = std::chrono::seconds(3);
+
+constexpr duration lag_sample_interval = std::chrono::milliseconds(500);
+
+// With a shorter timeout, the fsyncs of a snapshot transfer could fence a healthy broker.
+duration stale_metadata_timeout(const broker_config& config) {
+  return std::max<duration>(duration_of_ms(config.broker_session_timeout_ms), std::chrono::seconds(6));
+}
 
 // Independent of `unreachable`: a partial partition does not set it, and it is cleared before the next heartbeat.
 duration fencing_timeout(const broker_config& config, const metadata::broker_registered& broker) {
@@ -50,7 +59,8 @@ broker_watch::broker_watch(shard_context& control_shard, const quorum& q, cluste
       state_(state),
       decides_(decides),
       down_(down),
-      looked_at_(control_shard.now.steady) {
+      looked_at_(control_shard.now.steady),
+      lag_(stale_metadata_timeout(control_shard.config()), state.committed()->position().index) {
   note_brokers();
   walk();
   for (const broker_id id : down_) peer_down(id);
@@ -112,6 +122,7 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
 void broker_watch::look_later() {
   const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
   auto due = shard_.now.steady + session / 4;
+  if (!quorum_.raft()->followers().empty()) due = std::min(due, shard_.now.steady + lag_sample_interval);
   // Partitions that keep an unreachable leader are unavailable until it is fenced, so that must not be late.
   for (const auto& [id, b] : state_.committed()->brokers()) {
     const auto expiry = heard(id) + fencing_timeout(shard_.config(), *b) + std::chrono::milliseconds(1);
@@ -133,6 +144,8 @@ void broker_watch::look() {
       silent.push_back(id);
   }
   for (const broker_id id : silent) fence_if_served(id, "no heartbeat within broker.session.timeout.ms");
+  sample_metadata_lag(since);
+  fence_stale_brokers();
   look_later();
 }
 
@@ -148,6 +161,57 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
       },
       [](const result<void>&) {}, {.reason = why});
   if (is_new) walk();
+}
+
+// ---- stale metadata
+
+void broker_watch::sample_metadata_lag(duration elapsed) {
+  // Brokers could make no progress while this process was paused.
+  elapsed = std::min(elapsed, 2 * lag_sample_interval);
+  std::map<broker_id, controller::metadata_progress> brokers;
+  for (const auto& [id, p] : quorum_.raft()->followers()) {
+    if (state_.committed()->find_broker(id) == nullptr) continue;
+    const bool is_first_transfer = p.state == raft::progress::mode::snapshot && p.snapshot_failures == 0;
+    const bool has_responded = p.heard >= shard_.now.steady - std::max(elapsed, lag_sample_interval);
+    brokers[id] = {p.received, is_first_transfer ? p.snapshot_byte : 0, has_responded};
+  }
+  lag_.sample(elapsed, state_.committed()->position().index, brokers);
+}
+
+bool broker_watch::is_caught_up(broker_id id, raft_index reported) const {
+  const auto& followers = quorum_.raft()->followers();
+  const auto follower = followers.find(id);
+  return follower == followers.end() || lag_.is_caught_up(id, std::max(reported, follower->second.received));
+}
+
+void broker_watch::fence_stale_brokers() {
+  std::vector<broker_id> stale;
+  bool has_replacement = false;
+  for (const auto& [id, b] : state_.committed()->brokers()) {
+    if (b->fenced || b->shutting_down) continue;
+    if (lag_.is_stale(id)) stale.push_back(id);
+    has_replacement = has_replacement || is_caught_up(id);
+  }
+  std::erase_if(logged_as_stale_, [this](broker_id id) { return is_caught_up(id); });
+  for (const broker_id id : stale) {
+    if (logged_as_stale_.insert(id).second) {
+      shard_.log(log_level::warning,
+                 fmt::format("Broker is not applying the metadata log (broker={} committed_offset={}). Check its "
+                             "metadata disk and its server log",
+                             id.value(), state_.committed()->position().index.value()));
+    }
+    // Stale brokers still serve the partitions that they know, which is better than a cluster without brokers.
+    if (!has_replacement) continue;
+    bool is_new = false;
+    decides_.submit(
+        [&, this](const metadata::image& image, random_source&) {
+          auto records = controller::fence_stale_broker(image, shard_.config(), id);
+          is_new = !records.empty();
+          return records;
+        },
+        [](const result<void>&) {}, {.reason = "stale metadata: the broker is not applying the metadata log"});
+    if (is_new) walk();
+  }
 }
 
 // ---- out of reach

@@ -4,6 +4,7 @@
 //   unfenced --the transport says dead, or nothing heard for broker.session.timeout.ms--> fenced --it asks--> unfenced
 //   unfenced --no node reaches it (peer_silence.hpp)--> left out (silent_brokers.hpp) --heard again--> unfenced
 //                                                           '--broker.session.timeout.ms--> fenced
+//   unfenced --it responds, but applies no metadata (stale_brokers.hpp)--> fenced --it catches up and asks--> unfenced
 //
 // A broker is heard by its answers to the metadata log's appends: if it follows the log, it is alive.
 #pragma once
@@ -20,6 +21,7 @@
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/controller/longest_logs.hpp"
+#include "jackdaw/controller/stale_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
 #include "preferred_leaders.hpp"
 #include "quorum.hpp"
@@ -47,6 +49,9 @@ class broker_watch {
   void listens_again() { listens_since_ = shard_.now.steady; }
   // Whether the registered broker with this id is alive, and the request comes from another node with the same id.
   bool has_double(const metadata::image& image, const registration_request& request) const;
+  bool has_stale_metadata(broker_id id) const { return lag_.is_stale(id); }
+  // Whether the broker has applied enough metadata to be unfenced. `reported` is the position in its heartbeat.
+  bool is_caught_up(broker_id id, raft_index reported = {}) const;
   // `done` runs when partitions are in line with everything that was submitted before, or at the watch's end.
   void when_in_line(unique_function<void()> done);
   bool is_walking() const noexcept { return walking_.has_value(); }
@@ -59,6 +64,8 @@ class broker_watch {
   void note_brokers();
   void look();
   void look_later();
+  void sample_metadata_lag(duration elapsed);
+  void fence_stale_brokers();
   time_point heard(broker_id id) const;
   void fence_if_served(broker_id id, const char* why);
   void walk();
@@ -72,6 +79,8 @@ class broker_watch {
   const std::set<broker_id>& down_;
   std::map<broker_id, time_point> known_since_;
   time_point looked_at_;
+  controller::metadata_lag lag_;
+  std::set<broker_id> logged_as_stale_;
   time_point listens_since_ = time_point::min();
   timer_queue::handle next_look_{};
   timer_queue::handle next_step_{};

@@ -7,6 +7,7 @@
 //   state_snapshots      when the state goes to the disk whole
 //   voter_registration   this node among the voters
 //   broker_lifecycle     how this broker comes to serve
+//   self_fencing         how this broker learns that it is fenced while its metadata is stale
 //   fast_failover        which leaderships may move while this broker is unreachable
 //   controlled_shutdown  what this node hands over before it ends
 //   peer_silence         which nodes have vanished, and whether this one may have
@@ -52,6 +53,7 @@
 #include "registry_requests.hpp"
 #include "request_fence.hpp"
 #include "reverse_calls.hpp"
+#include "self_fencing.hpp"
 #include "state_publication.hpp"
 #include "state_snapshots.hpp"
 #include "voter_registration.hpp"
@@ -142,7 +144,10 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // The connection is lost, and the node's host doesn't answer.
   void peer_silent(broker_id id) { silence_.suspect(id); }
   peer_silence& silence() noexcept { return silence_; }
-  void end_of_batch() { quorum_.pump(); }
+  void end_of_batch() {
+    quorum_.pump();
+    self_fencing_.check();
+  }
   void on_wake() { quorum_.on_wake(); }
   time_point wake_at() const noexcept { return quorum_.wake_at(); }
   // Waits for syncs under way and closes the log. `done` gets whether that went well.
@@ -245,6 +250,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   cluster_clock clock_;
   state_snapshots snapshots_;
   broker_lifecycle lifecycle_;
+  self_fencing self_fencing_{shard_, quorum_};
   voter_registration voter_registration_;
   pause_recovery pause_;
   registry_requests schema_reader_;

@@ -119,7 +119,10 @@ void cluster_member::on(const heartbeat_request& request, answer_function done) 
   }
   auto verdict = std::make_shared<controller::verdict>();
   submit(
-      [request, verdict, &config = shard_.config()](const metadata::image& image, random_source&) {
+      [request, verdict, is_caught_up = roles_->watch.is_caught_up(request.id, request.seen),
+       &config = shard_.config()](const metadata::image& image, random_source&) {
+        const auto* known = image.find_broker(request.id);
+        if (!is_caught_up && known != nullptr && known->epoch == request.epoch) return std::vector<metadata::record>{};
         auto back = controller::take_back_broker(image, request.id, request.epoch);
         if (!back.records.empty()) return std::move(back.records);
         auto decided = controller::unfence_broker(image, config, request.id, request.epoch);
@@ -129,7 +132,8 @@ void cluster_member::on(const heartbeat_request& request, answer_function done) 
       [this, verdict, id = request.id, done = std::move(done)](const result<void>& outcome) mutable {
         auto answer = to_answer(*verdict, outcome);
         const auto* broker = state_.committed()->find_broker(id);
-        answer.is_fenced = broker == nullptr || broker->fenced;
+        // A stale broker that keeps some leaderships is marked as shutting down (controller::fence_stale_broker).
+        answer.is_fenced = broker == nullptr || broker->fenced || (broker->shutting_down && !broker->unreachable);
         done(answer);
       });
 }

@@ -1,0 +1,34 @@
+// A broker that cannot apply the metadata log never sees the record that fences it, and would continue to accept writes
+// as a replaced leader. While it is behind, it therefore queries the active controller. If it is fenced, it sends
+// clients to other brokers until it has caught up (shard_monitor::self_fenced_since).
+#pragma once
+
+#include <optional>
+
+#include "context/shard_context.hpp"
+#include "quorum.hpp"
+#include "retry_backoff.hpp"
+
+namespace jackdaw::broker {
+
+// Shard 0's thread only.
+class self_fencing {
+ public:
+  // Both outlive this.
+  self_fencing(shard_context& control_shard, const quorum& q) : shard_(control_shard), quorum_(q) {}
+
+  // Called when the entries that have arrived are applied. The leader's heartbeats make that happen regularly.
+  void check();
+
+ private:
+  task<> query(peer_address controller);
+  void set_fenced(bool is_fenced);
+
+  shard_context& shard_;
+  const quorum& quorum_;
+  std::optional<time_point> behind_since_;
+  retry_backoff backoff_;
+  task_scope tasks_{shard_.tasks};
+};
+
+}  // namespace jackdaw::broker
