@@ -108,7 +108,7 @@ void connection::read() {
   table_.received_bytes_ += turn;
   table_.batch_received_bytes_ += turn;
   reader_.leave_scratch();
-  if (is_paused_) budget_->end_overdraft(*this);
+  if (is_paused_) budget_->end_admission(*this);
   charge_reader();
   note_progress(turn, was_inside_frame);
   if (turn != 0) table_.touch(*this);
@@ -154,20 +154,25 @@ bool connection::start_requests() {
   return false;
 }
 
-// What it may come to hold: a frame is counted as the size that it claims.
-std::size_t connection::appetite() const noexcept {
-  return std::max(held_bytes_, static_cast<std::size_t>(std::max(reader_.claimed(), 0)));
+// The quorum never waits for a pool. The limits for one connection still apply.
+bool connection::is_exempt_from_pool() const noexcept {
+  return socket_.use == listener_use::controllers && !is_stranger_;
 }
 
-// The quorum never waits for a pool. The limits for one connection still apply.
 bool connection::may_read() {
-  return (socket_.use == listener_use::controllers && !is_stranger_) || reader_.has_space() || is_identifying() ||
-         budget_->may_read(*this, {appetite(), reader_.growth(), is_inside_frame()});
+  if (is_exempt_from_pool() || reader_.has_space() || is_identifying()) return true;
+  const auto size = reader_.frame_bytes();
+  const auto growth = reader_.growth();
+  // Only a frame that grows has a buffer of its own already.
+  const auto rest = growth != 0 ? size - reader_.held_bytes() : size;
+  return budget_->may_read(*this, {std::max(held_bytes_, size), growth, rest}, table_.now().steady);
 }
 
 std::size_t connection::read_limit() const noexcept {
   if (is_identifying()) return std::min<std::size_t>(node_claim_bytes, identification_bytes_left_);
-  return reserved ? reserved.amount() : SIZE_MAX;
+  if (reserved) return reserved.amount();
+  const bool may_read_ahead = is_exempt_from_pool() || (!is_admitted() && !budget_->is_scarce());
+  return may_read_ahead ? SIZE_MAX : reader_.bytes_to_next_size();
 }
 
 bool connection::may_start_request() const noexcept {
@@ -187,7 +192,8 @@ void connection::start(std::shared_ptr<buffer> frame) {
   const std::size_t cost = frame->size() + request_overhead;
   replies_[ticket].cost = cost;
   hold(cost);
-  budget_->end_overdraft(*this);
+  budget_->end_admission(*this);
+  waiting_since.reset();
   charge_reader();
   progress_at_ = table_.now().steady;
   has_waited_long_ = false;

@@ -80,7 +80,6 @@ class connection final : public stream_watcher, public idle_hook, public budget_
     return has_unsent() || (is_inside_frame() && !is_gated_ && !is_waiting && !is_paused_ && !is_readable_);
   }
   std::size_t held_bytes() const noexcept { return held_bytes_; }
-  std::size_t appetite() const noexcept;
 
  private:
   friend class connection_table;
@@ -110,6 +109,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool start_requests();
   bool may_start_request() const noexcept;
   void resume_if_drained();
+  bool is_exempt_from_pool() const noexcept;
   bool may_read();
   std::size_t read_limit() const noexcept;
   void charge_reader();

@@ -14,7 +14,7 @@ void connection::charge_reader() {
   };
   const auto pooled = reader_bytes_ - overdraft_bytes_;
   const auto held = reader_.held_bytes();
-  const auto overdraft = has_overdraft && held > pooled ? held - pooled : 0;
+  const auto overdraft = is_admitted() && held > pooled ? held - pooled : 0;
   adjust(memory_budget::kind::partial, pooled, held - overdraft);
   adjust(memory_budget::kind::overdraft, std::exchange(overdraft_bytes_, overdraft), overdraft);
   held_bytes_ = held_bytes_ - std::exchange(reader_bytes_, held) + held;
@@ -25,7 +25,10 @@ void connection::note_progress(std::size_t received, bool was_inside_frame) noex
   constexpr std::size_t progress_min_bytes = 64 * 1024;
   const auto now = table_.now().steady;
   const bool was_held_back = std::exchange(was_held_back_, is_waiting || is_paused_ || is_gated_);
-  if (was_held_back && now - progress_at_ >= table_.options().stall_under_pressure) has_waited_long_ = true;
+  const auto timeout = table_.options().stall_under_pressure;
+  if (was_held_back && now - progress_at_ >= timeout) has_waited_long_ = true;
+  // Bytes that arrive after a gap were not queued during the wait, so the peer is alive.
+  if (!was_held_back && received != 0 && now - progress_at_ >= timeout / 20) has_waited_long_ = false;
   progress_bytes_ += received;
   if (was_inside_frame && !was_held_back && progress_bytes_ < progress_min_bytes) return;
   progress_bytes_ = 0;

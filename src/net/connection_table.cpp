@@ -262,6 +262,7 @@ void connection_table::watch_pressure() {
     // A stalled shard would keep the only overdraft of a size class. The others ask again when they run.
     for (auto& pool : options_.pools->pools) {
       for (auto& overdraft : pool.overdrafts) overdraft.revoke_grants();
+      for (auto& bypass : pool.bypasses) bypass.bytes.revoke_grants();
     }
     // A stalled connection may be on a shard that has no other reason to run.
     for (std::uint32_t i = 0; i < self_.shard_count; ++i) options_.pools->wake(shard_id{i});
@@ -284,8 +285,10 @@ void connection_table::close_stalled() {
 
 void connection_table::resume_waiting() {
   if (!budgets_.is_under_pressure()) return;
+  // Long enough to outlast stalled connections that were given the bypass first.
+  const auto recent = now_.steady - 2 * options_.stall_under_pressure;
   for (auto& budget : budgets_) {
-    for (auto* hook : budget.take_resumed()) take_turn_later(static_cast<connection&>(*hook));
+    for (auto* hook : budget.take_resumed(recent)) take_turn_later(static_cast<connection&>(*hook));
   }
   watch_pressure();
 }

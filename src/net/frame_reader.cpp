@@ -14,6 +14,19 @@ std::size_t frame_reader::next_capacity() const noexcept {
   return std::min<std::size_t>(large_size_, std::max(std::size_t{4} * large_filled_, trusted));
 }
 
+std::size_t frame_reader::frame_bytes() const noexcept {
+  if (large_) return large_size_;
+  if (unread_size_ < sizeof claimed_) return 0;
+  const auto size = load_be<std::int32_t>(unread_);
+  return size > 0 && static_cast<std::uint32_t>(size) <= max_frame_bytes_ ? static_cast<std::size_t>(size) : 1;
+}
+
+std::size_t frame_reader::bytes_to_next_size() const noexcept {
+  if (large_) return large_size_ - large_filled_ + sizeof claimed_;
+  if (unread_size_ < sizeof claimed_) return sizeof claimed_ - unread_size_;
+  return frame_bytes() + 2 * sizeof claimed_ - unread_size_;
+}
+
 mutable_bytes frame_reader::space(mutable_bytes scratch) {
   if (large_) {
     if (large_filled_ == large_->size()) large_->resize(next_capacity());

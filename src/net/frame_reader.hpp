@@ -35,6 +35,10 @@ class frame_reader {
 
   // The size claimed by the frame that next() stopped at; 0 when it isn't known yet.
   std::int32_t claimed() const noexcept { return claimed_; }
+  // The size of the next frame, even before next() has seen it; 0 if it has not arrived, and 1 if it is invalid.
+  std::size_t frame_bytes() const noexcept;
+  // The bytes that have yet to arrive, up to and including the next size prefix.
+  std::size_t bytes_to_next_size() const noexcept;
   // How much more memory the next space() will hold.
   std::size_t growth() const noexcept { return large_ ? next_capacity() - large_->capacity() : 0; }
   // Whether the next space() is memory that is already held.

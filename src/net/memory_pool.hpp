@@ -11,6 +11,7 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/listener_use.hpp"
 #include "jackdaw/base/shared_budget.hpp"
+#include "newest_waiter.hpp"
 
 namespace jackdaw::net {
 
@@ -23,6 +24,7 @@ struct memory_pool {
   void set_limit(std::size_t limit) {
     all.set_limit(limit);
     complete.set_limit(limit);
+    for (auto& bypass : bypasses) bypass.bytes.set_limit(limit / (&bypass == bypasses.data() ? 32 : 8));
   }
 
   shared_budget all;
@@ -30,6 +32,12 @@ struct memory_pool {
   shared_budget complete;
   // In each size class, one connection at a time may exceed the limit to finish its request.
   std::array<shared_budget, size_classes> overdrafts{shared_budget(1), shared_budget(1), shared_budget(1)};
+  // In each size class, memory outside `all` for the newest requests while partial requests fill the pool.
+  struct bypass_memory {
+    shared_budget bytes;
+    newest_waiter newest;
+  };
+  std::array<bypass_memory, size_classes> bypasses;
 };
 
 // Each kind of listener has one pool for authenticated connections and a smaller one for the others. Nodes on the
