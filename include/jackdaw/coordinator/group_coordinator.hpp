@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <utility>
 
 #include "jackdaw/coordinator/classic/classic_requests.hpp"
 #include "jackdaw/coordinator/consumer/consumer_requests.hpp"
@@ -17,8 +18,9 @@ namespace jackdaw::coordinator {
 // Exists while this node is the coordinator. `committed` outlives it and holds all groups and transactions committed
 // before.
 struct group_coordinator {
-  group_coordinator(const coordinator_settings& settings, group_table& committed, now_t now)
-      : groups(settings, committed, now),
+  group_coordinator(const coordinator_settings& settings, group_table& committed, now_t now,
+                    metadata::image_ptr image = metadata::image::empty())
+      : groups(settings, committed, now, std::move(image)),
         classic(groups),
         consumer(groups),
         streams(groups),

@@ -139,7 +139,7 @@ void handle_heartbeat(request_ptr r) {
   ask_coordinator<error_code>(
       std::move(r),
       [group = asked.group_id, claim](active_coordinator& groups, request&, auto done) mutable {
-        done(groups.heartbeat(std::string(group), claim));
+        groups.heartbeat(std::string(group), claim, std::move(done));
       },
       respond);
 }

@@ -15,6 +15,9 @@ namespace jackdaw::broker {
 inline bool is_local_heartbeat(const request& r) {
   const auto& shard = r.home();
   if (!r.is_refused() || !shard.forwarding->outage().since() || is_leaving(*shard.image, shard.node_id())) return false;
+  // After a quick failover, the new controller continues sessions, so it has to see every acknowledged heartbeat.
+  if (shard.now.steady <= *shard.forwarding->outage().since() + coordinator::session_replica::failover_max)
+    return false;
   // A broker without an authorizer relies on the controller to enforce the ACLs of the other brokers.
   return shard.access.is_enforced || !shard.has_authorizer();
 }

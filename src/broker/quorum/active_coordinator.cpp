@@ -49,7 +49,7 @@ active_coordinator::active_coordinator(const coordinator_host& host, metadata::i
       log_(log),
       write_markers_(markers),
       broker_settings_(coordinator::settings_of_brokers(*image)),
-      core_(settings_by(*image), committed, host.now()),
+      core_(settings_by(*image), committed, host.now(), image),
       image_(std::move(image)),
       topics_{&active_coordinator::sweep_topics},
       shares_{&active_coordinator::sweep_shares},

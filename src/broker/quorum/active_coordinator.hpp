@@ -18,6 +18,7 @@
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/coordinator/group_coordinator.hpp"
 #include "proposer.hpp"
+#include "session_reporter.hpp"
 #include "waiting_answers.hpp"
 
 namespace jackdaw::broker {
@@ -43,6 +44,8 @@ class active_coordinator {
   void sync(const std::string& group, coordinator::sync_request request,
             unique_function<void(coordinator::sync_answer)> done);
   code heartbeat(const std::string& group, const coordinator::member_claim& claim);
+  // The same, but `done` waits if the member was reported as overdue.
+  void heartbeat(const std::string& group, const coordinator::member_claim& claim, unique_function<void(code)> done);
   code leave(const std::string& group, const std::string& member_id, const std::optional<std::string>& instance_id,
              const std::string& reason);
   // `done` runs once the offsets are on the disk: an error of the whole commit, or a code for each offset.
@@ -79,6 +82,10 @@ class active_coordinator {
   // The cluster's newest committed state, and what became of its topics since the last one. Offsets are removed when
   // their topics are deleted.
   void cluster_changed(metadata::image_ptr image, topics_effect topics);
+
+  // Call it once, before the first request. `q` and `outbox` outlive this.
+  void report_sessions(quorum& q, event_outbox& outbox, const coordinator::inherited_sessions& inherited);
+  session_reporter& sessions() noexcept { return *sessions_; }
 
   // This node's clock was compared with others.
   void clocks_compared();
@@ -126,9 +133,11 @@ class active_coordinator {
   void act(coordinator::waiter w, Ask ask, const events::origin* from = nullptr) {
     coordinator::coordinator_effects effects;
     const bool makes_sense = core_.groups.contain([&] { ask(effects); });
+    hold_if_overdue(w);
     perform(std::move(effects), from);
     if (!makes_sense && w != coordinator::no_waiter) waiting_.refuse(w, code::unknown_server_error);
   }
+  void hold_if_overdue(coordinator::waiter w);
   void tell_of(const coordinator::broken_part& b);
   void perform(coordinator::coordinator_effects effects, const events::origin* from = nullptr);
   void propose(coordinator::proposal p, events::event_list derived);
@@ -153,6 +162,7 @@ class active_coordinator {
   config_map broker_settings_;  // the core's settings point to it
   coordinator::group_coordinator core_;
   waiting_answers waiting_;
+  std::unique_ptr<session_reporter> sessions_;
   std::deque<std::pair<coordinator::proposal, events::event_list>> to_propose_;
   coordinator::newest_groups::batch_id last_proposed_ = 0;  // to the log, which takes them in the order of ids
   bool is_proposing_ = false;

@@ -104,6 +104,7 @@ void cluster_member::take_up_roles() {
   JD_ASSERT(!roles_ && quorum_.raft()->is_leader());
   compare_clocks();
   roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, stopping_, markers_);
+  roles_->coordinator->report_sessions(quorum_, roles_->outbox, sessions_.inherit(shard_.now.steady));
   quorum_recovery(*this).skip_lost_ids();
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
@@ -175,6 +176,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (roles_) c.records = roles_->appends.find(e.position());
     if (c.records == nullptr && e.kind == raft::entry_kind::data) c.bytes = e.bytes();
     committed.push_back(c);
+    sessions_.on_committed(e.term, c.bytes);
     if (e.kind == raft::entry_kind::data) recorder_.on_committed(c.position, e.bytes());
     if (e.kind == raft::entry_kind::voters) voter_registration_.voters_changed();
   }
@@ -189,6 +191,8 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     roles_->watch.applied();
     roles_->balancer.applied();
     roles_->appends.committed(last.index);
+    if (coordinator() != nullptr && coordinator()->sessions().committed(last.index))
+      sessions_.leader_seen(last.term, shard_.now.steady);
   }
   snapshots_.applied(entries);
   // An entry of the leader's own term comes after all entries that were committed before.
@@ -201,6 +205,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
 
 void cluster_member::on_installed(loaded_snapshot snapshot) {
   JD_ASSERT(!roles_);
+  sessions_.forget();
   snapshots_.found(snapshot.size_bytes);
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
   report_broken_records();

@@ -20,6 +20,7 @@
 //   event_outbox         cluster events into the log
 //   leadership_checks    whether this node still leads
 //   request_fence        which forwarded requests are outdated
+//   session_reporter     overdue group members into the log
 //   registry_requests    requests to the schema registry
 //   broker_requests      what brokers ask of the controller
 //   broker_watch         which brokers are alive, and what follows
@@ -248,6 +249,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   crash_detector crashes_{shard_, quorum_, silence_.probes(), [this](broker_id id) { peer_down(id); }};
   reverse_calls broker_calls_{shard_, quorum_};
   cluster_clock clock_;
+  coordinator::session_replica sessions_;
   state_snapshots snapshots_;
   broker_lifecycle lifecycle_;
   self_fencing self_fencing_{shard_, quorum_};

@@ -13,6 +13,7 @@ void cluster_member::on_peer_message(const peer_address& from, const peer_origin
   silence_.heard(from.id);
   const auto route = quorum_.routes().route_to(from.id);
   quorum_.on_message(from, origin, message);
+  if (raft() != nullptr && raft()->leader() == from.id) sessions_.leader_seen(raft()->term(), shard_.now.steady);
   if (quorum_.routes().route_to(from.id) == route) return;
   peer_connected(from.id);
   broker_calls_.fail_calls_to(from.id);

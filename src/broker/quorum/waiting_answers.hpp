@@ -52,6 +52,22 @@ class waiting_answers {
         done);
   }
 
+  // When the request is answered, `gate` is called with a function that releases the answer, or replaces it with an
+  // error.
+  template <class Gate>
+  void intercept(coordinator::waiter w, Gate gate) {
+    std::visit(
+        [&]<class Answer>(unique_function<void(Answer)>& callback) {
+          callback = [gate = std::move(gate), done = std::move(callback)](Answer a) mutable {
+            gate([held = coordinator::answer(std::move(a)), done = std::move(done)](protocol::error_code why) mutable {
+              if (why != protocol::error_code::none) coordinator::refuse(held, why);
+              done(std::move(std::get<Answer>(held)));
+            });
+          };
+        },
+        places_[static_cast<std::uint32_t>(w) - 1].done);
+  }
+
   // The coordinator's core has lost its state of this request, and may answer it or not: a later answer doesn't count.
   void refuse(coordinator::waiter w, protocol::error_code why) {
     const auto at = static_cast<std::uint32_t>(w) - 1;

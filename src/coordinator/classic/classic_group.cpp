@@ -184,6 +184,7 @@ void classic_group::session_begins(member& m, now_t now) {
   constexpr std::int64_t new_member_ms = 300'000;
   const std::int64_t ms =
       m.is_new && m.joining != no_waiter ? new_member_ms : std::max<std::int64_t>(m.session_timeout_ms, 1);
+  m.renewed = now.steady;
   m.expires = now.steady + std::chrono::milliseconds(ms);
   deadline(m.expires);
 }

@@ -111,7 +111,9 @@ void consumer_group::ended(std::int32_t, error_code, const surroundings&, now_t,
 
 void consumer_group::renew_session(const member& m, now_t now) {
   const std::int32_t ms = m.is_classic() ? m.classic_session_timeout_ms : session_timeout_ms_;
-  sessions_.at(m.member_id).expires = add_deadline(now.steady + duration_of_ms(std::max(ms, 1)));
+  auto& session = sessions_.at(m.member_id);
+  session.renewed = now.steady;
+  session.expires = add_deadline(now.steady + duration_of_ms(std::max(ms, 1)));
 }
 
 void consumer_group::on_time(const surroundings& s, now_t now, group_effects& out) {

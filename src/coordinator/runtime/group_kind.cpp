@@ -6,7 +6,7 @@ namespace jackdaw::coordinator {
 
 group_kind make_kind(const std::string& group, const group_entry* newest, const surroundings& s, now_t now) {
   if (stored_as<stored_consumer_group>(newest)) return consumer_group(group, s, now);
-  if (stored_as<stored_share_group>(newest)) return share_group(group, now);
+  if (stored_as<stored_share_group>(newest)) return share_group(group, s, now);
   if (newest && newest->stored()) return classic_group(group, *newest->stored(), now);
   if (stored_as<stored_streams_group>(newest)) return streams_group(group, newest, s, now);
   return classic_group(group, now);

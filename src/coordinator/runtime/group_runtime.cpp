@@ -18,8 +18,9 @@ constexpr std::size_t idle_groups_max = 10'000;
 
 }  // namespace
 
-group_runtime::group_runtime(const coordinator_settings& settings, group_table& committed, now_t now)
-    : around_{settings}, newest_(committed) {
+group_runtime::group_runtime(const coordinator_settings& settings, group_table& committed, now_t now,
+                             metadata::image_ptr image)
+    : around_{settings, std::move(image)}, newest_(committed) {
   for (const auto& [name, is_occupied] : committed.occupied()) {
     contain([&, &group = name] { open(group, now); });
   }

@@ -35,7 +35,7 @@ void share_group::replayed(const group_entry* newest) {
   if (epoch < seen_epoch_) assigned_epoch_ = -1;  // a decision was lost
   seen_epoch_ = epoch;
   match_sessions(stored_share_group::or_empty(state),
-                 [this](const share_member&, share_member_session& session) { session.expires = session_end(); });
+                 [this](const share_member&, share_member_session& session) { renew(session); });
 }
 
 // Decisions that were made on top of a lost one may still be in the newest state.
@@ -149,7 +149,7 @@ share_answer share_group::join(share_draft& draft, const share_heartbeat& r, con
     begin_epoch(draft, caused_by(known ? cause_kind::joined_again : cause_kind::joined, m));
     draft.put(std::move(m));
   }
-  sessions_[r.member_id] = {session_end()};
+  renew(sessions_[r.member_id] = {});
   return {};
 }
 
@@ -159,7 +159,7 @@ share_answer share_group::update_member(share_draft& draft, const share_heartbea
   if (!known || live == sessions_.end()) return not_a_member(r.member_id, id_);
   auto& session = live->second;
   if (auto wrong = check_share_epoch(session, r.member_epoch, draft.head.group_epoch)) return std::move(*wrong);
-  session.expires = session_end();
+  renew(session);
   // A member that names its topics or is an epoch behind may not have got the last answer.
   if (r.topics || r.member_epoch != session.epoch) session.sent_assignment.reset();
   share_member m = *known;

@@ -108,6 +108,7 @@ error_code streams_group::describe_topology(const std::string& member_id, metada
 
 streams_member_session& streams_group::renew_session(const std::string& member_id, now_t now) {
   auto& own = sessions_[member_id];
+  own.renewed = now.steady;
   own.expires = add_deadline(now.steady + duration_of_ms(std::max(settings_.session_timeout_ms, 1)));
   return own;
 }

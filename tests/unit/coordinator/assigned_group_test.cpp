@@ -75,7 +75,7 @@ TEST(assigned_group, known_members_keep_their_deadlines_when_sessions_are_matche
   const auto second = [](int n) { return time_point{} + std::chrono::seconds(n); };
   bare_group group;
   group.sessions_["gone"] = {second(1)};
-  group.sessions_["slow"] = {second(9), second(2)};
+  group.sessions_["slow"] = {.expires = second(9), .must_act_by = second(2)};
   group.match_sessions(stored_with({"new", "slow"}), [&](const auto&, auto& session) { session.expires = second(3); });
   group.find_deadline();
   EXPECT_EQ(group.next_deadline(), second(2));

@@ -68,6 +68,9 @@ class classic_group {
   // Has all members join again if the group was stored so that some partitions have no owner.
   void settle(const group_settings& settings, now_t now, group_effects& out);
 
+  // Continues a session of the previous coordinator.
+  void shorten_session(const std::string& id, time_point expires) { deadline(members_.at(id).expires = expires); }
+
   // The end of this group on this node: waiting requests are answered with this error.
   void disband(protocol::error_code why, group_effects& out);
 
@@ -92,6 +95,7 @@ class classic_group {
     bool is_new = true;       // hasn't been through a rebalance
     bool has_synced = false;  // in this generation
     time_point expires{};     // unless its request waits here
+    time_point renewed{};
   };
   const std::string& id() const noexcept { return id_; }
   group_state state() const noexcept { return state_; }

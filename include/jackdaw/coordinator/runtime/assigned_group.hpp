@@ -27,6 +27,7 @@ class group_draft;
 // The session of a member that has to give a partition or task back before another member gets it.
 struct reconciled_session {
   time_point expires{};
+  time_point renewed{};
   time_point must_act_by = time_point::max();  // to give back what is revoked; a classic member: to join, or to sync
   std::int32_t newest_epoch = 0;               // that the member has named
 
@@ -40,7 +41,7 @@ struct reconciled_session {
   }
 };
 
-// A Session has `expires` and `deadline()`, as reconciled_session does.
+// A Session has `expires`, `renewed` and `deadline()`, as reconciled_session does.
 template <class Session>
 class assigned_group {
  public:
@@ -49,6 +50,11 @@ class assigned_group {
   const group_history& history() const noexcept { return history_; }
   // No request waits in the group itself: the runtime holds the requests, and destroys the group after this call.
   void disband(protocol::error_code /*why*/, group_effects& /*out*/) {}
+  const std::map<std::string, Session, std::less<>>& sessions() const noexcept { return sessions_; }
+  // Continues a session of the previous coordinator.
+  void shorten_session(const std::string& member_id, time_point expires) {
+    sessions_.at(member_id).expires = add_deadline(expires);
+  }
 
  protected:
   explicit assigned_group(std::string id) : id_(std::move(id)) {}

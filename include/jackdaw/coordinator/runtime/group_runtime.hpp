@@ -5,8 +5,8 @@
 //                                '--none--> answer at once                                '--end(): NOT_COORDINATOR
 //
 // Exists only while this node is the coordinator: made from the committed state, ended when another node takes over.
-// Members, waiting requests and deadlines live here alone and end with it; members then begin anew with the next
-// coordinator. Owned by one shard; deterministic: the time comes in.
+// Members, waiting requests and deadlines live here alone and end with it; the next coordinator starts new sessions,
+// except for overdue members (overdue_sessions.hpp). Owned by one shard; deterministic: the time comes in.
 //
 // Holds after every call: a waiting request is answered exactly once, and after the records that its answer depends on
 // are stored; next_deadline() isn't later than any group's deadline.
@@ -39,8 +39,9 @@ struct group_listing {
 class group_runtime {
  public:
   // `committed` holds all groups and transactions committed before, and outlives the runtime. Members get a whole
-  // session.
-  group_runtime(const coordinator_settings& settings, group_table& committed, now_t now);
+  // session, whose length may be configured in `image`.
+  group_runtime(const coordinator_settings& settings, group_table& committed, now_t now,
+                metadata::image_ptr image = metadata::image::empty());
   group_runtime(const group_runtime&) = delete;
   group_runtime& operator=(const group_runtime&) = delete;
 
@@ -124,6 +125,8 @@ class group_runtime {
   bool refuse_for_memory() noexcept;
 
  private:
+  friend class overdue_sessions;
+
   struct live_group {
     mutable group_kind kind;                  // see refreshed()
     mutable std::uint64_t seen = UINT64_MAX;  // newest_groups::rebuilds

@@ -29,6 +29,7 @@ using share_draft = group_draft<metadata::share_group_head, metadata::share_memb
 
 struct share_member_session {
   time_point expires{};
+  time_point renewed{};
   // The last two epochs that the member was sent. -1: the coordinator before this one sent them, and the epoch that the
   // member names is accepted.
   std::int32_t epoch = -1;
@@ -42,6 +43,10 @@ class share_group : public assigned_group<share_member_session> {
  public:
   // All members get a whole session from `now` on.
   share_group(std::string name, now_t now) : assigned_group(std::move(name)), now_(now) {}
+  share_group(const std::string& name, const surroundings& s, now_t now)
+      : assigned_group(name),
+        now_(now),
+        session_timeout_(duration_of_ms(share_config_of(name, s).session_timeout_ms)) {}
 
   void replayed(const group_entry* newest);
 
@@ -68,7 +73,10 @@ class share_group : public assigned_group<share_member_session> {
   void assign(share_draft& draft, const surroundings& s);
   void reconcile(const share_draft& draft, const std::string& member_id, share_answer& response);
   void write_changes(share_draft& draft, group_effects& out);
-  time_point session_end() noexcept { return add_deadline(now_.steady + session_timeout_); }
+  void renew(share_member_session& session) noexcept {
+    session.renewed = now_.steady;
+    session.expires = add_deadline(now_.steady + session_timeout_);
+  }
 
   now_t now_;
   // Kept alive: the table that has this entry may be made anew.
