@@ -121,7 +121,7 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
   }
   const auto address = address_for_delegated(shard, to);
   if (!address) return done(address.error());
-  auto frame = to_delegating_envelope(identity, user.address, encoded);
+  auto frame = to_delegating_envelope(shard, identity, user.address, encoded);
   // The peer would close the connection, which all console users share.
   if (std::cmp_greater(frame.size(), shard.config().socket_request_max_bytes))
     return done(delegation_error(shard.node_id(), "it exceeds socket.request.max.bytes"));

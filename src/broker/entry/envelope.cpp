@@ -8,6 +8,7 @@
 #include "api_entry.hpp"
 #include "context/node_pools.hpp"
 #include "delegation.hpp"
+#include "delegation_rules.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
@@ -123,13 +124,16 @@ std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp)
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead) { return forwarding_envelope(r, instead, {}); }
 
 // request_principal stays null, so that a node that does not know the tag executes nothing.
-std::vector<std::byte> to_delegating_envelope(const principal& identity, std::string_view address, bytes_view encoded) {
+std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const principal& identity,
+                                              std::string_view address, bytes_view encoded) {
   const auto tag = to_bytes(identity);
   protocol::envelope_request message;
   message.request_data = encoded;
   message.request_principal.reset();
   message.client_host_address = as_bytes(address);
   message.unknown_tags.add({delegation_tag, tag});
+  const auto stamp = encode_stamp(shard, {.arrived = shard.now.steady, .sent_after = shard.now.steady});
+  message.unknown_tags.add({stamp_tag, stamp});
   return envelope_frame(message);
 }
 
@@ -288,10 +292,25 @@ void respond_delegated(request& outer, reply inner) {
   outer.respond_frame(std::move(bytes), std::move(inner.slices));
 }
 
+// This broker may execute the request itself, where no fence sees it. Both brokers know the controller's clock well
+// enough to recognize a change that the network has delayed.
+bool is_late_change(const shard_state& shard, const protocol::envelope_request& envelope) {
+  constexpr duration delay_max = std::chrono::seconds(2);
+  const auto fencing = decode_stamp(envelope);
+  const auto traits = traits_of_request(envelope.request_data, shard.find_api);
+  if (!fencing || !fencing->stamp || !traits || !traits->may_change) return false;
+  const auto clock = *shard.pools().leader_clock.lock();
+  if (fencing->term != clock.term()) return true;
+  return clock.term() != raft_term{0} &&
+         clock.translate({.arrived = shard.now.steady}).arrived > fencing->stamp->arrived + delay_max;
+}
+
 void handle_delegated(request_ptr outer, const protocol::envelope_request& asked, bytes_view encoded_principal) {
   auto identity = to_principal(encoded_principal);
   if (!identity) return reject_delegated(*outer, "the principal is invalid");
   auto& shard = outer->home();
+  if (is_late_change(shard, asked))
+    return reject_delegated(*outer, "it was delayed in the network, or the active controller changed; try again");
   const auto frame = outer->frame();  // `asked` has views of it
   execute_delegated(shard, std::move(*identity), as_text(asked.client_host_address), asked.request_data,
                     [outer = std::move(outer)](reply inner) { respond_delegated(*outer, std::move(inner)); });

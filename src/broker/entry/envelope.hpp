@@ -19,7 +19,8 @@ std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp)
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 
 // The same for a delegated request (delegation.hpp), which the receiving broker executes itself.
-std::vector<std::byte> to_delegating_envelope(const principal& identity, std::string_view address, bytes_view encoded);
+std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const principal& identity,
+                                              std::string_view address, bytes_view encoded);
 
 // The tag of a LeaveGroup request that spares members that have been part of a generation
 // (docs/development/formats/forwarding.md).

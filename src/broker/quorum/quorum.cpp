@@ -23,6 +23,13 @@ constexpr std::int32_t election_timeout_ms_min = 50;
 constexpr std::int32_t candidate_timeout_ms_min = 10;
 constexpr std::int64_t entry_bytes_usual = 2'000;
 
+// A leader of an older release sends no time, so its predecessor's clock must be dropped.
+void follow_leadership(leader_clock& clock, const raft::leadership& now) {
+  if (now.leader == broker_id{} || now.term == clock.term()) return;
+  clock = {};
+  if (now.role == raft::node_role::leader) clock.on_message(now.term, {}, {});
+}
+
 }  // namespace
 
 // ---- start and end
@@ -271,7 +278,10 @@ void quorum::send(const protocol::peer_message& m) {
 }
 
 void quorum::hand_out(const raft::ready& r) {
-  if (r.leadership) out_.on_leadership(*r.leadership);
+  if (r.leadership) {
+    follow_leadership(*shard_.pools().leader_clock.lock(), *r.leadership);
+    out_.on_leadership(*r.leadership);
+  }
   if (r.committed.empty()) return;
   applied_ = r.committed.back().index;
   if (auto applied = out_.on_committed(r.committed); !applied) fail(applied.error());
