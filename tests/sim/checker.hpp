@@ -56,6 +56,7 @@ class checker {
   virtual void on(const quorum_led&) {}
   virtual void on(const batch_kept&) {}
   virtual void on(const log_read&) {}
+  virtual void on(const replica_transactions&) {}
   virtual void on(const record_kept&) {}
   virtual void on(const topic_changed&) {}
   virtual void on(const topic_found&) {}

@@ -83,8 +83,42 @@ class compaction_keeps_the_newest final : public checker {
   std::set<std::pair<log_key, std::uint64_t>> unplaced_;  // tombstones that were sent, who knows to where
 };
 
+// Any in-sync replica can become the leader, so none may have lost a marker and kept the records that it ended.
+class replicas_agree_on_transactions final : public checker {
+ public:
+  using checker::on;
+  std::string_view rule() const override { return "replicas agree on transactions"; }
+  void on(const records_in_transaction& f) override {
+    for (std::uint32_t i = 0; i < f.count; ++i) transaction_of_.emplace(f.first + i, f.transaction);
+  }
+  void on(const transaction_ended& f) override { fates_[f.transaction] = f.fate; }
+  void on(const replica_transactions& f) override {
+    for (const auto record : f.committed) {
+      if (fate_of(record) == transaction_fate::aborted)
+        violated(fmt::format("aborted record {} of log {} is committed on node {}", record, f.log, f.node));
+    }
+    for (const auto record : f.aborted) {
+      if (fate_of(record) == transaction_fate::committed)
+        violated(fmt::format("committed record {} of log {} is aborted on node {}", record, f.log, f.node));
+    }
+  }
+
+ private:
+  transaction_fate fate_of(std::uint64_t record) const {
+    const auto transaction = transaction_of_.find(record);
+    const auto fate = transaction == transaction_of_.end() ? fates_.end() : fates_.find(transaction->second);
+    return fate == fates_.end() ? transaction_fate::unknown : fate->second;
+  }
+
+  std::map<std::uint64_t, transaction_number> transaction_of_;
+  std::map<transaction_number, transaction_fate> fates_;
+};
+
 }  // namespace
 
-void add_compaction_checkers(checker_list& to) { to.push_back(std::make_unique<compaction_keeps_the_newest>()); }
+void add_compaction_checkers(checker_list& to) {
+  to.push_back(std::make_unique<compaction_keeps_the_newest>());
+  to.push_back(std::make_unique<replicas_agree_on_transactions>());
+}
 
 }  // namespace jackdaw::sim

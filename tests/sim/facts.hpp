@@ -265,6 +265,14 @@ struct log_read {
   log_number log = 0;
   std::vector<std::pair<offset, std::uint64_t>> records;
 };
+// The transactional records on an in-sync replica's disk, by the type of their producer's next marker. That is how
+// `read_committed` consumers would treat them if this replica became the leader.
+struct replica_transactions {
+  int node = 0;
+  log_number log = 0;
+  std::vector<std::uint64_t> committed{};
+  std::vector<std::uint64_t> aborted{};
+};
 // Somebody has asked for the deletion of all records before this offset: they may be there or not.
 struct records_deleted {
   log_number log = 0;

@@ -1,6 +1,7 @@
 #include "final_look.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -115,6 +116,42 @@ void for_each_record(world& w, const led_log& l, bytes_view bytes, F f) {
     w.violated("no record is invented", "log " + std::to_string(l.number) + " holds bytes that nobody sent");
 }
 
+// Returns the records of open transactions, by producer.
+std::map<producer_id, std::vector<std::uint64_t>> resolve_transactions(const led_log& l, bytes_view bytes,
+                                                                       replica_transactions& out) {
+  std::map<producer_id, std::vector<std::uint64_t>> open;
+  std::map<offset, batch_role> roles;
+  for (const auto& batch : summarize(bytes, l.begin, l.end).batches) roles[batch.base] = batch.role;
+  protocol::record_reader reader;
+  for_each_number(bytes, reader, [&](const auto& batch, offset, std::optional<std::uint64_t> record) {
+    const auto role = roles.find(batch.base_offset());
+    if (role == roles.end() || role->second == batch_role::plain) return;
+    if (record) return open[batch.producer_id()].push_back(*record);
+    const auto ended = open.extract(batch.producer_id());
+    auto& to = role->second == batch_role::commit_marker ? out.committed : out.aborted;
+    if (ended) to.insert(to.end(), ended.mapped().begin(), ended.mapped().end());
+  });
+  return open;
+}
+
+// Compaction is the only reason for which replicas can have different markers.
+void look_at_transactions(world& w, sim_node& n, const led_log& l) {
+  const auto& log = *n.find_log(l.topic, partition_id{l.partition})->log;
+  if (!log.config().cleanup_compact) return;
+  replica_transactions found{n.id().value(), l.number};
+  const auto open = resolve_transactions(l, bytes_on(n, l), found);
+  w.facts().add(found);
+  if (open.empty() || log.log_end_offset() < l.end) return;
+  replica_transactions at_leader;
+  const auto open_at_leader = resolve_transactions(l, bytes_on(l.leader, l), at_leader);
+  for (const auto& [producer, records] : open) {
+    if (open_at_leader.contains(producer)) continue;
+    w.violated("replicas agree on transactions", "record " + std::to_string(records.front()) + " of log " +
+                                                     std::to_string(l.number) + " is in an open transaction on node " +
+                                                     std::to_string(n.id().value()) + ", but not on the leader");
+  }
+}
+
 void look_at_replica(world& w, sim_node& n, const led_log& l) {
   // After a power cut there is more on the disk than what counts, until it is checked.
   if (n.find_log(l.topic, partition_id{l.partition}) == nullptr) return;
@@ -122,6 +159,7 @@ void look_at_replica(world& w, sim_node& n, const led_log& l) {
   for_each_record(w, l, whole_log_on(w, n, l),
                   [&](offset at, std::uint64_t record) { found.records.emplace_back(at, record); });
   w.facts().add(found);
+  look_at_transactions(w, n, l);
 }
 
 }  // namespace

@@ -174,7 +174,19 @@ class short_time final : public mistake {
 };
 
 constexpr std::string_view of_records = "retention.ms";
-constexpr std::string_view of_tombstones = "delete.retention.ms";
+
+// Leaders do not report that compaction has removed tombstones and markers.
+class hidden_removals final : public mistake {
+ public:
+  frame_ptr answered(sim_node&, const frame_ptr& request, frame_ptr frame) override {
+    return changed_answer<protocol::fetch_request, protocol::fetch_response>(
+        request, std::move(frame), [](const auto&, protocol::fetch_response& response) {
+          for (auto& topic : response.responses) {
+            for (auto& partition : topic.partitions) partition.unknown_tags = {};
+          }
+        });
+  }
+};
 
 template <class Mistake>
 std::unique_ptr<mistake> made_replica_mistake() {
@@ -197,8 +209,10 @@ constexpr plant replica_plants[] = {
     {"delete-all-records", "who deletes some records deletes all", "recreated", made_replica_mistake<wide_deletion>},
     {"short-retention", "records go by time sooner than their topic says", "retention",
      made_replica_mistake<short_time<of_records>>},
-    {"short-tombstones", "tombstones go before every replica has them", "recreated-compacted",
-     made_replica_mistake<short_time<of_tombstones>>},
+    {"hide-removed-tombstones", "a replica that missed a tombstone keeps the deleted key", "absent-tombstones",
+     made_replica_mistake<hidden_removals>},
+    {"hide-removed-markers", "a replica that missed a marker keeps its transaction open", "absent-markers",
+     made_replica_mistake<hidden_removals>},
 };
 
 }  // namespace

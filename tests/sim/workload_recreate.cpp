@@ -61,7 +61,7 @@ class recreated_name {
     if (is_compacted()) {
       set("cleanup.policy", "compact");
       set("min.cleanable.dirty.ratio", "0.01");
-      set("delete.retention.ms", "2500");  // longer than nodes are away, who else keep what it deleted
+      set("delete.retention.ms", "300");  // shorter than most outages
     }
     if (world_.store() != nullptr) {
       set("remote.storage.enable", "true");

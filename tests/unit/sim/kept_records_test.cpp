@@ -56,6 +56,18 @@ TEST_F(compaction_checkers, accept_the_newest_with_or_without_tombstones) {
   EXPECT_EQ(broken(), only{});
 }
 
+TEST_F(compaction_checkers, find_a_transaction_with_another_outcome_on_one_replica) {
+  kept(7, 7);
+  facts.add(records_in_transaction{1, 20, 1});
+  facts.add(records_in_transaction{2, 21, 1});
+  facts.add(transaction_ended{1, transaction_fate::committed});
+  facts.add(transaction_ended{2, transaction_fate::aborted});
+  facts.add(replica_transactions{1, 0, {20}, {21}});
+  EXPECT_EQ(rules, only{});
+  facts.add(replica_transactions{2, 0, {21}, {20}});
+  EXPECT_EQ(broken(), only(2, "replicas agree on transactions"));
+}
+
 TEST_F(compaction_checkers, find_a_key_that_is_gone) {
   kept(8, 8);
   EXPECT_EQ(broken(), lost_the_newest);
