@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "jackdaw/link/fetch_state.hpp"
+#include "jackdaw/protocol/removal_mark.hpp"
 
 namespace jackdaw::link {
 namespace {
@@ -46,6 +47,13 @@ std::optional<mirror_stop> missed_deletions(const mirror_source& source, duratio
                      fmt::format("the link lagged by more than delete.retention.ms, so the source may have removed "
                                  "tombstones or transaction markers after offset {}",
                                  mirror_end.value() - 1)};
+}
+
+mirror_stop missed_removals(offset mirror_end, offset removed_end) {
+  return {mirror_state::source_expired,
+          fmt::format("the source removed tombstones or transaction markers between offsets {} and {} before they "
+                      "were copied; the link lagged by more than delete.retention.ms",
+                      mirror_end.value(), removed_end.value() - 1)};
 }
 
 }  // namespace
@@ -133,6 +141,13 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
     usable.problem = "the source returned an incomplete batch";
   if (usable.has_gap && mirror.log_end > mirror.log_start)
     usable.stop = missed_deletions(topics_.at(key.topic).source, p.lag.lag(now), mirror.log_end);
+  // Only a Jackdaw source reports its removals. Those that a first copy meets concern records that it never received.
+  const offset removed_end = protocol::removal_mark::from(data.unknown_tags).end;
+  if (removed_end <= mirror.log_end || mirror.log_end == mirror.log_start) {
+    p.has_passed_removals = removed_end <= mirror.log_end;
+  } else if (p.has_passed_removals) {
+    usable.stop = missed_removals(mirror.log_end, removed_end);
+  }
   if (usable.stop) out.stops.emplace(key.topic, in_partition(key.partition, *usable.stop));
   if (usable.stop || !usable.problem.empty())
     return fail(key, p, usable.stop ? usable.stop->detail : usable.problem, now);

@@ -41,7 +41,10 @@ void fetch_state::add(const mirror_key& key, const mirror_source& source, time_p
   if (!source.id.is_zero()) by_source_id_[source.id] = key.topic;
   auto& p = t.partitions.try_emplace(key.partition, now).first->second;
   // An operator who resumes a stopped mirror accepts what it missed until now.
-  if (std::exchange(p.was_stopped, source.is_stopped) && !source.is_stopped) p.lag = fetch_lag(now);
+  if (std::exchange(p.was_stopped, source.is_stopped) && !source.is_stopped) {
+    p.lag = fetch_lag(now);
+    p.has_passed_removals = false;
+  }
   if (!source.is_active) {
     p.source = {};
     p.error.clear();

@@ -55,7 +55,8 @@ offset handed_over_high_watermark(disk& d, const std::string& directory) {
 
 // ---- handing over
 
-log_handover::log_handover(const partition_log& from, offset high_watermark) : epochs_(from.epochs().encode()) {
+log_handover::log_handover(const partition_log& from, offset high_watermark)
+    : epochs_(from.epochs().encode()), removals_(removals(from)) {
   const auto* s = log_upkeep::state_of(from);
   // The copy is synced up to its end, so that is its recovery point.
   const handed_over handed{from.log_start_offset(), from.log_end_offset(), high_watermark,
@@ -66,6 +67,9 @@ log_handover::log_handover(const partition_log& from, offset high_watermark) : e
 }
 
 result<void> log_handover::put_into(disk& d, const std::string& directory) const {
+  if (removals_ != removal_checkpoint{}) {
+    if (auto put = removals_.write(d, directory); !put) return put;
+  }
   if (producers_) {
     if (auto put = replace_file(d, directory + snapshot_name_, *producers_, false); !put) return put;
   }
@@ -121,6 +125,7 @@ void log_upkeep::inherit(partition_log& copy, partition_log& log) {
     s.producers.segment_begins(s.last().base());
     s.producers.synced_to(copy.recovery_point_);
     s.cleaned_to = log.state_->cleaned_to;
+    s.removals = log.state_->removals;
     for (segment& copied : s.segments) copied.forget_first_arrival();
   }
   if (copy.log_start_ < log.log_start_) copy.start_moved(log.log_start_);

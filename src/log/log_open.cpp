@@ -167,6 +167,22 @@ result<void> log_opener::load_epochs() {
   return {};
 }
 
+// Kafka and earlier releases compact without the checkpoint, so anything in their cleaned range may have been removed.
+result<void> log_opener::load_removals() {
+  auto& s = state();
+  s.removals.mark = {s.cleaned_to, s.cleaned_to.value()};
+  if (!content.has_removal_checkpoint) return {};
+  const auto stored = removal_checkpoint::read(d, log.directory_);
+  if (stored) {
+    s.removals = *stored;
+    return {};
+  }
+  if (stored.error().code == errc::io) return stored.error();
+  say("ignored the corrupt removal-checkpoint");
+  s.removals.mark = {s.last().base(), options.now.value};
+  return {};
+}
+
 result<void> log_opener::find_segments() {
   log.state_ = std::make_unique<partition_log::state>();
   auto& s = state();
@@ -265,6 +281,7 @@ result<void> log_opener::finish_opening() {
   log.log_end_ = s.last().end();
   set_start_offsets();
   s.cleaned_to = std::min(s.cleaned_to, log.log_end_);
+  if (auto loaded = load_removals(); !loaded) return loaded;
   log.size_bytes_ = 0;
   for (const auto& one : s.segments) log.size_bytes_ += one.size_bytes();
   s.tail.restart(log.log_end_ - s.last().base());

@@ -30,6 +30,7 @@ struct log_opener {
   result<void> load_tiered_marker();
   void set_start_offsets();
   result<void> load_epochs();
+  result<void> load_removals();
   result<void> find_segments();
   result<void> open_segments();
   result<void> recover_segments();

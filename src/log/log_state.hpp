@@ -10,6 +10,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/removals.hpp"
 #include "newest_batch.hpp"
 #include "producer_table.hpp"
 #include "segment.hpp"
@@ -83,6 +84,7 @@ struct partition_log::state {
   std::vector<aborted_transaction> unwritten_aborts;  // not written to .txnindex yet
   std::vector<unsynced_abort> unsynced_aborts;        // rising
   offset cleaned_to{0};                               // compacted up to here
+  removal_checkpoint removals;                        // of tombstones and markers
   std::uint32_t compactions = 0;                      // new segments that compaction has put in
   std::optional<segment_swap> swap;                   // a compacted segment that doesn't have its final name yet
   bool is_swapping = false;                           // a removal_job runs the swap

@@ -24,6 +24,9 @@ struct log_upkeep {
     JD_ASSERT(log.size_bytes_ >= before, log.size_bytes_, before, log.directory_);
     log.size_bytes_ = log.size_bytes_ - before + after;
   }
+  static result<void> ensure_state(partition_log& log, timestamp_ms now) {
+    return log.state_ ? result<void>{} : log.make_state(now);
+  }
   // Removes the file soon.
   static void delete_later(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
 

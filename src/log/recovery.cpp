@@ -31,6 +31,7 @@ void sort_name(const std::string& name, directory_content& out) {
   if (name == recovery_limit_name) out.recovery_limit = offset{0};
   if (name == sync_failed_name) out.has_failed_sync = true;
   if (name == tiered_marker_name) out.has_tiered_marker = true;
+  if (name == removal_checkpoint_name) out.has_removal_checkpoint = true;
   if (name == handed_over_name) out.has_moved = true;
   const auto base = base_of_file(name);
   if (!base) return;
@@ -50,6 +51,8 @@ void drop_orphans(directory_content& content) {
   for (const auto& name : content.indexes) {
     if (is_orphan(name)) content.leftovers.push_back(name);
   }
+  if (content.segments.empty() && content.has_removal_checkpoint)
+    content.leftovers.emplace_back(removal_checkpoint_name);
   // Producer snapshots without the records that they were made from.
   while (content.segments.empty() && !content.snapshots.empty()) {
     content.leftovers.push_back(segment_path("", content.snapshots.back(), ".snapshot").substr(1));

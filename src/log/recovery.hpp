@@ -28,6 +28,7 @@ struct directory_content {
   std::optional<offset> recovery_limit;
   bool has_failed_sync = false;
   bool has_tiered_marker = false;
+  bool has_removal_checkpoint = false;
   bool has_moved = false;  // a file `handed-over` is there
 };
 directory_content classify_files(const std::vector<directory_entry>& entries);

@@ -85,6 +85,8 @@ void partition_follower::fetched(const fetch_result& answer, time_point now) {
       if (log_.end < answer.log_start) return want(kind::restart, answer.log_start);
       if (answer.log_end.value() >= 0 && answer.log_end < log_.end) return want(kind::cut, answer.log_end);
       return pause(now);
+    case outcome::missed_removals:
+      return answer.log_start.value() < 0 ? pause(now) : want(kind::restart, answer.log_start);
     case outcome::tiered:
       if (answer.local_start <= wanted_.at || answer.local_start < answer.log_start) return pause(now);
       leaders_start_ = std::max(leaders_start_, answer.log_start);

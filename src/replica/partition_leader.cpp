@@ -60,6 +60,7 @@ bool partition_leader::fetched(broker_id follower, offset fetch_offset, time_poi
   } else if (f->end != no_offset && fetch_offset >= f->leader_end_then) {
     f->caught_up_at = std::max(f->caught_up_at, f->fetched_at);
   }
+  if (f->end != fetch_offset) f->moved_at = now;
   f->end = fetch_offset;
   f->epoch = epoch;
   f->leader_end_then = log_end_;
@@ -213,6 +214,15 @@ offset partition_leader::low_watermark(offset own_start) const noexcept {
     if (f.in_isr || f.proposed) lowest = std::min(lowest, f.log_start);
   }
   return lowest;
+}
+
+std::optional<offset> partition_leader::slowest_active_end(time_point now, duration timeout) const noexcept {
+  std::optional<offset> slowest;
+  for (const follower_state& f : followers_) {
+    if (f.end == no_offset || now - std::max(f.moved_at, f.caught_up_at) > timeout) continue;
+    slowest = std::min(slowest.value_or(f.end), f.end);
+  }
+  return slowest;
 }
 
 broker_epoch partition_leader::follower_epoch(broker_id follower) const noexcept {

@@ -97,6 +97,7 @@ class fetch_state {
     bool is_confirmed = false;  // that session has returned a row without an error
     bool is_backing_off = false;
     bool was_stopped = false;
+    bool has_passed_removals = false;  // a response showed no removed tombstone or marker ahead of the mirror
     std::optional<time_point> due;
     duration backoff{};
     offset source_start{0};

@@ -93,6 +93,7 @@ struct compaction_limits {
   std::uint64_t map_bytes = 128 << 20;  // memory for keys: with more of them than fit, several cleanings follow
   double load_factor = 0.9;
   std::uint64_t secret[2] = {0, 0};  // random: how keys are told apart
+  offset removal_limit{INT64_MAX};   // tombstones and markers at or above it are kept, whatever their delete horizon
 };
 
 class compaction_job {
@@ -120,6 +121,9 @@ class compaction_job {
   // damaged; errc::not_found when the log has changed meanwhile; errc::too_large when not even one batch's keys fit
   // into the memory. After an error: clear().
   result<step> run(disk& d, std::uint64_t bytes_max);
+  // The offset after the last tombstone or marker that the new segment lacks; 0 if it has them all. The removal
+  // checkpoint (removals.hpp) must cover it before put_into().
+  offset removed_end() const noexcept;
   // Puts the new segment in place of the old ones, whose readers may go on. False if the log has changed in a way that
   // this job doesn't know.
   bool put_into(partition_log& log);

@@ -17,6 +17,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/log/disk.hpp"
+#include "jackdaw/log/removals.hpp"
 
 namespace jackdaw::log {
 
@@ -31,6 +32,7 @@ class log_handover {
  private:
   std::string offsets_;
   std::string epochs_;
+  removal_checkpoint removals_;
   std::string snapshot_name_;
   std::optional<std::vector<std::byte>> producers_;  // nothing: the log has no files
 };

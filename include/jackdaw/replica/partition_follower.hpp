@@ -5,6 +5,7 @@
 //   fetching --records--> appending --appended--> fetching
 //      |  |--parted from the leader's log--> cutting --cut--> fetching
 //      |  |--begins below the leader's log--> restarting --cut--> fetching
+//      |  |--missed removed tombstones or markers--> restarting --cut--> fetching
 //      |  |--ends below the leader's local log--> restarting with state from tiered storage --cut--> fetching
 //      |  '--error--> pausing --time--> fetching
 //      '--the leader knows another epoch--> waiting for the cluster's state: a new follower takes over
@@ -53,12 +54,13 @@ struct follower_step {
 // A leader's answer to a fetch.
 struct fetch_result {
   enum class outcome : std::uint8_t {
-    records,       // perhaps none
-    diverged,      // the logs part: see diverged_at
-    out_of_range,  // the leader's log doesn't hold the offset
-    tiered,        // the offset is only in tiered storage
-    other_epoch,   // the leader or this follower doesn't know the newest epoch yet
-    failed,        // no answer, or another error
+    records,          // perhaps none
+    diverged,         // the logs part: see diverged_at
+    out_of_range,     // the leader's log doesn't hold the offset
+    tiered,           // the offset is only in tiered storage
+    missed_removals,  // the leader has removed tombstones or markers that this log needs
+    other_epoch,      // the leader or this follower doesn't know the newest epoch yet
+    failed,           // no answer, or another error
   };
   outcome what = outcome::records;
   offset records_end = no_offset;  // behind the last one; -1: none came

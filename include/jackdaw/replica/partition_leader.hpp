@@ -100,6 +100,8 @@ class partition_leader {
   bool is_in_sync(broker_id follower) const noexcept;
   // The lowest log start among the replicas in sync, with this broker's at `own_start`; -1 while one isn't known.
   offset low_watermark(offset own_start) const noexcept;
+  // The lowest log end offset among the followers that have made progress, or had every record, within `timeout`.
+  std::optional<offset> slowest_active_end(time_point now, duration timeout) const noexcept;
   // Whether the follower asks for records that it got some time ago: perhaps it couldn't append them. Called before
   // fetched().
   bool asks_again(broker_id follower, offset fetch_offset, time_point now) const noexcept;
@@ -117,6 +119,7 @@ class partition_leader {
     offset log_start = no_offset;
     offset leader_end_then;  // the leader's end at its last fetch
     time_point fetched_at{};
+    time_point moved_at{};  // when `end` last changed
     // The last time when the follower had all of the leader's records.
     time_point caught_up_at{};
   };

@@ -33,6 +33,11 @@ bool fetch_operation::leave_out(const read_item& item, fetch_session::entry& sen
   return incremental_ && !changed;
 }
 
+bool fetch_operation::wants_removal_marks() const {
+  const auto* from = r_->client();
+  return is_replica() || (from != nullptr && from->software_name == "jackdaw");  // a cluster link
+}
+
 void fetch_operation::add_row(read_item& item) {
   const bool by_id = r_->version() >= 13;
   auto& topics = answer_.responses;
@@ -52,6 +57,8 @@ void fetch_operation::add_row(read_item& item) {
   row.diverging_epoch.epoch = item.diverging_epoch;
   row.diverging_epoch.end_offset = item.diverging_end_offset;
   row.preferred_read_replica = item.preferred_replica.value();
+  if (item.error == error_code::none && item.target.fetch_offset < item.removals.end && wants_removal_marks())
+    row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
   row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
     auto& aborted = row.aborted_transactions.emplace();

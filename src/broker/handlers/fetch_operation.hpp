@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <forward_list>
 #include <memory>
 #include <vector>
 
@@ -75,6 +76,7 @@ class fetch_operation {
   static bool is_news(const read_item& item, const fetch_session::entry& sent);
   bool leave_out(const read_item& item, fetch_session::entry& sent) const;
   void add_row(read_item& item);
+  bool wants_removal_marks() const;
   void finish_fetch();  // destroys *this
 
   std::uint64_t id_;
@@ -82,7 +84,8 @@ class fetch_operation {
   std::uint32_t truncate_at_ = UINT32_MAX;  // for an oversized first batch
   protocol::fetch_request request_;
   protocol::fetch_response answer_;
-  std::vector<file_slice> slices_;  // in the order of the answer's rows
+  std::vector<file_slice> slices_;                            // in the order of the answer's rows
+  std::forward_list<protocol::removal_mark::encoded> marks_;  // the response has views of them
   std::shared_ptr<fetch_session> session_;
   bool incremental_ = false;  // the answer names only what changed
   std::vector<read_item> items_;

@@ -248,13 +248,14 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   // An answer that comes while the log can't be used is dropped: the leader is asked again when it can.
   if (must_wait(*p, *f)) return stop_fetching(*p, *f);
   f->core.log_start_moved(p->log->log_start_offset());
-  const auto result = to_result(*p, answer);
+  auto result = to_result(*p, answer);
   if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) {
     shard_.log(log_level::error,
                fmt::format("Invalid replica fetch response: the records do not continue the log (leader={} "
                            "partition={} log_end_offset={})",
                            f->leader.value(), log::directory_name(p->name), p->log->log_end_offset().value()));
   }
+  if (result.what == fetch_outcome::records) result.what = check_removals(*p, *f, answer);
   f->core.fetched(result, shard_.now.steady);
   if (f->core.wants_append()) {
     static_cast<void>(f->core.next(shard_.now.steady));

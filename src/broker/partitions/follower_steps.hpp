@@ -20,6 +20,7 @@
 #include "file_budget.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/log/jobs.hpp"
+#include "jackdaw/log/removals.hpp"
 #include "partition_progress.hpp"
 #include "partition_table.hpp"
 #include "replica_fetchers.hpp"
@@ -88,6 +89,8 @@ class follower_steps {
   void on_fetched(const fetched_partition& fetched);
   replica::fetch_result to_result(const hosted_partition& p, const row& answer) const;
   bool skips_uploaded(const hosted_partition& p, offset leader_start) const;
+  replica::fetch_result::outcome check_removals(hosted_partition& p, const following& f, const row& response);
+  task<> store_removals(hosted_partition* p, std::uint64_t role, log::removal_checkpoint next);
   void step(hosted_partition& p, following& f);
   void append(hosted_partition& p, following& f, mutable_bytes records);
   void resume_at(hosted_partition& p, following& f, time_point until);

@@ -134,6 +134,7 @@ struct hosted_partition {
   bool is_damaged = false;     // the log lacks records, or takes none, and the controller doesn't know yet
   bool lacks_records = false;  // is_damaged is set because the log lacks records
   bool is_unwritable = false;  // its disk refuses writes: other replicas lead and are in sync instead, if there are any
+  bool is_storing_removals = false;  // a worker is writing the log's removal checkpoint
   std::optional<offset> damaged_at;  // of a batch that isn't what was written: to be copied again from a sound replica
   offset odd_from = no_offset;       // where it is only another one than most replicas have: see log::truncation_job
   // Appends wait: the log is about to switch to another data directory, or an earlier batch is being checked.

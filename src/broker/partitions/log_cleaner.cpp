@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
+#include "jackdaw/log/removals.hpp"
 #include "log_mover.hpp"
 
 namespace jackdaw::broker {
@@ -12,6 +13,8 @@ namespace {
 
 // How much a worker compacts at a time: a few milliseconds of work, so that other jobs of its class come in between.
 constexpr std::uint64_t piece_bytes = 8 << 20;
+
+constexpr offset nothing_removed{0};
 
 // Up to this number all logs are looked at.
 constexpr std::size_t few_logs = 1000;
@@ -93,13 +96,25 @@ task<log_cleaner::choice> log_cleaner::choose() {
 
 // ---- cleaning
 
-log::compaction_limits log_cleaner::limits() {
+// A follower that misses a removal must copy the log again, so the leader waits for those that make progress. Any
+// removal would invalidate a copy that has not yet passed the earlier ones.
+offset log_cleaner::removal_limit(const hosted_partition& p) const {
+  const auto* l = p.as_leading();
+  const auto timeout = duration_of_ms(
+      std::max<std::int64_t>(p.log->config().delete_retention_ms, shard_.config().replica_lag_time_max_ms));
+  const auto slowest = l != nullptr ? l->core.slowest_active_end(shard_.now.steady, timeout) : std::nullopt;
+  if (!slowest) return offset{INT64_MAX};
+  return *slowest < log::removals(*p.log).mark.end ? offset{0} : *slowest;
+}
+
+log::compaction_limits log_cleaner::limits(const hosted_partition& p) {
   const auto& settings = shard_.dynamic.cleaner;
   log::compaction_limits made;
   made.map_bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0)) /
                    static_cast<std::uint64_t>(std::max(cleaner_threads(settings), 1));
   made.load_factor = settings.io_buffer_load_factor;
   for (auto& word : made.secret) word = shard_.random.next();
+  made.removal_limit = removal_limit(p);
   return made;
 }
 
@@ -111,7 +126,7 @@ task<bool> log_cleaner::clean_one() {
   // While a worker read other logs, this one may have been cut, or taken by another cleaning.
   if (!chosen.lease->is_uncut() || !may_clean(*lease)) co_return false;
   const auto key = lease->key();
-  auto job = log::compaction_job::prepare(*lease->log, chosen.range, limits(), shard_.now.wall);
+  auto job = log::compaction_job::prepare(*lease->log, chosen.range, limits(*lease), shard_.now.wall);
   cleanings_.insert(key);
   const bool is_cleaned = co_await compact(&lease, &job);
   if (is_cleaned) record_success(*lease, job);
@@ -131,10 +146,13 @@ task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job
     if (is_closed_ || !lease->is_uncut() || !(*lease)->log->config().cleanup_compact) break;
     auto& p = **lease;
     if (!next) record_failure(p, next.error());
-    if (!next || *next == step::done) co_return next.has_value();
+    if (!next) break;
+    // Without a checkpoint, the next process would assume removals in the whole cleaned range.
+    if (*next == step::done) co_return co_await store_removals(lease, nothing_removed);
     if (*next == step::segment_ready) {
       // Readers get the new segment at once. The next segment waits until the directory has this one, too.
-      if (mover_.find(p) || !job->put_into(*p.log)) break;
+      const bool is_stored = co_await store_removals(lease, job->removed_end());
+      if (!is_stored || mover_.find(p) || !job->put_into(*p.log)) break;
       co_await housekeeping_.settle(p.key());
       if (is_closed_ || !lease->is_uncut() || log::has_unplaced_segment(*p.log)) break;
     }
@@ -145,6 +163,30 @@ task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job
     if (time >= std::chrono::milliseconds(1)) co_await lease->pause(shard_, time);
   }
   co_return false;
+}
+
+// The caller must put the new segment into the log without waiting again: no follower may read the old segments under
+// the new mark.
+task<bool> log_cleaner::store_removals(const log_lease* lease, offset removed_end) {
+  auto& p = **lease;
+  const auto before = log::removals(*p.log);
+  if (removed_end == nothing_removed && before.is_stored) co_return true;
+  if (p.is_storing_removals || removed_end > removal_limit(p)) co_return false;
+  auto next = before;
+  next.is_stored = true;
+  if (removed_end != nothing_removed)
+    next.mark = {std::max(before.mark.end, removed_end), static_cast<std::int64_t>(shard_.random.next())};
+  const auto key = p.key();
+  const std::string directory = p.log->directory();
+  auto& disk = shard_.disk();
+  p.is_storing_removals = true;
+  const auto stored = co_await on_worker(shard_, work_class::upkeep, [&] { return next.write(disk, directory); });
+  if (auto* still = table_.find(key)) still->is_storing_removals = false;
+  if (is_closed_ || !lease->is_uncut()) co_return false;
+  if (!stored) record_failure(p, stored.error());
+  if (!stored || log::removals(*p.log) != before || removed_end > removal_limit(p)) co_return false;
+  log::set_removals(*p.log, next);
+  co_return true;
 }
 
 void log_cleaner::close() {

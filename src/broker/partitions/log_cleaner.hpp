@@ -60,7 +60,9 @@ class log_cleaner {
   void consider(hosted_partition& p, const log::cleanable_range& range, choice& best) const;
   task<choice> choose();
   task<bool> compact(const log_lease* lease, log::compaction_job* job);
-  log::compaction_limits limits();
+  task<bool> store_removals(const log_lease* lease, offset removed_end);
+  offset removal_limit(const hosted_partition& p) const;
+  log::compaction_limits limits(const hosted_partition& p);
 
   void record_success(hosted_partition& p, log::compaction_job& job);
   void record_failure(hosted_partition& p, const error& why);

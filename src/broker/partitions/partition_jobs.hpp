@@ -17,6 +17,7 @@
 #include "jackdaw/log/batch_check.hpp"
 #include "jackdaw/log/producers.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
+#include "jackdaw/protocol/removal_mark.hpp"
 #include "marker_fence.hpp"
 
 namespace jackdaw::broker {
@@ -108,6 +109,7 @@ struct read_item {
   // Where the reader's log and this one part (KIP-595); -1: they don't.
   leader_epoch diverging_epoch;
   offset diverging_end_offset{-1};
+  protocol::removal_mark removals;                // of the log that `records` were read from
   file_slice records;                             // size 0: nothing to read
   offset records_end{-1};                         // as log::read_slice::end
   std::vector<log::aborted_transaction> aborted;  // that a reader of committed records must leave out of them

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/removals.hpp"
+
 namespace jackdaw::broker {
 
 using protocol::error_code;
@@ -156,6 +158,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
   item.remote = remote_status::none;
   item.aborted.clear();
   item.preferred_replica = broker_id{-1};
+  item.removals = log::removals(*p.log).mark;
   item.error = admit(p, item.target, job);
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset from = local_read_offset(p, item);
@@ -254,8 +257,9 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
   // Local retention has deleted the segment, perhaps with its transaction index. The next read is remote.
   const bool has_moved =
       may_read && read.from < p->log->local_log_start_offset() && read.from >= p->log->log_start_offset();
-  const bool is_current =
-      may_read && !has_moved && !p->log->is_truncating() && p->log->truncations() == read.truncations;
+  const bool is_current = may_read && !has_moved && !p->log->is_truncating() &&
+                          p->log->truncations() == read.truncations &&
+                          (!job.reader.is_replica() || log::removals(*p->log).mark == item.removals);
   const auto limit = item.available_bytes;
   if (read.read.records || !is_current) {
     item.available_bytes = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/removals.hpp"
 #include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
@@ -138,6 +139,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
     p.role.emplace<leading>(leading{std::move(core)});
   }
   p.epoch = state.leader_epoch;
+  log::limit_removals(*p.log, start.log_end);
   begin_epoch(p);
   p.log->high_watermark_moved(p.high_watermark());
   if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);

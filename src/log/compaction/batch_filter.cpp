@@ -26,10 +26,13 @@ void append(std::vector<std::byte>& to, bytes_view bytes) { to.insert(to.end(), 
 
 }  // namespace
 
-bool batch_filter::stays(const batch_view& batch, const plain_record& record, const key_hash& key) const noexcept {
-  if (!record.has_key || (!record.has_value && is_over(batch))) return false;
+bool batch_filter::stays(const batch_view& batch, const plain_record& record, const key_hash& key) noexcept {
+  if (!record.has_key) return false;
   const auto newest = newest_.find(key);
-  return !newest || batch.at_delta(record.offset_delta) >= *newest;
+  if (newest && batch.at_delta(record.offset_delta) < *newest) return false;
+  if (record.has_value || !is_over(batch)) return true;
+  removed_end_ = batch.next_offset();
+  return false;
 }
 
 result<batch_filter::survivors> batch_filter::sift(const batch_view& batch, bytes_view records) {
@@ -80,7 +83,11 @@ result<batch_fate> batch_filter::clean(const batch_view& batch, bool must_stay) 
 
 result<batch_fate> batch_filter::retire(const batch_view& marker, bool must_stay) {
   if (marker.record_count() == 0) return must_stay ? batch_fate::stays : batch_fate::goes;
-  if (marker.has_delete_horizon()) return is_over(marker) && !must_stay ? batch_fate::goes : batch_fate::stays;
+  if (marker.has_delete_horizon()) {
+    if (must_stay || !is_over(marker)) return batch_fate::stays;
+    removed_end_ = marker.next_offset();
+    return batch_fate::goes;
+  }
   const auto records = unpacker_.open(marker);
   if (!records) return records.error();
   const std::int64_t delta = batch_view::wrapping_subtract(marker.max_timestamp().value, marker.base_timestamp().value);

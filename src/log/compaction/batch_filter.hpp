@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
@@ -23,10 +24,14 @@ class batch_filter {
   using batch_view = protocol::batch_view;
 
   // `newest` outlives it. Tombstones and markers that a compaction meets for the first time stay until
-  // `delete_retention_ms` after `now`.
-  batch_filter(const offset_map& newest, const key_hash& secret, timestamp_ms now,
-               std::int64_t delete_retention_ms) noexcept
-      : newest_(newest), secret_(secret), now_(now), horizon_(add_ms(now, delete_retention_ms)) {}
+  // `delete_retention_ms` after `now`. Those at or above `removal_limit` stay in any case.
+  batch_filter(const offset_map& newest, const key_hash& secret, timestamp_ms now, std::int64_t delete_retention_ms,
+               offset removal_limit) noexcept
+      : newest_(newest),
+        secret_(secret),
+        now_(now),
+        horizon_(add_ms(now, delete_retention_ms)),
+        removal_limit_(removal_limit) {}
 
   // In all of these a batch that `must_stay` is left without records rather than not at all. errc::corrupt for records
   // that can't be read.
@@ -41,6 +46,8 @@ class batch_filter {
 
   // The changed batch, until the next call.
   bytes_view changed() const noexcept { return changed_; }
+  // The offset after the last batch that lost a tombstone or marker since the previous call; 0 if there is none.
+  offset take_removed_end() noexcept { return std::exchange(removed_end_, offset{0}); }
 
  private:
   // The records that stay, and what the header says of them.
@@ -53,9 +60,9 @@ class batch_filter {
   };
 
   bool is_over(const batch_view& batch) const noexcept {
-    return batch.has_delete_horizon() && batch.base_timestamp() <= now_;
+    return batch.has_delete_horizon() && batch.base_timestamp() <= now_ && batch.next_offset() <= removal_limit_;
   }
-  bool stays(const batch_view& batch, const plain_record& record, const key_hash& key) const noexcept;
+  bool stays(const batch_view& batch, const plain_record& record, const key_hash& key) noexcept;
   result<survivors> sift(const batch_view& batch, bytes_view records);
   result<batch_fate> rewrite(const batch_view& batch, const survivors& left, bool sets_horizon);
   bytes_view count_from(std::int64_t earlier_by_ms, bytes_view records);
@@ -65,6 +72,8 @@ class batch_filter {
   key_hash secret_;
   timestamp_ms now_;
   timestamp_ms horizon_;
+  offset removal_limit_;
+  offset removed_end_{0};
   batch_unpacker unpacker_;
   protocol::compressor pack_;
   std::vector<std::byte> kept_;

@@ -49,6 +49,8 @@ result<compaction_job::step> compaction_job::run(disk& d, std::uint64_t bytes_ma
   return round_->run_slice(d, bytes_max);
 }
 
+offset compaction_job::removed_end() const noexcept { return round_->removed_end; }
+
 bool compaction_job::put_into(partition_log& log) {
   round& r = *round_;
   JD_ASSERT(r.ready && !r.replaced.empty(), r.directory);

@@ -40,7 +40,7 @@ result<void> compaction_job::round::read_aborted(disk& d) {
 
 void compaction_job::round::begin_rewriting() {
   done.keys = keys.map().size();
-  filter = std::make_unique<batch_filter>(keys.map(), keys.secret(), now, config->delete_retention_ms);
+  filter = std::make_unique<batch_filter>(keys.map(), keys.secret(), now, config->delete_retention_ms, removal_limit);
   judge = std::make_unique<retention_filter>(*filter, transactions, last_of_producers, keys.end());
   while (!sources.empty() && sources.back().base() >= keys.end()) sources.pop_back();
 }
@@ -82,6 +82,7 @@ std::size_t compaction_job::round::group_from(disk& d, std::size_t first) const 
 }
 
 void compaction_job::round::take_rewritten() {
+  removed_end = filter->take_removed_end();
   if (rewrite->has_changed()) {
     ready = rewrite->take();
     replaced.assign(rewrite->sources().begin(), rewrite->sources().end());

@@ -16,7 +16,8 @@ namespace jackdaw::log {
 struct compaction_job::round {
   using batches_of_producers = std::unordered_map<producer_id, producer_last>;
 
-  round(offset from, offset to, const compaction_limits& limits) : keys(from, to, limits) {}
+  round(offset from, offset to, const compaction_limits& limits)
+      : removal_limit(limits.removal_limit), keys(from, to, limits) {}
 
   // ---- of the log
   std::string directory;
@@ -29,6 +30,7 @@ struct compaction_job::round {
   batches_of_producers last_of_producers;
 
   // ---- of the cleaning
+  offset removal_limit;
   newest_keys keys;
   bool has_aborted = false;
   cleaned_transactions transactions;
@@ -38,6 +40,7 @@ struct compaction_job::round {
   std::unique_ptr<segment_rewrite> rewrite;
   std::optional<segment> ready;      // the new segment, to be put into the log
   std::vector<segment> replaced;     // the segments that it replaces
+  offset removed_end{0};             // of the new segment
   std::optional<offset> unfinished;  // base of a new segment that isn't in the log yet
   totals done;
 

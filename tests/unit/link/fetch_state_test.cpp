@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "jackdaw/protocol/removal_mark.hpp"
 #include "support/test_batch.hpp"
 
 namespace jackdaw::link::fetch_state_test {
@@ -174,6 +175,19 @@ TEST_F(link_fetching, a_gap_after_a_lag_beyond_delete_retention_stops_the_mirror
   source_has(source_id, leader_epoch{3});
   fetch();  // forgets the partition
   EXPECT_EQ(fetch().writes.size(), 1U);
+}
+
+TEST_F(link_fetching, a_removal_at_the_source_stops_a_mirror_that_had_passed_all_earlier_ones) {
+  const auto mark = protocol::removal_mark{offset{12}, 1}.encode();
+  records_ = batch_at(12, 3);
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  EXPECT_TRUE(fetch().stops.empty()) << "this may be the first copy";
+  row(15);
+  fetch();
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  const auto effects = fetch();
+  EXPECT_EQ(effects.stops.at(key.topic).state, mirror_state::source_expired);
+  EXPECT_TRUE(effects.writes.empty());
 }
 
 TEST_F(link_fetching, a_response_without_a_usable_batch_is_an_error) {

@@ -43,6 +43,18 @@ TEST(partition_follower, fetches_behind_its_end_appends_and_reports_by_the_next_
   EXPECT_EQ(f.high_watermark(), offset{10}) << "never backwards";
 }
 
+TEST(partition_follower, restarts_at_the_leaders_log_start_after_missed_removals) {
+  auto f = make(0, 20, e4, 20);
+  f.next(first_look);
+  auto missed = records(60, 90, 3);
+  missed.what = outcome::missed_removals;
+  f.fetched(missed, first_look);
+  EXPECT_EQ(f.next(first_look), (follower_step{kind::restart, offset{3}, none, {}}));
+  f.done({offset{3}, offset{3}, none});
+  EXPECT_EQ(f.high_watermark(), offset{3});
+  EXPECT_EQ(f.next(first_look), fetch_from(3, none));
+}
+
 TEST(partition_follower, cuts_what_the_leader_never_had_until_the_logs_agree) {
   auto f = make(0, 20, e4, 8);
   EXPECT_EQ(f.next(first_look), fetch_from(20, e4));

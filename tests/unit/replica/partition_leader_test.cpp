@@ -51,6 +51,18 @@ TEST(partition_leader, committed_is_what_the_slowest_of_the_isr_has) {
   EXPECT_FALSE(l.fetched(broker_id{9}, offset{2}, t0));
 }
 
+TEST(partition_leader, a_follower_is_active_only_while_it_makes_progress) {
+  auto l = make({b1, b2, b3}, {b1}, offset{100}, offset{100});
+  EXPECT_EQ(l.slowest_active_end(t0, seconds(10)), std::nullopt);
+  l.fetched(b2, offset{5}, t0);
+  l.fetched(b3, offset{20}, t0);
+  l.fetched(b2, offset{5}, t0 + seconds(9));
+  l.fetched(b3, offset{30}, t0 + seconds(9));
+  EXPECT_EQ(l.slowest_active_end(t0 + seconds(10), seconds(10)), offset{5});
+  EXPECT_EQ(l.slowest_active_end(t0 + seconds(11), seconds(10)), offset{30});
+  EXPECT_EQ(l.slowest_active_end(t0 + seconds(20), seconds(10)), std::nullopt);
+}
+
 TEST(partition_leader, the_low_watermark_is_that_of_whoever_is_in_sync) {
   auto l = make({b1, b2, b3}, {b1, b2});
   EXPECT_EQ(l.low_watermark(offset{5}), no_offset) << "b2 hasn't said";

@@ -1,0 +1,67 @@
+// Followers of a log from which compaction has removed tombstones or transaction markers (log/removals.hpp).
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "follower_steps.hpp"
+#include "jackdaw/log/removals.hpp"
+
+namespace jackdaw::broker {
+
+// Returns the outcome that replaces `records`. After `failed`, the follower fetches the same records again.
+replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& p, const following& f,
+                                                              const row& response) {
+  using outcome = replica::fetch_result::outcome;
+  const offset end = p.log->log_end_offset();
+  if (f.out.at != end) return outcome::records;  // the fetch only queried the leader's log start offset
+  auto mark = protocol::removal_mark::from(response.unknown_tags);
+  const auto* state = mark.end > end ? shard_.image->find_partition(p.topic_id, p.name.partition) : nullptr;
+  const bool is_in_sync = state != nullptr && state->isr.contains(shard_.node_id());
+  const bool is_eligible = is_in_sync || (state != nullptr && state->elr.contains(shard_.node_id()));
+  // Only committed records are compacted, so a replica that has them all missed nothing, and must keep its log.
+  if (is_eligible && end >= response.high_watermark) mark = {};
+  const auto step = log::next_copy_step(*p.log, f.leader, mark);
+  if (step == log::copy_step::append) return outcome::records;
+  if (step == log::copy_step::restart) {
+    if (is_in_sync) return outcome::failed;  // the leader is about to remove it from the ISR
+    shard_.log(log_level::warning,
+               fmt::format("Replica missed tombstones or transaction markers that compaction has removed; copying the "
+                           "log again (partition={} log_end_offset={} removed_below={} leader={})",
+                           log::directory_name(p.name), end.value(), mark.end.value(), f.leader.value()));
+    return outcome::missed_removals;
+  }
+  if (p.is_storing_removals) return outcome::failed;
+  log::removal_checkpoint next{{end, static_cast<std::int64_t>(shard_.random.next())}, {}, true};
+  if (step == log::copy_step::adopt) {
+    next.mark.end = mark.end;
+    next.source = {f.leader, mark.id};
+  }
+  tasks_.spawn(store_removals(&p, f.number, next));
+  return outcome::failed;
+}
+
+task<> follower_steps::store_removals(hosted_partition* p, std::uint64_t role, log::removal_checkpoint next) {
+  const log_lease lease(*p, lease_kind::writing);
+  const auto key = p->key();
+  files_.use(*p);
+  auto stored = log::prepare_removals(*p->log, shard_.now.wall);
+  if (stored) {
+    // Until the write succeeds, the file may have either value. This one allows no append without another write.
+    log::set_removals(*p->log, {.mark = {std::max(next.mark.end, log::removals(*p->log).mark.end), next.mark.id}});
+    p->is_storing_removals = true;
+    const std::string directory = p->log->directory();
+    auto& disk = shard_.disk();
+    stored = co_await on_worker(shard_, work_class::sync, [&] { return next.write(disk, directory); });
+    if (auto* still = table_.find(key)) still->is_storing_removals = false;
+  }
+  if (!lease) co_return;
+  if (!stored) {
+    shard_.log(p->is_unwritable ? log_level::debug : log_level::error,
+               fmt::format("Failed to write the removal checkpoint (partition={}): {}", log::directory_name(p->name),
+                           to_string(stored.error())));
+    co_return progress_.write_failed(key, p->directory, stored.error().code);
+  }
+  if (lease.is_uncut() && role_numbered(key, role) != nullptr) log::set_removals(*p->log, next);
+}
+
+}  // namespace jackdaw::broker
