@@ -86,29 +86,23 @@ target_link_libraries(jackdaw-sim PRIVATE jackdaw_sim jackdaw_options fmt::fmt)
 jackdaw_link_hot_first(jackdaw-sim)
 target_compile_definitions(jackdaw_sim PRIVATE JACKDAW_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
-# A fixed batch: each of these scenarios once in two shapes, as long as 60 seeds of one took. Thousands more: jackdaw-sim --seed 1000 --seeds 10000 --jobs 2
-foreach(shape combined apart)
-  add_test(NAME sim_${shape} COMMAND jackdaw-sim --shape ${shape} --seed 1 --seeds 41 --as-found
-    --scenario calm --scenario crashes --scenario disks --scenario networks --scenario votes
-    --scenario replicas --scenario transactions --scenario transactions-alone --scenario assigned --scenario shares --scenario compacted
-    --scenario recreated --scenario recreated-alone --scenario recreated-compacted --scenario directories
-    --scenario retention --scenario snapshots --scenario moved-back --scenario transactions-compacted --scenario differences --scenario rights
-    --scenario schemas --scenario limits
-    --scenario lost-disks --scenario first-writes --scenario metadata-disks --scenario unmounted --scenario identities --scenario last-copies --scenario lost-votes
-    --scenario moves --scenario moves-taken-back --scenario unregistered --scenario timestamps
-    --scenario short-cuts --scenario failovers --scenario firewall --scenario dns-outage --scenario addresses --scenario wide-area
-    --scenario quorum-loss --scenario balancing)
-  set_tests_properties(sim_${shape} PROPERTIES TIMEOUT 300)
+# Every scenario runs in two topologies, and the first run is repeated to check that it is deterministic. The seed
+# depends only on the name, so a new scenario does not change the other tests. `.ci/full simulator` uses fresh seeds.
+file(GLOB scenarios CONFIGURE_DEPENDS scenarios/*.txt)
+foreach(file ${scenarios})
+  get_filename_component(name ${file} NAME_WLE)
+  string(MD5 digest ${name})
+  string(SUBSTRING ${digest} 0 4 digest)
+  math(EXPR seed "0x${digest}")
+  math(EXPR next_seed "${seed} + 1")
+  add_test(NAME sim_combined_${name} COMMAND jackdaw-sim --as-found --seed ${seed} --scenario ${name} --shape combined)
+  add_test(NAME sim_apart_${name} COMMAND jackdaw-sim --once --as-found --seed ${next_seed} --scenario ${name} --shape apart)
+  set_tests_properties(sim_combined_${name} sim_apart_${name} PROPERTIES TIMEOUT 300)
 endforeach()
 
-add_test(NAME sim_tiered COMMAND jackdaw-sim --seeds 8 --as-found
-  --scenario tiered-transactions tiered-unclean tiered-lifecycle tiered-disks)
 add_test(NAME sim_tiered_retries COMMAND jackdaw-sim --once --as-found --seeds 20 --scenario tiered-retries)
 # A failed upload takes effect after a sweep has passed its offsets.
 add_test(NAME sim_late_upload COMMAND jackdaw-sim --once --as-found --seed 18 --scenario tiered-unclean)
-
-add_test(NAME sim_links COMMAND jackdaw-sim --seeds 10 --once --as-found --scenario link-migration link-failover link-truncated
-  link-expired link-recreated link-compacted link-compacted-transactions link-compacted-failover link-trimmed link-tiered)
 
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/sim/*.cpp)
 jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)

@@ -17,7 +17,7 @@ using namespace jackdaw::sim;
 
 struct arguments {
   std::uint64_t seed = 1;
-  std::size_t seeds = 1;
+  std::size_t seeds = 0;  // 0: one for each scenario
   std::size_t jobs = 1;
   std::vector<std::string> scenarios;
   std::string planted;
@@ -60,6 +60,7 @@ struct totals {
 void print_failure(const run_plan& plan, const std::string& name, const run_outcome& o) {
   fmt::print("\nseed {} of scenario {}, {}, found something:\n", plan.seed, name, name_of(plan.scenario.shape));
   for (const auto& v : o.violations) fmt::print("  at {} s: {}: {}\n", in_seconds(v.at), v.rule, v.what);
+  std::fflush(stdout);
 }
 
 void print_shortest(const run_plan& plan, const std::string& name, const run_outcome& o) {
@@ -142,7 +143,7 @@ int run_seeds(const arguments& a, const std::vector<scenario>& scenarios, std::o
   return 0;
 }
 
-int run(const arguments& a) {
+int run(arguments a) {
   const auto* planted = a.planted.empty() ? nullptr : find_plant(a.planted);
   if (!a.planted.empty() && planted == nullptr) {
     fmt::print(stderr, "there is no mistake {}: --list-plants names them\n", a.planted);
@@ -152,6 +153,7 @@ int run(const arguments& a) {
   const auto time = a.time.empty() ? std::optional<duration>() : time_of(a);
   if (!a.time.empty() && !time) return 2;
   if (!scenarios) return fmt::print(stderr, "{}\n", to_string(scenarios.error())), 2;
+  if (a.seeds == 0) a.seeds = scenarios->size();
   return run_seeds(a, *scenarios, time, planted);
 }
 
@@ -161,7 +163,7 @@ int main(int argc, char** argv) {
   arguments a;
   CLI::App app("Runs simulated clusters with faults, and looks whether they keep what they promise.");
   app.add_option("--seed", a.seed, "the first seed");
-  app.add_option("--seeds", a.seeds, "how many");
+  app.add_option("--seeds", a.seeds, "the number of seeds (default: one for each scenario)");
   app.add_option("--scenario", a.scenarios, "names or files; else all in turn, or the one that shows the mistake best");
   app.add_option("--plant", a.planted, "a mistake; the exit status is 0 only if it was caught");
   app.add_option("--jobs", a.jobs, "runs at a time");
