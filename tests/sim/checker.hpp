@@ -61,6 +61,7 @@ class checker {
   virtual void on(const topic_changed&) {}
   virtual void on(const topic_found&) {}
   virtual void on(const error_told&) {}
+  virtual void on(const sequence_rejected&) {}
   virtual void on(const right_overstepped&) {}
   virtual void on(const setting_ignored&) {}
   virtual void on(const producer_id_given&) {}

@@ -1,6 +1,9 @@
 // What ends an application's work, though nothing is wrong with what it asked for.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -17,7 +20,7 @@ bool is_among(const error_code (&codes)[N], error_code code) {
 }
 
 // Sender.canRetry() and TransactionManager.canRetry(): an idempotent producer goes on under a new epoch if a broker
-// doesn't know its last batches.
+// doesn't know its last batches. sequence_errors_are_justified checks that it had a reason.
 bool ends_producer(error_code code, bool is_idempotent) {
   constexpr error_code new_epoch[] = {error_code::duplicate_sequence_number, error_code::out_of_order_sequence_number,
                                       error_code::unknown_producer_id};
@@ -69,8 +72,37 @@ class clients_go_on final : public checker {
   }
 };
 
+// The error means that the leader lacks the producer's previous batch. Unless its last disk was destroyed, Kafka has
+// one such case: a replica that is added after DeleteRecords has a marker of the producer but none of its records, and
+// then expects sequence 0.
+class sequence_errors_are_justified final : public checker {
+ public:
+  using checker::on;
+  std::string_view rule() const override { return "a sequence error means that a batch is missing"; }
+  void on(const records_deleted& f) override { deleted_before_[f.log] = std::max(deleted_before_[f.log], f.before); }
+  void on(const records_gone& f) override {
+    auto& from = lost_from_.try_emplace(f.log, f.from).first->second;
+    from = std::min(from, f.from);
+  }
+  void on(const sequence_rejected& f) override {
+    if (f.previous == no_offset)
+      return violated(fmt::format("log {} rejected the first batch of a producer's epoch", f.log));
+    if (f.is_transactional && f.previous < deleted_before_[f.log]) return;
+    if (const auto lost = lost_from_.find(f.log); lost != lost_from_.end() && f.previous >= lost->second) return;
+    violated(fmt::format("log {} rejected the batch after the one that it had acknowledged at offset {}", f.log,
+                         f.previous.value()));
+  }
+
+ private:
+  std::map<log_number, offset> deleted_before_;
+  std::map<log_number, offset> lost_from_;
+};
+
 }  // namespace
 
-void add_error_checkers(checker_list& to) { to.push_back(std::make_unique<clients_go_on>()); }
+void add_error_checkers(checker_list& to) {
+  to.push_back(std::make_unique<clients_go_on>());
+  to.push_back(std::make_unique<sequence_errors_are_justified>());
+}
 
 }  // namespace jackdaw::sim

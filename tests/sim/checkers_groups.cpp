@@ -11,8 +11,8 @@
 namespace jackdaw::sim {
 namespace {
 
-// What is fetched was committed, and nothing newer was acknowledged before; but for commits that failed, which nobody
-// can promise not to come late.
+// A fetched offset was sent, and is no older than the last acknowledged one. A commit that failed may be stored, but
+// never after a later one.
 class committed_offsets_are_kept final : public checker {
  public:
   using checker::on;
@@ -25,10 +25,9 @@ class committed_offsets_are_kept final : public checker {
     auto& c = commits_[{f.group, f.log}];
     c.acknowledged = std::max(c.acknowledged, f.value);
   }
-  void on(const commit_failed& f) override { commits_[{f.group, f.log}].failed.insert(f.value); }
   void on(const commit_fetched& f) override {
     const auto& c = commits_[{f.group, f.log}];
-    if ((f.value >= c.acknowledged && f.value <= c.sent) || c.failed.contains(f.value)) return;
+    if (f.value >= c.acknowledged && f.value <= c.sent) return;
     violated(fmt::format("group {} has offset {} for log {}: {} was acknowledged, {} sent", f.group, f.value.value(),
                          f.log, c.acknowledged.value(), c.sent.value()));
   }
@@ -37,7 +36,6 @@ class committed_offsets_are_kept final : public checker {
   struct commits {
     offset sent = no_offset;
     offset acknowledged = no_offset;
-    std::set<offset> failed;
   };
   std::map<std::pair<std::uint32_t, log_number>, commits> commits_;
 };

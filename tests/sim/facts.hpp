@@ -133,7 +133,7 @@ struct commit_acknowledged {
   log_number log = 0;
   offset value;
 };
-// It failed, or seemed to: it may be on its way still, and come about after later ones.
+// It failed or timed out, but may have been stored.
 struct commit_failed {
   std::uint32_t group = 0;
   log_number log = 0;
@@ -299,6 +299,12 @@ enum class client_kind : std::uint8_t { idempotent_producer, plain_producer, con
 struct error_told {
   client_kind who = client_kind::plain_producer;
   protocol::error_code code = protocol::error_code::none;
+};
+// A batch got OUT_OF_ORDER_SEQUENCE_NUMBER, although all earlier batches of its producer and epoch were acknowledged.
+struct sequence_rejected {
+  log_number log = 0;
+  offset previous = no_offset;  // the last record of those batches; -1: there are none
+  bool is_transactional = false;
 };
 // Somebody did what ACLs forbid him since a while.
 struct right_overstepped {

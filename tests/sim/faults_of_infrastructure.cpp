@@ -1,4 +1,5 @@
-// Faults of real networks: short cuts, DNS outages, reused addresses, and the loss of a node for as long as it takes.
+// Faults of real networks: short cuts, firewalls, stalled connections, DNS outages, reused addresses, and the loss of a
+// node for as long as it takes.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -73,6 +74,78 @@ class short_cut final : public fault {
  private:
   option_values options_;
   duration next_{};
+};
+
+// The active controller in half of the cases, if there is one.
+host_id pick_node(world& w, random_source& random) {
+  const auto* leader = find_quorum_leader(w);
+  if (leader != nullptr && random.one_in(2)) return leader->id().value();
+  return w.nodes()[random.below(w.nodes().size())]->id().value();
+}
+
+constexpr option_rule reject_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "200ms-3s"}};
+
+// The other nodes conclude within milliseconds that the process has died. The node itself notices nothing until its
+// timeouts expire, and clients still reach it.
+class firewall_reject final : public fault {
+ public:
+  explicit firewall_reject(const option_values& o) : options_(o) {}
+  bool strike(world& w, random_source& random) override {
+    if (w.time().now() < next_ || w.nodes().size() < 2) return false;
+    const auto id = pick_node(w, random);
+    const auto lasts = options_.wait("lasts", random);
+    next_ = w.time().now() + lasts;
+    w.net().set_rejecting(id, true);
+    // The firewall also resets the other end of the node's own connections, but the node does not learn of it.
+    for (host_id other = 1; other <= w.layout().size(); ++other) {
+      if (other != id) w.net().block(id, other, true);
+    }
+    w.time().after(lasts, [&w, id] {
+      w.net().set_rejecting(id, false);
+      for (host_id other = 1; other <= w.layout().size(); ++other) w.net().block(id, other, false);
+    });
+    w.told().say(0, w.time().now(), fmt::format("node {} rejects other nodes for {} s", id, in_seconds(lasts)));
+    w.struck("firewall rejects other nodes");
+    return true;
+  }
+
+ private:
+  option_values options_;
+  duration next_{};
+};
+
+constexpr option_rule stall_options[] = {fault_every,
+                                         fault_odds,
+                                         {"lasts", option_type::wait, "500ms-5s"},
+                                         {"from", option_type::word, "nodes", "nodes clients"},
+                                         {"resets", option_type::percent, "50%"}};
+
+// Requests arrive seconds late, usually after their sender has retried on another connection.
+class stalled_connections final : public fault {
+ public:
+  explicit stalled_connections(const option_values& o) : options_(o) {}
+  bool strike(world& w, random_source& random) override {
+    const bool is_from_clients = options_.word("from") == "clients";
+    const auto from = is_from_clients ? first_client : pick_node(w, random);
+    const auto to = is_from_clients ? w.any_broker(random).value() : pick_node(w, random);
+    const auto lasts = options_.wait("lasts", random);
+    auto stalled = w.net().stall(from, to, lasts);
+    if (stalled.empty()) return false;
+    if (options_.happens("resets", random)) {
+      const auto reset_after = std::chrono::milliseconds(10 + random.below(500));
+      w.time().after(reset_after, [&w, stalled = std::move(stalled)] {
+        for (const auto& l : stalled) w.net().reset_user(*l);
+      });
+    }
+    const auto sender = is_from_clients ? std::string("clients") : fmt::format("node {}", from);
+    w.told().say(0, w.time().now(),
+                 fmt::format("connections from {} to node {} stall for {} s", sender, to, in_seconds(lasts)));
+    w.struck(is_from_clients ? "stalled connections of clients" : "stalled connections between nodes");
+    return true;
+  }
+
+ private:
+  option_values options_;
 };
 
 constexpr option_rule failover_options[] = {fault_every, fault_odds, {"within", option_type::wait, "30s"}};
@@ -174,6 +247,8 @@ std::unique_ptr<fault> make_infrastructure_fault(const option_values& o) {
 
 std::span<const fault_kind> infrastructure_faults() {
   static const fault_kind kinds[] = {{{"short_cut", short_cut_options}, make_infrastructure_fault<short_cut>},
+                                     {{"reject", reject_options}, make_infrastructure_fault<firewall_reject>},
+                                     {{"stall", stall_options}, make_infrastructure_fault<stalled_connections>},
                                      {{"failover", failover_options}, make_infrastructure_fault<failover>},
                                      {{"dns", dns_options}, make_infrastructure_fault<dns_outage>},
                                      {{"addresses", address_options}, make_infrastructure_fault<address_reuse>}};

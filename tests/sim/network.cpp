@@ -5,6 +5,13 @@
 #include <vector>
 
 namespace jackdaw::sim {
+namespace {
+
+constexpr duration retransmission_timeout_min = std::chrono::milliseconds(200);
+constexpr duration node_user_timeout = std::chrono::seconds(10);  // TCP_USER_TIMEOUT in net/peer_socket.cpp
+constexpr duration other_user_timeout = std::chrono::seconds(20);
+
+}  // namespace
 
 std::uint64_t link::take_turn() {
   slots_.emplace_back();
@@ -31,6 +38,7 @@ link_ptr network::connect(host_id from, host_id to, port p, link_user& user) {
   l->to = to;
   l->port = p;
   l->user = &user;
+  l->backs_off_ = odds.backoff_permille != 0 && random_.below(1000) < odds.backoff_permille;
   links_.emplace(l->number, l);
   const auto* server = servers_.at(to);
   if (!is_blocked(from, to) && !server->is_silent() && !server->listens(p)) break_link(*l);
@@ -59,8 +67,9 @@ duration network::draw_delay(host_id from, host_id to) {
   return delay + (is_remote(from, to) ? remote_latency : duration{}) + conditions.latency(from, to);
 }
 
+// A null frame is the user's FIN.
 void network::move(link& l, bool is_answer, frame_ptr frame) {
-  if (!l.is_open) return;
+  if (!l.is_open || (l.is_closing && !is_answer)) return;
   auto& d = is_answer ? l.back_ : l.out_;
   d.last_due = std::max(d.last_due, time_.now() + draw_delay(l.from, l.to));
   time_.at(d.last_due, [this, kept = links_.at(l.number), is_answer, frame = std::move(frame)]() mutable {
@@ -70,13 +79,15 @@ void network::move(link& l, bool is_answer, frame_ptr frame) {
 
 void network::arrive(const link_ptr& l, bool is_answer, frame_ptr frame) {
   if (!l->is_open) return;
+  if (!is_answer && is_rejected(l->from, l->to)) return break_link(*l);
   auto& d = is_answer ? l->back_ : l->out_;
   if (!can_pass(*l, is_answer) || !d.stuck.empty()) return stick(*l, is_answer, std::move(frame));
   deliver(l, is_answer, std::move(frame));
 }
 
 bool network::can_pass(const link& l, bool is_answer) const {
-  return is_answer ? !is_blocked(l.to, l.from) : !is_blocked(l.from, l.to) && !servers_.at(l.to)->is_silent();
+  if (is_answer) return !is_blocked(l.to, l.from);
+  return !is_blocked(l.from, l.to) && !servers_.at(l.to)->is_silent() && time_.now() >= l.stalled_until_;
 }
 
 void network::deliver(const link_ptr& l, bool is_answer, frame_ptr frame) {
@@ -88,7 +99,7 @@ void network::deliver(const link_ptr& l, bool is_answer, frame_ptr frame) {
 
 void network::arrive_at_server(const link_ptr& l, frame_ptr frame) {
   auto* server = servers_.at(l->to);
-  if (!server->listens(l->port)) return break_link(*l);
+  if (!frame || !server->listens(l->port)) return break_link(*l);
   trace_.note(l->to, time_.now(), "request", l->number, frame->size());
   if (!l->is_accepted) {
     l->is_accepted = true;
@@ -103,15 +114,30 @@ void network::stick(link& l, bool is_answer, frame_ptr frame) {
   auto& d = is_answer ? l.back_ : l.out_;
   d.stuck.push_back(std::move(frame));
   if (d.stuck.size() > 1) return;
+  if (l.backs_off_) {
+    const auto timeout = !is_answer && l.from < first_client ? node_user_timeout : other_user_timeout;
+    const auto backoff = retransmission_timeout_min + 2 * conditions.latency(l.from, l.to) + between(0, 50'000);
+    return retransmit(links_.at(l.number), is_answer, backoff, time_.now() + timeout);
+  }
   time_.after(between(1'000'000, 4'000'000), [this, kept = links_.at(l.number), is_answer] {
     if (!(is_answer ? kept->back_ : kept->out_).stuck.empty()) break_link(*kept);
+  });
+}
+
+void network::retransmit(const link_ptr& l, bool is_answer, duration backoff, duration deadline) {
+  time_.at(std::min(time_.now() + backoff, deadline), [this, l, is_answer, backoff, deadline] {
+    auto& d = is_answer ? l->back_ : l->out_;
+    if (!l->is_open || d.stuck.empty()) return;
+    if (time_.now() >= deadline || (!is_answer && is_rejected(l->from, l->to))) return break_link(*l);
+    if (!can_pass(*l, is_answer)) return retransmit(l, is_answer, 2 * backoff, deadline);
+    for (auto& frame : std::exchange(d.stuck, {})) deliver(l, is_answer, std::move(frame));
   });
 }
 
 // The frames stay queued until their retransmission arrives, so that later frames cannot overtake them.
 void network::flush(link& l, bool is_answer) {
   auto& d = is_answer ? l.back_ : l.out_;
-  if (!l.is_open || d.stuck.empty() || servers_.at(l.to)->is_silent()) return;
+  if (!l.is_open || l.backs_off_ || d.stuck.empty() || servers_.at(l.to)->is_silent()) return;
   time_.after(draw_delay(l.from, l.to), [this, kept = links_.at(l.number), &d, is_answer] {
     if (!can_pass(*kept, is_answer)) return;
     for (auto& frame : std::exchange(d.stuck, {})) deliver(kept, is_answer, std::move(frame));
@@ -141,7 +167,12 @@ void network::notify_server_of_close(const link_ptr& l, duration deadline) {
 
 void network::abandon(link& l, bool is_told) {
   l.user = nullptr;
-  if (!l.is_open) return;
+  if (!l.is_open || l.is_closing) return;
+  if (is_told && l.backs_off_ && l.is_accepted) {
+    move(l, false, nullptr);
+    l.is_closing = true;
+    return;
+  }
   if (is_told) return break_link(l);
   l.out_.stuck.clear();  // its machine is gone, and sends nothing again
   time_.after(between(1'000'000, 4'000'000), [this, kept = links_.at(l.number)] { break_link(*kept); });
@@ -159,8 +190,39 @@ void network::block(host_id from, host_id to, bool is_blocked) {
   }
 }
 
+void network::set_rejecting(host_id id, bool rejects) {
+  if (rejects) {
+    rejecting_.insert(id);
+  } else if (rejecting_.erase(id) != 0) {
+    flush_links_of(id);
+  }
+}
+
+std::vector<link_ptr> network::stall(host_id from, host_id to, duration lasts) {
+  std::vector<link_ptr> stalled;
+  for (const auto& [number, l] : links_) {
+    if (std::min(l->from, first_client) != from || l->to != to || !l->is_accepted || l->is_closing) continue;
+    if (!l->backs_off_ && !(l->out_.stuck.empty() && l->back_.stuck.empty())) continue;  // has no retransmission timer
+    l->backs_off_ = true;
+    l->stalled_until_ = time_.now() + lasts;
+    stalled.push_back(l);
+  }
+  return stalled;
+}
+
+void network::reset_user(link& l) {
+  auto* user = l.user;
+  if (!l.is_open || user == nullptr) return;
+  close(l);
+  user->on_closed(l, l.is_accepted);
+}
+
 void network::bring_back(host_id id) {
   away_.erase(id);
+  flush_links_of(id);
+}
+
+void network::flush_links_of(host_id id) {
   for (const auto& [number, l] : std::map(links_)) {
     if (l->from != id && l->to != id) continue;
     flush(*l, false);
@@ -170,6 +232,7 @@ void network::bring_back(host_id id) {
 
 void network::unblock_all() {
   for (const auto id : std::set(away_)) bring_back(id);
+  for (const auto id : std::set(rejecting_)) set_rejecting(id, false);
   for (const auto& [from, to] : std::set(blocked_)) block(from, to, false);
 }
 

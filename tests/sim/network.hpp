@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "infrastructure.hpp"
 #include "jackdaw/base/buffer.hpp"
@@ -68,6 +69,7 @@ class link {
   bool is_open = true;
   bool is_accepted = false;
   link_user* user = nullptr;  // null: it is gone
+  bool is_closing = false;    // the user has closed it, and its kernel still delivers what was sent
   // The server's side.
   std::uint64_t life = 0;  // which one took it
   std::uint32_t shard = 0;
@@ -93,6 +95,8 @@ class link {
   direction back_;
   std::deque<slot> slots_;
   std::uint64_t first_turn_ = 0;
+  bool backs_off_ = false;
+  duration stalled_until_{};  // requests are lost until then
 };
 
 // What a network does of itself, without anybody's fault.
@@ -102,6 +106,9 @@ struct network_odds {
   std::uint64_t late_permille = 10;
   duration late_max = std::chrono::milliseconds(20);
   std::uint64_t doubled_permille = 0;  // of frames that nobody answers
+  // Connections that retransmit with exponential backoff, as Linux does, even after close(). The others retransmit as
+  // soon as a cut ends, are reset sooner, and discard their data on close().
+  std::uint64_t backoff_permille = 0;
 };
 
 class network {
@@ -135,9 +142,17 @@ class network {
   void block(host_id from, host_id to, bool is_blocked);
   void unblock_all();
   bool is_blocked(host_id from, host_id to) const {
-    return (is_isolated_ && is_remote(from, to)) || is_away(from) || is_away(to) ||
+    return (is_isolated_ && is_remote(from, to)) || is_away(from) || is_away(to) || is_rejected(from, to) ||
            (!blocked_.empty() && blocked_.contains({from, to}));
   }
+  // A firewall on this node responds to the packets of other nodes with resets. Clients still reach the node.
+  void set_rejecting(host_id id, bool rejects);
+  bool is_rejected(host_id from, host_id to) const { return from < first_client && rejecting_.contains(to); }
+  // The established connections to a node, from another node or from `first_client` for all clients, lose their
+  // requests for a while. New connections work, as when one of several routes fails.
+  std::vector<link_ptr> stall(host_id from, host_id to, duration lasts);
+  // Only the user sees a reset, as from a proxy that still forwards what it has received.
+  void reset_user(link& l);
   // Nothing passes between this host and all others, clients included, and nobody is told.
   void take_away(host_id id) { away_.insert(id); }
   void bring_back(host_id id);
@@ -157,7 +172,9 @@ class network {
   void arrive(const link_ptr& l, bool is_answer, frame_ptr frame);
   void arrive_at_server(const link_ptr& l, frame_ptr frame);
   void stick(link& l, bool is_answer, frame_ptr frame);
+  void retransmit(const link_ptr& l, bool is_answer, duration backoff, duration deadline);
   void flush(link& l, bool is_answer);
+  void flush_links_of(host_id id);
   void deliver(const link_ptr& l, bool is_answer, frame_ptr frame);
   bool can_pass(const link& l, bool is_answer) const;
   void notify_server_of_close(const link_ptr& l, duration deadline);
@@ -173,6 +190,7 @@ class network {
   std::map<std::uint64_t, link_ptr> links_;  // open ones
   std::set<std::pair<host_id, host_id>> blocked_;
   std::set<host_id> away_;
+  std::set<host_id> rejecting_;
   std::uint64_t last_link_ = 0;
   bool is_isolated_ = false;
 };

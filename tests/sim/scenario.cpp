@@ -30,7 +30,8 @@ constexpr option_rule topic_options[] = {{"partitions", option_type::count, "1"}
 constexpr option_rule network_options[] = {{"delay", option_type::wait, "50us-400us"},
                                            {"late", option_type::percent, "1%"},
                                            {"late_max", option_type::wait, "20ms"},
-                                           {"doubled", option_type::percent, "0%"}};
+                                           {"doubled", option_type::percent, "0%"},
+                                           {"backoff", option_type::percent, "0%"}};
 
 constexpr option_rule infrastructure_options[] = {{"round_trip", option_type::wait, "0ms-300ms"},
                                                   {"handshake", option_type::count, "0-5"},
@@ -105,6 +106,7 @@ result<void> parse_network(scenario& s, const words& line) {
   s.network.late_permille = static_cast<std::uint64_t>(options->count("late")) * 10;
   s.network.late_max = duration(options->count("late_max"));
   s.network.doubled_permille = static_cast<std::uint64_t>(options->count("doubled")) * 10;
+  s.network.backoff_permille = static_cast<std::uint64_t>(options->count("backoff")) * 10;
   return {};
 }
 

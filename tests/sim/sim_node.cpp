@@ -242,7 +242,7 @@ void sim_node::take(const link_ptr& l, frame_ptr frame) {
   if (world_.planted != nullptr) frame = world_.planted->request(*this, l, std::move(frame));
   if (!frame) return;
   environment_at(shard_id{l->shard}).put([this, l, frame = std::move(frame)](broker::shard& s) mutable {
-    if (!l->is_open) return;
+    if (!l->is_open && !l->is_closing) return;  // a reset discards unread data, but a FIN does not
     const auto turn = l->take_turn();
     const auto request = world_.planted != nullptr ? frame : nullptr;
     s.handle(

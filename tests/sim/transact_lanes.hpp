@@ -15,6 +15,7 @@ namespace jackdaw::sim {
 struct sent_batch {
   std::uint64_t first = 0;
   std::vector<std::byte> bytes;
+  std::uint32_t count = 0;
   bool is_in_flight = false;
 };
 

@@ -116,14 +116,19 @@ inline void add_to(protocol::produce_request& all, protocol::produce_request one
   }
 }
 
+struct produce_result {
+  protocol::error_code code = protocol::error_code::network_exception;
+  offset base = no_offset;
+};
+
 // Of the partitions that were written to, in the order asked.
-inline std::vector<protocol::error_code> codes_in(const protocol::produce_response* r, std::size_t count) {
-  if (r == nullptr) return {count, protocol::error_code::network_exception};
-  std::vector<protocol::error_code> codes;
+inline std::vector<produce_result> results_in(const protocol::produce_response* r, std::size_t count) {
+  if (r == nullptr) return std::vector<produce_result>(count);
+  std::vector<produce_result> results;
   for (const auto& topic : r->responses) {
-    for (const auto& row : topic.partition_responses) codes.push_back(row.error_code);
+    for (const auto& row : topic.partition_responses) results.push_back({row.error_code, row.base_offset});
   }
-  return codes;
+  return results;
 }
 
 // Of the one partition that was to be added.

@@ -1,4 +1,4 @@
-// How a producer's transactions end.
+// A transactional producer's requests, and which of their errors are justified.
 #include "transactor.hpp"
 
 #include <algorithm>
@@ -7,16 +7,83 @@ namespace jackdaw::sim {
 
 using protocol::error_code;
 
+broker_id transactor::next_coordinator() {
+  if (!coordinator_ || options_.count("switches") == 100 || options_.happens("switches", random_))
+    coordinator_ = view_.any_broker();
+  return *coordinator_;
+}
+
+void transactor::init() {
+  protocol::init_producer_id_request asked;
+  asked.transactional_id = who_.id;
+  asked.transaction_timeout_ms = static_cast<std::int32_t>(options_.range("timeout").low / 1'000'000);
+  ask_coordinator<protocol::init_producer_id_response>(4, asked, [this](const auto* r) {
+    const auto code = r == nullptr ? error_code::network_exception : r->error_code;
+    tell("init", code);
+    if (ends_transaction(code))
+      world_.violated("no error ends a client",
+                      fmt::format("{} got {} for InitProducerId", who_.id, protocol::name_of(code)));
+    if (code != error_code::none) return later(&transactor::init);
+    world_.facts().add(producer_id_given{r->producer_id.value(), who_.id});
+    is_now(r->producer_id, r->producer_epoch);
+    if (who_.epoch >= worn_epoch || ++times_worn_ > 5) return begin_later();
+    use_up_epochs(world_, who_, producer_epoch{static_cast<std::int16_t>(worn_epoch.value() + random_.below(7))});
+    later(&transactor::init);
+  });
+}
+
+void transactor::send(const std::map<log_number, sent_batch*>& together) {
+  struct sent_records {
+    log_number log;
+    numbered_batch records;
+  };
+  std::vector<sent_records> sent;
+  protocol::produce_request asked;
+  for (const auto& [log, b] : together) {
+    b->is_in_flight = true;
+    sent.push_back({log, {b->first, b->count}});
+    add_to(asked, to_request(log, b->bytes));
+  }
+  const auto answered = [this, sent, t = transaction_](const std::vector<produce_result>& results) {
+    for (std::size_t i = 0; i < sent.size() && t == transaction_ && !is_ending_; ++i) {
+      const auto& [log, records] = sent[i];
+      const auto& [code, base] = results.at(i);
+      if (code == error_code::none) {
+        auto& last = last_acknowledged_[log];
+        last = std::max(last, base + (records.count - 1));
+      }
+      take_answer(log, records.first, code);
+    }
+  };
+  const auto& at = view_.of(sent[0].log);
+  if (at.leader.value() < 0) {
+    world_.time().after(std::chrono::milliseconds(1), [answered, this, count = sent.size(), round = round_] {
+      if (round == round_) answered(std::vector(count, produce_result{error_code::leader_not_available}));
+    });
+    return;
+  }
+  ask<protocol::produce_response>(
+      at.leader, how_.produce, asked,
+      [answered, count = sent.size()](const protocol::produce_response* r) { answered(results_in(r, count)); });
+}
+
+void transactor::take_answer(log_number log, std::uint64_t first, error_code code) {
+  const auto effect = lanes_.take(log, first, code);
+  if (effect == transact_lanes::effect::none) return;
+  tell(fmt::format("write to log {}", log), code);
+  if (effect == transact_lanes::effect::ends && code == error_code::out_of_order_sequence_number) {
+    const auto last = last_acknowledged_.find(log);
+    world_.facts().add(sequence_rejected{log, last == last_acknowledged_.end() ? no_offset : last->second, true});
+  }
+  if (effect == transact_lanes::effect::ends) return failed(code, nullptr);
+  if (effect == transact_lanes::effect::sends_again) send_again(log);
+  go_on();
+}
+
 void transactor::check_reason(error_code code) {
   const bool is_young = world_.time().now() - began_ < duration(options_.range("timeout").low) / 2;
-  if (!is_young || world_.time().now() < shared_until_) return;
-  // As in Kafka: a replica that is added after DeleteRecords may have a producer's marker but none of its records, and
-  // then expects sequence 0.
-  const auto deletes_records = [this](const scenario_line& line) {
-    return line.kind == "delete_records" && world_.applies_here(line);
-  };
-  if (code == error_code::out_of_order_sequence_number && std::ranges::any_of(world_.scenario().lines, deletes_records))
-    return;
+  // A checker has judged the sequence error.
+  if (!is_young || code == error_code::out_of_order_sequence_number) return;
   world_.violated("transactions aren't ended without a reason",
                   fmt::format("{} in transaction {} heard {}", who_.id, transaction_, protocol::name_of(code)));
 }
@@ -41,16 +108,17 @@ void transactor::abort() {
 
 void transactor::end() {
   attempts_ = 0;
-  send_end();
+  if (is_last_ || has_given_up_ || options_.range("holds").high == 0) return send_end();
+  world_.time().after(options_.wait("holds", random_), [this, round = round_] {
+    if (round == round_) send_end();
+  });
 }
 
 void transactor::send_end() {
-  ask<protocol::end_txn_response>(
-      view_.any_broker(), how_.end, who_.to_end(commits_), [this](const protocol::end_txn_response* r) {
+  ask_coordinator<protocol::end_txn_response>(
+      how_.end, who_.to_end(commits_), [this](const protocol::end_txn_response* r) {
         const auto code = r == nullptr ? error_code::network_exception : r->error_code;
         tell(commits_ ? "commit" : "abort", code);
-        // Where transactions share an epoch, a late EndTxn ends the next transaction, as in Kafka (KIP-890).
-        if (r == nullptr && how_.tells_partitions) shared_until_ = world_.time().now() + late_questions_max;
         if (code == error_code::none) return end_known(*r);
         if (!is_final(code)) {
           ++attempts_;
@@ -73,7 +141,7 @@ void transactor::end_known(const protocol::end_txn_response& r) {
 
 void transactor::fetch_offset() {
   const auto asked = who_.to_fetch(world_.topic_of(0).name);
-  ask<protocol::offset_fetch_response>(view_.any_broker(), 7, asked, [this](const protocol::offset_fetch_response* r) {
+  ask_coordinator<protocol::offset_fetch_response>(7, asked, [this](const protocol::offset_fetch_response* r) {
     const auto committed = committed_in(r);
     if (!committed) return later(&transactor::fetch_offset);
     world_.facts().add(transactional_offset_fetched{group_, transaction_, *committed});

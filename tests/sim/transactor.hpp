@@ -6,7 +6,9 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
+#include <vector>
 
 #include "cluster_view.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
@@ -19,7 +21,6 @@
 namespace jackdaw::sim {
 
 inline constexpr auto transact_answer_max = std::chrono::seconds(2);
-inline constexpr auto late_questions_max = std::chrono::seconds(10);
 
 class transactor {
   using error_code = protocol::error_code;
@@ -33,7 +34,8 @@ class transactor {
         view_(w, client_, w.source(seed + 1)),
         how_(options.word("protocol") == "new" ? new_protocol : old_protocol),
         group_(w.next_group()),
-        who_{"transactions-" + std::to_string(group_), {}, {}} {
+        who_{"transactions-" + std::to_string(group_), {}, {}},
+        request_timeout_(draw_request_timeout(options, w.source(~seed))) {
     next_record_ = w.next_producer();
     for (log_number log = 0; log < w.log_count() && keys() != 0; ++log) w.facts().add(log_compacted{log, keys()});
   }
@@ -58,6 +60,7 @@ class transactor {
                     who_.epoch.value(), transaction_, what, protocol::name_of(code)));
   }
   void later(next_function next) {
+    coordinator_.reset();
     world_.time().after(std::chrono::microseconds(500 + random_.below(20'000)), [this, next, round = round_] {
       if (round == round_)
         view_.refresh([this, next, round] {
@@ -67,35 +70,27 @@ class transactor {
   }
   // Asks a node, whoever it is. An answer that came too late for what was asked is none.
   template <class Response, class Request, class Answered>
-  void ask(broker_id to, std::int16_t version, const Request& request, Answered answered) {
-    client_.call<Response>(to, version, request, transact_answer_max,
+  void ask(broker_id to, std::int16_t version, const Request& request, Answered answered,
+           duration timeout = transact_answer_max) {
+    client_.call<Response>(to, version, request, timeout,
                            [this, round = round_, answered = std::move(answered)](const Response* r) mutable {
                              if (round == round_) answered(r);
                            });
   }
+  template <class Response, class Request, class Answered>
+  void ask_coordinator(std::int16_t version, const Request& request, Answered answered) {
+    ask<Response>(next_coordinator(), version, request, std::move(answered), request_timeout_);
+  }
+  broker_id next_coordinator();
 
   // ---- who it is
 
-  void init() {
-    protocol::init_producer_id_request asked;
-    asked.transactional_id = who_.id;
-    asked.transaction_timeout_ms = static_cast<std::int32_t>(options_.range("timeout").low / 1'000'000);
-    ask<protocol::init_producer_id_response>(
-        view_.any_broker(), 4, asked, [this](const protocol::init_producer_id_response* r) {
-          const auto code = r == nullptr ? error_code::network_exception : r->error_code;
-          tell("init", code);
-          // Whoever heard the question may yet answer it, and fence whom it gave another epoch meanwhile.
-          if (r == nullptr) shared_until_ = world_.time().now() + late_questions_max;
-          if (code != error_code::none) return later(&transactor::init);
-          world_.facts().add(producer_id_given{r->producer_id.value(), who_.id});
-          is_now(r->producer_id, r->producer_epoch);
-          if (who_.epoch >= worn_epoch || ++times_worn_ > 5) return begin_later();
-          use_up_epochs(world_, who_, producer_epoch{static_cast<std::int16_t>(worn_epoch.value() + random_.below(7))});
-          later(&transactor::init);
-        });
-  }
+  void init();
   void is_now(producer_id id, producer_epoch epoch) {
-    if (id != who_.producer_id || epoch != who_.epoch) sequences_.clear();
+    if (id != who_.producer_id || epoch != who_.epoch) {
+      sequences_.clear();
+      last_acknowledged_.clear();
+    }
     who_.producer_id = id;
     who_.epoch = epoch;
   }
@@ -205,57 +200,27 @@ class transactor {
     world_.facts().add(records_in_transaction{transaction_, records.first, records.count});
     const auto wall_ms = std::chrono::duration_cast<std::chrono::milliseconds>(world_.time().now()).count();
     return {records.first,
-            encode(records, 20, timestamp_ms{1'700'000'000'000 + wall_ms}, who_.of_batch(sequence), keys())};
+            encode(records, 20, timestamp_ms{1'700'000'000'000 + wall_ms}, who_.of_batch(sequence), keys()),
+            records.count};
   }
   protocol::produce_request to_request(log_number log, const std::vector<std::byte>& batch) const {
     return who_.to_produce(world_.topic_of(log).name, partition_id{world_.partition_of(log).second}, batch);
   }
   void add_partition() {
     const auto asked = who_.to_add(world_.topic_of(log_).name, partition_id{world_.partition_of(log_).second});
-    ask<protocol::add_partitions_to_txn_response>(view_.any_broker(), 3, asked,
-                                                  [this](const protocol::add_partitions_to_txn_response* r) {
-                                                    const auto code = code_in(r);
-                                                    tell(fmt::format("add log {}", log_), code);
-                                                    if (is_ending_) return;
-                                                    if (code != error_code::none)
-                                                      return failed(code, &transactor::add_partition);
-                                                    joined_.insert(log_);
-                                                    produce();
-                                                  });
+    ask_coordinator<protocol::add_partitions_to_txn_response>(
+        3, asked, [this](const protocol::add_partitions_to_txn_response* r) {
+          const auto code = code_in(r);
+          tell(fmt::format("add log {}", log_), code);
+          if (is_ending_) return;
+          if (code != error_code::none) return failed(code, &transactor::add_partition);
+          joined_.insert(log_);
+          produce();
+        });
   }
   // In one request, as they are of one leader.
-  void send(const std::map<log_number, sent_batch*>& together) {
-    std::vector<std::pair<log_number, std::uint64_t>> sent;
-    protocol::produce_request asked;
-    for (const auto& [log, b] : together) {
-      b->is_in_flight = true;
-      sent.emplace_back(log, b->first);
-      add_to(asked, to_request(log, b->bytes));
-    }
-    const auto answered = [this, sent, t = transaction_](const std::vector<error_code>& codes) {
-      for (std::size_t i = 0; i < sent.size(); ++i) {
-        if (t == transaction_ && !is_ending_) take_answer(sent[i].first, sent[i].second, codes.at(i));
-      }
-    };
-    const auto& at = view_.of(sent[0].first);
-    if (at.leader.value() < 0) {
-      world_.time().after(std::chrono::milliseconds(1), [answered, this, count = sent.size(), round = round_] {
-        if (round == round_) answered({count, error_code::leader_not_available});
-      });
-      return;
-    }
-    ask<protocol::produce_response>(
-        at.leader, how_.produce, asked,
-        [answered, count = sent.size()](const protocol::produce_response* r) { answered(codes_in(r, count)); });
-  }
-  void take_answer(log_number log, std::uint64_t first, error_code code) {
-    const auto effect = lanes_.take(log, first, code);
-    if (effect == transact_lanes::effect::none) return;
-    tell(fmt::format("write to log {}", log), code);
-    if (effect == transact_lanes::effect::ends) return failed(code, nullptr);
-    if (effect == transact_lanes::effect::sends_again) send_again(log);
-    go_on();
-  }
+  void send(const std::map<log_number, sent_batch*>& together);
+  void take_answer(log_number log, std::uint64_t first, error_code code);
   void send_again(log_number log) {
     world_.time().after(std::chrono::microseconds(500 + random_.below(20'000)),
                         [this, log, t = transaction_, round = round_] {
@@ -270,8 +235,8 @@ class transactor {
   // ---- offsets
 
   void add_group() {
-    ask<protocol::add_offsets_to_txn_response>(
-        view_.any_broker(), 3, who_.to_add_group(), [this](const protocol::add_offsets_to_txn_response* r) {
+    ask_coordinator<protocol::add_offsets_to_txn_response>(
+        3, who_.to_add_group(), [this](const protocol::add_offsets_to_txn_response* r) {
           const auto code = r == nullptr ? error_code::network_exception : r->error_code;
           tell("add the group", code);
           if (code != error_code::none) return failed(code, &transactor::add_group);
@@ -280,20 +245,19 @@ class transactor {
   }
   void commit_offset() {
     const auto asked = who_.to_commit(world_.topic_of(0).name, offset{transaction_});
-    ask<protocol::txn_offset_commit_response>(view_.any_broker(), how_.offsets, asked,
-                                              [this](const protocol::txn_offset_commit_response* r) {
-                                                const auto code = code_in(r);
-                                                tell("commit an offset", code);
-                                                if (code != error_code::none)
-                                                  return failed(code, &transactor::commit_offset);
-                                                world_.facts().add(offset_in_transaction{transaction_, group_});
-                                                end();
-                                              });
+    ask_coordinator<protocol::txn_offset_commit_response>(
+        how_.offsets, asked, [this](const protocol::txn_offset_commit_response* r) {
+          const auto code = code_in(r);
+          tell("commit an offset", code);
+          if (code != error_code::none) return failed(code, &transactor::commit_offset);
+          world_.facts().add(offset_in_transaction{transaction_, group_});
+          end();
+        });
   }
 
   // ---- the end (transactor.cpp)
 
-  // No broker has a reason for that, unless the transaction took too long or somebody else may have this id.
+  // No broker has a reason for that, unless the transaction took too long.
   void check_reason(error_code code);
   void failed(error_code code, next_function again);
   // Though something may be on its way.
@@ -311,10 +275,13 @@ class transactor {
   transaction_protocol how_;
   std::uint32_t group_;
   transactional_producer who_;
+  duration request_timeout_;
+  std::optional<broker_id> coordinator_;
   std::uint64_t next_record_ = 0;
   std::uint64_t round_ = 0;  // counts those that this one has been
   int times_worn_ = 0;       // in this round
   std::map<log_number, std::int32_t> sequences_;
+  std::map<log_number, offset> last_acknowledged_;
   // The transaction that is under way.
   std::uint32_t transaction_ = 0;
   std::int64_t batches_left_ = 0;
@@ -329,7 +296,6 @@ class transactor {
   bool has_thought_ = false;   // of giving up
   bool has_given_up_ = false;  // on a batch that may be stored
   duration began_{};
-  duration shared_until_{};  // somebody else may have its id, or end what it began
   bool is_finishing_ = false;
   bool is_shown_ = false;  // one was committed after faults
   bool is_over_ = false;

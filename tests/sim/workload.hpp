@@ -34,6 +34,11 @@ struct workload_kind : line_kind {
   std::unique_ptr<workload> (*make)(world& w, const scenario_line& line);
 };
 
+// Each client keeps one request timeout for the whole run.
+inline duration draw_request_timeout(const option_values& options, random_source random) {
+  return options.wait("request_timeout", random);
+}
+
 // Null: none of that name.
 const workload_kind* find_workload(std::string_view name);
 
@@ -42,6 +47,7 @@ extern const workload_kind consume_workload;
 extern const workload_kind commit_workload;
 extern const workload_kind transact_workload;
 extern const workload_kind admin_workload;
+extern const workload_kind admin_order_workload;
 extern const workload_kind group_workload;
 extern const workload_kind share_workload;
 extern const workload_kind consumers_workload;

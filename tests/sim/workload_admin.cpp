@@ -79,11 +79,7 @@ class admin final : public workload {
           const auto code = r == nullptr ? error_code::network_exception : r->topics.at(0).error_code;
           hear("create", code);
           const bool is_done = code == error_code::none || (was_asked && code == error_code::topic_already_exists);
-          if (!is_done) {
-            // Nobody can promise that it doesn't come about later, after the deletion, too: it may be on its way still.
-            perhaps_late_.insert(name_);
-            return again([this] { try_to_create(true); });
-          }
+          if (!is_done) return again([this] { try_to_create(true); });
           there_.insert(name_);
           world_.facts().add(topic_changed{name_, topic_fate::made});
           is_told_all_ = is_finishing_;
@@ -105,9 +101,7 @@ class admin final : public workload {
           hear("delete", code);
           const bool is_gone = code == error_code::unknown_topic_or_partition;
           if (code != error_code::none && !(was_asked && is_gone)) return again([this] { try_to_remove(true); });
-          // A controller that others have replaced, and that doesn't know it yet, may say that there is no such topic.
-          const bool is_sure = !is_gone && !perhaps_late_.contains(name_);
-          world_.facts().add(topic_changed{name_, is_sure ? topic_fate::removed : topic_fate::unknown});
+          world_.facts().add(topic_changed{name_, topic_fate::removed});
           go_on();
         });
   }
@@ -151,8 +145,7 @@ class admin final : public workload {
   random_source random_;
   client client_;
   std::set<std::string> there_;
-  std::set<std::string> perhaps_late_;  // a request to make it failed, or seemed to
-  std::string name_;                    // of the topic that is worked on
+  std::string name_;  // of the topic that is worked on
   int last_name_ = 0;
   bool is_finishing_ = false;
   bool is_told_all_ = false;  // a topic was made after faults

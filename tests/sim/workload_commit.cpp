@@ -16,11 +16,11 @@ using protocol::error_code;
 
 constexpr std::int16_t commit_version = 8;
 constexpr std::int16_t offset_fetch_version = 7;
-constexpr auto coordinator_answer_max = std::chrono::seconds(2);
 
 constexpr option_rule commit_options[] = {{"groups", option_type::count, "2"},
                                           {"every", option_type::wait, "10ms-100ms"},
-                                          {"fetches", option_type::percent, "20%"}};
+                                          {"fetches", option_type::percent, "20%"},
+                                          {"request_timeout", option_type::wait, "2s"}};
 
 // Does one thing after the other.
 class committer {
@@ -32,7 +32,8 @@ class committer {
         client_(w.time(), w.net(), w.next_client()),
         number_(w.next_group()),
         name_("commits-" + std::to_string(number_)),
-        next_(w.log_count(), offset{1}) {}
+        next_(w.log_count(), offset{1}),
+        request_timeout_(draw_request_timeout(options, w.source(~seed))) {}
 
   void start() { go_on(); }
   void finish() { is_finishing_ = true; }
@@ -79,7 +80,7 @@ class committer {
     row.committed_offset = value;
     row.committed_metadata = "";
     client_.call<protocol::offset_commit_response>(
-        coordinator(), commit_version, asked, coordinator_answer_max,
+        coordinator(), commit_version, asked, request_timeout_,
         [this, log, value](const protocol::offset_commit_response* r) {
           const auto code = r == nullptr ? error_code::network_exception : r->topics.at(0).partitions.at(0).error_code;
           const bool is_done = code == error_code::none;
@@ -99,7 +100,7 @@ class committer {
     auto& topic = asked.topics.emplace().emplace_back();
     topic.name = world_.topic_of(log).name;
     topic.partition_indexes = {partition_id{world_.partition_of(log).second}};
-    client_.call<protocol::offset_fetch_response>(coordinator(), offset_fetch_version, asked, coordinator_answer_max,
+    client_.call<protocol::offset_fetch_response>(coordinator(), offset_fetch_version, asked, request_timeout_,
                                                   [this, log](const protocol::offset_fetch_response* r) {
                                                     fetched(log, r);
                                                     go_on();
@@ -128,6 +129,7 @@ class committer {
   std::string name_;
   broker_id coordinator_;
   std::vector<offset> next_;
+  duration request_timeout_;
   log_number shown_ = 0;  // partitions before this one have been shown to work
   bool is_committed_ = false;
   bool is_finishing_ = false;

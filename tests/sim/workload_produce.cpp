@@ -40,6 +40,7 @@ struct batch {
 struct lane {
   log_number log = 0;
   std::int32_t next_sequence = 0;
+  offset last_acknowledged = no_offset;
   std::deque<batch> unacknowledged;  // in order
   bool is_stalled = false;           // something failed: all in flight come back, then all goes out again
   bool is_shown = false;             // something was acknowledged after faults
@@ -75,6 +76,9 @@ class producer {
 
  private:
   std::uint64_t keys() const { return static_cast<std::uint64_t>(options_.count("keys")); }
+  bool is_durable(log_number log) const {
+    return acks_ == -1 || world_.topic_of(log).replicas == 1 || world_.scenario().must_keep_acks_one;
+  }
   void get_id() {
     if (!is_idempotent_) return is_ready();
     protocol::init_producer_id_request asked;
@@ -137,14 +141,17 @@ class producer {
     auto& row = topic.partition_data.emplace_back();
     row.index = partition_id{world_.partition_of(l.log).second};
     row.records = protocol::records_view::of(bytes);
+    const bool is_next = &b == &l.unacknowledged.front();
     client_.call<protocol::produce_response>(
         at.leader, produce_version, asked, answer_max,
-        [this, &l, first = b.records.first, round = round_](const protocol::produce_response* r) {
+        [this, &l, is_next, first = b.records.first, round = round_](const protocol::produce_response* r) {
           if (round != round_) return;
           if (r == nullptr) return answered(l, first, error_code::network_exception, no_offset);
           const auto& answer = r->responses.at(0).partition_responses.at(0);
           const auto who = is_idempotent_ ? client_kind::idempotent_producer : client_kind::plain_producer;
           if (answer.error_code != error_code::none) world_.facts().add(error_told{who, answer.error_code});
+          if (answer.error_code == error_code::out_of_order_sequence_number && is_next && is_durable(l.log))
+            world_.facts().add(sequence_rejected{l.log, l.last_acknowledged, false});
           answered(l, first, answer.error_code, answer.base_offset);
         });
   }
@@ -156,9 +163,8 @@ class producer {
     found->is_in_flight = false;
     const bool is_done = code == error_code::none || code == error_code::duplicate_sequence_number;
     if (is_done) {
-      const bool is_durable =
-          acks_ == -1 || world_.topic_of(l.log).replicas == 1 || world_.scenario().must_keep_acks_one;
-      world_.facts().add(records_acknowledged{l.log, first, found->records.count, base, is_durable});
+      if (base != no_offset) l.last_acknowledged = std::max(l.last_acknowledged, base + (found->records.count - 1));
+      world_.facts().add(records_acknowledged{l.log, first, found->records.count, base, is_durable(l.log)});
       l.unacknowledged.erase(found);
       if (is_finishing_) l.is_shown = true;
     } else if (!is_idempotent_) {
@@ -185,6 +191,7 @@ class producer {
     for (auto& l : lanes_) {
       l.unacknowledged.clear();
       l.next_sequence = 0;
+      l.last_acknowledged = no_offset;
       l.is_stalled = false;
     }
     view_.refresh([this] { get_id(); });

@@ -43,12 +43,13 @@ class stepwise : public workload {
   template <class Response, class Request>
   void ask_broker(broker_id to, std::int16_t version, const Request& request,
                   unique_function<void(const Response*)> answered) {
-    client_.call<Response>(to, version, request, std::chrono::seconds(3), std::move(answered));
+    client_.call<Response>(to, version, request, request_timeout_, std::move(answered));
   }
 
   world& world_;
   const option_values& options_;
   random_source random_;
+  duration request_timeout_ = std::chrono::seconds(3);
 
  private:
   void go_on() {

@@ -18,6 +18,9 @@ constexpr option_rule transact_options[] = {
     {"aborts", option_type::percent, "20%"},
     {"takeovers", option_type::percent, "2%"},
     {"timeout", option_type::wait, "5s"},
+    {"request_timeout", option_type::wait, "2s"},
+    {"holds", option_type::wait, "0ms"},         // before EndTxn
+    {"switches", option_type::percent, "100%"},  // to a random coordinator after a successful request
     {"gives_up", option_type::percent, "5%"},
     {"keyed", option_type::word, "no", "no yes"}};  // yes: each record has a key of its own, for compacted topics
 

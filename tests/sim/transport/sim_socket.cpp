@@ -54,7 +54,7 @@ void sim_socket::on_syn_arrived(host_id to) {
   const auto& server = network_.server(to);
   const bool is_filtered = !owner_.node().roles().is_broker && !server.is_controller();
   const auto policy = is_filtered ? network_.conditions.firewall : firewall_policy::accept;
-  if (policy == firewall_policy::reject) return finish_connect(to, ECONNREFUSED);
+  if (policy == firewall_policy::reject || network_.is_rejected(self_, to)) return finish_connect(to, ECONNREFUSED);
   if (policy == firewall_policy::drop || network_.is_blocked(self_, to) || server.is_silent()) return;
   after(network_.draw_delay(to, self_), [this, to, outcome = server.listens(port_) ? 0 : ECONNREFUSED] {
     if (!network_.is_blocked(to, self_)) finish_connect(to, outcome);

@@ -32,5 +32,21 @@ TEST_F(error_checkers, find_what_is_thrown_to_the_application) {
   EXPECT_EQ(judged(client_kind::committer, error_code::kafka_storage_error), ended);
 }
 
+TEST_F(error_checkers, accept_a_sequence_error_only_if_the_previous_batch_is_gone) {
+  const auto rejects = [this](const sequence_rejected& f) {
+    rules.clear();
+    facts.add(f);
+    return rules == only{"a sequence error means that a batch is missing"};
+  };
+  facts.add(records_deleted{0, offset{10}});
+  facts.add(records_gone{1, offset{5}});
+  EXPECT_FALSE(rejects({0, offset{9}, true}));
+  EXPECT_TRUE(rejects({0, offset{9}, false})) << "without a marker, the leader does not know the producer";
+  EXPECT_TRUE(rejects({0, offset{10}, true}));
+  EXPECT_TRUE(rejects({0, no_offset, true}));
+  EXPECT_FALSE(rejects({1, offset{5}, false}));
+  EXPECT_TRUE(rejects({1, offset{4}, true}));
+}
+
 }  // namespace
 }  // namespace jackdaw::sim

@@ -6,13 +6,14 @@
 namespace jackdaw::sim {
 namespace {
 
-TEST_F(checkers, take_a_commit_that_failed_and_comes_late_for_what_it_is) {
-  for (std::int64_t v = 1; v < 4; ++v) facts.add(commit_sent{1, 0, offset{v}});
+TEST_F(checkers, find_a_failed_commit_that_takes_effect_after_a_later_one) {
+  facts.add(commit_sent{1, 0, offset{1}});
   facts.add(commit_failed{1, 0, offset{1}});
-  facts.add(commit_acknowledged{1, 0, offset{3}});
   facts.add(commit_fetched{1, 0, offset{1}});
   EXPECT_TRUE(rules.empty());
-  facts.add(commit_fetched{1, 0, offset{2}});
+  facts.add(commit_sent{1, 0, offset{2}});
+  facts.add(commit_acknowledged{1, 0, offset{2}});
+  facts.add(commit_fetched{1, 0, offset{1}});
   EXPECT_EQ(broken(), only{"committed offsets are kept"});
 }
 

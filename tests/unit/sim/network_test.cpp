@@ -44,6 +44,51 @@ TEST(network, frames_in_flight_do_not_overtake_those_held_by_a_cut) {
   EXPECT_EQ(host.sizes, (std::vector<std::size_t>{1, 2}));
 }
 
+class backoff_network : public ::testing::Test {
+ protected:
+  backoff_network() {
+    net.odds.backoff_permille = 1000;
+    net.add_server(2, host);
+  }
+  void run_until(int ms) {
+    time.at(milliseconds(ms), [] {});
+    while (time.step(milliseconds(ms))) {
+    }
+  }
+  void send(const link_ptr& connection, std::size_t size) { net.send(*connection, std::make_shared<buffer>(size)); }
+
+  timeline time;
+  trace events;
+  recording_host host;
+  network net{time, events, random_source(1)};
+};
+
+TEST_F(backoff_network, delivers_a_request_of_a_closed_connection_some_time_after_the_cut) {
+  const auto connection = net.connect(1, 2, port::quorum, host);
+  send(connection, 1);
+  run_until(100);
+  net.block(1, 2, true);
+  send(connection, 2);
+  run_until(1'000);
+  net.close(*connection);
+  run_until(2'000);
+  net.unblock_all();
+  send(net.connect(1, 2, port::quorum, host), 3);
+  run_until(5'000);
+  EXPECT_EQ(host.sizes, (std::vector<std::size_t>{1, 3, 2}));
+  EXPECT_FALSE(connection->is_open);
+}
+
+TEST_F(backoff_network, a_firewall_resets_nodes_but_not_clients) {
+  const auto of_node = net.connect(1, 2, port::quorum, host);
+  net.set_rejecting(2, true);
+  send(of_node, 1);
+  send(net.connect(first_client, 2, port::clients, host), 2);
+  run_until(100);
+  EXPECT_FALSE(of_node->is_open);
+  EXPECT_EQ(host.sizes, (std::vector<std::size_t>{2}));
+}
+
 TEST(name_service, a_cache_returns_the_old_address_until_it_expires) {
   name_service names;
   names.assign(2, 2);
