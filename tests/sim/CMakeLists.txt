@@ -47,6 +47,7 @@ set(of_orphans _ZN7jackdaw4tier11cleanup_job10of_orphansERKNS0_12log_locationENS
 set(promotion_verdict _ZN7jackdaw4link17promotion_verdictESt4spanIKNS0_18partition_progressELm18446744073709551615EES1_IKNS0_14source_offsetsELm18446744073709551615EENSt6chrono8durationIlSt5ratioILl1ELl1000000000EEEE)
 set(capped_offset _ZN7jackdaw4link13capped_offsetENS_8protocol22mirror_offsets_request13source_offsetENS_14strong_ordinalINS_10offset_tagElLl0EEE)
 set(fork_point_of _ZN7jackdaw4link13fork_point_ofERKNS_8metadata10fork_pointERKNS0_14source_offsetsE)
+set(has_led_since _ZN7jackdaw4raft13has_led_sinceERKNS0_9raft_nodeENSt6chrono10time_pointINS_10steady_tagENS4_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
 target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKER:--wrap=${eligible}
   LINKER:--wrap=${last_stable} LINKER:--wrap=${share_write} LINKER:--wrap=${reconcile}
   LINKER:--wrap=${place_to_compare} LINKER:--wrap=${find_difference}
@@ -54,7 +55,7 @@ target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKE
   LINKER:--wrap=${registry_may_change}
   LINKER:--wrap=${has_its_directory} LINKER:--wrap=${elect_leaders} LINKER:--wrap=${register_broker}
   LINKER:--wrap=${propose_isr} LINKER:--wrap=${restore_client_batch} LINKER:--wrap=${assign_replicas}
-  LINKER:--wrap=${alter_reassignments}
+  LINKER:--wrap=${alter_reassignments} LINKER:--wrap=${has_led_since}
   LINKER:--wrap=${local_retention} LINKER:--wrap=${relation_to} LINKER:--wrap=${load_index} LINKER:--wrap=${of_orphans}
   LINKER:--wrap=${promotion_verdict} LINKER:--wrap=${capped_offset} LINKER:--wrap=${fork_point_of}
   LINKER:--wrap=${settings_of_brokers} LINKER:--wrap=${coordinator_ids})
@@ -64,6 +65,8 @@ set_source_files_properties(plants_of_tiering.cpp PROPERTIES SKIP_UNITY_BUILD_IN
   COMPILE_DEFINITIONS "JACKDAW_LOCAL_RETENTION=\"${local_retention}\";JACKDAW_RELATION_TO=\"${relation_to}\";JACKDAW_LOAD_INDEX=\"${load_index}\";JACKDAW_OF_ORPHANS=\"${of_orphans}\"")
 set_source_files_properties(plants_of_links.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_PROMOTION_VERDICT=\"${promotion_verdict}\";JACKDAW_CAPPED_OFFSET=\"${capped_offset}\";JACKDAW_FORK_POINT_OF=\"${fork_point_of}\"")
+set_source_files_properties(plants_of_fencing.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS "JACKDAW_HAS_LED_SINCE=\"${has_led_since}\"")
 set_source_files_properties(plants_of_starts.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_RECONCILE=\"${reconcile}\"")
 set_source_files_properties(plants_of_disks.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON

@@ -56,6 +56,7 @@ std::span<const plant> plants_of_questions();
 std::span<const plant> plants_of_replicas();
 std::span<const plant> plants_of_controllers();
 std::span<const plant> plants_of_coordinators();
+std::span<const plant> plants_of_fencing();
 std::span<const plant> plants_of_groups();
 std::span<const plant> plants_of_links();
 std::span<const plant> plants_of_networks();
