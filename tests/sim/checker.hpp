@@ -31,6 +31,7 @@ class checker {
   virtual void on(const records_in_transaction&) {}
   virtual void on(const offset_in_transaction&) {}
   virtual void on(const transaction_ended&) {}
+  virtual void on(const metadata_lost&) {}
   virtual void on(const committed_record_read&) {}
   virtual void on(const committed_reader_done&) {}
   virtual void on(const transactional_offset_fetched&) {}

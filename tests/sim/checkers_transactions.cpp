@@ -44,10 +44,11 @@ class transactions_are_whole final : public checker {
           fmt::format("reader {} got record {}, whose transaction {} was aborted", f.reader, f.record, found->second));
   }
   void on(const committed_reader_done& f) override { done_.insert(f.reader); }
-  void on(const transactional_offset_fetched& f) override { fetched_.push_back(f); }
+  void on(const transactional_offset_fetched& f) override { fetched_.emplace_back(f, lost_up_to_); }
+  void on(const metadata_lost&) override { lost_up_to_ = all_.empty() ? 0 : all_.rbegin()->first; }
   void at_end() override {
     for (const auto reader : done_) look_at(reader);
-    for (const auto& f : fetched_) look_at(f);
+    for (const auto& [f, lost_up_to] : fetched_) look_at(f, lost_up_to);
   }
 
  private:
@@ -73,13 +74,16 @@ class transactions_are_whole final : public checker {
     }
   }
   // The newest that was committed with an offset. Of those whose end nobody learned readers have said what it was.
-  void look_at(const transactional_offset_fetched& f) {
+  void look_at(const transactional_offset_fetched& f, transaction_number lost_up_to) {
     offset last = no_offset;
+    bool is_right = f.value == last;
     for (const auto number : groups_[f.group]) {
       if (number > f.after) break;
-      if (all_[number].fate == transaction_fate::committed || came_about_.contains(number)) last = offset{number};
+      if (all_[number].fate != transaction_fate::committed && !came_about_.contains(number)) continue;
+      last = offset{number};
+      is_right = f.value == last || (is_right && number <= lost_up_to);
     }
-    if (f.value == last) return;
+    if (is_right) return;
     violated(fmt::format("group {} has offset {}, although {} was committed with the last transaction that has one",
                          f.group, f.value.value(), last.value()));
   }
@@ -91,7 +95,8 @@ class transactions_are_whole final : public checker {
   std::map<std::uint32_t, std::map<transaction_number, std::uint32_t>> read_;
   std::set<std::uint32_t> done_;
   std::set<transaction_number> came_about_;
-  std::vector<transactional_offset_fetched> fetched_;
+  transaction_number lost_up_to_ = 0;  // the offsets of transactions up to this one may be lost
+  std::vector<std::pair<transactional_offset_fetched, transaction_number>> fetched_;
 };
 
 // Two producers with one id would have their batches taken for each other's.

@@ -87,6 +87,8 @@ struct transaction_ended {
   transaction_number transaction = 0;
   transaction_fate fate = transaction_fate::unknown;
 };
+// A quorum recovery will continue from an outdated metadata log, which can lack the offsets committed so far.
+struct metadata_lost {};
 // Given to somebody who asks only for what is committed.
 struct committed_record_read {
   std::uint32_t reader = 0;

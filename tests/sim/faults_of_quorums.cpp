@@ -6,8 +6,10 @@
 #include <optional>
 #include <tuple>
 
+#include "entry/shard_state.hpp"
 #include "fault.hpp"
 #include "jackdaw/protocol/messages/recover_quorum.hpp"
+#include "quorum/cluster_member.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -95,45 +97,129 @@ class recovery_operator {
   bool is_finished_ = false;
 };
 
-constexpr option_rule quorum_loss_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "500ms-8s"}};
+// The member of a running node whose metadata log is open; else null.
+broker::cluster_member* open_member(sim_node& n) {
+  auto* member = n.is_up() ? n.state(0).metadata.get() : nullptr;
+  return member != nullptr && member->raft() != nullptr ? member : nullptr;
+}
 
-// One dedicated controller and one broker are cut off and fall behind. Then the other controllers lose their disks.
+bool is_writing_commit_markers(broker::cluster_member& member) {
+  for (const auto& [id, t] : member.state().groups().transactions().all()) {
+    if (t->state == metadata::transaction_state::prepare_commit) return true;
+  }
+  return false;
+}
+
+// As in "Rejoin a node with newer metadata" of the manual. The partitions' logs stay.
+void remove_metadata_log(sim_node& n) {
+  const auto parent = n.state(0).storage().metadata_directory();
+  n.crash(testing::crash_kind::process, false);
+  n.say("loses its metadata log");
+  static_cast<void>(n.disk().remove_all(parent + "/__cluster_metadata-0"));
+  static_cast<void>(n.disk().create_directories(parent + "/__cluster_metadata-0"));
+  static_cast<void>(n.disk().sync_directory(parent));
+}
+
+constexpr option_rule quorum_loss_options[] = {fault_every,
+                                               fault_odds,
+                                               {"lasts", option_type::wait, "500ms-8s"},
+                                               {"loses_metadata", option_type::percent, "0%"},
+                                               {"interrupts", option_type::percent, "0%"},
+                                               {"times", option_type::count, "1"}};
+
+// One dedicated controller is cut off and falls behind. Then the other controllers lose their disks. Either one broker
+// is cut off too, and the others have all metadata, or all brokers lose their metadata logs.
 class quorum_loss final : public fault {
  public:
   explicit quorum_loss(const option_values& o) : options_(o) {}
   bool strike(world& w, random_source& random) override {
-    if (w.layout().shape != cluster_shape::apart || std::exchange(has_struck_, true)) return false;
-    const auto survivor = w.electorate()[random.below(w.electorate().size())];
-    const auto broker = w.any_broker(random);
-    const auto is_cut_off = [&](const auto& n) { return n->id() == survivor || n->id() == broker; };
+    if (w.layout().shape != cluster_shape::apart || strikes_ == options_.count("times") || !is_undone(w)) return false;
+    const bool loses_metadata = options_.happens("loses_metadata", random);
+    if ((strikes_ > 0 || loses_metadata) && !w.is_whole()) return false;
+    ++strikes_;
+    operator_.reset();
+    loses_metadata_ = loses_metadata;
+    random_ = random_source(random.next());
+    survivor_ = w.electorate()[random.below(w.electorate().size())];
+    const auto broker = loses_metadata_ ? survivor_ : w.any_broker(random);
+    const auto is_cut_off = [&](const auto& n) { return n->id() == survivor_ || n->id() == broker; };
     for (const auto& a : w.nodes()) {
       for (const auto& b : w.nodes()) {
         if (is_cut_off(a) != is_cut_off(b)) w.net().block(a->id().value(), b->id().value(), true);
       }
     }
-    w.told().say(0, w.time().now(), fmt::format("nodes {} and {} are cut off", survivor.value(), broker.value()));
-    w.time().after(options_.wait("lasts", random),
-                   [this, &w, survivor, seed = random.next()] { destroy_majority(w, survivor, random_source(seed)); });
-    w.struck("quorum loss");
+    w.told().say(0, w.time().now(), fmt::format("nodes {} and {} are cut off", survivor_.value(), broker.value()));
+    w.time().after(options_.wait("lasts", random), [this, &w] { destroy_majority(w); });
+    w.struck(loses_metadata_ ? "quorum loss with lost metadata" : "quorum loss");
     return true;
   }
-  bool is_undone(world&) override { return !has_struck_ || (operator_ && operator_->is_finished()); }
+  bool is_undone(world&) override { return strikes_ == 0 || (operator_ && operator_->is_finished()); }
 
  private:
-  void destroy_majority(world& w, broker_id survivor, random_source random) {
-    for (const auto id : w.electorate()) {
-      if (id == survivor) continue;
-      auto& n = w.node(id);
-      n.crash(testing::crash_kind::process, false);
-      for (const auto& disk : n.disks().all()) n.replace_disk(disk, true);
-      n.start();
+  static constexpr duration poll_interval = std::chrono::microseconds(300);
+
+  // No recovery can repair a commit that is lost when only some of its markers are written.
+  bool can_destroy_now(world& w) const {
+    raft_index committed{0};
+    raft_index surviving{0};
+    for (const auto& n : w.nodes()) {
+      auto* member = open_member(*n);
+      if (loses_metadata_ && (member == nullptr || (n->id() != survivor_ && is_writing_commit_markers(*member))))
+        return false;
+      if (member == nullptr) continue;
+      committed = std::max(committed, member->raft()->commit_index());
+      if (n->id() == survivor_ || !n->roles().is_controller)
+        surviving = std::max(surviving, member->raft()->last_index());
     }
+    return loses_metadata_ || surviving >= committed;
+  }
+
+  void destroy_majority(world& w) {
+    if (!can_destroy_now(w)) {
+      w.time().after(poll_interval, [this, &w] { destroy_majority(w); });
+      return;
+    }
+    for (const auto& n : w.nodes()) {
+      if (n->id() == survivor_) continue;
+      if (n->roles().is_controller) {
+        n->crash(testing::crash_kind::process, false);
+        for (const auto& disk : n->disks().all()) n->replace_disk(disk, true);
+      } else if (loses_metadata_) {
+        remove_metadata_log(*n);
+      } else {
+        continue;
+      }
+      n->start();
+    }
+    w.lose_quorum();
+    if (loses_metadata_) w.facts().add(metadata_lost{});
     w.net().unblock_all();
-    operator_.emplace(w, random);
+    operator_.emplace(w, random_source(random_.next()));
+    if (options_.happens("interrupts", random_)) crash_first_controller(w);
+  }
+
+  // The next active controller has to complete the recovery's work.
+  void crash_first_controller(world& w) {
+    for (const auto& n : w.nodes()) {
+      const auto* member = open_member(*n);
+      if (member == nullptr || !n->state(0).controller.is_here ||
+          member->raft()->voters().forks.size() < std::size_t(strikes_))
+        continue;
+      w.time().after(std::chrono::microseconds(random_.below(5'000)), [node = n.get()] {
+        if (!node->is_up()) return;
+        node->crash(testing::crash_kind::process, false);
+        node->start();
+      });
+      return w.struck("controller crash after a quorum recovery");
+    }
+    if (!is_undone(w)) w.time().after(poll_interval, [this, &w] { crash_first_controller(w); });
   }
 
   option_values options_;
-  bool has_struck_ = false;
+  random_source random_{0};
+  std::int64_t strikes_ = 0;
+  broker_id survivor_;
+  bool loses_metadata_ = false;
   std::optional<recovery_operator> operator_;
 };
 

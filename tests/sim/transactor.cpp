@@ -14,6 +14,7 @@ broker_id transactor::next_coordinator() {
 }
 
 void transactor::init() {
+  initialized_at_ = world_.time().now();
   protocol::init_producer_id_request asked;
   asked.transactional_id = who_.id;
   asked.transaction_timeout_ms = static_cast<std::int32_t>(options_.range("timeout").low / 1'000'000);
@@ -84,6 +85,8 @@ void transactor::check_reason(error_code code) {
   const bool is_young = world_.time().now() - began_ < duration(options_.range("timeout").low) / 2;
   // A checker has judged the sequence error.
   if (!is_young || code == error_code::out_of_order_sequence_number) return;
+  // A quorum recovery fences the producers that were initialized before it, and no others.
+  if (is_final(code) && world_.quorum_lost_at() >= initialized_at_) return;
   world_.violated("transactions aren't ended without a reason",
                   fmt::format("{} in transaction {} heard {}", who_.id, transaction_, protocol::name_of(code)));
 }

@@ -295,6 +295,7 @@ class transactor {
   bool is_ending_ = false;
   bool has_thought_ = false;   // of giving up
   bool has_given_up_ = false;  // on a batch that may be stored
+  duration initialized_at_{};
   duration began_{};
   bool is_finishing_ = false;
   bool is_shown_ = false;  // one was committed after faults

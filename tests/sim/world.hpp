@@ -159,6 +159,9 @@ class world {
   const metadata::image_ptr& newest_image() const noexcept { return newest_image_; }
   // Looks whether there is a newer one. Every few milliseconds; and by those who can't wait for that.
   void remember_newest_image();
+  // The controller majority has just lost its disks. The metadata log may continue from an earlier index.
+  void lose_quorum();
+  std::optional<duration> quorum_lost_at() const noexcept { return quorum_lost_at_; }
   // Where a log's number comes from.
   std::pair<std::size_t, std::int32_t> partition_of(log_number log) const;
   const topic_plan& topic_of(log_number log) const { return scenario().topics[partition_of(log).first]; }
@@ -222,6 +225,7 @@ class world {
   std::vector<numbered_topic> topics_;
   log_number next_made_log_ = 0;
   metadata::image_ptr newest_image_;  // that anybody had as committed
+  std::optional<duration> quorum_lost_at_;
   needless_moves moves_;
   std::int64_t moves_seen_ = 0;
   duration next_replica_look_{};

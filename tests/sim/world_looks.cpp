@@ -206,6 +206,12 @@ void world::remember_newest_image() {
   }
 }
 
+void world::lose_quorum() {
+  quorum_lost_at_ = time_.now();
+  newest_image_ = nullptr;
+  remember_newest_image();
+}
+
 void world::removed_log(broker_id node, const uuid& topic, partition_id partition) {
   remember_newest_image();
   const auto* state = newest_image_ ? newest_image_->find_partition(topic, partition) : nullptr;
