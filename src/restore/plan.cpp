@@ -10,6 +10,7 @@
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/link/settings.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
@@ -208,7 +209,7 @@ result<plan> make_plan(const snapshot& source, const survey& bucket, std::vector
   const leader_epoch epoch{static_cast<std::int32_t>(generation * recovery_epoch_step)};
   if (const auto planned = image_planner(source, bucket, epoch, out).run(); !planned) return planned.error();
   plan_schemas(source, out);
-  const auto next = plan_groups(source, bucket, producer_id{generation * recovery_producer_id_step}, now, out);
+  const auto next = plan_groups(source, bucket, metadata::first_producer_id_of(generation), now, out);
   out.records.emplace_back(metadata::producer_ids_allocated{{}, {}, next});
   // A record that does not apply would stop every node of the new cluster.
   if (const auto image = metadata::image_from_snapshot({}, out.records); !image) return image.error();

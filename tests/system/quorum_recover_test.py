@@ -11,9 +11,11 @@ import unittest
 import group
 import kafka
 from broker import BIN, Broker, free_port
+from raw_transactor import Transactor
 from three_nodes import APART, NODES, Jackdaws, are_all_up, wait_until_each
 
 PAID = [b'paid-%d' % number for number in range(100)]
+PRODUCER_FENCED = 90
 REJECTED = 'Rejected a quorum leader that lacks committed metadata'
 
 
@@ -187,6 +189,43 @@ class Recovery(unittest.TestCase):
             self.assertEqual(self.quarantined(node, 'trimmed-0.quorum-recovery'), PAID)
             self.assertEqual(self.quarantined(node, 'late-0.unknown-topic'), [b'late'])
         self.assertEqual(self.quarantined(2, 'moved-0.quorum-recovery'), [b'moved'])
+
+    def test_only_transactions_with_a_recovered_commit_are_committed(self):
+        self.start(APART)
+        for topic, node in ('audit', 1), ('debits', 2), ('credits', 3):
+            self.create(topic, (node,))
+        completed, waiting, idle = (Transactor(self.cluster, name) for name in ('completed', 'waiting', 'idle'))
+        completed.write('debits', 2, b'debit')
+        completed.write('credits', 3, b'credit')
+        waiting.write('audit', 1, b'audit')
+        for node in 1, 3:
+            self.brokers[node].stop()
+        self.assertEqual((completed.commit(), waiting.commit()), (0, 0))
+        # The recovered log shows both commits as prepared.
+        self.wait_for_replication([101])
+        self.controllers[1].kill()
+        self.brokers[3].launch()
+        old = [completed, idle, Transactor(self.cluster, 'unknown')]
+        for producer in old:
+            producer.write('debits', 2, b'uncommitted')
+        for node in 2, 3:
+            wipe(self.controllers[node])
+        for node in 2, 3:
+            self.brokers[node].kill()
+            move_metadata_log_aside(self.brokers[node])
+            self.brokers[node].launch()
+        self.controllers[1].launch()
+        self.plan([1, 102, 103])
+        self.cli('quorum', 'recover', '--execute')
+        self.brokers[1].launch()
+        for name in 'completed', 'waiting', 'idle', 'unknown':
+            producer = Transactor(self.cluster, name)
+            producer.write('debits', 2, b'next')
+            self.assertEqual(producer.commit(), 0)
+        for topic, values in ('debits', ['debit'] + ['next'] * 4), ('credits', ['credit']), ('audit', ['audit']):
+            read = self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', len(values), '--format', '%v ')
+            self.assertEqual(read.split(), values)
+        self.assertEqual([producer.commit() for producer in old], [PRODUCER_FENCED] * 3)
 
     def test_restarted_broker_rejects_controllers_from_an_older_backup(self):
         self.start(APART)

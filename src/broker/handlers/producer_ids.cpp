@@ -6,6 +6,7 @@
 #include "handler_waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/brokers.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/protocol/messages/allocate_producer_ids.hpp"
 
 namespace jackdaw::broker {
@@ -91,6 +92,8 @@ void handle_allocate_producer_ids(request_ptr r) {
 
 void take_producer_id(shard_state& shard, unique_function<void(std::optional<producer_id>)> then) {
   auto& block = shard.producer_ids;
+  // The block may be from before a quorum recovery.
+  if (block.next < metadata::first_unfenced_producer_id(*shard.image)) block.next = block.end;
   if (block.next < block.end) return then(take_next(block));
   block.waiting.push_back(std::move(then));
   if (!std::exchange(block.requested, true)) shard.tasks.spawn(refill_block(shard));

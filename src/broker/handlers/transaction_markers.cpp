@@ -11,6 +11,7 @@
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "marker_tag.hpp"
+#include "marker_timestamps.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -106,6 +107,7 @@ void transaction_markers::end_of_batch() {
 void transaction_markers::send(const metadata::image& image, const std::shared_ptr<call>& c) {
   write_txn_markers_request message;
   marker_tag tag{{term_, attempts_[c->leader]}, {}};
+  marker_timestamps timestamps;
   const marker_queue::transaction* previous = nullptr;
   for (const auto& [of, key] : c->markers) {
     if (std::exchange(previous, of.get()) != of.get()) {
@@ -115,6 +117,7 @@ void transaction_markers::send(const metadata::image& image, const std::shared_p
       m.transaction_result = of->order.commit;
       m.coordinator_epoch = static_cast<std::int32_t>(term_.value());
       m.transaction_version = static_cast<std::int8_t>(of->order.version);
+      timestamps.add(m.unknown_tags, of->order);
     }
     auto& topics = message.markers.back().topics;
     const auto& topic = *image.find_topic(key.topic_id);
@@ -281,8 +284,8 @@ void handle_write_txn_markers(request_ptr r) {
         if (is_sent_by_operator(*r) && metadata::is_read_only_mirror(*shard.image, q.topic_id))
           q.error = error_code::policy_violation;
         if (q.error != error_code::none) continue;
-        q.frame =
-            marker_batch({m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result}, shard.now.wall);
+        q.frame = marker_batch({m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result},
+                               marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
       }
     }

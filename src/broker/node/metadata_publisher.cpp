@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/broker/shard.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 #include "links/link_shards.hpp"
 
 namespace jackdaw::broker {
@@ -56,7 +57,9 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
   shard_set affected;
   if (!is_in_service_) return affected;
   const auto is_broker_config = [](const auto& c) { return c.type == metadata::config_resource::broker; };
-  if (!change.brokers.empty() || change.features || change.remote_roots ||
+  const bool fences_producers =
+      metadata::first_unfenced_producer_id(*change.before) != metadata::first_unfenced_producer_id(*change.after);
+  if (!change.brokers.empty() || change.features || change.remote_roots || fences_producers ||
       std::ranges::any_of(change.configs, is_broker_config)) {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) affected.emplace(i);
     return affected;

@@ -15,6 +15,7 @@
 #include "handlers/internal_topics.hpp"
 #include "handlers/schema_lookups.hpp"
 #include "handlers/share_fetch.hpp"
+#include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "links/cluster_links.hpp"
@@ -78,6 +79,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
     });
   };
   partitions.set_schema_sources(make_schema_sources(*this));
+  partitions.set_transaction_lookup([this](producer_id below) { return find_committable_transactions(*this, below); });
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "fenced_transactions.hpp"
 #include "file_budget.hpp"
 #include "flush_rounds.hpp"
 #include "partition_jobs.hpp"
@@ -33,12 +34,16 @@ class partition_appends {
         progress_(progress),
         opener_(opener),
         mirrors_(mirrors),
-        schemas_(shard, configs) {}
+        schemas_(shard, configs),
+        fenced_(shard, table, [this](append_job_ptr job) { append(std::move(job)); }) {
+    roles.when_leading([this](const hosted_partition& p) { fenced_.check(p); });
+  }
 
   // Appends each item, those of one partition in the order of the calls. `job->done` is called once each item is
   // refused, or as durable as the topic's flush settings ask and, for acks=all, replicated.
   void append(append_job_ptr job);
   void set_schema_sources(std::unique_ptr<schema_sources> sources) { schemas_.set_sources(std::move(sources)); }
+  fenced_transactions& fenced() noexcept { return fenced_; }
 
  private:
   // A batch that was appended, or refused, after the coordinator's answer: the batches behind it can go on.
@@ -83,6 +88,7 @@ class partition_appends {
   verification_queue verifications_;
   marker_fence marker_fence_;
   schema_checks schemas_;
+  fenced_transactions fenced_;
   log::append_scratch scratch_;
 };
 

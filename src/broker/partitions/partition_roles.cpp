@@ -150,6 +150,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   p.as_leading()->is_recovering = state.leader_recovering;
   if (state.leader_recovering) propose_isr(p);
   if (p.must_abort_mirrored && leads_promoted_) leads_promoted_(p);
+  if (leads_) leads_(p);
 }
 
 void partition_roles::resign(hosted_partition& p, error_code code, const std::string& why) {

@@ -44,6 +44,8 @@ class partition_roles {
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
   // Called whenever this broker becomes the leader of a partition that was a mirror.
   void when_leading_promoted(unique_function<void(hosted_partition&)> f) { leads_promoted_ = std::move(f); }
+  // Called whenever this broker becomes the leader of any partition.
+  void when_leading(unique_function<void(hosted_partition&)> f) { leads_ = std::move(f); }
   void isr_refused(hosted_partition& p, leader_epoch epoch, std::uint64_t number);
   // Any AlterPartition request allocates a partition; this one changes nothing else.
   void propose_allocation(const partition_key& key, const metadata::partition_state& state);
@@ -106,6 +108,7 @@ class partition_roles {
   lost_replicas& lost_;
   isr_proposer proposer_;
   unique_function<void(hosted_partition&)> leads_promoted_;
+  unique_function<void(hosted_partition&)> leads_;
   std::unique_ptr<failback_truncator> failbacks_;  // created on first use
   std::unique_ptr<leader_reconciler> reconciler_;  // created on first use
   std::set<partition_key> not_in_sync_;            // led here, and some replica isn't in the ISR

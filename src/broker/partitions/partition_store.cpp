@@ -122,6 +122,7 @@ void partition_store::resume_moves() {
 // ---- the end
 
 void partition_store::close(unique_function<void()> done) {
+  appends_.fenced().close();
   deletions_.close();
   comparisons_.close();
   opener_.close();

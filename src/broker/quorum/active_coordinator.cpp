@@ -10,6 +10,7 @@
 #include "events/derive.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 
 namespace jackdaw::broker {
 
@@ -205,6 +206,7 @@ void active_coordinator::cluster_changed(metadata::image_ptr image, topics_effec
   const bool are_brokers_others = !image->brokers().is_same(image_->brokers());
   core_.groups.cluster_changed(image, topics != topics_effect::none);
   image_ = std::move(image);
+  fence_producers(metadata::first_unfenced_producer_id(*image_));
   if (are_brokers_others) {
     broker_settings_ = coordinator::settings_of_brokers(*image_);
     core_.groups.change_settings(settings_by(*image_));

@@ -67,6 +67,7 @@ class active_coordinator {
         w, [&](coordinator::coordinator_effects& effects) { ask(core_.*part, w, host_.now(), effects); }, from);
   }
   void markers_written(const std::string& transactional_id, producer_epoch epoch);
+  void fence_producers(producer_id below) { core_.transactions.fence_producers(below); }
   const coordinator::transaction_requests& transactions() const noexcept { return core_.transactions; }
 
   // Much work, a little at a time: `step` runs until it says that there is nothing more to do, then `done(true)`. After

@@ -7,6 +7,7 @@
 #include "cluster_member.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/log/orphans.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 
 namespace jackdaw::broker {
@@ -17,8 +18,8 @@ constexpr std::size_t epoch_changes_per_entry = 10'000;
 // Returns the records for one entry, or none when the work is complete.
 std::vector<metadata::record> records_to_skip_ids(const metadata::image& image, std::int64_t generation) {
   std::vector<metadata::record> records;
-  const producer_id first_id{generation * recovery_producer_id_step};
-  if (image.next_producer_id() >= first_id) return records;
+  if (!metadata::must_skip_producer_ids(image, generation)) return records;
+  const auto first_id = metadata::first_producer_id_of(generation);
   const leader_epoch first_epoch{static_cast<std::int32_t>(generation * recovery_epoch_step)};
   metadata::visit_partitions(image,
                              [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
@@ -159,6 +160,9 @@ void quorum_recovery::skip_lost_ids() {
   const auto& node = *member_.raft();
   if (node.voters().forks.empty()) return;
   const auto generation = recovery_generation(node.term());
+  // The coordinator must not serve an old producer while the records below are in flight.
+  if (metadata::must_skip_producer_ids(*member_.committed(), generation))
+    member_.roles_->coordinator->fence_producers(metadata::first_producer_id_of(generation));
   // Each decision that has records appends an entry.
   for (raft_index before; before != node.last_index();) {
     before = node.last_index();

@@ -24,8 +24,8 @@ class quorum_recovery {
   result<void> quarantine_unused_log(const uuid& new_log);
   // Starts a new quorum from this node's log. `running` lists the incarnations of the reachable nodes.
   result<void> recover(raft::voter_set voters, raft_term highest_term, const std::vector<uuid>& running);
-  // On a new active controller: skips the leader epochs and producer IDs that lost metadata may have assigned, unless
-  // an earlier controller has done so.
+  // On a new active controller: skips the leader epochs and producer IDs that lost metadata may have assigned, and
+  // so fences all transactional producers, unless an earlier controller has done so.
   void skip_lost_ids();
 
  private:

@@ -5,6 +5,7 @@
 #include "claimed_producer.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/transactions/transaction_requests.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -32,6 +33,14 @@ std::int16_t marker_version(const stored_transaction& t) {
   return has_risen ? t.version : std::int16_t{0};
 }
 
+// A failback discards or aborts the records of the transactions that are open in its topics.
+bool has_lost_records_to_failback(const stored_transaction& t, const metadata::image& image) {
+  return !image.mirrors().empty() && std::ranges::any_of(t.partitions, [&](const metadata::transaction_partition& p) {
+    const auto* mirror = image.find_mirror(p.topic_id);
+    return mirror != nullptr && !mirror->forks.empty() && (mirror->is_read_only() || t.started_at < mirror->since);
+  });
+}
+
 // The answer to an end was lost: the producer gets it again. One whose transaction took too long at its last epoch has
 // no next one yet, and gets another id.
 void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, producer_id new_id, waiter w,
@@ -49,7 +58,8 @@ void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, produ
 
 marker_order order_for(const stored_transaction& t) {
   JD_ASSERT(is_prepared(t.state) && !t.partitions.empty(), t.transactional_id);
-  return {t.transactional_id, t.producer_id, t.producer_epoch, marker_version(t), was_committed(t.state), t.partitions};
+  return {t.transactional_id,     t.producer_id, t.producer_epoch, marker_version(t),
+          was_committed(t.state), t.partitions,  t.changed_at};
 }
 
 void complete(stored_transaction& t, timestamp_ms now) {
@@ -118,6 +128,8 @@ void transaction_requests::decide_end(const stored_transaction& t, const decisio
 
 void transaction_requests::end(end_request r, waiter w, now_t now, coordinator_effects& out) {
   const auto refuse_it = [&](error_code why) { out.answers.emplace_back(w, producer_answer{why}); };
+  if (is_fenced(r.claim.id)) return refuse_it(error_code::producer_fenced);
+  if (is_fenced(r.new_id)) return refuse_it(error_code::coordinator_load_in_progress);
   const auto* t = find(r.claim.transactional_id);
   const bool has_ended = t != nullptr && is_complete(t->state);
   const bool is_as_requested = has_ended && was_committed(t->state) == r.commit;
@@ -128,7 +140,12 @@ void transaction_requests::end(end_request r, waiter w, now_t now, coordinator_e
   }
   const auto wrong = rises ? check_add(r.claim) : check(r.claim);
   if (wrong != error_code::none) return refuse_it(wrong);
-  if (t->state == transaction_state::ongoing) return decide_end(*t, {r.commit, rises, rises, r.new_id, w}, now, out);
+  const bool is_ongoing = t->state == transaction_state::ongoing;
+  if (is_ongoing && r.commit && has_lost_records_to_failback(*t, *runtime_.around().image)) {
+    decide_end(*t, {.new_epoch = true, .may_come_again = true}, now, out);
+    return refuse_it(error_code::producer_fenced);
+  }
+  if (is_ongoing) return decide_end(*t, {r.commit, rises, rises, r.new_id, w}, now, out);
   // Nothing was written. A producer that has an epoch for each transaction takes an abort for done, and goes on with
   // the next epoch all the same.
   if (rises && !r.commit) return decide_end(*t, {false, true, true, r.new_id, w}, now, out);
@@ -245,7 +262,7 @@ void transaction_requests::check_timeout(timeout_map::iterator known, now_t now,
   const bool is_due = at.due <= now.steady;
   const auto* t = find(id);
   const bool is_ongoing = t != nullptr && t->state == transaction_state::ongoing;
-  if (is_ongoing && t->timeout_ms == unlimited_timeout_ms) return;
+  if (is_ongoing && t->timeout_ms == unlimited_timeout_ms && !is_fenced(t->producer_id)) return;
   // A producer that was only slow may go on with the next epoch, if it asks for it.
   if (is_due && is_ongoing) decide_end(*t, {.new_epoch = true, .may_come_again = true}, now, out);
   // The record that ends the transaction may get lost on its way to the log: then the transaction is ongoing again.

@@ -54,13 +54,13 @@ bool includes_group(const stored_transaction& t, const std::string& group, const
   });
 }
 
-// Gives the producer a new epoch, or a new id when its epochs are used up. A producer that names its id and epoch may
-// repeat the request with them, so they stay known.
-void give_epoch(stored_transaction& t, const init_producer_request& r) {
+// Gives the producer a new epoch, or a new id when its epochs are used up or its id is fenced. A producer that names
+// its id and epoch may repeat the request with them, so they stay known.
+void give_epoch(stored_transaction& t, const init_producer_request& r, bool is_fenced) {
   const bool goes_on = r.claim.epoch != producer_epoch{};
   t.previous_id = goes_on ? r.claim.id : producer_id{};
   t.previous_epoch = goes_on ? r.claim.epoch : producer_epoch{};
-  if (has_last_epoch(t.producer_epoch)) {
+  if (is_fenced || has_last_epoch(t.producer_epoch)) {
     JD_ASSERT(r.new_id != producer_id{}, t.transactional_id);
     t.producer_id = r.new_id;
     t.producer_epoch = producer_epoch{0};
@@ -77,6 +77,8 @@ void transaction_requests::init(init_producer_request r, waiter w, now_t now, co
   if (r.claim.transactional_id.empty()) return refuse_it(error_code::invalid_request);
   if (r.timeout_ms <= 0 || r.timeout_ms > settings.timeout_max_ms)
     return refuse_it(error_code::invalid_transaction_timeout);
+  if (is_fenced(r.claim.id)) return refuse_it(error_code::producer_fenced);
+  if (is_fenced(r.new_id)) return refuse_it(error_code::coordinator_load_in_progress);
   const auto* known = find(r.claim.transactional_id);
   stored_transaction next;
   if (known == nullptr) {
@@ -101,7 +103,8 @@ void transaction_requests::init(init_producer_request r, waiter w, now_t now, co
     next = *known;
     next.state = transaction_state::empty;
     next.started_at = timestamp_ms{-1};
-    if (sender != claimant::previous || !has_epoch(next, next.producer_epoch)) give_epoch(next, r);
+    if (sender != claimant::previous || !has_epoch(next, next.producer_epoch))
+      give_epoch(next, r, is_fenced(next.producer_id));
   }
   next.timeout_ms = r.timeout_ms;
   next.changed_at = now.wall;
@@ -112,10 +115,12 @@ void transaction_requests::init(init_producer_request r, waiter w, now_t now, co
 // ---- what a transaction writes to
 
 error_code transaction_requests::check(const producer_claim& claim) const {
+  if (is_fenced(claim.id)) return error_code::producer_fenced;
   return check_current(find(claim.transactional_id), claim);
 }
 
 error_code transaction_requests::check_add(const producer_claim& claim) const {
+  if (is_fenced(claim.id)) return error_code::producer_fenced;
   return check_after_markers(find(claim.transactional_id), claim);
 }
 
@@ -173,6 +178,7 @@ void transaction_requests::add_group(const producer_claim& claim, const std::str
 }
 
 error_code transaction_requests::verify(const producer_claim& claim, const transaction_partition& partition) const {
+  if (is_fenced(claim.id)) return error_code::producer_fenced;
   const auto* t = runtime_.committed().transactions().find(claim.transactional_id);
   if (const auto wrong = check_current(t, claim); wrong != error_code::none) return wrong;
   const bool has_it = t->state == transaction_state::ongoing &&

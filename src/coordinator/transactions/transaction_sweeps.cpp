@@ -14,7 +14,11 @@ transaction_requests::transaction_requests(group_runtime& runtime, now_t now)
 
 void transaction_requests::restore_timeouts(now_t now) {
   const auto visit = [&](const stored_transaction& t, sweep_position&, sweep_budget&) {
-    if (t.state != transaction_state::ongoing || timeouts_.contains(t.transactional_id)) return true;
+    if (t.state != transaction_state::ongoing) return true;
+    // The newest state may already be that of the transactional ID's next producer.
+    if (const auto* newest = find(t.transactional_id); newest != nullptr && is_fenced(newest->producer_id))
+      schedule_check(t.transactional_id, now.steady);
+    if (timeouts_.contains(t.transactional_id)) return true;
     if (is_clock_known_) {
       schedule(t, now);
     } else {
@@ -24,6 +28,12 @@ void transaction_requests::restore_timeouts(now_t now) {
     return true;
   };
   timeouts_from_ = sweep_step(runtime_.committed().transactions().all(), *timeouts_from_, visit);
+}
+
+void transaction_requests::fence_producers(producer_id below) {
+  if (below <= first_unfenced_) return;
+  first_unfenced_ = below;
+  timeouts_from_.emplace();
 }
 
 void transaction_requests::go_by_clock(now_t now) {

@@ -49,7 +49,7 @@ TEST_F(restore_plan, accounts_for_allocations_and_recoveries_after_the_snapshot)
   run();
   EXPECT_FALSE(restored->find_partition(orders, p0)->is_unallocated);
   EXPECT_EQ(restored->find_partition(local, p0)->leader_epoch.value(), 5'000'000);
-  EXPECT_EQ(restored->next_producer_id().value(), 5'000'000'000'000);
+  EXPECT_EQ(restored->next_producer_id().value(), 5'500'000'000'000);
 }
 
 TEST_F(restore_plan, omits_per_broker_configs_and_the_permission_to_delete) {

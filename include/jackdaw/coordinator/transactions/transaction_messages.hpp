@@ -84,6 +84,8 @@ struct marker_order {
   std::int16_t version = 0;
   bool commit = false;
   std::vector<metadata::transaction_partition> partitions;  // never none
+  // The timestamp of markers that keep the epoch. Nothing else distinguishes those of consecutive transactions.
+  timestamp_ms decided_at{-1};
 };
 
 struct transaction_settings {

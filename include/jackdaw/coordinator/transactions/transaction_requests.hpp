@@ -37,6 +37,9 @@ class transaction_requests {
   transaction_requests(group_runtime& runtime, now_t now);
   void go_by_clock(now_t now);
   void resume(now_t now, coordinator_effects& out);
+  // After a quorum recovery, the stored epochs and transactions of lower producer IDs may be outdated. Rejects their
+  // requests and aborts their ongoing transactions. A transactional ID gets a new producer ID at its next init().
+  void fence_producers(producer_id below);
   // Called when the runtime ends, too.
   void end(coordinator_effects& out);
 
@@ -86,6 +89,7 @@ class transaction_requests {
   const stored_transaction* find(const std::string& transactional_id) const noexcept {
     return runtime_.newest().transactions().find(transactional_id);
   }
+  bool is_fenced(producer_id id) const noexcept { return id >= producer_id{0} && id < first_unfenced_; }
   protocol::error_code check(const producer_claim& claim) const;
   protocol::error_code check_add(const producer_claim& claim) const;
   protocol::error_code check_offsets(const pending_offsets_request& r, now_t now);
@@ -117,6 +121,7 @@ class transaction_requests {
   // The transactions of the previous coordinator that have yet to be visited.
   sweep_progress timeouts_from_ = sweep_position{};
   sweep_progress markers_from_;
+  producer_id first_unfenced_{0};
   // Batches on their way to the log, with their transactional ids: decisions to end a transaction, and records that its
   // markers are written.
   std::map<newest_groups::batch_id, std::string> prepared_;
