@@ -39,6 +39,20 @@ void for_each_compacted(partition_table& table, const metadata::image& image, F 
   }
 }
 
+// Throttled partitions take turns, so a copy can pause for much longer than delete.retention.ms. If each pause allowed
+// a removal, the copy would restart forever.
+bool is_being_copied(const hosted_partition& p, const metadata::image& image, time_point now) {
+  constexpr duration pause_max = std::chrono::hours(1);
+  const auto& leader = p.as_leading()->core;
+  const offset mark = log::removals(*p.log).mark.end;
+  const auto* state = image.find_partition(p.topic_id, p.name.partition);
+  if (state == nullptr || leader.slowest_active_end(now, pause_max).value_or(mark) >= mark) return false;
+  return std::any_of(state->replicas.begin(), state->replicas.end(), [&](broker_id id) {
+    const auto* broker = image.find_broker(id);
+    return broker != nullptr && !broker->fenced && leader.follower_end(id).value_or(mark) < mark;
+  });
+}
+
 }  // namespace
 
 // ---- which
@@ -100,6 +114,7 @@ task<log_cleaner::choice> log_cleaner::choose() {
 // removal would invalidate a copy that has not yet passed the earlier ones.
 offset log_cleaner::removal_limit(const hosted_partition& p) const {
   const auto* l = p.as_leading();
+  if (l != nullptr && is_being_copied(p, *shard_.image, shard_.now.steady)) return offset{0};
   const auto timeout = duration_of_ms(
       std::max<std::int64_t>(p.log->config().delete_retention_ms, shard_.config().replica_lag_time_max_ms));
   const auto slowest = l != nullptr ? l->core.slowest_active_end(shard_.now.steady, timeout) : std::nullopt;
