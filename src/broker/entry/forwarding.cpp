@@ -111,6 +111,10 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const auto give_up = shard_.now.steady + longest_wait(*r, entry.key, controller_wait_max);
   const auto stamp = stamp_of(n, *r, entry);
   passed p{std::move(r), &entry, give_up, stamp};
+  if (auto* c = p.r->client(); c != nullptr && stamp.sequence != 0 && awaits_recheck(*c)) {
+    c->forwarded.push_back(n);
+    return on_outdated(n, std::move(p));
+  }
   // Requests that wait already go first.
   const bool waits = !waiting_.empty() || !is_controller_known();
   if (!waits && shard_.controller.is_here) return route(n, std::move(p));

@@ -104,6 +104,7 @@ class forwarding {
   void give_up(number n);
   // forwarding_fence.cpp
   request_stamp stamp_of(number n, const request& r, const api_entry& entry) const;
+  bool awaits_recheck(const connection& c) const;
   void on_outdated(number n, passed p);
   void recheck(number n);
   // forwarding_outage.cpp

@@ -13,6 +13,8 @@ namespace {
 
 // A client that has given up has closed its socket, and the close arrives within a round trip of the request.
 constexpr duration close_delay_max = std::chrono::milliseconds(100);
+// Later requests that are still in flight after this long were probably executed.
+constexpr duration recheck_wait_max = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -24,38 +26,61 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
   if (c == nullptr || !r.came_directly()) return {mix_hash(here, ~n), 0, now, now};
   // Reads and classic heartbeats must not hide the silence before a change.
   const bool is_fenced = !entry.is_repeatable || entry.key == protocol::api_key::share_group_heartbeat;
-  return {mix_hash(here, r.connection()), ++c->last_sequence, now, is_fenced ? c->send_times.on_request(now) : now};
+  // Other reads have no sequence, and may overtake a change that is being rechecked.
+  const bool is_ordered = is_fenced || entry.key == protocol::api_key::offset_fetch;
+  return {mix_hash(here, r.connection()), is_ordered ? ++c->last_sequence : 0, now,
+          is_fenced ? c->send_times.on_request(now) : now};
+}
+
+bool forwarding::awaits_recheck(const connection& c) const {
+  return !rechecking_.empty() && std::ranges::any_of(c.forwarded, [this](number k) { return rechecking_.contains(k); });
 }
 
 // The request was not executed. It may merely look like a late one, so it gets a second attempt if the client turns out
-// to be waiting still.
+// to be waiting still. Later requests of the connection wait with it, and share its timer.
 void forwarding::on_outdated(number n, passed p) {
   if (p.stamp.is_rechecked || has_stopped_ || p.r->client() == nullptr) return refuse(n, std::move(p));
   p.stamp.is_rechecked = true;
-  p.timer = shard_.timers.schedule(shard_.now.steady + close_delay_max, [this, n] { recheck(n); });
+  if (!awaits_recheck(*p.r->client()))
+    p.timer = shard_.timers.schedule(shard_.now.steady + close_delay_max, [this, n] { recheck(n); });
   rechecking_.emplace(n, std::move(p));
 }
 
 // Takes all rejected requests of the connection at once, to keep their order.
 void forwarding::recheck(number n) {
-  const auto* c = rechecking_.at(n).r->client();
+  auto& first = rechecking_.at(n);
+  const auto* c = first.r->client();
   auto numbers = c->forwarded;
+  std::erase_if(numbers, [this](number k) { return !rechecking_.contains(k); });
   std::ranges::sort(numbers, std::greater<>());
   auto next_sequence = c->last_sequence;
-  std::vector<std::pair<number, passed>> overtaken;
+  // The controller also rejects the later requests that were in flight.
+  const bool are_all_back = rechecking_.at(numbers.back()).stamp.sequence + numbers.size() > next_sequence;
+  if (!are_all_back && shard_.now.steady < first.stamp.arrived + recheck_wait_max) {
+    first.timer = shard_.timers.schedule(shard_.now.steady + close_delay_max / 4, [this, n] { recheck(n); });
+    return;
+  }
+  // A connection at its request limit is not read, so its close would go unnoticed. Only commits queue up like that.
+  const bool may_be_closed = first.entry->key == protocol::api_key::offset_commit &&
+                             std::ssize(numbers) > std::max(1, shard_.config().connection_requests_max / 2);
+  std::vector<std::pair<number, passed>> failed;
   for (const auto k : numbers) {
-    auto found = rechecking_.extract(k);
-    if (!found) continue;
-    auto& p = found.mapped();
-    shard_.timers.cancel(p.timer);
-    if (p.stamp.sequence != next_sequence) {
-      overtaken.emplace_back(k, std::move(p));
+    auto p = std::move(rechecking_.extract(k).mapped());
+    if (may_be_closed || p.stamp.sequence != next_sequence) {
+      failed.emplace_back(k, std::move(p));
       continue;
     }
     --next_sequence;
     enqueue(k, std::move(p));
   }
-  for (auto& [k, p] : overtaken) refuse(k, std::move(p));
+  for (auto& [k, p] : failed) {
+    if (may_be_closed) {
+      forget(k, *p.r);
+      p.r->close_connection("too many offset commits that may be outdated");
+    } else {
+      refuse(k, std::move(p));
+    }
+  }
   if (is_controller_known()) route_waiting();
 }
 

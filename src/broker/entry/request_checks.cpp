@@ -11,12 +11,12 @@ namespace jackdaw::broker {
 bool passes_fence(shard_state& control_shard, request& r) {
   auto* fence = control_shard.metadata->fence();
   auto& fencing = r.fencing();
-  if (fence == nullptr || fencing.rule == fence_rule::none) return true;
-  if (fencing.keys.empty()) {
+  if (fence == nullptr) return true;
+  if (fencing.rule != fence_rule::none && fencing.keys.empty()) {
     const auto* entry = control_shard.find_api(static_cast<std::int16_t>(r.api().key));
     // Reads change nothing, and the requests of nodes carry epochs of their own.
-    if (entry->is_repeatable || entry->callers == audience::nodes) return true;
-    fence_by(r, fence_rule::shared, fence_key_of(r, "admin", r.client_id()));
+    if (!entry->is_repeatable && entry->callers != audience::nodes)
+      fence_by(r, fence_rule::shared, fence_key_of(r, "admin", r.client_id()));
   }
   fencing.verdict = fence->admit(fencing, control_shard.env.read_clock());
   return fencing.verdict == fence_verdict::admitted;

@@ -109,7 +109,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   auto& shard = c->r->home();
   auto* raw = c.get();
   auto finish = [c = std::move(c), decide, answer](const result<void>& outcome) mutable {
-    const bool had_no_effect = c->r->fencing().verdict != fence_verdict::admitted || (!outcome && !c->has_records);
+    const bool had_no_effect = !outcome && !c->has_records;
     if (had_no_effect && c->r->can_requeue()) return request::requeue(std::move(c->r));
     if (!outcome) refuse_change(*c, decide, outcome.error());
     JD_ASSERT(c->is_decided || !outcome, c->r->api().name);
@@ -123,10 +123,11 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   submit_metadata(
       shard, is_from_node ? events::origin{} : origin_of(*raw->r),
       [raw](shard_state& control_shard) {
-        if (passes_fence(control_shard, *raw->r)) raw->prepare(control_shard);
+        if (!passes_fence(control_shard, *raw->r)) return false;
+        raw->prepare(control_shard);
+        return true;
       },
       [raw, decide](const metadata::image& image, random_source& random) {
-        if (raw->r->fencing().verdict != fence_verdict::admitted) return std::vector<metadata::record>();
         auto decided = decide(*raw, image, random);
         raw->reply = std::move(decided.reply);
         raw->is_decided = true;

@@ -25,7 +25,8 @@ struct key_use {
 bool may_supersede(const key_use& last, fence_rule rule, const request_stamp& stamp, time_point now) {
   if (rule == fence_rule::shared) {
     if (stamp.is_rechecked) return last.arrived > stamp.arrived + client_timeout_min;
-    if (now - stamp.sent_after < retransmission_delay_min) return false;
+    const auto since = last.connection == stamp.connection ? stamp.arrived : stamp.sent_after;
+    if (now - since < retransmission_delay_min) return false;
   }
   if (last.connection == stamp.connection) return last.sequence > stamp.sequence;
   if (rule == fence_rule::shared) return last.arrived > stamp.sent_after;
@@ -53,9 +54,25 @@ struct request_fence::history {
     recent.insert_or_assign(key, use);
   }
 
+  // Requests that are in flight behind a rejected one must not overtake its second attempt.
+  bool follows_rejected(const request_stamp& stamp) {
+    const auto found = first_rejected.find(stamp.connection);
+    if (found == first_rejected.end()) return false;
+    if (!stamp.is_rechecked) return stamp.sequence > found->second;
+    first_rejected.erase(found);
+    return false;
+  }
+  void record_rejected(const request_stamp& stamp) {
+    if (stamp.is_rechecked) return;
+    // Closed connections leave their entries behind.
+    if (first_rejected.size() >= fence_generation_keys) first_rejected.clear();
+    first_rejected.try_emplace(stamp.connection, stamp.sequence);
+  }
+
   table recent;
   table older;
-  time_point began{};  // of `recent`
+  boost::unordered_flat_map<std::uint64_t, std::uint64_t> first_rejected;  // sequence by connection
+  time_point began{};                                                      // of `recent`
   time_point last_use{};
   time_point older_until = time_point::min();
   time_point forgotten_until = time_point::min();
@@ -68,9 +85,9 @@ request_fence::~request_fence() = default;
 
 bool request_fence::is_outdated(const fenced_request& r, const request_stamp& stamp, time_point now) const {
   // A retry from before the history would not be found in it.
-  if (stamp.arrived + client_timeout_min < std::max(known_from_, history_->forgotten_until)) return true;
-  if (r.rule == fence_rule::transaction && !stamp.is_rechecked && stamp.sent_after + client_timeout_min < known_from_)
-    return true;
+  const auto history_start = std::max(known_from_, history_->forgotten_until);
+  const bool may_be_retransmitted = !stamp.is_rechecked && now < history_start + fence_generation_age;
+  if ((may_be_retransmitted ? stamp.sent_after : stamp.arrived) + client_timeout_min < history_start) return true;
   const auto* end = r.superseded_by ? history_->find(*r.superseded_by) : nullptr;
   if (end != nullptr && end->executed > stamp.arrived + client_timeout_min) return true;
   return std::ranges::any_of(r.keys, [&](fence_key key) {
@@ -80,9 +97,13 @@ bool request_fence::is_outdated(const fenced_request& r, const request_stamp& st
 }
 
 fence_verdict request_fence::admit(const fenced_request& r, time_point now) {
+  if (r.stamp && history_->follows_rejected(*r.stamp)) return fence_verdict::outdated;
   if (r.keys.empty()) return fence_verdict::admitted;
   if (r.term && *r.term != term_) return fence_verdict::other_epoch;
-  if (r.stamp && is_outdated(r, *r.stamp, now)) return fence_verdict::outdated;
+  if (r.stamp && is_outdated(r, *r.stamp, now)) {
+    history_->record_rejected(*r.stamp);
+    return fence_verdict::outdated;
+  }
   const key_use use = r.stamp ? key_use{r.stamp->connection, r.stamp->sequence, r.stamp->arrived, now}
                               : key_use{.arrived = now, .executed = now};
   for (const auto key : r.keys) {

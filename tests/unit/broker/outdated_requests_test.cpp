@@ -3,6 +3,7 @@
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
+#include "jackdaw/protocol/messages/list_groups.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -73,6 +74,47 @@ TEST_F(outdated_requests, a_client_that_returns_to_an_idle_connection_is_served_
   ASSERT_TRUE(cluster.run_until([&] { return first->arrived; }));
   EXPECT_EQ(first->body.topics.at(0).partitions.at(0).error_code, error_code::none);
   EXPECT_EQ(committed(near, 0, "g"), 100);
+}
+
+TEST_F(outdated_requests, a_late_commit_does_not_rewind_the_group_after_a_controller_change) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  commit_at(far, 50);
+  wait();
+  commit_at(near, 200);
+  cluster.kill(*leader(), crash_kind::process);
+  ASSERT_TRUE(cluster.run_until([&] { return leader() && knows_leader(far); }));
+  client.send<protocol::offset_commit_response>(far, 0, 8, commit("g", "t", 100));
+  cluster.run_for(std::chrono::milliseconds(50));
+  client.disconnect(far, 0);
+  wait();
+  EXPECT_EQ(committed(near, 0, "g"), 200);
+}
+
+TEST_F(outdated_requests, a_connection_with_too_many_late_commits_to_notice_its_close_is_closed) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  commit_at(far, 50);
+  wait();
+  commit_at(near, 2000);
+  const auto first = client.send<protocol::offset_commit_response>(far, 0, 8, commit("g", "t", 51));
+  for (int i = 1; i < 1024; ++i) client.send<protocol::offset_commit_response>(far, 0, 8, commit("g", "t", 51 + i));
+  wait();
+  EXPECT_NE(first->closed, "");
+  EXPECT_EQ(committed(near, 0, "g"), 2000);
+}
+
+TEST_F(outdated_requests, admin_clients_with_the_same_client_id_can_pipeline_requests) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  std::vector<std::shared_ptr<cluster_answer<protocol::create_topics_response>>> responses;
+  for (int i = 0; i < 15; ++i) {
+    for (const auto id : cluster.ids()) {
+      const auto name = "t" + std::to_string(responses.size());
+      responses.push_back(client.send<protocol::create_topics_response>(id, 0, 7, create(name, 1)));
+      client.send<protocol::list_groups_response>(id, 0, 4, protocol::list_groups_request{});
+    }
+    i == 0 ? wait() : cluster.run_for(std::chrono::milliseconds(20));
+  }
+  ASSERT_TRUE(cluster.run_until([&] { return std::ranges::all_of(responses, [](auto& r) { return r->arrived; }); }));
+  for (const auto& r : responses) EXPECT_EQ(r->body.topics.at(0).error_code, error_code::none);
 }
 
 TEST_F(outdated_requests, an_isolated_controller_does_not_respond_from_its_own_state) {

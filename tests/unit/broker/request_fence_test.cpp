@@ -40,8 +40,30 @@ TEST_F(request_fence_rules, admits_a_slow_request_that_nothing_overtook) {
 
 TEST_F(request_fence_rules, orders_the_requests_of_one_connection) {
   ASSERT_TRUE(admits(sent(fence_rule::exclusive, 1, 101, 2), 102));
-  EXPECT_FALSE(admits(sent(fence_rule::exclusive, 1, 100, 1), 103));
-  EXPECT_TRUE(admits(sent(fence_rule::exclusive, 1, 101, 2), 104));
+  EXPECT_TRUE(admits(sent(fence_rule::exclusive, 1, 101, 2), 103));
+  EXPECT_FALSE(admits(sent(fence_rule::exclusive, 1, 100, 1), 104));
+}
+
+TEST_F(request_fence_rules, rejects_the_requests_behind_a_rejected_one_until_its_second_attempt) {
+  ASSERT_TRUE(admits(sent(fence_rule::shared, 2, 2000), 2001));
+  const auto first = after_silence(sent(fence_rule::shared, 1, 4000, 1), 100);
+  auto read = sent(fence_rule::none, 1, 4001, 2);
+  read.keys.clear();
+  ASSERT_FALSE(admits(first, 4001));
+  EXPECT_FALSE(admits(read, 4002));
+  EXPECT_TRUE(admits(rechecked(first), 4101));
+  EXPECT_TRUE(admits(read, 4102));
+}
+
+TEST_F(request_fence_rules, rechecks_a_request_whose_silence_began_under_an_earlier_controller) {
+  fence_key key = 0;
+  for (const auto rule : {fence_rule::shared, fence_rule::exclusive, fence_rule::transaction}) {
+    auto r = after_silence(sent(rule, ++key, 1000), -2000);
+    r.keys = {key};
+    EXPECT_FALSE(admits(r, 1001));
+    EXPECT_TRUE(admits(rechecked(r), 1101));
+  }
+  EXPECT_TRUE(admits(after_silence(sent(fence_rule::exclusive, 9, 130'000), -2000), 130'001));
 }
 
 TEST_F(request_fence_rules, admits_concurrent_users_of_a_shared_key_and_remembers_the_latest) {
