@@ -14,6 +14,11 @@ constexpr std::size_t probe_bytes_max = 64 * 1024;
 // A leader appointed by a recovery has yet to sync its term and connect to the voters, and cannot be reelected.
 constexpr duration recovery_grace = std::chrono::seconds(20);
 
+void identify_probe(append_request& request, const voter_set& voters, broker_id to) {
+  request.log = voters.log;
+  if (const voter* known = voters.find(to)) request.voter_directory = known->directory;
+}
+
 }  // namespace
 
 log_position raft_node::append_own(entry_kind kind, payload_ptr payload, const voter_set* voters) {
@@ -51,10 +56,7 @@ bool raft_node::send_entries(broker_id to, progress& p, std::size_t bytes_max) {
   }
   JD_ASSERT(p.in_flight.empty() || p.in_flight.back() + 1 == p.next, to.value(), p.next.value());
   append_request request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index()};
-  if (p.state == progress::mode::probe) {
-    request.log = voters().log;
-    if (const voter* known = voters().find(to)) request.voter_directory = known->directory;
-  }
+  if (p.state == progress::mode::probe) identify_probe(request, voters(), to);
   if (p.next <= log_.last_index()) {
     auto entries = log_.entries(p.next, log_.last_index(), bytes_max);
     if (!entries) {
@@ -81,8 +83,9 @@ void raft_node::send_empty(broker_id to, progress& p) {
     return;
   }
   p.commit_sent = commit_;
-  const uuid log = p.state == progress::mode::probe ? voters().log : uuid{};
-  send(to, append_request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index(), log});
+  append_request request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index()};
+  if (p.state == progress::mode::probe) identify_probe(request, voters(), to);
+  send(to, std::move(request));
 }
 
 namespace {
@@ -127,8 +130,9 @@ void raft_node::heartbeat() {
     switch (p.state) {
       case progress::mode::probe:
         // The request or its answer may have been lost, or the follower's disk hasn't got the entries yet: a request
-        // without entries is answered at once.
-        if (std::exchange(p.probe_sent, false)) send_empty(id, p);
+        // without entries is answered at once. The entries are not repeated, because one of them may take longer than a
+        // heartbeat interval to read and send.
+        if (p.probe_sent) send_empty(id, p);
         sends_due_ = true;
         break;
       case progress::mode::replicate:

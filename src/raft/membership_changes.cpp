@@ -228,7 +228,9 @@ void raft_node::on(const message& m, const observe_request& request) {
   p.voter = voters().names(m.from, directory);
   p.heard = now_;
   p.become_probe(std::min(std::max(request.last.index, raft_index{0}), log_.last_index()) + 1);
-  sends_due_ = true;
+  // Without entries, because an observer repeats its request while a large entry is on its way.
+  p.probe_sent = true;
+  send_empty(m.from, p);
 }
 
 void raft_node::on(const message& m, const observe_response& response) {

@@ -300,5 +300,30 @@ TEST(replication, nonsense_from_a_peer_changes_nothing) {
   EXPECT_EQ(c.raft(leader).commit_index(), raft_index{2});
 }
 
+TEST(replication, heartbeats_do_not_repeat_the_entries_of_a_probe) {
+  cluster c{3};
+  const int first = c.elect();
+  const int leader = first % 3 + 1;
+  const int absent = leader % 3 + 1;
+  c.crash(absent);
+  ASSERT_TRUE(c.raft(first).transfer_leadership(node_name(leader), c.now));
+  c.advance(std::chrono::milliseconds(500));
+  ASSERT_TRUE(c.propose(leader, "x"));
+  c.settle();
+  c.now += c.config.heartbeat_interval;
+  c.raft(leader).tick(c.now);
+  c.pump(broker_id{leader});
+  int probes = 0;
+  for (const auto& m : c.wire) {
+    if (m.to != node_name(absent)) continue;
+    ++probes;
+    EXPECT_TRUE(std::get<append_request>(m.body).entries.empty());
+  }
+  EXPECT_EQ(probes, 1);
+  c.start(absent);
+  c.advance(std::chrono::seconds(1));
+  EXPECT_EQ(c.node(absent).applied, c.node(leader).applied);
+}
+
 }  // namespace
 }  // namespace jackdaw::raft
