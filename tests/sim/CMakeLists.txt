@@ -113,3 +113,6 @@ jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)
 # These runs end during a leader change and during a metadata log truncation.
 add_test(NAME sim_late_election COMMAND jackdaw-sim --once --as-found --seed 63064 --scenario directories --shape combined)
 add_test(NAME sim_late_truncation COMMAND jackdaw-sim --once --as-found --seed 63097 --scenario short-cuts --shape combined)
+
+# The first markers after a quorum recovery go to a broker that cannot respond yet.
+add_test(NAME sim_recovery_markers COMMAND jackdaw-sim --once --as-found --seed 11 --scenario quorum-loss-old-protocol)

@@ -99,8 +99,10 @@ void cluster_member::on(const registration_request& request, answer_function don
         if (!records.empty()) write_session_key(image, records);
         return records;
       },
-      [decided, done = std::move(done)](const result<void>& outcome) mutable {
+      [this, id = request.registration.id, decided, done = std::move(done)](const result<void>& outcome) mutable {
         auto answer = to_answer(decided->outcome, outcome);
+        // A broker that started without a metadata log could not respond: it did not know this controller's address.
+        if (answer.error == protocol::error_code::none) broker_calls_.fail_calls_to(id);
         if (answer.error == protocol::error_code::none) answer.epoch = decided->epoch;
         done(answer);
       });
