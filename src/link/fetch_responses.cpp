@@ -142,8 +142,9 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   if (usable.has_gap && mirror.log_end > mirror.log_start)
     usable.stop = missed_deletions(topics_.at(key.topic).source, p.lag.lag(now), mirror.log_end);
   // Only a Jackdaw source reports its removals. Those that a first copy meets concern records that it never received.
-  const offset removed_end = protocol::removal_mark::from(data.unknown_tags).end;
-  if (removed_end <= mirror.log_end || mirror.log_end == mirror.log_start) {
+  // A negative ID shows that the source only assumes removals, for example after an upgrade.
+  const auto [removed_end, mark_id] = protocol::removal_mark::from(data.unknown_tags);
+  if (removed_end <= mirror.log_end || mirror.log_end == mirror.log_start || mark_id < 0) {
     p.has_passed_removals = removed_end <= mirror.log_end;
   } else if (p.has_passed_removals) {
     usable.stop = missed_removals(mirror.log_end, removed_end);

@@ -168,9 +168,10 @@ result<void> log_opener::load_epochs() {
 }
 
 // Kafka and earlier releases compact without the checkpoint, so anything in their cleaned range may have been removed.
+// The negative ID shows that the mark's end is only assumed.
 result<void> log_opener::load_removals() {
   auto& s = state();
-  s.removals.mark = {s.cleaned_to, s.cleaned_to.value()};
+  s.removals.mark = {s.cleaned_to, -s.cleaned_to.value()};
   if (!content.has_removal_checkpoint) return {};
   const auto stored = removal_checkpoint::read(d, log.directory_);
   if (stored) {
@@ -179,7 +180,7 @@ result<void> log_opener::load_removals() {
   }
   if (stored.error().code == errc::io) return stored.error();
   say("ignored the corrupt removal-checkpoint");
-  s.removals.mark = {s.last().base(), options.now.value};
+  s.removals.mark = {s.last().base(), -options.now.value};
   return {};
 }
 

@@ -31,7 +31,9 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
     return outcome::missed_removals;
   }
   if (p.is_storing_removals) return outcome::failed;
-  log::removal_checkpoint next{{end, static_cast<std::int64_t>(shard_.random.next())}, {}, true};
+  const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
+  const bool is_end_assumed = (step == log::copy_step::adopt ? mark : log::removals(*p.log).mark).id < 0;
+  log::removal_checkpoint next{{end, is_end_assumed ? ~id : id}, {}, true};
   if (step == log::copy_step::adopt) {
     next.mark.end = mark.end;
     next.source = {f.leader, mark.id};

@@ -189,8 +189,11 @@ task<bool> log_cleaner::store_removals(const log_lease* lease, offset removed_en
   if (p.is_storing_removals || removed_end > removal_limit(p)) co_return false;
   auto next = before;
   next.is_stored = true;
-  if (removed_end != nothing_removed)
-    next.mark = {std::max(before.mark.end, removed_end), static_cast<std::int64_t>(shard_.random.next())};
+  if (removed_end != nothing_removed) {
+    const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
+    const bool is_end_assumed = before.mark.id < 0 && removed_end < before.mark.end;
+    next.mark = {std::max(before.mark.end, removed_end), is_end_assumed ? ~id : id};
+  }
   const auto key = p.key();
   const std::string directory = p.log->directory();
   auto& disk = shard_.disk();

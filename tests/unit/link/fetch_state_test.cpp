@@ -190,6 +190,17 @@ TEST_F(link_fetching, a_removal_at_the_source_stops_a_mirror_that_had_passed_all
   EXPECT_TRUE(effects.writes.empty());
 }
 
+TEST_F(link_fetching, removals_that_an_upgraded_source_only_assumes_do_not_stop_the_mirror) {
+  records_ = batch_at(12, 3);
+  row(15);
+  fetch();
+  const auto mark = protocol::removal_mark{offset{12}, -12}.encode();
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  const auto effects = fetch();
+  EXPECT_TRUE(effects.stops.empty());
+  EXPECT_EQ(effects.writes.size(), 1U);
+}
+
 TEST_F(link_fetching, a_response_without_a_usable_batch_is_an_error) {
   records_ = batch_at(10, 5);
   row(12);

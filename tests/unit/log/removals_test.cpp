@@ -98,6 +98,7 @@ TEST_F(removals_test, without_a_checkpoint_the_whole_cleaned_range_counts) {
                              .cleaned_to = offset{3},
                              .now = now};
   EXPECT_EQ(removals(**partition_log::open(disk, options)).mark.end, offset{3});
+  EXPECT_LT(removals(**partition_log::open(disk, options)).mark.id, 0) << "the end is only assumed";
   ASSERT_TRUE(replace_file(disk, dir + "/removal-checkpoint", as_bytes(std::string_view("0\n1")), true));
   EXPECT_EQ(removals(**partition_log::open(disk, options)).mark.end, offset{4}) << "corrupt: all inactive segments";
 }
