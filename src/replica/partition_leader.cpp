@@ -216,6 +216,10 @@ offset partition_leader::low_watermark(offset own_start) const noexcept {
   return lowest;
 }
 
+bool partition_leader::has_proposed_follower() const noexcept {
+  return std::any_of(followers_.begin(), followers_.end(), [](const follower_state& f) { return f.proposed; });
+}
+
 std::optional<offset> partition_leader::slowest_active_end(time_point now, duration timeout) const noexcept {
   std::optional<offset> slowest;
   for (const follower_state& f : followers_) {

@@ -13,7 +13,8 @@ from broker import BIN
 from three_nodes import NODES, Jackdaws
 
 SETTINGS = ('broker.session.timeout.ms=6000', 'metadata.log.max.record.bytes.between.snapshots=100000',
-            'auto.leader.rebalance.enable=false')
+            'auto.leader.rebalance.enable=false', 'replica.fetch.max.bytes=10000',
+            'follower.replication.throttled.rate=100')
 WIDE_PARTITIONS = 400
 NOT_LEADER_OR_FOLLOWER = 6
 
@@ -104,6 +105,27 @@ class StaleMetadata(unittest.TestCase):
         with self.cluster.client(self.stale) as client:
             self.assertEqual([value for _, value in client.read('sole', 0, 0, 2)], [b'before', b'during'])
         self.check_recovery()
+
+    def test_stops_leading_when_its_follower_joins_the_isr(self):
+        def produce_acks_1(value):
+            with self.cluster.client(self.stale, timeout_s=10) as client:
+                client.send_produce('pair', 0, kafka.record_batch([value]), acks=1)
+                return client.produce_answer()[1]
+
+        def cli(*arguments):
+            subprocess.run([BIN / 'jackdaw', '-b', f'127.0.0.1:{self.cluster.ports[self.controller]}', *arguments], check=True,
+                           capture_output=True, timeout=30)
+
+        configs = (('min.insync.replicas', '1'), ('follower.replication.throttled.replicas', '*'))
+        self.client.create_topic('pair', 1, configs, nodes=[self.stale])
+        for _ in range(4):
+            self.produce(self.stale, 'pair', bytes(9000))
+        cli('reassign', 'run', 'pair', '--replicas', '2', '--no-wait')
+        self.freeze_metadata()
+        self.assertEqual(produce_acks_1(b'during'), 0)
+        cli('topic', 'alter', 'pair', '--unset', 'follower.replication.throttled.replicas')
+        self.cluster.leaders('pair', [self.controller, self.other])
+        self.assertEqual(produce_acks_1(b'lost'), NOT_LEADER_OR_FOLLOWER)
 
 
 if __name__ == '__main__':

@@ -98,6 +98,8 @@ class partition_leader {
   // The end of a follower's log, nullopt before its first fetch of this epoch.
   std::optional<offset> follower_end(broker_id follower) const noexcept;
   bool is_in_sync(broker_id follower) const noexcept;
+  // Whether the open ISR proposal has a follower. The controller may have accepted it already.
+  bool has_proposed_follower() const noexcept;
   // The lowest log start among the replicas in sync, with this broker's at `own_start`; -1 while one isn't known.
   offset low_watermark(offset own_start) const noexcept;
   // The lowest log end offset among the followers that have made progress, or had every record, within `timeout`.

@@ -56,6 +56,9 @@ class shard_monitor {
   void set_self_fenced_since(std::optional<time_point> since) noexcept {
     self_fenced_since_.store(since.value_or(time_point::max()));
   }
+  // While self-fenced: whether the controller has left it the partitions without another in-sync replica.
+  void set_keeps_leaderships(bool keeps) noexcept { keeps_leaderships_.store(keeps); }
+  bool keeps_leaderships() const noexcept { return keeps_leaderships_.load(); }
   std::optional<time_point> self_fenced_since() const noexcept {
     const auto since = self_fenced_since_.load();
     return since == time_point::max() ? std::nullopt : std::optional(since);
@@ -73,6 +76,7 @@ class shard_monitor {
 
   std::vector<status> shards_;
   std::atomic<time_point> self_fenced_since_{time_point::max()};
+  std::atomic<bool> keeps_leaderships_{false};
   alignas(64) std::atomic<time_point> serving_steady_{time_point{}};
   std::atomic<std::int64_t> serving_wall_ms_{0};
 };

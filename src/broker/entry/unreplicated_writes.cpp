@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "forwarding.hpp"
-#include "partitions/stale_replicas.hpp"
 #include "quorum/cluster_member.hpp"
 #include "shard_calls.hpp"
 
@@ -21,8 +20,8 @@ unreplicated_writes::unreplicated_writes(shard_state& shard)
 // Followers are included: the partition's shard may already have an image in which this broker leads.
 bool unreplicated_writes::needs_admission(const metadata::topic& topic, partition_id partition) const {
   if (!topic.has(partition)) return false;
-  // The write will be rejected, and this broker would not see the exclusion.
-  if (is_stale_replica(shard_, {topic.id(), partition})) return false;
+  // This broker would not see the exclusion. It rejects the write if another replica could take over.
+  if (shard_.monitor().self_fenced_since()) return false;
   const auto& replicas = topic.partition(partition).replicas;
   return replicas.size() > 1 && replicas.contains(shard_.node_id());
 }

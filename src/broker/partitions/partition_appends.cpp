@@ -71,7 +71,7 @@ void partition_appends::append(append_job_ptr job) {
   for (std::size_t i = 0; i < job->items.size(); ++i) {
     auto& item = job->items[i];
     auto* p = table_.find({item.topic_id, item.partition});
-    const bool leads = p != nullptr && p->as_leading() != nullptr && !is_stale_replica(shard_, p->key());
+    const bool leads = p != nullptr && p->as_leading() != nullptr && !is_stale_replica(shard_, p->key(), p);
     if (leads && !p->is_held && !verifications_.must_wait(item)) {
       append_one(*p, item, *job);
       if (item.check) apart.push_back(i);

@@ -65,7 +65,7 @@ bool partition_opener::is_lost(const partition_key& key, const metadata::topic& 
 
 void partition_opener::with_led(const partition_key& key, opened_function then) {
   const partition_problem elsewhere{error_code::not_leader_or_follower, "another broker leads this partition"};
-  if (is_stale_replica(shard_, key)) return then(elsewhere);
+  if (is_stale_replica(shard_, key, table_.find(key))) return then(elsewhere);
   if (table_.find(key) == nullptr) {
     if (allocations_.contains(key)) return allocations_.wait(key, std::move(then));
     const auto topic = held_here(key);

@@ -52,7 +52,7 @@ bool is_lost(const hosted_partition& p, const read_item& item, const read_job& j
 error_code partition_reads::admit(const hosted_partition& p, const fetch_target& target, const read_job& job) const {
   const bool is_leader = p.as_leading() != nullptr;
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
-  if (!job.reader.is_replica() && is_stale_replica(shard_, p.key())) return error_code::not_leader_or_follower;
+  if (!job.reader.is_replica() && is_stale_replica(shard_, p.key(), &p)) return error_code::not_leader_or_follower;
   // The follower has learned of the allocation first, and retries.
   if (p.is_placeholder && job.reader.is_replica()) return error_code::unknown_leader_epoch;
   const auto problem = check_epoch(target.current_leader_epoch, p.epoch);

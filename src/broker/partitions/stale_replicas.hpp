@@ -5,14 +5,18 @@
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
+#include "hosted_partition.hpp"
 
 namespace jackdaw::broker {
 
-// The controller has moved every leadership that another in-sync replica could take.
-inline bool is_stale_replica(const shard_context& shard, const partition_key& key) {
+// The controller has moved every leadership that another in-sync replica could take. That includes followers that this
+// leader has proposed for the ISR, because its image does not show the result. `p` is null if the log is not open.
+inline bool is_stale_replica(const shard_context& shard, const partition_key& key, const hosted_partition* p) {
   if (!shard.monitor().self_fenced_since()) return false;
   const auto* state = shard.image->find_partition(key.topic_id, key.partition);
-  return state != nullptr &&
+  if (state == nullptr) return false;
+  const auto* l = p != nullptr ? p->as_leading() : nullptr;
+  return !shard.monitor().keeps_leaderships() || (l != nullptr && l->core.has_proposed_follower()) ||
          std::any_of(state->isr.begin(), state->isr.end(), [&](broker_id id) { return id != shard.node_id(); });
 }
 

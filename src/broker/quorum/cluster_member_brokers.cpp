@@ -131,11 +131,14 @@ void cluster_member::on(const heartbeat_request& request, answer_function done) 
         *verdict = std::move(decided.reply);
         return std::move(decided.records);
       },
-      [this, verdict, id = request.id, done = std::move(done)](const result<void>& outcome) mutable {
+      [this, verdict, request, done = std::move(done)](const result<void>& outcome) mutable {
         auto answer = to_answer(*verdict, outcome);
-        const auto* broker = state_.committed()->find_broker(id);
+        const auto* broker = state_.committed()->find_broker(request.id);
         // A stale broker that keeps some leaderships is marked as shutting down (controller::fence_stale_broker).
         answer.is_fenced = broker == nullptr || broker->fenced || (broker->shutting_down && !broker->unreachable);
+        // Only for the query of self_fencing, which needs to know whether any leadership remains.
+        answer.may_shut_down =
+            request.epoch == broker_epoch{} && answer.is_fenced && broker != nullptr && !broker->fenced;
         done(answer);
       });
 }

@@ -43,6 +43,7 @@ task<> self_fencing::query(peer_address controller) {
     backoff_.reset();
     backoff_.try_attempt(shard_.now.steady);
   }
+  if (response->is_fenced) shard_.monitor().set_keeps_leaderships(response->may_shut_down);
   set_fenced(response->is_fenced);
 }
 
@@ -52,7 +53,7 @@ void self_fencing::set_fenced(bool is_fenced) {
   if (!is_fenced) return shard_.log(log_level::info, "Serving all client requests again");
   shard_.log(log_level::error,
              fmt::format("This broker is fenced and its metadata is stale (applied_offset={}). Until it catches up, it "
-                         "serves only partitions without another in-sync replica. Check the disk of {}",
+                         "serves at most the partitions without another in-sync replica. Check the disk of {}",
                          quorum_.raft()->commit_index().value(), quorum_.directory()));
 }
 
