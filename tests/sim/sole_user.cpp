@@ -247,6 +247,10 @@ void sole_user::take(const protocol::fetch_response::partition_data& row) {
         next_ = at + 1;
       });
   if (!is_sound) world_.violated("no record is invented", name_ + ": bytes that aren't what was sent");
+  // Like Kafka's consumers, continue after the whole batch: compaction may have removed its last records.
+  protocol::batch_iterator batches(row.records->bytes());
+  for (auto batch = batches.next(); batch && *batch; batch = batches.next())
+    next_ = std::max(next_, (*batch)->last_offset() + 1);
 }
 
 // ---- offsets
