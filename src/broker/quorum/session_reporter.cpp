@@ -1,5 +1,6 @@
 #include "session_reporter.hpp"
 
+#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -41,14 +42,14 @@ void session_reporter::schedule_scan() {
 }
 
 void session_reporter::report() {
-  if (quorum_.disk_trouble()) return fail_held(error_code::coordinator_not_available);
+  if (quorum_.disk_trouble()) return;
   // A coordinator that is being destroyed may find its node leading a later term.
   if (!quorum_.takes_proposals() || quorum_.raft()->term() != term_) return;
   const auto now = host_.now().steady;
   const auto due = sessions_.due_report(now);
   if (!due) return;
   const auto proposed = outbox_.propose(coordinator::payload_of(*due), {});
-  if (!proposed) return fail_held(error_code::coordinator_not_available);
+  if (!proposed) return;
   in_flight_ = proposed->index;
   sessions_.report_proposed(now);
 }
@@ -56,7 +57,19 @@ void session_reporter::report() {
 void session_reporter::hold(const std::string& group, release_function done) {
   const auto awaited = sessions_.awaited_report(group);
   if (awaited == 0) return done(error_code::none);
-  held_.emplace(awaited, std::move(done));
+  // Groups must keep running while full or hung disks prevent commits. The wait is longer than a failover that
+  // continues sessions, so a controller that is merely cut off does not acknowledge the heartbeat before that.
+  constexpr duration hold_max = coordinator::session_replica::failover_max + std::chrono::milliseconds(500);
+  const auto timer = std::make_shared<timer_queue::handle>();
+  const auto held = held_.emplace(awaited, [this, timer, done = std::move(done)](error_code why) mutable {
+    host_.timers().cancel(*timer);
+    done(why);
+  });
+  *timer = host_.timers().schedule(host_.after(hold_max), [this, timer, held] {
+    *timer = {};
+    held_.extract(held).mapped()(error_code::none);
+    quorum_.pump();
+  });
   report();
   schedule_scan();
 }
