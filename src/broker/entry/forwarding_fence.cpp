@@ -77,6 +77,8 @@ void forwarding::recheck(number n) {
     if (may_be_closed) {
       forget(k, *p.r);
       p.r->close_connection("too many offset commits that may be outdated");
+    } else if (p.entry->key == protocol::api_key::offset_fetch) {
+      enqueue(k, std::move(p));  // it only waited for the changes before it
     } else {
       refuse(k, std::move(p));
     }
