@@ -14,7 +14,11 @@ bool retention_filter::is_last_of_producer(const batch_view& batch) const noexce
 }
 
 result<batch_fate> retention_filter::judge(const batch_view& batch, bool ends_segment) {
-  const bool must_stay = ends_segment || is_last_of_producer(batch);
+  // A replica that copies this log learns from the batches where each leader epoch starts. If it found a later start,
+  // then as the leader it would let a former leader keep records that diverge below that offset.
+  const bool starts_epoch = batch.leader_epoch() > latest_epoch_;
+  if (starts_epoch) latest_epoch_ = batch.leader_epoch();
+  const bool must_stay = ends_segment || starts_epoch || is_last_of_producer(batch);
   if (batch.is_control()) return judge_marker(batch, must_stay);
   transactions_.saw_data(batch);
   if (batch.base_offset() >= end_) return batch_fate::stays;

@@ -9,6 +9,8 @@ using ::testing::ElementsAre;
 
 class compacted_transactions_test : public compaction_fixture {
  protected:
+  compacted_transactions_test() { write_epoch = 0; }
+
   // "batch", "empty batch", "marker", with their offsets.
   std::vector<std::string> kinds() {
     std::vector<std::string> out;

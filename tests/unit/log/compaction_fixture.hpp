@@ -44,12 +44,12 @@ class compaction_fixture : public log_fixture {
   }
   // Must work; returns the base offset.
   std::int64_t write(const std::vector<key_and_value>& records, protocol::batch_options options = {}) {
-    const auto out = append(batch_of(records, options));
+    const auto out = append(batch_of(records, options), append_origin::client, write_epoch);
     EXPECT_TRUE(out.ok()) << name_of(out.error) << ' ' << out.message;
     return out.base_offset.value();
   }
   void end_transaction(std::int64_t producer, bool commit, std::int16_t epoch = 0) {
-    const auto out = append(make_marker(producer, epoch, commit), append_origin::coordinator);
+    const auto out = append(make_marker(producer, epoch, commit), append_origin::coordinator, write_epoch);
     EXPECT_TRUE(out.ok()) << out.message;
     log->high_watermark_moved(log->log_end_offset());
   }
@@ -163,6 +163,7 @@ class compaction_fixture : public log_fixture {
   }
 
   bool ends_in_gap = false;  // the log's end lies behind its last batch
+  int write_epoch = 1;       // the leader epoch; above 0, the first batch is never removed
   compaction_limits limits;
   std::uint64_t step_bytes = 200;
   compaction_job::totals totals;

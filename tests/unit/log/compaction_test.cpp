@@ -350,4 +350,18 @@ TEST_F(compaction_test, leader_epochs_survive_with_a_crash) {
   EXPECT_THAT(told(), ElementsAre("7 a=2"));
 }
 
+TEST_F(compaction_test, the_remaining_batches_show_where_each_leader_epoch_starts) {
+  for (write_epoch = 1; write_epoch <= 3; ++write_epoch) {
+    for (const char* value : {"1", "2", "3"}) write({{"a", value}});
+    compact();
+  }
+  leader_epochs copied;
+  for (const auto& bytes : batches()) {
+    const protocol::batch_view batch(bytes);
+    copied.assign(batch.leader_epoch(), batch.base_offset());
+  }
+  EXPECT_EQ(copied, log->epochs());
+  EXPECT_THAT(told(), ElementsAre("8 a=3"));
+}
+
 }  // namespace jackdaw::log

@@ -41,6 +41,7 @@ TEST_F(removals_test, the_job_reports_a_removed_tombstone) {
 }
 
 TEST_F(removals_test, the_job_reports_a_removed_marker_but_not_superseded_records) {
+  write_epoch = 0;
   write({{"b", "0"}}, from_producer(7, 0, 0, true));
   end_transaction(7, true);
   write({{"b", "1"}}, from_producer(7, 1, 0));
