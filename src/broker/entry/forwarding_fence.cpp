@@ -28,8 +28,9 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
   const bool is_fenced = !entry.is_repeatable || entry.key == protocol::api_key::share_group_heartbeat;
   // Other reads have no sequence, and may overtake a change that is being rechecked.
   const bool is_ordered = is_fenced || entry.key == protocol::api_key::offset_fetch;
-  return {mix_hash(here, r.connection()), is_ordered ? ++c->last_sequence : 0, now,
-          is_fenced ? c->send_times.on_request(now) : now};
+  const auto arrived = is_fenced ? shard_.held.arrival_time(now) : now;
+  return {mix_hash(here, r.connection()), is_ordered ? ++c->last_sequence : 0, arrived,
+          is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now};
 }
 
 bool forwarding::awaits_recheck(const connection& c) const {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -35,6 +36,7 @@ class held_requests {
     connection_id connection;
     std::shared_ptr<buffer> frame;
     reply_sink sink;
+    time_point arrived{};  // never later than the true time
   };
 
   bool is_holding() const noexcept { return is_holding_; }
@@ -42,11 +44,17 @@ class held_requests {
   bool is_first() const noexcept { return is_first_; }
   bool contains(connection_id id) const { return connections_.contains(id); }
   void hold(one request) {
+    request.arrived = paused_since_.value_or(request.arrived);
     connections_.insert(request.connection);
     requests_.push_back(std::move(request));
   }
   // Holds requests again, until end() is called once more.
   void begin_again() noexcept { is_holding_ = true; }
+  // Requests may have waited in their sockets since then. Applies until end().
+  void note_pause(time_point since) noexcept { paused_since_ = paused_since_.value_or(since); }
+  // Set while a formerly held request is dispatched, because its client may have retried it since it arrived.
+  void set_released_arrival(std::optional<time_point> arrived) noexcept { released_arrival_ = arrived; }
+  time_point arrival_time(time_point now) const noexcept { return released_arrival_.value_or(now); }
   // The connection is closed: the sinks of its requests go uncalled.
   void forget(connection_id id) {
     if (connections_.erase(id) != 0) std::erase_if(requests_, [id](const one& r) { return r.connection == id; });
@@ -56,6 +64,7 @@ class held_requests {
   // Ends holding. Returns the requests that were held.
   std::vector<one> end() {
     is_holding_ = is_first_ = false;
+    paused_since_.reset();
     connections_.clear();
     return std::exchange(requests_, {});
   }
@@ -63,6 +72,8 @@ class held_requests {
  private:
   std::vector<one> requests_;
   std::unordered_set<connection_id> connections_;  // of `requests_`
+  std::optional<time_point> paused_since_;
+  std::optional<time_point> released_arrival_;
   bool is_holding_ = true;
   bool is_first_ = true;
 };

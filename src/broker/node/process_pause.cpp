@@ -38,6 +38,9 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
   // Shard 0 knows whether the process stood still; another shard may have had nothing to do.
   if (!s.metadata && time_between(s.monitor().last_serving(), s.now) < harmless_pause) return;
   if (s.metadata) s.metadata->stood_still(pause);
+  // Another shard may have been idle before the pause, but a request would have woken it while shard 0 was serving.
+  s.held.note_pause(s.now.steady -
+                    (s.metadata ? pause : std::min(pause, time_between(s.monitor().last_serving(), s.now))));
   hold_until_up_to_date(s);
 }
 
@@ -47,7 +50,14 @@ void hold_requests(shard_state& control_shard) {
 
 void serve_held(broker::shard& s) {
   const now_t now = s.state().now;
-  for (auto& r : s.state().held.end()) s.handle(r.connection, std::move(r.frame), std::move(r.sink), now);
+  auto& held = s.state().held;
+  // Clients of a starting cluster wait for any length of time, and must not be rejected for it.
+  const bool is_startup = held.is_first();
+  for (auto& r : held.end()) {
+    held.set_released_arrival(is_startup ? now.steady : r.arrived);
+    s.handle(r.connection, std::move(r.frame), std::move(r.sink), now);
+  }
+  held.set_released_arrival(std::nullopt);
 }
 
 }  // namespace jackdaw::broker

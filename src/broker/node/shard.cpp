@@ -98,7 +98,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
     return sink(reply::close_connection(std::move(why)));
   if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(body_at))) {
     state_->forwarding->limit_startup_wait(id, entry->key);
-    return state_->held.hold({id, std::move(frame), std::move(sink)});
+    return state_->held.hold({id, std::move(frame), std::move(sink), now.steady});
   }
   const bool is_timed = state_->quotas.are_set() && entry->callers == audience::clients;
   if (is_timed) state_->quotas.begin_request(*c, header->client_id.value_or(std::string_view{}));
