@@ -140,7 +140,9 @@ request_rounds::next_round isr_changes::on_response(const protocol::alter_partit
   if (open_.empty()) return std::nullopt;
   // The pause batches ISR changes, but a producer is waiting for each allocation.
   const auto is_urgent = [](const auto& entry) { return entry.second.is_allocation && !entry.second.is_asked; };
-  return std::ranges::any_of(open_, is_urgent) ? duration::zero() : ask_again_after;
+  if (std::ranges::none_of(open_, is_urgent)) return ask_again_after;
+  rounds_.note_news();
+  return std::nullopt;
 }
 
 }  // namespace jackdaw::broker
