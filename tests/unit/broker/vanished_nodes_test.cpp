@@ -137,6 +137,27 @@ TEST_P(vanished_node, a_process_that_stands_still_has_not_vanished) {
   }
 }
 
+TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_that_is_ahead_of_it) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  const auto gone = let_lead(false);
+  cluster.cut_off(gone);
+  ASSERT_TRUE(cluster.run_until([&] { return leader_beside(gone).has_value(); }, seconds(1)));
+  const auto next = *leader_beside(gone);
+  ASSERT_EQ(write(next, "a").error_code, error_code::none);
+  const auto fetch_error = [this](broker_id from, offset position) {
+    protocol::fetch_request fetch;
+    fetch.session_epoch = -1;
+    auto& t = fetch.topics.emplace_back();
+    t.topic = "t";
+    t.partitions.emplace_back().fetch_offset = position;
+    const auto response = client.send<protocol::fetch_response>(from, 0, 11, fetch);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    return response->body.responses.at(0).partitions.at(0).error_code;
+  };
+  EXPECT_EQ(fetch_error(gone, offset{1}), error_code::not_leader_or_follower);
+  EXPECT_EQ(fetch_error(next, offset{2}), error_code::offset_out_of_range);
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, vanished_node, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
 
 }  // namespace
