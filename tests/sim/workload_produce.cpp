@@ -34,6 +34,7 @@ struct batch {
   numbered_batch records;
   std::int32_t sequence = -1;
   bool is_in_flight = false;
+  std::size_t later_batches = 0;  // that were sent since
 };
 
 // One partition of one producer.
@@ -41,9 +42,18 @@ struct lane {
   log_number log = 0;
   std::int32_t next_sequence = 0;
   offset last_acknowledged = no_offset;
-  std::deque<batch> unacknowledged;  // in order
-  bool is_stalled = false;           // something failed: all in flight come back, then all goes out again
-  bool is_shown = false;             // something was acknowledged after faults
+  std::deque<batch> unacknowledged;              // in order
+  bool is_stalled = false;                       // something failed: all in flight come back, then all goes out again
+  bool is_shown = false;                         // something was acknowledged after faults
+  std::int32_t lowest_acknowledged = INT32_MAX;  // sequence
+
+  // A leader remembers a producer's last five batches, and accepts any sequence from a producer that it does not know.
+  // In both cases, Kafka rejects a batch that later ones have overtaken, although none is missing before it.
+  bool may_be_overtaken() const {
+    if (unacknowledged.empty()) return false;
+    const auto& b = unacknowledged.front();
+    return b.later_batches >= (b.sequence < lowest_acknowledged ? 1 : in_flight_max);
+  }
 };
 
 class producer {
@@ -113,6 +123,7 @@ class producer {
     if (is_idempotent_) b.sequence = l.next_sequence;
     l.next_sequence += static_cast<std::int32_t>(b.records.count);
     world_.facts().add(records_sent{l.log, b.records.first, b.records.count});
+    for (auto& earlier : l.unacknowledged) ++earlier.later_batches;
     l.unacknowledged.push_back(b);
     send(l, l.unacknowledged.back());
   }
@@ -150,7 +161,8 @@ class producer {
           const auto& answer = r->responses.at(0).partition_responses.at(0);
           const auto who = is_idempotent_ ? client_kind::idempotent_producer : client_kind::plain_producer;
           if (answer.error_code != error_code::none) world_.facts().add(error_told{who, answer.error_code});
-          if (answer.error_code == error_code::out_of_order_sequence_number && is_next && is_durable(l.log))
+          if (answer.error_code == error_code::out_of_order_sequence_number && is_next && is_durable(l.log) &&
+              !l.may_be_overtaken())
             world_.facts().add(sequence_rejected{l.log, l.last_acknowledged, false});
           answered(l, first, answer.error_code, answer.base_offset);
         });
@@ -164,6 +176,7 @@ class producer {
     const bool is_done = code == error_code::none || code == error_code::duplicate_sequence_number;
     if (is_done) {
       if (base != no_offset) l.last_acknowledged = std::max(l.last_acknowledged, base + (found->records.count - 1));
+      l.lowest_acknowledged = std::min(l.lowest_acknowledged, found->sequence);
       world_.facts().add(records_acknowledged{l.log, first, found->records.count, base, is_durable(l.log)});
       l.unacknowledged.erase(found);
       if (is_finishing_) l.is_shown = true;
@@ -192,6 +205,7 @@ class producer {
       l.unacknowledged.clear();
       l.next_sequence = 0;
       l.last_acknowledged = no_offset;
+      l.lowest_acknowledged = INT32_MAX;
       l.is_stalled = false;
     }
     view_.refresh([this] { get_id(); });
