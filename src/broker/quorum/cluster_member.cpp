@@ -137,6 +137,8 @@ void cluster_member::announce_controller() {
   at.is_here = roles_ != nullptr;
   if (at.id != broker_id{} && at.id != shard_.node_id()) at.elsewhere = quorum_.address_of(at.id);
   if (at == announced_controller_) return;
+  // Shards trust their metadata while they know a controller, so requests must be held before they learn of it.
+  if (at.elsewhere && pause_.was_in_vain()) cut_off(false);
   announced_controller_ = at;
   moved_(announced_controller_);
 }

@@ -17,6 +17,11 @@ using protocol::describe_quorum_response;
 constexpr duration pause_recovery_at_most = std::chrono::seconds(5);
 constexpr std::int16_t describe_version = 1;
 
+// A node that has just found the leader again is about to catch up, and would serve stale metadata as if it had.
+duration hold_limit(const raft::raft_node& raft) {
+  return pause_recovery_at_most + (raft.leader() != broker_id{} ? std::chrono::seconds(2) : std::chrono::seconds(0));
+}
+
 std::vector<std::byte> question() {
   describe_quorum_request asked;
   auto& topic = asked.topics.emplace_back();
@@ -53,7 +58,7 @@ void pause_recovery::when_over(unique_function<void()> done) {
 // Questions run side by side, since a connection may be dead without a sign. The first answer that counts ends all.
 task<> pause_recovery::keep_asking() {
   broker_id last_leader;
-  while (quorum_.raft() != nullptr && shard_.now.steady < began_ + pause_recovery_at_most) {
+  while (quorum_.raft() != nullptr && shard_.now.steady < began_ + hold_limit(*quorum_.raft())) {
     const auto& raft = *quorum_.raft();
     // A leader that was replaced meanwhile hears of that, or hears from no majority, within an election timeout.
     const bool is_confirmed =

@@ -155,6 +155,13 @@ TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_that_is_ahead_
     return response->body.responses.at(0).partitions.at(0).error_code;
   };
   EXPECT_EQ(fetch_error(gone, offset{1}), error_code::not_leader_or_follower);
+  cluster.cut_off(gone, false);
+  const auto is_replaced = [&] { return state_at(gone)->leader != gone; };
+  while (!is_replaced() && !HasFailure()) {
+    EXPECT_NE(fetch_error(gone, offset{1}), error_code::offset_out_of_range);
+    cluster.run_until([&] { return cluster.state(gone).controller.elsewhere.has_value(); }, seconds(5));
+    if (!is_replaced()) cluster.run_for(std::chrono::microseconds(50));
+  }
   EXPECT_EQ(fetch_error(next, offset{2}), error_code::offset_out_of_range);
 }
 
