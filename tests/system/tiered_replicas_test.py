@@ -161,8 +161,8 @@ class TieredReplicas(unittest.TestCase):
         fill(topic).written.clear()
         topic.configure(remote_storage_enable='false', remote_log_delete_on_disable='true')
         topic.wait_for_offset(EARLIEST, 2 * SEGMENT)
-        topic.configure(remote_storage_enable='true')
         self.replace_node(2, 1, topic)
+        topic.configure(remote_storage_enable='true')   # not earlier, or the old leader could start the new remote log
         fill(topic, 1)
         self.cluster.launch(2)
         self.cluster.wait_for_all()
