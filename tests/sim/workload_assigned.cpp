@@ -71,7 +71,7 @@ struct streams {
     to.rebalance_timeout_ms = 60'000;
     to.process_id = to.member_id;
     to.client_tags.emplace();
-    auto& s = to.topology.emplace().subtopologies.emplace_back();
+    auto& s = to.topology.emplace(request::topology_entry{}).subtopologies.emplace_back();
     s.subtopology_id = "0";
     for (const auto& t : w.scenario().topics) s.source_topics.emplace_back(t.name);
   }
