@@ -28,6 +28,7 @@ void fetch_lag::mirror_ends_at(offset end) {
 }
 
 void fetch_lag::advance() {
+  is_exact_ = is_exact_ || mirror_end_ == offset{0} || is_caught_up() || (goal_ && mirror_end_ >= goal_->end);
   if (goal_ && mirror_end_ >= goal_->end) complete_at_ = std::max(complete_at_, std::exchange(goal_, {})->at);
   if (is_caught_up()) {
     complete_at_ = std::max(complete_at_, confirmed_at_);

@@ -13,8 +13,6 @@ using metadata::mirror_state;
 using protocol::error_code;
 
 constexpr std::int64_t fetch_wait_ms = 500;
-// A topic with a very short delete.retention.ms could otherwise never be copied.
-constexpr duration tolerated_compaction_lag = std::chrono::hours(1);
 // Far beyond any real log, and far from overflowing.
 constexpr offset source_offset_max{std::int64_t{1} << 62};
 
@@ -36,24 +34,6 @@ mirror_stop truncated_to(offset source_end, offset mirror_end) {
   return {mirror_state::source_truncated,
           fmt::format("the source lost records from offset {} on; the mirror ends at {}", source_end.value(),
                       mirror_end.value())};
-}
-
-// The source removes tombstones and markers `delete.retention.ms` after it first compacts them. A mirror that lacks one
-// keeps a deleted key, or commits an aborted transaction with its producer's next marker.
-std::optional<mirror_stop> missed_deletions(const mirror_source& source, duration lag, offset mirror_end) {
-  if (!source.delete_retention || lag <= std::max(*source.delete_retention, tolerated_compaction_lag))
-    return std::nullopt;
-  return mirror_stop{mirror_state::source_expired,
-                     fmt::format("the link lagged by more than delete.retention.ms, so the source may have removed "
-                                 "tombstones or transaction markers after offset {}",
-                                 mirror_end.value() - 1)};
-}
-
-mirror_stop missed_removals(offset mirror_end, offset removed_end) {
-  return {mirror_state::source_expired,
-          fmt::format("the source removed tombstones or transaction markers between offsets {} and {} before they "
-                      "were copied; the link lagged by more than delete.retention.ms",
-                      mirror_end.value(), removed_end.value() - 1)};
 }
 
 }  // namespace
@@ -139,28 +119,29 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   // Only the first batch of a response is always complete.
   if (!records.empty() && usable.bytes.empty() && usable.problem.empty() && out.record_bytes == 0)
     usable.problem = "the source returned an incomplete batch";
-  if (usable.has_gap && mirror.log_end > mirror.log_start)
-    usable.stop = missed_deletions(topics_.at(key.topic).source, p.lag.lag(now), mirror.log_end);
   // Only a Jackdaw source reports its removals. Those that a first copy meets concern records that it never received.
   // A negative ID shows that the source only assumes removals, for example after an upgrade.
-  const auto [removed_end, mark_id] = protocol::removal_mark::from(data.unknown_tags);
-  if (removed_end <= mirror.log_end || mirror.log_end == mirror.log_start || mark_id < 0) {
-    p.has_passed_removals = removed_end <= mirror.log_end;
-  } else if (p.has_passed_removals) {
-    usable.stop = missed_removals(mirror.log_end, removed_end);
-  }
-  if (usable.stop) out.stops.emplace(key.topic, in_partition(key.partition, *usable.stop));
-  if (usable.stop || !usable.problem.empty())
-    return fail(key, p, usable.stop ? usable.stop->detail : usable.problem, now);
+  const auto mark = protocol::removal_mark::from(data.unknown_tags);
+  const bool has_records = mirror.log_end > mirror.log_start;
+  if (mark.end <= mirror.log_end || !has_records || mark.id < 0) p.has_passed_removals = mark.end <= mirror.log_end;
+  auto stop = missed_removals(key, p, mirror.log_end, mark.end);
+  if (!stop && usable.stop) stop = in_partition(key.partition, *usable.stop);
+  if (stop) out.stops.emplace(key.topic, *stop);
+  if (stop || !usable.problem.empty()) return fail(key, p, stop ? stop->detail : usable.problem, now);
   // Records that the mirror lacks must not be skipped, so a start beyond the fetch offset waits for the next response.
-  const auto from = brokers_.at(p.session).session.partitions().at(key).from;
+  const auto [from, last_epoch, source_epoch] = brokers_.at(p.session).session.partitions().at(key);
   p.source_start = std::max(p.source_start, std::min(data.log_start_offset, from));
   // The response belongs to the fetcher, and the log does not change replicated batches.
   const mutable_bytes batches(const_cast<std::byte*>(usable.bytes.data()), usable.bytes.size());
-  owner_call call{key, mirror_write{mirror.log_end, batches, p.source_start}};
+  const mirror_write write{mirror.log_end, batches, p.source_start};
+  owner_call call{key, write};
   if (batches.empty() && mirror.log_end < from && data.high_watermark == from)
     call.own_batch = empty_batch_before(from);
   out.record_bytes += batches.size();
+  if (usable.has_gap && mirror.log_end > offset{0}) {
+    return out.gaps.push_back(
+        {key, write, topics_.at(key.topic).source, source_epoch, has_records, !p.lag.is_exact(), mark.end});
+  }
   if (batches.empty() && call.own_batch.empty()) {
     p.backoff = {};
     if (mirror.log_start >= p.source_start) return;

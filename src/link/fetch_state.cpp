@@ -1,4 +1,4 @@
-// Which session fetches each partition. fetch_responses.cpp has the requests and responses.
+// Which session fetches each partition. fetch_responses.cpp and fetch_gaps.cpp have the requests and responses.
 #include "jackdaw/link/fetch_state.hpp"
 
 #include <fmt/format.h>
@@ -40,9 +40,10 @@ void fetch_state::add(const mirror_key& key, const mirror_source& source, time_p
   by_name_[source.name] = key.topic;
   if (!source.id.is_zero()) by_source_id_[source.id] = key.topic;
   auto& p = t.partitions.try_emplace(key.partition, now).first->second;
-  // An operator who resumes a stopped mirror accepts what it missed until now.
+  // An operator who resumes a stopped mirror accepts the tombstones that it missed until now.
   if (std::exchange(p.was_stopped, source.is_stopped) && !source.is_stopped) {
     p.lag = fetch_lag(now);
+    p.was_resumed = true;
     p.has_passed_removals = false;
   }
   if (!source.is_active) {

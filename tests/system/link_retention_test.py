@@ -21,7 +21,9 @@ def put(site, key, value, producer=None):
                      v3_and_below_producer_id=producer.id, v3_and_below_producer_epoch=producer.epoch,
                      v3_and_below_topics=[{'name': 'table', 'partitions': [0]}])
         struct.pack_into('>h', batch, 21, kafka.TRANSACTIONAL)
-        struct.pack_into('>qhi', batch, 43, producer.id, producer.epoch, 0)
+        sequence = producer.sequences.get(('table', 0), 0)
+        producer.sequences['table', 0] = sequence + 1
+        struct.pack_into('>qhi', batch, 43, producer.id, producer.epoch, sequence)
     struct.pack_into('>I', batch, 17, kafka.crc32c(bytes(batch[21:])))
     site.produce('table', bytes(batch), 0, producer and producer.transactional_id)
 
@@ -75,6 +77,60 @@ class Retention(LinkTest):
         self.assertEqual(target.bounds('orders'), (0, 5))
         target.promote()
         wait_for(lambda: target.bounds('orders'), (5, 5))
+
+
+class MissedRemovals(LinkTest):
+    """The source's cleaner removes markers and tombstones while the destination is down."""
+
+    def start_source(self):
+        source = self.start(*EAGER)
+        source.create('table', delete_retention_ms=1, **COMPACTED)
+        return source
+
+    def compact_away(self, source, offset):
+        def has_record():
+            put_into_new_segment(source, b'roll', b'')
+            return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in source.log('table').batches)
+        wait_for(has_record, False)
+
+    def test_transactions_keep_their_outcome_when_a_marker_is_removed(self):
+        source, target = self.start_source(), self.start()
+        aborting, committing = Producer(source, 'aborting'), Producer(source, 'committing')
+        put(source, b'a', b'old')
+        put(source, b'a', b'aborted', aborting)
+        put(source, b'b', b'superseded', committing)
+        put(source, b'c', b'committed', committing)
+        target.link_to(source)
+        self.assert_mirrored(source, target, 'table')
+        target.stop()
+        aborting.end(False)
+        wait_for(lambda: source.offset('table'), 5)
+        put(source, b'b', b'new', committing)
+        committing.end(True)
+        put(source, b'd', b'next transaction', aborting)
+        aborting.end(True)
+        self.compact_away(source, 4)
+        target.broker.start()
+        self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
+        self.assertEqual(table(target), {b'a': b'old', b'b': b'new', b'c': b'committed', b'd': b'next transaction', b'roll': b''})
+        self.assertEqual(target.state('table'), 'mirroring')
+
+    def test_mirror_stops_when_a_tombstone_is_removed(self):
+        source, target = self.start_source(), self.start()
+        target.link_to(source)
+        self.wait_for(target, lambda: target.state('table'), 'mirroring')
+        time.sleep(0.01)   # the record is newer than the mirror
+        put(source, b'key', b'deleted')
+        self.assert_mirrored(source, target, 'table')
+        target.stop()
+        put(source, b'key', None)
+        self.compact_away(source, 1)
+        target.broker.start()
+        end = source.offset('table')
+        self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == end)
+        self.assertEqual(target.state('table'), 'source_expired')
+        target.link('resume')
+        self.wait_for(target, lambda: target.offset('table'), end)
 
 
 class Failback(LinkTest):

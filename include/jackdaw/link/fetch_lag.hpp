@@ -21,6 +21,8 @@ class fetch_lag {
   offset source_end() const noexcept { return source_end_; }  // -1: unknown
   // The time since the mirror last had everything that the source had.
   duration lag(time_point now) const noexcept;
+  // False while the mirror has not caught up since this object was created, so that its lag may be older.
+  bool is_exact() const noexcept { return is_exact_; }
   duration idle_time(time_point now) const noexcept { return now - moved_at_; }
 
  private:
@@ -36,6 +38,7 @@ class fetch_lag {
   time_point moved_at_{};
   time_point confirmed_at_{};
   time_point complete_at_;
+  bool is_exact_ = false;
   std::optional<sample> goal_;  // so that the lag is bounded even if the mirror never catches up completely
 };
 

@@ -12,6 +12,7 @@
 
 #include "jackdaw/link/fetch_lag.hpp"
 #include "jackdaw/link/fetch_session.hpp"
+#include "jackdaw/link/missed_markers.hpp"
 #include "jackdaw/link/source_batches.hpp"
 #include "jackdaw/link/source_metadata.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
@@ -34,8 +35,33 @@ struct owner_call {
   std::vector<std::byte> own_batch{};  // if not empty, it replaces the batches of `write`
 };
 
+// Fetched batches among which compaction has removed records. They are written only after on_gap().
+struct gap_check {
+  mirror_key key;
+  mirror_write write;
+  mirror_source source;
+  leader_epoch source_epoch;
+  bool has_records = false;      // the mirror
+  bool needs_timestamp = false;  // the lag began before this leader
+  offset removed_end{0};         // as a Jackdaw source reported it with the batches
+  offset probed_removed_end{0};  // and with the probes
+
+  // A Fetch outside the session. It has views into this object.
+  protocol::fetch_request probe(offset from, std::int32_t max_bytes) const;
+  // Why the response is unusable, or an empty string.
+  std::string on_probe(const protocol::fetch_response& response, missed_markers& markers);
+};
+
+// What survives restarts and leader changes, by the wall clock.
+struct mirror_history {
+  timestamp_ms now;
+  timestamp_ms copy_began{-1};  // -1: the log has records from before it became a mirror
+  timestamp_ms newest{-1};      // the largest record timestamp, if the check needs it
+};
+
 struct fetch_effects {
   std::vector<owner_call> writes;  // views into the response
+  std::vector<gap_check> gaps;     // the same
   std::vector<std::pair<mirror_key, fetch_point>> out_of_range;
   std::map<uuid, mirror_stop> stops;
   std::size_t record_bytes = 0;
@@ -85,6 +111,10 @@ class fetch_state {
   // The source's offsets for a fetch that was out of range; -1 if it did not return them.
   std::optional<mirror_stop> on_range(const mirror_key& key, const fetch_point& fetched, offset start, offset end,
                                       time_point now);
+  // Adds a write or a stop to `out`. The search of `markers` must be complete.
+  void on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers, fetch_effects& out,
+              time_point now);
+  void on_gap_failure(const mirror_key& key, std::string why, time_point now);
 
   void for_each_status(time_point now, const std::function<void(const fetch_status&)>& visit) const;
 
@@ -97,7 +127,9 @@ class fetch_state {
     bool is_confirmed = false;  // that session has returned a row without an error
     bool is_backing_off = false;
     bool was_stopped = false;
-    bool has_passed_removals = false;  // a response showed no removed tombstone or marker ahead of the mirror
+    bool was_resumed = false;  // an operator has accepted the tombstones that the mirror missed until then
+    // A response showed no removed tombstone or marker ahead of the mirror. Nothing: only an earlier leader can know.
+    std::optional<bool> has_passed_removals;
     std::optional<time_point> due;
     duration backoff{};
     offset source_start{0};
@@ -123,6 +155,10 @@ class fetch_state {
   void fail(const mirror_key& key, partition& p, std::string why, time_point now);
   void on_row(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
   void on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
+  static std::optional<mirror_stop> missed_removals(const mirror_key& key, const partition& p, offset from,
+                                                    offset removed_end);
+  static std::optional<mirror_stop> missed_tombstones(const gap_check& gap, partition& p, const mirror_history& history,
+                                                      duration lag);
 
   std::map<uuid, topic> topics_;
   std::map<std::string, uuid, std::less<>> by_name_;

@@ -95,6 +95,11 @@ task<> mirror_fetcher::follow_metadata() {
   }
 }
 
+void mirror_fetcher::count_received(std::size_t bytes) {
+  received_bytes_ += bytes;
+  client_->limits().bandwidth.charge(static_cast<std::int64_t>(bytes), shard_.now.steady);
+}
+
 std::size_t mirror_fetcher::fair_fetch_bytes() const {
   const auto& limits = client_->limits();
   const auto share = limits.memory.limit() / 4 / std::max<std::size_t>(limits.fetch_connections.used(), 1);
@@ -136,8 +141,7 @@ task<result<std::size_t>> mirror_fetcher::fetch_once(broker_id broker, std::size
   const auto sent_at = shard_.now.steady;
   const auto response = co_await client_->send(broker, version, &request);
   if (!response) co_return response.error();
-  received_bytes_ += response->frame->size();
-  client_->limits().bandwidth.charge(static_cast<std::int64_t>(response->frame->size()), shard_.now.steady);
+  count_received(response->frame->size());
   const auto code = response->body.error_code;
   if (code != protocol::error_code::none) {
     // The source may evict a session at any time.
@@ -149,6 +153,11 @@ task<result<std::size_t>> mirror_fetcher::fetch_once(broker_id broker, std::size
   const auto throttle = milliseconds(std::clamp(response->body.throttle_time_ms, 0, 30'000));
   const auto next_at = std::max(idle_until, shard_.now.steady + throttle);
   co_await call_owners(std::move(effects.writes), response->frame);
+  if (!effects.gaps.empty()) {
+    effects.writes.clear();
+    co_await check_gaps(broker, version, &effects);
+    co_await call_owners(std::move(effects.writes), response->frame);
+  }
   if (!effects.out_of_range.empty()) co_await check_ranges(broker, &effects);
   std::erase_if(effects.stops, [this](const auto& stop) { return !stopping_.insert(stop.first).second; });
   if (!effects.stops.empty()) tasks_.spawn(report_stops(std::move(effects.stops)));

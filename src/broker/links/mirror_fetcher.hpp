@@ -32,7 +32,14 @@ class mirror_fetcher {
   task<> call_owners(std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
   task<> call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
   task<> check_ranges(broker_id broker, link::fetch_effects* effects);
+  task<> check_gaps(broker_id broker, std::int16_t version, link::fetch_effects* effects);
+  // These return why they failed. The reason is empty if the mirror has only moved.
+  task<std::optional<std::string>> check_gap(broker_id broker, std::int16_t version, link::gap_check* gap,
+                                             link::fetch_effects* effects);
+  task<std::optional<std::string>> find_markers(broker_id broker, std::int16_t version, link::gap_check* gap,
+                                                link::missed_markers* markers);
   task<> report_stops(std::map<uuid, link::mirror_stop> stops);
+  void count_received(std::size_t bytes);
   std::size_t fair_fetch_bytes() const;
   void log_failure(const std::string& why);
 

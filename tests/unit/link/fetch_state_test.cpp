@@ -17,6 +17,10 @@ constexpr broker_id source_leader{1};
 constexpr uuid source_id{7, 7};
 constexpr mirror_key key{{1, 1}, partition_id{0}};
 
+const mirror_source compacted{"orders", source_id, true, false, std::chrono::hours(24)};
+
+timestamp_ms hours_ago(std::int64_t hours) { return {(1000 - hours) * 3'600'000}; }
+
 std::vector<std::byte> batch_at(std::int64_t base, int count, std::int32_t epoch = 3) {
   protocol::batch_options options;
   options.base_offset = offset{base};
@@ -58,7 +62,30 @@ class link_fetching : public ::testing::Test {
   }
   fetch_effects fetch() {
     request_ = state_.next_request(source_leader, 1 << 20, now_);
-    return state_.on_response(source_leader, response_, now_);
+    auto effects = state_.on_response(source_leader, response_, now_);
+    for (auto& gap : std::exchange(effects.gaps, {})) {
+      missed_markers markers(gap.write.batches, gap.write.from, gap.write.source_log_start, open_);
+      // The source has nothing before the fetched batches.
+      if (markers.next_probe()) {
+        EXPECT_EQ(gap.on_probe(response_, markers), "");
+      }
+      state_.on_gap(gap, history_, markers, effects, now_);
+    }
+    return effects;
+  }
+  void resume(const mirror_source& source) {
+    state_.add(key, {"orders", source_id, false, true}, now_);
+    state_.add(key, source, now_);
+    state_.take_due(now_);
+    source_has(source_id, leader_epoch{3});
+    fetch();  // forgets the partition
+  }
+  // A gap at the mirror's end, in a topic with a delete.retention.ms of one day.
+  fetch_effects fetch_gap() {
+    state_.add(key, compacted, now_);
+    records_ = batch_at(11, 4);
+    row(15);
+    return fetch();
   }
   fetch_status status() const {
     fetch_status out{};
@@ -72,6 +99,8 @@ class link_fetching : public ::testing::Test {
 
   time_point now_ = time_point{} + seconds(100);
   fetch_state state_;
+  std::vector<open_transaction> open_;
+  mirror_history history_{hours_ago(0), hours_ago(0)};
   std::vector<std::byte> records_;
   protocol::fetch_request request_;
   protocol::fetch_response response_;
@@ -161,7 +190,6 @@ TEST_F(link_fetching, an_empty_mirror_that_has_fetched_before_skips_nothing) {
 }
 
 TEST_F(link_fetching, a_gap_after_a_lag_beyond_delete_retention_stops_the_mirror_until_it_is_resumed) {
-  mirror_source compacted{"orders", source_id, true, false, std::chrono::hours(24)};
   state_.add(key, compacted, now_);
   records_ = batch_at(12, 3);
   row(15);
@@ -169,12 +197,78 @@ TEST_F(link_fetching, a_gap_after_a_lag_beyond_delete_retention_stops_the_mirror
   EXPECT_TRUE(fetch().stops.empty());
   now_ += std::chrono::hours(2);
   EXPECT_EQ(fetch().stops.at(key.topic).state, mirror_state::source_expired);
-  state_.add(key, {"orders", source_id, false, true}, now_);
-  state_.add(key, compacted, now_);
-  state_.take_due(now_);
-  source_has(source_id, leader_epoch{3});
-  fetch();  // forgets the partition
+  resume(compacted);
   EXPECT_EQ(fetch().writes.size(), 1U);
+}
+
+TEST_F(link_fetching, a_lag_from_before_this_leader_counts_from_the_newest_record) {
+  history_ = {hours_ago(0), hours_ago(500), hours_ago(23)};
+  EXPECT_TRUE(fetch_gap().stops.empty());
+  history_.newest = hours_ago(25);
+  EXPECT_EQ(fetch_gap().stops.at(key.topic).state, mirror_state::source_expired);
+  resume(compacted);
+  EXPECT_EQ(fetch().writes.size(), 1U);
+}
+
+TEST_F(link_fetching, a_timestamp_in_the_future_does_not_hide_a_lag) {
+  history_ = {hours_ago(0), hours_ago(500), hours_ago(-2)};
+  EXPECT_FALSE(fetch_gap().stops.empty());
+}
+
+TEST_F(link_fetching, the_lag_of_a_first_copy_counts_from_its_start) {
+  history_ = {hours_ago(0), hours_ago(23), hours_ago(500)};
+  EXPECT_TRUE(fetch_gap().stops.empty());
+  history_.copy_began = hours_ago(25);
+  EXPECT_FALSE(fetch_gap().stops.empty());
+}
+
+TEST_F(link_fetching, old_timestamps_do_not_matter_once_the_mirror_has_caught_up) {
+  history_ = {hours_ago(0), hours_ago(500), hours_ago(500)};
+  row(10);
+  fetch();
+  EXPECT_EQ(fetch_gap().writes.size(), 1U);
+}
+
+TEST_F(link_fetching, aborts_an_open_transaction_that_the_source_has_removed) {
+  open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{4}}};
+  const auto batches = fetch_gap().writes.at(0).own_batch;
+  const auto marker = *protocol::batch_iterator(batches).next().value();
+  EXPECT_TRUE(marker.is_control());
+  EXPECT_EQ(marker.base_offset(), offset{10});
+}
+
+TEST_F(link_fetching, a_gap_that_is_too_small_for_the_markers_stops_a_lagging_mirror_even_after_a_resume) {
+  open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{4}}, {producer_id{8}, producer_epoch{0}, 0, offset{5}}};
+  EXPECT_TRUE(fetch_gap().writes.at(0).own_batch.empty()) << "no marker can have expired";
+  history_ = {hours_ago(0), hours_ago(500), hours_ago(25)};
+  resume(compacted);
+  const auto effects = fetch();
+  EXPECT_TRUE(effects.writes.empty());
+  EXPECT_NE(effects.stops.at(key.topic).detail.find("no unused offset"), std::string::npos);
+}
+
+TEST_F(link_fetching, a_removal_within_a_removed_transaction_may_be_its_tombstone) {
+  row(10);
+  fetch();
+  now_ += std::chrono::minutes(2);
+  state_.add(key, {"orders", source_id, true, false, std::chrono::minutes(1)}, now_);
+  state_.on_failure(source_leader, "unreachable");
+  records_ = batch_at(11, 4);
+  const auto mark = protocol::removal_mark{offset{5}, 1}.encode();
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  now_ += std::chrono::minutes(2);
+  open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{5}}};
+  EXPECT_TRUE(fetch().stops.empty());
+  open_[0].first = offset{4};
+  EXPECT_FALSE(fetch().stops.empty());
+}
+
+TEST_F(link_fetching, a_removal_at_the_source_stops_a_new_leader_whose_records_are_newer_than_the_mirror) {
+  history_ = {hours_ago(0), hours_ago(2), hours_ago(1)};
+  const auto mark = protocol::removal_mark{offset{12}, 1}.encode();
+  records_ = batch_at(12, 3);
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  EXPECT_EQ(fetch().stops.at(key.topic).state, mirror_state::source_expired);
 }
 
 TEST_F(link_fetching, a_removal_at_the_source_stops_a_mirror_that_had_passed_all_earlier_ones) {
