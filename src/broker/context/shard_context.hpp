@@ -28,6 +28,8 @@ struct controller_location {
   // The active controller is this node, and decides. False while it has yet to catch up.
   bool is_here = false;
   std::optional<peer_address> elsewhere{};  // for peer_lane::forward
+  // If false, another node may have changed the metadata without this node's knowledge.
+  bool is_known() const noexcept { return is_here || elsewhere.has_value(); }
   bool operator==(const controller_location&) const = default;
 };
 

@@ -40,6 +40,8 @@ struct api_entry {
   answerer by = answerer::this_broker;
   // A second execution does no harm: the request may be sent again when its answer was lost.
   bool is_repeatable = false;
+  // A change with the same result when executed twice. It is retried if the controller is replaced before it responds.
+  bool is_idempotent = false;
   // Also answered on the listeners of controllers (KIP-919), like all apis for nodes. No request is forwarded there.
   bool is_for_controllers = false;
   // Null, or: whether this broker answers the request itself, although the controller answers others of the same api.
@@ -49,6 +51,11 @@ struct api_entry {
   void (*answer_own_part)(request&, bytes_view answer) = nullptr;
   // The right for what Jackdaw adds to the answer in `addition_tag`; nothing: it adds nothing.
   std::optional<access> addition = {};
+
+  // Whether a late request could undo a later one (quorum/request_fence.hpp).
+  constexpr bool is_fenced() const noexcept {
+    return !is_repeatable || key == protocol::api_key::share_group_heartbeat;
+  }
 };
 
 // Whether requests of this kind are answered on the connection's listener.

@@ -94,10 +94,6 @@ forwarding::~forwarding() { shard_.timers.cancel(again_); }
 
 // ---- to the active controller
 
-bool forwarding::is_controller_known() const noexcept {
-  return shard_.controller.is_here || shard_.controller.elsewhere.has_value();
-}
-
 void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const number n = ++last_;
   // `has_handed_over_` is set sooner than the image here says that this broker leaves.
@@ -116,7 +112,7 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
     return on_outdated(n, std::move(p));
   }
   // Requests that wait already go first.
-  const bool waits = !waiting_.empty() || !is_controller_known();
+  const bool waits = !waiting_.empty() || !shard_.controller.is_known();
   if (!waits && shard_.controller.is_here) return route(n, std::move(p));
   if (has_stopped_) return refuse(n, std::move(p));
   if (auto* c = p.r->client()) c->forwarded.push_back(n);
@@ -232,7 +228,8 @@ void forwarding::hand_back(number n, const passed& p) {
 
 // ---- in vain
 
-// The request wasn't executed. It is tried again, unless a later one of its connection was executed, or may have been.
+// The request was not executed, or is safe to repeat. It is retried unless a later request of its connection may have
+// been executed.
 void forwarding::retry(number n, passed p) {
   const auto* c = p.r->client();
   if (c == nullptr) return;
@@ -248,6 +245,7 @@ void forwarding::on_response_lost(number n, passed p) {
     p.give_up = shard_.now.steady + controller_wait_max;
     return retry(n, std::move(p));
   }
+  if (p.entry->is_idempotent) return retry(n, std::move(p));
   if (outage_.since()) require_full_heartbeat(*p.r);
   refuse(n, std::move(p));
 }
@@ -279,7 +277,7 @@ void forwarding::controller_moved() {
   if (!away_.empty()) {
     shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });
   }
-  if (!is_controller_known()) return begin_outage();
+  if (!shard_.controller.is_known()) return begin_outage();
   outage_.end();
   route_waiting();
 }
@@ -301,7 +299,7 @@ void forwarding::try_later() {
   pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
   again_ = shard_.timers.schedule(shard_.now.steady + pause_, [this] {
     again_ = {};
-    if (is_controller_known()) route_waiting();
+    if (shard_.controller.is_known()) route_waiting();
   });
 }
 

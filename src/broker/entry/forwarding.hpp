@@ -10,7 +10,7 @@
 //             '--> waiting --a controller is active--> handled here, or away
 //                     '--too long--> refused: its handler answers with the error that says so
 //
-// A request is executed at most once, unless it is repeatable, and never after a later one of its client.
+// A request is executed at most once, unless it is repeatable or idempotent, and never after a later one of its client.
 #pragma once
 
 #include <chrono>
@@ -80,7 +80,6 @@ class forwarding {
   // Requests are numbered in the order in which they came, which is kept.
   using number = std::uint64_t;
 
-  bool is_controller_known() const noexcept;
   void enqueue(number n, passed p);
   void route(number n, passed p);
   void send(number n, passed p);

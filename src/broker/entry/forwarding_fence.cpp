@@ -25,7 +25,7 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
   auto* c = r.client();
   if (c == nullptr || !r.came_directly()) return {mix_hash(here, ~n), 0, now, now};
   // Reads and classic heartbeats must not hide the silence before a change.
-  const bool is_fenced = !entry.is_repeatable || entry.key == protocol::api_key::share_group_heartbeat;
+  const bool is_fenced = entry.is_fenced();
   // Other reads have no sequence, and may overtake a change that is being rechecked.
   const bool is_ordered = is_fenced || entry.key == protocol::api_key::offset_fetch;
   const auto arrived = is_fenced ? shard_.held.arrival_time(now) : now;
@@ -84,7 +84,7 @@ void forwarding::recheck(number n) {
       refuse(k, std::move(p));
     }
   }
-  if (is_controller_known()) route_waiting();
+  if (shard_.controller.is_known()) route_waiting();
 }
 
 }  // namespace jackdaw::broker

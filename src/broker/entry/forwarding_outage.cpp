@@ -73,7 +73,7 @@ bool forwarding::take_full_heartbeat_requirement(const passed& p) {
 void forwarding::limit_startup_wait(connection_id id, protocol::api_key key) {
   if (!shard_.held.is_first() || !is_group_heartbeat(key)) return;
   shard_.timers.schedule(shard_.now.steady + startup_heartbeat_wait, [this, id] {
-    if (shard_.held.is_first() && !is_controller_known())
+    if (shard_.held.is_first() && !shard_.controller.is_known())
       shard_.held.disconnect(id,
                              "cannot answer group heartbeats: this broker is starting and has no active controller");
   });

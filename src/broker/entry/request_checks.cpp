@@ -14,8 +14,8 @@ bool passes_fence(shard_state& control_shard, request& r) {
   if (fence == nullptr) return true;
   if (fencing.rule != fence_rule::none && fencing.keys.empty()) {
     const auto* entry = control_shard.find_api(static_cast<std::int16_t>(r.api().key));
-    // Reads change nothing, and the requests of nodes carry epochs of their own.
-    if (!entry->is_repeatable && entry->callers != audience::nodes)
+    // The requests of nodes carry epochs of their own.
+    if (entry->is_fenced() && entry->callers != audience::nodes)
       fence_by(r, fence_rule::shared, fence_key_of(r, "admin", r.client_id()));
   }
   fencing.verdict = fence->admit(fencing, control_shard.env.read_clock());

@@ -57,6 +57,10 @@ constexpr api_entry repeatable(api_entry e) {
   e.is_repeatable = true;
   return e;
 }
+constexpr api_entry idempotent(api_entry e) {
+  e.is_idempotent = true;
+  return e;
+}
 constexpr api_entry on_both(api_entry e) {
   e.is_for_controllers = true;
   return e;
@@ -116,12 +120,13 @@ constexpr api_entry api_rows[] = {
     by_coordinator(row(api_key::txn_offset_commit, 0, 6, handle_txn_offset_commit,
                        {{write, transactional_id}, {read, group}, {read, topic}})),
     on_both(row(api_key::describe_acls, 1, 3, handle_describe_acls, {{describe, cluster}})),
-    on_both(by_controller(row(api_key::create_acls, 1, 3, handle_create_acls, {{alter, cluster}}))),
+    on_both(idempotent(by_controller(row(api_key::create_acls, 1, 3, handle_create_acls, {{alter, cluster}})))),
     on_both(by_controller(row(api_key::delete_acls, 1, 3, handle_delete_acls, {{alter, cluster}}))),
     on_both(row(api_key::describe_configs, 1, 4, spawned<handle_describe_configs>,
                 {{describe_configs, topic}, {describe_configs, group}, {describe_configs, cluster}})),
-    unless(has_part_for_this_broker, on_both(by_controller(row(api_key::alter_configs, 0, 2, handle_alter_configs,
-                                                               {{alter_configs, topic}, {alter_configs, cluster}})))),
+    unless(has_part_for_this_broker,
+           on_both(idempotent(by_controller(row(api_key::alter_configs, 0, 2, handle_alter_configs,
+                                                {{alter_configs, topic}, {alter_configs, cluster}}))))),
     row(api_key::alter_replica_log_dirs, 1, 2, spawned<handle_alter_replica_log_dirs>, {{alter, cluster}}),
     with_addition({describe, cluster},
                   row(api_key::describe_log_dirs, 1, 5, spawned<handle_describe_log_dirs>, {{describe, cluster}})),
@@ -137,16 +142,17 @@ constexpr api_entry api_rows[] = {
     by_coordinator(row(api_key::delete_groups, 0, 3, handle_delete_groups, {{remove, group}})),
     on_both(by_controller(row(api_key::elect_leaders, 0, 2, spawned<handle_elect_leaders>, {{alter, cluster}}))),
     unless(has_part_for_this_broker,
-           on_both(by_controller(row(api_key::incremental_alter_configs, 0, 1, handle_incremental_alter_configs,
-                                     {{alter_configs, topic}, {alter_configs, group}, {alter_configs, cluster}})))),
+           on_both(idempotent(
+               by_controller(row(api_key::incremental_alter_configs, 0, 1, handle_incremental_alter_configs,
+                                 {{alter_configs, topic}, {alter_configs, group}, {alter_configs, cluster}}))))),
     on_both(by_controller(
         row(api_key::alter_partition_reassignments, 0, 1, handle_alter_partition_reassignments, {{alter, cluster}}))),
     on_both(repeatable(by_controller(row(api_key::list_partition_reassignments, 0, 0,
                                          spawned<handle_list_partition_reassignments>, {{describe, cluster}})))),
     by_coordinator(row(api_key::offset_delete, 0, 0, handle_offset_delete, {{remove, group}, {read, topic}})),
     row(api_key::describe_client_quotas, 0, 1, handle_describe_client_quotas, {{describe_configs, cluster}}),
-    on_both(
-        by_controller(row(api_key::alter_client_quotas, 0, 1, handle_alter_client_quotas, {{alter_configs, cluster}}))),
+    on_both(idempotent(by_controller(
+        row(api_key::alter_client_quotas, 0, 1, handle_alter_client_quotas, {{alter_configs, cluster}})))),
     on_both(row(api_key::describe_user_scram_credentials, 0, 0, handle_describe_user_scram_credentials,
                 {{describe, cluster}})),
     on_both(by_controller(

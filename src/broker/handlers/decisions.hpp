@@ -103,14 +103,18 @@ void refuse_change(Change& c, Decide& decide, const error& why) {
 
 // `decide(change&, image, random)` yields a controller::decision<Reply>; it runs on shard 0. `answer(change&)` runs at
 // home, with every good verdict turned bad if the records could not be committed. A request that had no effect, for
-// lack of a controller or because it is outdated, goes back to be forwarded, if it can (request::requeue).
+// lack of a controller or because it is outdated, goes back to be forwarded, if it can (request::requeue). So does an
+// idempotent one whose records were in flight when this node lost the leadership.
 template <class Change, class Decide, class Answer>
 void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   auto& shard = c->r->home();
   auto* raw = c.get();
-  auto finish = [c = std::move(c), decide, answer](const result<void>& outcome) mutable {
+  const auto& entry = *shard.find_api(static_cast<std::int16_t>(raw->r->api().key));
+  auto finish = [c = std::move(c), decide, answer,
+                 is_idempotent = entry.is_idempotent](const result<void>& outcome) mutable {
     const bool had_no_effect = !outcome && !c->has_records;
-    if (had_no_effect && c->r->can_requeue()) return request::requeue(std::move(c->r));
+    const bool may_retry = had_no_effect || (!outcome && outcome.error().code == errc::not_leader && is_idempotent);
+    if (may_retry && c->r->can_requeue()) return request::requeue(std::move(c->r));
     if (!outcome) refuse_change(*c, decide, outcome.error());
     JD_ASSERT(c->is_decided || !outcome, c->r->api().name);
     if constexpr (with_quota<Change>) c->throttle();
@@ -119,7 +123,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller responded; try again"));
   if constexpr (with_quota<Change>) raw->user = raw->r->from().identity.name;
   // Requests between nodes carry their connection's principal, but they are not admin changes.
-  const bool is_from_node = shard.find_api(static_cast<std::int16_t>(raw->r->api().key))->callers == audience::nodes;
+  const bool is_from_node = entry.callers == audience::nodes;
   submit_metadata(
       shard, is_from_node ? events::origin{} : origin_of(*raw->r),
       [raw](shard_state& control_shard) {

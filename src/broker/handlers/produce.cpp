@@ -281,7 +281,7 @@ class produce_operation {
 
   void fill_row(answer_row& row, append_item& item) {
     // Without a controller, a newer leader may have the missing batches, and a sequence error is fatal for producers.
-    const bool may_be_stale = !r_->home().controller.is_here && !r_->home().controller.elsewhere;
+    const bool may_be_stale = !r_->home().controller.is_known();
     const bool is_gap = item.error == error_code::out_of_order_sequence_number;
     row.error_code = is_gap && may_be_stale ? error_code::not_leader_or_follower : item.error;
     row.base_offset = item.base_offset;

@@ -27,7 +27,7 @@ partition_allocations::partition_allocations(shard_context& shard, partition_rol
 
 void partition_allocations::wait(const partition_key& key, opened_function then) {
   // During an outage, each retry would otherwise delay the other partitions on its connection.
-  const bool is_outage = !timeouts_logged_.is_empty() && !shard_.controller.is_here && !shard_.controller.elsewhere;
+  const bool is_outage = !timeouts_logged_.is_empty() && !shard_.controller.is_known();
   if (is_outage && !contains(key)) return then(allocation_timed_out());
   auto& a = waiting_[key];
   a.appends.push_back(std::move(then));

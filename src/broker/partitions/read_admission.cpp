@@ -52,7 +52,7 @@ bool is_lost(const hosted_partition& p, const read_item& item, const read_job& j
 bool may_be_behind_reader(const shard_context& shard, const hosted_partition& p, const read_item& item,
                           const read_job& job) {
   return !job.reader.is_replica() && item.target.fetch_offset >= p.log->log_start_offset() &&
-         !shard.controller.is_here && !shard.controller.elsewhere;
+         !shard.controller.is_known();
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "forwarding_fixture.hpp"
+#include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -146,6 +147,39 @@ TEST_P(forwarding_failover, a_change_that_comes_while_the_quorum_is_handed_over_
   ASSERT_TRUE(cluster.run_until([&] { return here->times != 0 && far->times != 0; }));
   for (const auto& a : {here, far}) EXPECT_EQ(a->body.topics.at(0).error_code, error_code::none);
   EXPECT_NE(leader(), old);
+}
+
+TEST_P(forwarding_failover, a_config_change_in_flight_is_retried_with_the_next_controller) {
+  SCOPED_TRACE("seed " + std::to_string(GetParam()));
+  cluster.lost_percent = 0;
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ask<protocol::create_topics_response>(any_other(), 0, 7, create("base"));
+  protocol::incremental_alter_configs_request request;
+  auto& topic = request.resources.emplace_back();
+  topic.resource_type = static_cast<std::int8_t>(metadata::config_resource::topic);
+  topic.resource_name = "base";
+  auto& config = topic.configs.emplace_back();
+  config.name = "segment.ms";
+  config.value = "2000";
+
+  const auto old = *leader();
+  const bool is_killed = GetParam() % 2 == 0;
+  const auto via = is_killed || random.one_in(2) ? any_other() : old;
+  const auto& raft = *cluster.state(old).metadata->raft();
+  const auto last = raft.last_index();
+  const auto response = client.send<protocol::incremental_alter_configs_response>(via, 0, 1, request);
+  ASSERT_TRUE(cluster.run_until([&] { return raft.last_index() > last; }));
+  if (is_killed) {
+    cluster.kill(old, crash_kind::power, true);
+    client.forget(old);
+  } else {
+    cluster.cut_off(old);
+    ASSERT_TRUE(cluster.run_until([&] { return !raft.is_leader(); }));
+    cluster.cut_off(old, false);
+  }
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  EXPECT_EQ(response->body.responses.at(0).error_code, error_code::none);
+  EXPECT_EQ(cluster.state(via).image->configs(metadata::config_resource::topic, "base").at("segment.ms"), "2000");
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, forwarding_failover, ::testing::Range(std::uint64_t{1}, seeds() + 1));
