@@ -69,14 +69,19 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   if (!is_leader() || found == lead_.followers.end()) return;
   progress& p = found->second;
   p.heard = now_;
-  if (p.state != progress::mode::snapshot || p.snapshot.position != response.position) return;
-  if (response.installed) {
+  if (p.state != progress::mode::snapshot) return;
+  const bool is_current = p.snapshot.position == response.position;
+  // A transfer can be restarted while the node installs its snapshot. The node ignores the new pieces meanwhile, so it
+  // would otherwise wait for a retry, and appear to make no progress.
+  if (response.installed && (is_current || response.position.index > p.received)) {
+    p.snapshot_failures = 0;
     p.received = std::max(p.received, response.position.index);
     p.become_probe(std::max(p.match, response.position.index) + 1);
     p.next = std::min(p.next, log_.last_index() + 1);
     sends_due_ = true;
     return;
   }
+  if (!is_current) return;
   // A slow node answers a piece that was sent again, too, when the next one is on its way already.
   if (response.next_byte == p.snapshot_byte) return;
   // A prompt response shows that earlier pieces were lost rather than slow.

@@ -115,6 +115,25 @@ TEST_F(snapshot_receiver, that_fails_midway_gets_the_newest_snapshot_with_backof
   expect_recovery();
 }
 
+TEST_F(snapshot_receiver, that_installs_an_abandoned_snapshot_gets_the_next_one_immediately) {
+  // With a slow disk, the response to the last piece is late, and the receiver ignores other pieces until then.
+  std::optional<message> late;
+  const auto while_installing = [&late](const message& m) {
+    const auto* response = std::get_if<snapshot_response>(&m.body);
+    if (response != nullptr && response->installed) late = m;
+    return !late;
+  };
+  run(std::chrono::seconds(4), while_installing);
+  ASSERT_TRUE(late);
+  commit(10);
+  c.take_snapshot(leader, c.raft(leader).commit_index());
+  run(milliseconds(100), while_installing);
+  c.deliver(*late);
+  EXPECT_EQ(c.raft(leader).followers().at(node_name(receiver)).received, installed.at(0));
+  run(c.config.election_timeout / 2, [](const message&) { return true; });
+  EXPECT_EQ(c.node(receiver).applied, c.node(leader).applied);
+}
+
 TEST_F(snapshot_receiver, finds_the_entries_after_its_snapshot) {
   const auto without_entries = [](const message& m) {
     const auto* append = std::get_if<append_request>(&m.body);
