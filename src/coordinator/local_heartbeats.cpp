@@ -14,10 +14,6 @@ namespace {
 // No assignment can change during an outage. The interval only limits how late a member notices its end.
 std::int32_t outage_interval_ms(std::int32_t session_timeout_ms) { return std::clamp(session_timeout_ms / 3, 1, 3000); }
 
-bool may_be_evicted(const local_groups& groups, std::int32_t session_timeout_ms) {
-  return groups.isolated_for >= duration_of_ms(session_timeout_ms);
-}
-
 // Clients omit a field that has not changed.
 template <class Sent, class Stored>
 bool is_unchanged(const std::optional<Sent>& sent, const Stored& stored) {
@@ -42,29 +38,25 @@ bool is_stable_member(const Request& request, std::int32_t epoch, const Member* 
          (request.rebalance_timeout_ms == -1 || request.rebalance_timeout_ms == member->rebalance_timeout_ms);
 }
 
-// Nothing unless the request is from a current member. Consumer groups can contain classic members, too.
-std::optional<std::int32_t> classic_session_timeout_ms(const group_entry* entry, const member_claim& request) {
+// Consumer groups can contain classic members, too.
+bool is_current_classic_member(const group_entry* entry, const member_claim& request) {
   if (const auto* mixed = stored_as<stored_consumer_group>(entry)) {
     const auto* member = mixed->find(request.member_id);
-    if (member == nullptr || !member->is_classic() || member->epoch != request.generation) return std::nullopt;
-    if (!is_unchanged(request.instance_id, member->instance_id)) return std::nullopt;
-    return member->classic_session_timeout_ms;
+    return member != nullptr && member->is_classic() && member->epoch == request.generation &&
+           is_unchanged(request.instance_id, member->instance_id);
   }
   const auto* stored = entry != nullptr ? entry->stored() : nullptr;
-  if (stored == nullptr || stored->generation != request.generation) return std::nullopt;
-  for (const auto& member : stored->members) {
-    if (member.member_id == request.member_id && is_unchanged(request.instance_id, member.instance_id))
-      return member.session_timeout_ms;
-  }
-  return std::nullopt;
+  if (stored == nullptr || stored->generation != request.generation) return false;
+  return std::ranges::any_of(stored->members, [&request](const auto& member) {
+    return member.member_id == request.member_id && is_unchanged(request.instance_id, member.instance_id);
+  });
 }
 
 }  // namespace
 
 std::optional<protocol::error_code> local_heartbeat(const local_groups& groups, const std::string& group,
                                                     const member_claim& request) {
-  const auto timeout_ms = classic_session_timeout_ms(groups.committed.find(group), request);
-  if (!timeout_ms || may_be_evicted(groups, *timeout_ms)) return std::nullopt;
+  if (!is_current_classic_member(groups.committed.find(group), request)) return std::nullopt;
   return protocol::error_code::none;
 }
 
@@ -78,7 +70,6 @@ std::optional<consumer_answer> local_heartbeat(const local_groups& groups, const
       !is_unchanged(request.owned, member->assigned))
     return std::nullopt;
   const group_configs configs(groups.around, group);
-  if (may_be_evicted(groups, configs.session_timeout_ms())) return std::nullopt;
   consumer_answer response;
   response.member_id = member->member_id;
   response.epoch = member->epoch;
@@ -97,7 +88,6 @@ std::optional<share_answer> local_heartbeat(const local_groups& groups, const st
   if (!is_same_subscription(request.topics, member->topics) || !is_unchanged(request.rack, member->rack))
     return std::nullopt;
   const auto config = share_config_of(group, groups.around);
-  if (may_be_evicted(groups, config.session_timeout_ms)) return std::nullopt;
   share_answer response;
   response.member_epoch = request.member_epoch;
   response.heartbeat_interval_ms = config.heartbeat_interval_ms;
@@ -116,7 +106,6 @@ std::optional<streams_answer> local_heartbeat(const local_groups& groups, const 
       !is_unchanged(request.client_tags, member->client_tags))
     return std::nullopt;
   const auto settings = streams_settings_of(group, *groups.around.image, groups.around.settings.broker_configs);
-  if (may_be_evicted(groups, settings.session_timeout_ms)) return std::nullopt;
   streams_answer response;
   response.member_id = member->member_id;
   response.member_epoch = member->epoch;

@@ -1,4 +1,4 @@
-// Heartbeats that a broker answers from its committed group state while it has no active controller.
+// Heartbeats that a broker answers from its committed group state during a confirmed quorum outage.
 //
 // That state can be stale, so a local response only confirms what the member already has. It never carries an
 // assignment, a new epoch or an error that fences the member.
@@ -15,9 +15,6 @@ namespace jackdaw::coordinator {
 struct local_groups {
   const group_table& committed;
   const surroundings& around;
-  // For how long a coordinator that this broker cannot reach may have been active. That coordinator evicts a member
-  // after its session timeout, so local responses stop then.
-  duration isolated_for{};
 };
 
 // These return nothing if the heartbeat needs the coordinator. That includes every heartbeat that reports a change,

@@ -33,14 +33,14 @@ const char* outage_warning(outage_verdict verdict) {
     case outage_verdict::unconfirmed: break;
   }
   return "Group coordinator unavailable: too few nodes respond to distinguish quorum loss from a network partition. "
-         "This broker answers the heartbeats of stable group members for one session timeout";
+         "This broker rejects group heartbeats. Check the controllers and the connections to them";
 }
 
 }  // namespace
 
 void quorum_outage::begin() {
   if (since_) return;
-  since_ = unconfirmed_since_ = shard_.now.steady;
+  since_ = shard_.now.steady;
   if (shard_.metadata && shard_.config().is_broker) tasks_.spawn(monitor());
 }
 
@@ -54,26 +54,29 @@ void quorum_outage::end() {
 }
 
 std::optional<coordinator::local_groups> quorum_outage::local_groups() {
-  if (!since_ || status_.verdict == outage_verdict::partitioned) return std::nullopt;
+  // A response extends the session on the client's side only. An unreachable controller would evict the member on time,
+  // and reassign partitions that it still consumes.
+  if (!since_ || status_.verdict != outage_verdict::confirmed) return std::nullopt;
   if (!around_) {
     const auto& image = shard_.metadata->committed();
     broker_settings_ = coordinator::settings_of_brokers(*image);
     around_ = coordinator::surroundings{coordinator::settings_from(broker_settings_, true, {}), image};
   }
-  return coordinator::local_groups{shard_.metadata->state().groups(), *around_, shard_.now.steady - unconfirmed_since_};
+  return coordinator::local_groups{shard_.metadata->state().groups(), *around_};
 }
 
 task<> quorum_outage::monitor() {
   std::optional<outage_verdict> logged;
   auto changed_at = shard_.now.steady;
+  time_point confirmed_at{};
   for (;;) {
     co_await pause(shard_, outage_poll_interval);
     if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
     const auto evidence = collect_evidence();
     auto status = assess_outage(evidence);
-    if (status.verdict == outage_verdict::confirmed) unconfirmed_since_ = shard_.now.steady;
+    if (status.verdict == outage_verdict::confirmed) confirmed_at = shard_.now.steady;
     if (status.verdict == outage_verdict::partitioned && status_.verdict == outage_verdict::confirmed &&
-        shard_.now.steady < unconfirmed_since_ + new_controller_grace)
+        shard_.now.steady < confirmed_at + new_controller_grace)
       status = status_;
     if (status.verdict != status_.verdict) changed_at = shard_.now.steady;
     if (status != status_) publish(status);

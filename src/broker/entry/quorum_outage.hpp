@@ -44,7 +44,6 @@ class quorum_outage {
   std::optional<time_point> since_;
   outage_status status_;
   // The rest is used on shard 0 only.
-  time_point unconfirmed_since_{};
   std::map<broker_id, dated_report> reports_;
   std::set<broker_id> polls_in_flight_;
   config_map broker_settings_;  // `around_` points to it

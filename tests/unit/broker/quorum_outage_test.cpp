@@ -35,21 +35,18 @@ TEST_F(groups_without_quorum, paused_controllers_expire_no_session) {
   EXPECT_EQ(call(4, classic).error_code, error_code::unknown_member_id) << "sessions still expire";
 }
 
-TEST_F(groups_without_quorum, isolated_broker_stops_after_the_session_timeout) {
+TEST_F(groups_without_quorum, isolated_broker_rejects_heartbeats) {
   cluster.cut_off(home);
   wait_for_outage();
-  const auto bound = cluster.now() + seconds(45);
-  expect_heartbeats(error_code::none, seconds(35));
-  EXPECT_EQ(commit(), error_code::not_coordinator);
-  cluster.run_for(bound - cluster.now());
   expect_heartbeats(error_code::not_coordinator, seconds(20));
+  EXPECT_EQ(commit(), error_code::not_coordinator);
 }
 
 TEST_F(groups_without_quorum, confirmation_expires_when_the_broker_becomes_isolated) {
   stop_majority();
   expect_heartbeats(error_code::none, seconds(10));
   cluster.cut_off(home);
-  cluster.run_for(seconds(50));
+  cluster.run_for(seconds(6));
   expect_heartbeats(error_code::not_coordinator, seconds(1));
 }
 
@@ -61,9 +58,9 @@ TEST_F(groups_without_quorum, broker_rejects_heartbeats_if_another_broker_has_a_
 
 TEST_F(groups_without_quorum, refused_connections_alone_are_trusted_for_a_limited_time) {
   for (const auto id : {voters[0], voters[1], voters[2], other}) cluster.kill(id, crash_kind::process);
-  cluster.run_for(std::chrono::minutes(30));
+  cluster.run_for(std::chrono::minutes(29));
   expect_heartbeats(error_code::none, seconds(1));
-  cluster.run_for(seconds(50));
+  cluster.run_for(seconds(65));
   expect_heartbeats(error_code::not_coordinator, seconds(1));
 }
 
