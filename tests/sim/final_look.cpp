@@ -95,13 +95,17 @@ std::vector<std::byte> bytes_on(sim_node& n, const led_log& l) {
   return bytes_of_log(n.disk(), open != nullptr ? open->log->directory() : n.path_of(l.name, l.partition));
 }
 
-// Includes what the replica would read from tiered storage.
-std::vector<std::byte> whole_log_on(world& w, sim_node& n, const led_log& l) {
-  auto local = bytes_on(n, l);
+std::vector<std::byte> with_tiered_batches(world& w, const uuid& topic, std::int32_t partition,
+                                           std::vector<std::byte> local) {
   if (w.audit() == nullptr) return local;
-  auto all = w.audit()->batches_before(l.topic, partition_id{l.partition}, local);
+  auto all = w.audit()->batches_before(topic, partition_id{partition}, local);
   all.insert(all.end(), local.begin(), local.end());
   return all;
+}
+
+// Includes what the replica would read from tiered storage.
+std::vector<std::byte> whole_log_on(world& w, sim_node& n, const led_log& l) {
+  return with_tiered_batches(w, l.topic, l.partition, bytes_on(n, l));
 }
 
 // Calls `f(offset, record)` for what readers may see.
@@ -179,6 +183,13 @@ log_summary summary_of(world& w, log_number log) {
     if (l.number == log) out = summarize(whole_log_on(w, l.leader, l), l.begin, l.end);
   });
   return out;
+}
+
+std::vector<std::byte> stored_batches(world& w, sim_node& n, log_number log) {
+  const auto [topic, partition] = w.partition_of(log);
+  const auto path = n.path_of(w.topics().at(topic).name, partition);
+  if (path.empty()) return {};
+  return with_tiered_batches(w, w.topics().at(topic).id, partition, bytes_of_log(n.disk(), path));
 }
 
 void look_at_disks(world& w) {

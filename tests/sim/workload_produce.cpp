@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
+#include <set>
 
 #include "cluster_view.hpp"
+#include "final_look.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "numbered_records.hpp"
+#include "overtaken_batches.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -34,7 +37,7 @@ struct batch {
   numbered_batch records;
   std::int32_t sequence = -1;
   bool is_in_flight = false;
-  std::size_t later_batches = 0;  // that were sent since
+  std::size_t attempts = 0;
 };
 
 // One partition of one producer.
@@ -42,18 +45,10 @@ struct lane {
   log_number log = 0;
   std::int32_t next_sequence = 0;
   offset last_acknowledged = no_offset;
-  std::deque<batch> unacknowledged;              // in order
-  bool is_stalled = false;                       // something failed: all in flight come back, then all goes out again
-  bool is_shown = false;                         // something was acknowledged after faults
-  std::int32_t lowest_acknowledged = INT32_MAX;  // sequence
-
-  // A leader remembers a producer's last five batches, and accepts any sequence from a producer that it does not know.
-  // In both cases, Kafka rejects a batch that later ones have overtaken, although none is missing before it.
-  bool may_be_overtaken() const {
-    if (unacknowledged.empty()) return false;
-    const auto& b = unacknowledged.front();
-    return b.later_batches >= (b.sequence < lowest_acknowledged ? 1 : in_flight_max);
-  }
+  std::deque<batch> unacknowledged;  // in order
+  bool is_stalled = false;           // something failed: all in flight come back, then all goes out again
+  bool is_shown = false;             // something was acknowledged after faults
+  std::set<std::int32_t> acknowledged_sequences;
 };
 
 class producer {
@@ -123,7 +118,6 @@ class producer {
     if (is_idempotent_) b.sequence = l.next_sequence;
     l.next_sequence += static_cast<std::int32_t>(b.records.count);
     world_.facts().add(records_sent{l.log, b.records.first, b.records.count});
-    for (auto& earlier : l.unacknowledged) ++earlier.later_batches;
     l.unacknowledged.push_back(b);
     send(l, l.unacknowledged.back());
   }
@@ -153,19 +147,32 @@ class producer {
     row.index = partition_id{world_.partition_of(l.log).second};
     row.records = protocol::records_view::of(bytes);
     const bool is_next = &b == &l.unacknowledged.front();
+    const batch_attempt sent{b.sequence, ++b.attempts > 1};
     client_.call<protocol::produce_response>(
         at.leader, produce_version, asked, answer_max,
-        [this, &l, is_next, first = b.records.first, round = round_](const protocol::produce_response* r) {
+        [this, &l, is_next, sent, leader = at.leader, first = b.records.first,
+         round = round_](const protocol::produce_response* r) {
           if (round != round_) return;
           if (r == nullptr) return answered(l, first, error_code::network_exception, no_offset);
           const auto& answer = r->responses.at(0).partition_responses.at(0);
           const auto who = is_idempotent_ ? client_kind::idempotent_producer : client_kind::plain_producer;
           if (answer.error_code != error_code::none) world_.facts().add(error_told{who, answer.error_code});
           if (answer.error_code == error_code::out_of_order_sequence_number && is_next && is_durable(l.log) &&
-              !l.may_be_overtaken())
+              !is_overtaken(sent, accepted_batches_of(l, leader)))
             world_.facts().add(sequence_rejected{l.log, l.last_acknowledged, false});
           answered(l, first, answer.error_code, answer.base_offset);
         });
+  }
+
+  // The logs contain the batches whose responses were lost. The leader's may have been truncated since it responded.
+  accepted_batches accepted_batches_of(const lane& l, broker_id leader) const {
+    accepted_batches accepted{l.acknowledged_sequences, {}};
+    for (const auto& n : world_.brokers()) {
+      const auto stored = sequences_in(stored_batches(world_, *n, l.log), id_, epoch_);
+      accepted.anywhere.insert(stored.begin(), stored.end());
+      if (n->id() == leader) accepted.at_leader = stored;
+    }
+    return accepted;
   }
 
   void answered(lane& l, std::uint64_t first, error_code code, offset base) {
@@ -176,7 +183,7 @@ class producer {
     const bool is_done = code == error_code::none || code == error_code::duplicate_sequence_number;
     if (is_done) {
       if (base != no_offset) l.last_acknowledged = std::max(l.last_acknowledged, base + (found->records.count - 1));
-      l.lowest_acknowledged = std::min(l.lowest_acknowledged, found->sequence);
+      l.acknowledged_sequences.insert(found->sequence);
       world_.facts().add(records_acknowledged{l.log, first, found->records.count, base, is_durable(l.log)});
       l.unacknowledged.erase(found);
       if (is_finishing_) l.is_shown = true;
@@ -205,7 +212,7 @@ class producer {
       l.unacknowledged.clear();
       l.next_sequence = 0;
       l.last_acknowledged = no_offset;
-      l.lowest_acknowledged = INT32_MAX;
+      l.acknowledged_sequences.clear();
       l.is_stalled = false;
     }
     view_.refresh([this] { get_id(); });

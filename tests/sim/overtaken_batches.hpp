@@ -1,0 +1,42 @@
+// The cases in which Kafka returns OUT_OF_ORDER_SEQUENCE_NUMBER although no earlier batch is missing.
+#pragma once
+
+#include <cstdint>
+#include <iterator>
+#include <set>
+
+#include "jackdaw/protocol/record_batch.hpp"
+
+namespace jackdaw::sim {
+
+struct batch_attempt {
+  std::int32_t sequence = 0;
+  bool is_retry = false;
+};
+
+// The base sequences of one producer and epoch on one partition.
+struct accepted_batches {
+  std::set<std::int32_t> anywhere;   // acknowledged, or in the log of any replica
+  std::set<std::int32_t> at_leader;  // in the log of the leader that returned the error
+};
+
+inline bool is_overtaken(const batch_attempt& batch, const accepted_batches& accepted) {
+  constexpr int batches_remembered = 5;
+  const auto later = std::distance(accepted.anywhere.upper_bound(batch.sequence), accepted.anywhere.end());
+  // The leader no longer recognizes the retry as a duplicate.
+  if (batch.is_retry && later >= batches_remembered) return true;
+  // A leader accepts any sequence from a producer that it does not know, and then rejects the earlier ones.
+  return batch.sequence == 0 && later > 0 && !accepted.at_leader.contains(0);
+}
+
+inline std::set<std::int32_t> sequences_in(bytes_view log, producer_id producer, producer_epoch epoch) {
+  std::set<std::int32_t> sequences;
+  protocol::batch_iterator at(log);
+  for (auto batch = at.next(); batch && *batch; batch = at.next()) {
+    if ((*batch)->producer_id() == producer && (*batch)->producer_epoch() == epoch)
+      sequences.insert((*batch)->base_sequence());
+  }
+  return sequences;
+}
+
+}  // namespace jackdaw::sim
