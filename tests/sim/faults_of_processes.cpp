@@ -134,6 +134,59 @@ class leaderless final : public fault {
   option_values options_;
 };
 
+constexpr option_rule diverge_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "500ms-2s"}};
+
+// The two replicas of a tiered partition lead in turn, each while the other is down. The second is killed at its first
+// upload, so the first often returns with a log that is longer than the remote log, but has diverged from it.
+class diverge final : public fault {
+ public:
+  explicit diverge(const option_values& o) : options_(o) {}
+  bool strike(world& w, random_source& random) override {
+    if (!w.is_whole()) return false;
+    const auto [index, number] = w.partition_of(static_cast<log_number>(random.below(w.log_count())));
+    const auto topic = w.topics().at(index).id;
+    const auto* state = w.newest_image()->find_partition(topic, partition_id{number});
+    if (state == nullptr || state->replicas.size() != 2 || state->isr.size() != 2) return false;
+    const broker_id follower = state->replicas[state->replicas[0] == state->leader ? 1 : 0];
+    const turns t{topic, partition_id{number}, &w.node(state->leader), &w.node(follower),
+                  options_.wait("lasts", random)};
+    t.second->crash(crash_kind::process, false);
+    w.time().after(t.lasts, [&w, t] { replace_first(w, t); });
+    w.struck("diverging leaders");
+    return true;
+  }
+
+ private:
+  struct turns {
+    uuid topic;
+    partition_id partition;
+    sim_node* first;
+    sim_node* second;
+    duration lasts;
+  };
+  static void replace_first(world& w, const turns& t) {
+    const auto* state = w.newest_image()->find_partition(t.topic, t.partition);
+    if (w.are_faults_over() || state == nullptr) return;
+    const auto epoch = state->leader_epoch;
+    t.first->crash(crash_kind::process, false);
+    start_later(w, *t.second, {});
+    replace_second_after_upload(w, t, epoch);
+  }
+  static void replace_second_after_upload(world& w, const turns& t, leader_epoch first_epoch) {
+    if (w.are_faults_over()) return;
+    const auto* remote = w.newest_image()->find_remote_log(t.topic, t.partition);
+    if (remote == nullptr || remote->ranges.empty() || remote->ranges.back().last_epoch <= first_epoch) {
+      return w.time().after(std::chrono::milliseconds(10),
+                            [&w, t, first_epoch] { replace_second_after_upload(w, t, first_epoch); });
+    }
+    t.second->crash(crash_kind::process, false);
+    start_later(w, *t.first, {});
+    start_later(w, *t.second, t.lasts);
+  }
+
+  option_values options_;
+};
+
 constexpr option_rule restart_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "10ms-500ms"}};
 
 class restart final : public fault {
@@ -207,6 +260,7 @@ std::span<const fault_kind> process_faults() {
   static const fault_kind kinds[] = {{{"crash", crash_options}, made<crash>},
                                      {{"blackout", blackout_options}, made<blackout>},
                                      {{"leaderless", leaderless_options}, made<leaderless>},
+                                     {{"diverge", diverge_options}, made<diverge>},
                                      {{"restart", restart_options}, made<restart>},
                                      {{"pause", pause_options}, made<pause>},
                                      {{"clock", clock_options}, made<wrong_clock>}};

@@ -1,5 +1,4 @@
-// A disk that says of some files that they are synced, and doesn't do it; or that its machine and its
-// volumes are always those from before.
+// A disk that reports success for the fsyncs of some files, but skips them.
 #pragma once
 
 #include <functional>
@@ -15,8 +14,6 @@ class lying_disk final : public log::disk {
  public:
   using lie_function = std::function<bool(const std::string& path)>;
   lying_disk(testing::sim_disk& honest, lie_function lies) : honest_(honest), lies_(std::move(lies)) {}
-  explicit lying_disk(testing::sim_disk& honest, std::string mount_id)
-      : honest_(honest), lies_([](const std::string&) { return false; }), mount_id_(std::move(mount_id)) {}
 
   result<std::shared_ptr<log::file>> open(const std::string& path, log::open_mode mode) override;
   result<void> sync_directory(const std::string& path) override {
@@ -31,9 +28,7 @@ class lying_disk final : public log::disk {
   result<void> remove(const std::string& path) override { return honest_.remove(path); }
   result<std::uint64_t> file_size(const std::string& path) override { return honest_.file_size(path); }
   bool exists(const std::string& path) override { return honest_.exists(path); }
-  std::string mount_id(const std::string& path) override {
-    return mount_id_.empty() ? honest_.mount_id(path) : mount_id_;
-  }
+  std::string mount_id(const std::string& path) override { return honest_.mount_id(path); }
   result<log::file_identity> identify(const std::string& path) override { return honest_.identify(path); }
   result<std::uint64_t> free_bytes(const std::string& path) override { return honest_.free_bytes(path); }
   result<std::uint64_t> total_bytes(const std::string& path) override { return honest_.total_bytes(path); }
@@ -42,7 +37,6 @@ class lying_disk final : public log::disk {
  private:
   testing::sim_disk& honest_;
   lie_function lies_;
-  std::string mount_id_;  // empty: the true one
 };
 
 }  // namespace jackdaw::sim

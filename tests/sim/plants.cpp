@@ -193,7 +193,7 @@ std::unique_ptr<mistake> made_mistake() {
 
 constexpr plant plants[] = {
     {"skip-vote-sync", "the vote isn't on the disk when it leaves", "votes", made_mistake<skipped_sync<of_votes>>},
-    {"vote-twice", "who has voted votes for another candidate of the same term, too", "votes",
+    {"vote-twice", "who has voted votes for another candidate of the same term, too", "split-votes",
      made_mistake<second_vote>},
     {"skip-metadata-sync", "entries of the metadata log aren't on the disk when they count as committed", "votes",
      made_mistake<skipped_sync<of_metadata>>},

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "context/known_directories.hpp"
 #include "files_of_logs.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/partitions.hpp"
@@ -17,7 +18,7 @@
 namespace jackdaw::sim {
 namespace {
 
-enum class confusion { none, disks_are_alike, logs_are_alike, strangers_are_known };
+enum class confusion { none, disks_are_alike, logs_are_alike, strangers_are_known, shutdowns_are_clean };
 confusion is_confused = confusion::none;  // in the one run that there is at a time in a process
 
 using registered = controller::decision<controller::registered>;
@@ -60,12 +61,13 @@ elected seen_elect(const metadata::image& image, const protocol::elect_leaders_r
 registered seen_register(const metadata::image& image, const controller::registration& request, broker_epoch epoch,
                          bool is_alive) {
   auto out = true_register(image, request, epoch, is_alive);
-  if (is_confused != confusion::strangers_are_known || image.find_broker(request.id) != nullptr) return out;
+  const bool is_trusted = is_confused == confusion::strangers_are_known && image.find_broker(request.id) == nullptr;
+  if (!is_trusted && is_confused != confusion::shutdowns_are_clean) return out;
   for (auto& r : out.records) {
     auto* broker = std::get_if<metadata::broker_registered>(&r);
     if (broker == nullptr) continue;
     broker->unclean_end = false;
-    broker->missing_directories.clear();
+    if (is_trusted) broker->missing_directories.clear();
   }
   return out;
 }
@@ -146,6 +148,22 @@ class new_identities final : public mistake {
   std::uint64_t last_ = 0;
 };
 
+// An empty mount point gets the ID of the directory that was there. Removing the node's list of directories would be
+// harmless, because the metadata also records the directory of each replica.
+class forgotten_directories final : public mistake {
+ public:
+  void before_start(testing::sim_disk& disk) override {
+    for (const auto& at : all_directories(disk)) {
+      const auto own = identity_of(disk, at);
+      const auto known = broker::load_known_directories(disk, at);
+      if (!own || !known) continue;
+      for (const auto& d : known->all) {
+        if (!identity_of(disk, d.path)) identify(disk, d.path, {own->cluster_id, own->node, d.id});
+      }
+    }
+  }
+};
+
 template <class Mistake>
 std::unique_ptr<mistake> disk_mistake() {
   return std::make_unique<Mistake>();
@@ -158,6 +176,10 @@ constexpr plant disk_plants[] = {
      disk_mistake<confused<confusion::logs_are_alike>>},
     {"trust-new-machine", "a new machine under the id of an unregistered broker counts as that one", "unregistered",
      disk_mistake<confused<confusion::strangers_are_known>>},
+    {"hide-power-cut", "a broker that lost unsynced records registers as after a clean shutdown", "power-pairs",
+     disk_mistake<confused<confusion::shutdowns_are_clean>>},
+    {"forget-directories", "a node takes an empty mount point for its missing data directory", "empty-directories",
+     disk_mistake<forgotten_directories>},
     {"inherit-vote", "who has lost the metadata log goes on voting", "lost-votes", disk_mistake<inherited_vote>},
     {"format-unmounted", "the mount point of a disk that isn't mounted counts as a new disk", "unmounted",
      disk_mistake<new_identities>},

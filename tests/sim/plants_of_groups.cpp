@@ -92,8 +92,8 @@ constexpr plant group_plants[] = {
     {"forget-members", "a group's coordinator forgets members that are there", "calm",
      group_mistake<forgotten_members>},
     {"falling-generations", "a group's generation begins anew", "calm", group_mistake<falling_generations>},
-    {"believe-own-clock", "offsets expire by the clock of the node that coordinates, however wrong it is", "clocks",
-     group_mistake<unquestioned_clocks>},
+    {"believe-own-clock", "offsets expire by the clock of the node that coordinates, however wrong it is",
+     "clocks-behind", group_mistake<unquestioned_clocks>},
 };
 
 }  // namespace

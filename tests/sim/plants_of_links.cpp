@@ -42,7 +42,7 @@ constexpr plant link_plants[] = {
      inject_into_link<link_bug::skips_offset>},
     {"link-omit-epoch", "a link fetches without the mirror's last leader epoch", "link-truncated",
      inject_into_link<link_bug::omits_epoch>},
-    {"link-promote-early", "a promotion does not wait for the mirror to catch up", "link-migration",
+    {"link-promote-early", "a promotion does not wait for the mirror to catch up", "link-lagging",
      inject_into_link<link_bug::promotes_early>},
     {"link-uncapped-offsets", "group offsets are not capped at the mirror's end", "link-failover",
      inject_into_link<link_bug::keeps_offsets>},

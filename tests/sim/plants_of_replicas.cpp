@@ -9,7 +9,6 @@
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
-#include "lying_disk.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
 #include "sim_node.hpp"
@@ -28,14 +27,6 @@ class early_acknowledgement final : public mistake {
     if (!asked || asked->acks != -1) return frame;
     asked->acks = 1;
     return unsized_copy(*protocol::encode_request_frame(header, *asked));
-  }
-};
-
-// Who lost what wasn't synced says that only its process was killed.
-class hidden_power_cut final : public mistake {
- public:
-  std::unique_ptr<log::disk> wrap(testing::sim_disk& disk) override {
-    return std::make_unique<lying_disk>(disk, std::string("always the same"));
   }
 };
 
@@ -196,8 +187,6 @@ std::unique_ptr<mistake> made_replica_mistake() {
 constexpr plant replica_plants[] = {
     {"early-acknowledgement", "acks=all is acknowledged before it is replicated", "replicas",
      made_replica_mistake<early_acknowledgement>},
-    {"hide-power-cut", "who lost what it hadn't synced counts as in sync", "power",
-     made_replica_mistake<hidden_power_cut>},
     {"forget-high-watermark", "the checkpoint of high watermarks is gone after a restart", "outages",
      made_replica_mistake<forgotten_high_watermarks>},
     {"truncate-by-high-watermark", "followers cut their logs by the high watermark instead of by epochs", "replicas",

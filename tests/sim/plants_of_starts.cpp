@@ -118,14 +118,6 @@ class log_starts_of_names final : public mistake {
   std::map<std::pair<const testing::sim_disk*, log::topic_partition>, offset> most_;
 };
 
-// A node forgets which data directories it had besides the one with the metadata log.
-class forgotten_directories final : public mistake {
- public:
-  void before_start(testing::sim_disk& disk) override {
-    for (const auto& at : data_directories(disk)) (void)disk.remove(at + "/data-directories");
-  }
-};
-
 // A node that doesn't find its metadata log begins a new one.
 class new_metadata_log final : public mistake {
  public:
@@ -151,8 +143,6 @@ constexpr plant start_plants[] = {
     {"lose-beginnings", "a killed process's logs lose their first segment", "changes", start_mistake<lost_beginnings>},
     {"log-starts-of-names", "where a log began counts for the next topic of that name", "recreated",
      start_mistake<log_starts_of_names>},
-    {"forget-directories", "a node doesn't know that a data directory is missing", "directories",
-     start_mistake<forgotten_directories>},
     {"new-metadata-log", "a node that doesn't find its metadata log begins a new one", "directories",
      start_mistake<new_metadata_log>},
 };

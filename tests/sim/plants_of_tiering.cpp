@@ -24,7 +24,7 @@ std::unique_ptr<mistake> inject() {
 constexpr plant tiering_plants[] = {
     {"delete-before-upload", "local retention doesn't wait for the upload", "tiered-transactions",
      inject<tiering_bug::deletes_early>},
-    {"ignore-remote-epoch", "a leader keeps a local log that has diverged from the remote log", "tiered-unclean",
+    {"ignore-remote-epoch", "a leader keeps a local log that has diverged from the remote log", "tiered-diverged",
      inject<tiering_bug::ignores_divergence>},
     {"omit-later-aborts", "remote reads omit aborted transactions whose markers are in later segments",
      "tiered-transactions", inject<tiering_bug::omits_aborted>},
