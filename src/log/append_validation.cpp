@@ -72,7 +72,8 @@ bool check_header(const batch_view& batch, const append_options& options, const 
   } else if (batch.base_offset() != offset{0}) {
     refuse(out, append_error::invalid_record,
            "a produced batch must have base offset 0, not " + std::to_string(batch.base_offset().value()));
-  } else if (batch.size_bytes() > static_cast<std::size_t>(std::max(config.max_message_bytes, 0))) {
+  } else if (options.origin != append_origin::coordinator &&
+             batch.size_bytes() > static_cast<std::size_t>(std::max(config.max_message_bytes, 0))) {
     refuse(out, append_error::message_too_large,
            "the record batch has " + std::to_string(batch.size_bytes()) + " bytes; max.message.bytes is " +
                std::to_string(config.max_message_bytes));

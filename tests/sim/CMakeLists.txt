@@ -116,3 +116,5 @@ add_test(NAME sim_late_truncation COMMAND jackdaw-sim --once --as-found --seed 6
 
 # The first markers after a quorum recovery go to a broker that cannot respond yet.
 add_test(NAME sim_recovery_markers COMMAND jackdaw-sim --once --as-found --seed 11 --scenario quorum-loss-old-protocol)
+# A recovery loses commits that have written only some of their markers.
+add_test(NAME sim_partial_commits COMMAND jackdaw-sim --once --as-found --seed 3 --scenario quorum-loss-partial-commits)

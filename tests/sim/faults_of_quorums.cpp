@@ -103,13 +103,6 @@ broker::cluster_member* open_member(sim_node& n) {
   return member != nullptr && member->raft() != nullptr ? member : nullptr;
 }
 
-bool is_writing_commit_markers(broker::cluster_member& member) {
-  for (const auto& [id, t] : member.state().groups().transactions().all()) {
-    if (t->state == metadata::transaction_state::prepare_commit) return true;
-  }
-  return false;
-}
-
 // As in "Rejoin a node with newer metadata" of the manual. The partitions' logs stay.
 void remove_metadata_log(sim_node& n) {
   const auto parent = n.state(0).storage().metadata_directory();
@@ -149,7 +142,8 @@ class quorum_loss final : public fault {
       }
     }
     w.told().say(0, w.time().now(), fmt::format("nodes {} and {} are cut off", survivor_.value(), broker.value()));
-    w.time().after(options_.wait("lasts", random), [this, &w] { destroy_majority(w); });
+    w.time().after(options_.wait("lasts", random),
+                   [this, &w] { loses_metadata_ ? delay_markers(w) : destroy_majority(w); });
     w.struck(loses_metadata_ ? "quorum loss with lost metadata" : "quorum loss");
     return true;
   }
@@ -158,14 +152,21 @@ class quorum_loss final : public fault {
  private:
   static constexpr duration poll_interval = std::chrono::microseconds(300);
 
-  // No recovery can repair a commit that is lost when only some of its markers are written.
+  // The last commits reach only some of their partitions.
+  void delay_markers(world& w) {
+    const auto broker = w.any_broker(random_);
+    for (const auto& n : w.nodes()) {
+      if (n->roles().is_controller) w.net().block(n->id().value(), broker.value(), true);
+    }
+    w.time().after(std::chrono::microseconds(random_.below(50'000)), [this, &w] { destroy_majority(w); });
+  }
+
   bool can_destroy_now(world& w) const {
     raft_index committed{0};
     raft_index surviving{0};
     for (const auto& n : w.nodes()) {
       auto* member = open_member(*n);
-      if (loses_metadata_ && (member == nullptr || (n->id() != survivor_ && is_writing_commit_markers(*member))))
-        return false;
+      if (loses_metadata_ && member == nullptr) return false;
       if (member == nullptr) continue;
       committed = std::max(committed, member->raft()->commit_index());
       if (n->id() == survivor_ || !n->roles().is_controller)

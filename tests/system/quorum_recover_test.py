@@ -3,117 +3,19 @@
 import json
 import pathlib
 import shutil
-import subprocess
 import tempfile
-import time
 import unittest
 
-import group
 import kafka
-from broker import BIN, Broker, free_port
-from raw_transactor import Transactor
-from three_nodes import APART, NODES, Jackdaws, are_all_up, wait_until_each
+from broker import Broker, free_port
+from recovery_case import RecoveryCase, eventually, jackdaw, move_metadata_log_aside, wipe
+from three_nodes import APART, NODES, are_all_up, wait_until_each
 
 PAID = [b'paid-%d' % number for number in range(100)]
-PRODUCER_FENCED = 90
 REJECTED = 'Rejected a quorum leader that lacks committed metadata'
 
 
-def jackdaw(*arguments, text=''):
-    return subprocess.run([BIN / 'jackdaw', *map(str, arguments)], input=text, capture_output=True, text=True, timeout=90, check=False)
-
-
-def eventually(action):
-    """Retries an action until it raises no error."""
-    deadline = time.monotonic() + 45
-    while True:
-        try:
-            return action()
-        except (AssertionError, OSError, KeyError, ValueError):
-            if time.monotonic() > deadline:
-                raise
-        time.sleep(0.1)
-
-
-def wipe(process):
-    process.kill()
-    shutil.rmtree(process.data)
-
-
-def move_metadata_log_aside(process):
-    (process.data / '__cluster_metadata-0').rename(process.folder / 'saved')
-    (process.data / '__cluster_metadata-0').mkdir()
-
-
-class Recovery(unittest.TestCase):
-    def start(self, shape, settings=()):
-        self.cluster = Jackdaws(settings, shape=shape).__enter__()
-        self.addCleanup(self.cluster.__exit__)
-        self.options = ('-b', self.cluster.servers())
-        self.brokers, self.controllers = self.cluster.brokers, self.cluster.controllers
-        self.create('orders', NODES)
-        self.write('orders', [b'first'])
-        self.commit(1)
-
-    def cli(self, *arguments, text=''):
-        done = jackdaw(*self.options, *arguments, text=text)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return done.stdout
-
-    def tool(self, *command):
-        done = subprocess.run(command, executable=BIN / 'jackdaw', capture_output=True, text=True, timeout=90, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-
-    def create(self, topic, replicas):
-        with self.cluster.client(2) as client:
-            client.create_topic(topic, 1, nodes=replicas)
-
-    def leader(self, topic):
-        running = [node for node in NODES if self.brokers[node].process.poll() is None]
-        return self.cluster.client(self.cluster.leaders(topic, running)[0])
-
-    def write(self, topic, values, acks=-1):
-        def attempt():
-            with self.leader(topic) as client:
-                client.produce(topic, 0, values, acks)
-        eventually(attempt)
-
-    def expect_records(self, topic, values):
-        def attempt():
-            with self.leader(topic) as client:
-                self.assertEqual([value for _, value in client.read(topic, 0, 0, client.list_offset(topic, 0))], values)
-        eventually(attempt)
-
-    def at_coordinator(self, action):
-        def attempt():
-            with self.cluster.client(2) as client, self.cluster.client(client.coordinator('billing')) as coordinator:
-                action(coordinator)
-        eventually(attempt)
-
-    def commit(self, offset):
-        self.at_coordinator(lambda client: client.commit_offset('billing', 'orders', 0, offset))
-
-    def expect_offset(self, offset):
-        self.at_coordinator(lambda client: self.assertEqual(group.committed_offsets(client, 'billing', 'orders', [0]), {0: offset}))
-
-    def wait_for_replication(self, nodes):
-        def attempt():
-            rows = json.loads(self.cli('-o', 'json', 'quorum', 'describe'))
-            self.assertLessEqual({*nodes}, {row['id'] for row in rows if row['lag'] == 0})
-        eventually(attempt)
-
-    def expect_voters(self, voters):
-        eventually(lambda: self.assertEqual(
-            [row['id'] for row in json.loads(self.cli('-o', 'json', 'quorum', 'describe')) if row['role'] != 'observer'], voters))
-
-    def plan(self, unreachable, *options):
-        """Waits until the nodes have started and noticed that there is no leader."""
-        def attempt():
-            plan = json.loads(self.cli('-o', 'json', 'quorum', 'recover', *options))
-            self.assertEqual(plan['unreachable'], unreachable)
-            return plan
-        return eventually(attempt)
-
+class Recovery(RecoveryCase):
     def leave_first_rack_behind(self):
         """Broker 1 and controller 101 miss a leader change, a topic and an offset commit."""
         self.wait_for_replication([1, 101])
@@ -189,43 +91,6 @@ class Recovery(unittest.TestCase):
             self.assertEqual(self.quarantined(node, 'trimmed-0.quorum-recovery'), PAID)
             self.assertEqual(self.quarantined(node, 'late-0.unknown-topic'), [b'late'])
         self.assertEqual(self.quarantined(2, 'moved-0.quorum-recovery'), [b'moved'])
-
-    def test_only_transactions_with_a_recovered_commit_are_committed(self):
-        self.start(APART)
-        for topic, node in ('audit', 1), ('debits', 2), ('credits', 3):
-            self.create(topic, (node,))
-        completed, waiting, idle = (Transactor(self.cluster, name) for name in ('completed', 'waiting', 'idle'))
-        completed.write('debits', 2, b'debit')
-        completed.write('credits', 3, b'credit')
-        waiting.write('audit', 1, b'audit')
-        for node in 1, 3:
-            self.brokers[node].stop()
-        self.assertEqual((completed.commit(), waiting.commit()), (0, 0))
-        # The recovered log shows both commits as prepared.
-        self.wait_for_replication([101])
-        self.controllers[1].kill()
-        self.brokers[3].launch()
-        old = [completed, idle, Transactor(self.cluster, 'unknown')]
-        for producer in old:
-            producer.write('debits', 2, b'uncommitted')
-        for node in 2, 3:
-            wipe(self.controllers[node])
-        for node in 2, 3:
-            self.brokers[node].kill()
-            move_metadata_log_aside(self.brokers[node])
-            self.brokers[node].launch()
-        self.controllers[1].launch()
-        self.plan([1, 102, 103])
-        self.cli('quorum', 'recover', '--execute')
-        self.brokers[1].launch()
-        for name in 'completed', 'waiting', 'idle', 'unknown':
-            producer = Transactor(self.cluster, name)
-            producer.write('debits', 2, b'next')
-            self.assertEqual(producer.commit(), 0)
-        for topic, values in ('debits', ['debit'] + ['next'] * 4), ('credits', ['credit']), ('audit', ['audit']):
-            read = self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', len(values), '--format', '%v ')
-            self.assertEqual(read.split(), values)
-        self.assertEqual([producer.commit() for producer in old], [PRODUCER_FENCED] * 3)
 
     def test_restarted_broker_rejects_controllers_from_an_older_backup(self):
         self.start(APART)

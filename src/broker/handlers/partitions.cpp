@@ -5,6 +5,7 @@
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
+#include "marker_survey.hpp"
 #include "partition_answers.hpp"
 #include "tiering/remote_leaders.hpp"
 #include "tiering/tiering.hpp"
@@ -118,6 +119,7 @@ task<> list_producers(shard_state& owner, producers_question* q) {
 task<> handle_describe_producers(request_ptr r) {
   protocol::describe_producers_request asked;
   if (!r->decode(asked)) co_return;
+  if (is_marker_survey(asked)) co_return co_await respond_to_marker_survey(std::move(r), std::move(asked));
   auto& shard = r->home();
   std::vector<producers_question> questions;
   protocol::for_each_partition(asked, [&](const named_partition& name, partition_id partition) {

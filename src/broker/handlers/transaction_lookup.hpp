@@ -6,7 +6,7 @@
 
 namespace jackdaw::broker {
 
-// A fenced_transactions::lookup_function. It reads this node's replica of the coordinator's state.
+// For fenced_transactions::lookup_functions. It reads this node's replica of the coordinator's state.
 task<std::optional<fenced_transactions::transaction_set>> find_committable_transactions(shard_state& shard,
                                                                                         producer_id below);
 

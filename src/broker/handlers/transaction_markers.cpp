@@ -7,6 +7,7 @@
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
@@ -29,6 +30,7 @@ constexpr std::int16_t markers_version = 2;
 constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
 
+constexpr std::uint32_t marker_partitions_tag = 10'001;  // of each marker
 constexpr std::size_t tag_attempt_bytes = 16;
 constexpr std::size_t tag_partition_bytes = 20;
 
@@ -98,6 +100,9 @@ void transaction_markers::end_of_batch() {
   // The committed image, because this shard's own may be older: after a restart a topic that isn't in it yet would pass
   // for a deleted one, and get no marker.
   const auto image = control_shard_.metadata->committed();
+  // After a recovery, leaders must see that the producers are fenced (partitions/fenced_transactions.hpp).
+  const bool is_recovered = !control_shard_.metadata->raft()->voters().forks.empty();
+  if (is_recovered && metadata::must_skip_producer_ids(*image, recovery_generation(term_))) return;
   for (auto& [leader, markers] : queue_->take(*image))
     send(*image, std::make_shared<call>(call{leader, std::move(markers), queue_}));
   report_completed();
@@ -118,6 +123,7 @@ void transaction_markers::send(const metadata::image& image, const std::shared_p
       m.coordinator_epoch = static_cast<std::int32_t>(term_.value());
       m.transaction_version = static_cast<std::int8_t>(of->order.version);
       timestamps.add(m.unknown_tags, of->order);
+      if (!of->listed.empty()) m.unknown_tags.add({marker_partitions_tag, of->listed});
     }
     auto& topics = message.markers.back().topics;
     const auto& topic = *image.find_topic(key.topic_id);
@@ -275,6 +281,8 @@ void handle_write_txn_markers(request_ptr r) {
   for (const auto& m : asked.markers) {
     const auto part = m.transaction_version >= coordinator::epoch_per_transaction ? transaction_part::last_marker
                                                                                   : transaction_part::marker;
+    marker_fields fields{m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result};
+    if (const auto* listed = m.unknown_tags.find(marker_partitions_tag)) fields.partitions = listed->value;
     for (const auto& t : m.topics) {
       for (const auto partition : t.partition_indexes) {
         auto& q = items.emplace_back(ask_partition<marker_question>(*shard.image, t.name, partition));
@@ -284,8 +292,7 @@ void handle_write_txn_markers(request_ptr r) {
         if (is_sent_by_operator(*r) && metadata::is_read_only_mirror(*shard.image, q.topic_id))
           q.error = error_code::policy_violation;
         if (q.error != error_code::none) continue;
-        q.frame = marker_batch({m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result},
-                               marker_timestamps::read(m.unknown_tags, shard.now.wall));
+        q.frame = marker_batch(fields, marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
       }
     }

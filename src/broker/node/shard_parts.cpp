@@ -13,6 +13,7 @@
 #include "entry/unreplicated_writes.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
+#include "handlers/marker_survey.hpp"
 #include "handlers/schema_lookups.hpp"
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_lookup.hpp"
@@ -79,7 +80,9 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
     });
   };
   partitions.set_schema_sources(make_schema_sources(*this));
-  partitions.set_transaction_lookup([this](producer_id below) { return find_committable_transactions(*this, below); });
+  partitions.set_transaction_lookup(
+      {[this](producer_id below) { return find_committable_transactions(*this, below); },
+       [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);

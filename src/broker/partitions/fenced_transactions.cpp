@@ -5,45 +5,59 @@
 #include <algorithm>
 
 #include "context/waits.hpp"
-#include "jackdaw/log/marker_lookup.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "jackdaw/protocol/record_reader.hpp"
 #include "marker_batch.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-constexpr duration fenced_check_interval = std::chrono::milliseconds(200);
-constexpr duration marker_lookup_backoff = std::chrono::seconds(5);
+constexpr duration fenced_backoff_min = std::chrono::milliseconds(200);
+constexpr duration fenced_backoff_max = std::chrono::seconds(5);
+constexpr duration undecided_warning_after = std::chrono::seconds(5);
+constexpr duration undecided_warning_interval = std::chrono::minutes(5);
+constexpr std::int64_t node_clock_skew_max_ms = 600'000;
+constexpr std::string_view marker_is_gone = "a marker that would show its outcome was deleted or has a wrong timestamp";
+
+std::int64_t generation_of(producer_id first_unfenced) { return first_unfenced.value() / recovery_producer_id_step; }
+
+bool has_fenced_transaction(const hosted_partition& p, const log::producer_description& producer,
+                            producer_id first_unfenced) {
+  if (producer.transaction_start == no_offset) return false;
+  // Lost metadata may have issued higher IDs too, because the first cluster link moves the next ID.
+  if (producer.id >= first_unfenced && generation_of(producer.id) == generation_of(first_unfenced)) return false;
+  // After a rollback, the coordinator lets fenced IDs begin new transactions.
+  const auto began_in = p.log->epochs().epoch_at(producer.transaction_start).value_or(leader_epoch{});
+  return recovery_generation(began_in) < generation_of(first_unfenced);
+}
 
 std::vector<log::producer_description> open_fenced_transactions(const hosted_partition& p, producer_id first_unfenced) {
   if (first_unfenced == producer_id{0} || p.as_leading() == nullptr || p.is_mirror()) return {};
   auto producers = p.log->describe_producers();
-  std::erase_if(producers, [&](const log::producer_description& producer) {
-    if (producer.transaction_start == no_offset || producer.id >= first_unfenced) return true;
-    // After a rollback, the coordinator lets fenced IDs begin new transactions.
-    const auto began_in = p.log->epochs().epoch_at(producer.transaction_start).value_or(leader_epoch{});
-    return recovery_generation(began_in) >= first_unfenced.value() / recovery_producer_id_step;
-  });
+  std::erase_if(producers, [&](const auto& producer) { return !has_fenced_transaction(p, producer, first_unfenced); });
   return producers;
 }
 
-// The coordinator epoch, or nothing for an abort marker.
-std::optional<raft_term> committed_in_term(const protocol::batch_view& marker) {
-  protocol::record_reader reader;
-  protocol::record_view record;
-  if (!reader.open(marker) || !reader.next(record)) return std::nullopt;
-  const auto key = protocol::parse_control_key(record);
-  const auto epoch = protocol::parse_marker_coordinator_epoch(record);
-  const bool commits = key && static_cast<protocol::control_type>(key->type) == protocol::control_type::commit;
-  return commits && epoch ? std::optional(raft_term{*epoch}) : std::nullopt;
+// A restore does not raise the term. Its partitions end at different times, so one shows nothing about another.
+bool is_after_restore(const metadata::image& image) {
+  return recovery_generation(image.position().term) < generation_of(metadata::first_unfenced_producer_id(image));
 }
 
 // The first markers after a recovery can arrive before the metadata that fences their producers.
-bool predates_recovery(const metadata::image& image, producer_id producer, raft_term coordinator_term) {
-  return metadata::must_skip_producer_ids(image, recovery_generation(coordinator_term)) ||
-         producer < metadata::first_unfenced_producer_id(image);
+bool is_ahead_of(const metadata::image& image, const marker_origin& origin) {
+  const auto generation = recovery_generation(origin.attempt.term);
+  return recovery_generation(origin.epoch) >= generation && metadata::must_skip_producer_ids(image, generation);
+}
+
+// How far a record's timestamp, which the client chose, can be ahead of the coordinator's clock.
+std::int64_t timestamp_margin_ms(const hosted_partition& p) {
+  return add_ms(timestamp_ms{node_clock_skew_max_ms}, p.log->config().message_timestamp_after_max_ms).value;
+}
+
+timestamp_ms earliest_decision(const hosted_partition& p, const log::marker_history& earlier, timestamp_ms now) {
+  const auto started = subtract_ms(earlier.started_at, timestamp_margin_ms(p));
+  if (!earlier.last || !earlier.last->commits.has_value() || earlier.last->timestamp > now) return started;
+  return std::max(started, subtract_ms(earlier.last->timestamp, node_clock_skew_max_ms));
 }
 
 }  // namespace
@@ -51,7 +65,8 @@ bool predates_recovery(const metadata::image& image, producer_id producer, raft_
 void fenced_transactions::check(const hosted_partition& p) {
   if (open_fenced_transactions(p, metadata::first_unfenced_producer_id(*shard_.image)).empty()) return;
   pending_.insert(p.key());
-  if (!std::exchange(is_running_, true)) tasks_.spawn(abort_pending());
+  backoff_ = fenced_backoff_min;
+  if (!std::exchange(is_running_, true)) tasks_.spawn(complete_pending());
 }
 
 void fenced_transactions::apply(const metadata::delta& change) {
@@ -59,80 +74,168 @@ void fenced_transactions::apply(const metadata::delta& change) {
     table_.for_each([this](const hosted_partition& p) { check(p); });
 }
 
-// A partition stays pending until it has no such transaction, whether this or the coordinator completes it.
-task<> fenced_transactions::abort_pending() {
+// A partition stays pending until it has no such transaction, whoever completes it.
+task<> fenced_transactions::complete_pending() {
   while (!pending_.empty() && !is_closed_) {
-    co_await pause(shard_, fenced_check_interval);
-    const auto first_unfenced = metadata::first_unfenced_producer_id(*shard_.image);
-    const auto known = co_await lookup_(first_unfenced);
-    // A second recovery may have fenced more producers meanwhile.
-    if (!known || is_closed_ || first_unfenced != metadata::first_unfenced_producer_id(*shard_.image)) continue;
-    for (const auto& key : std::exchange(pending_, {})) {
-      const auto* p = table_.find(key);
-      if (p == nullptr) continue;
-      for (const auto& producer : open_fenced_transactions(*p, first_unfenced)) {
-        pending_.insert(key);
-        if (!p->is_held && !known->contains({producer.id, key})) abort(*p, producer);
-      }
-    }
+    co_await pause(shard_, backoff_);
+    if (is_closed_) break;
+    backoff_ = std::min(backoff_ + backoff_ / 4, fenced_backoff_max);
+    collect_open();
+    co_await find_previous_markers();
+    if (!open_.empty()) co_await complete_open();
   }
   is_running_ = false;
 }
 
-void fenced_transactions::abort(const hosted_partition& p, const log::producer_description& producer) {
+void fenced_transactions::collect_open() {
+  auto before = std::exchange(open_, {});
+  for (const auto& partition : std::exchange(pending_, {})) {
+    const auto* p = table_.find(partition);
+    if (p == nullptr) continue;
+    for (const auto& producer : open_fenced_transactions(*p, metadata::first_unfenced_producer_id(*shard_.image))) {
+      pending_.insert(partition);
+      const transaction_key key{partition, p->epoch, producer.transaction_start};
+      open_.insert(before.extract(key));
+      open_.try_emplace(key, open_transaction{producer, {}, shard_.now.steady + undecided_warning_after});
+    }
+  }
+}
+
+// Null if the leader has changed or the transaction is complete.
+hosted_partition* fenced_transactions::leader_of(const transaction_key& key, const open_transaction& t) const {
+  auto* p = is_closed_ ? nullptr : table_.find(std::get<partition_key>(key));
+  if (p == nullptr || p->as_leading() == nullptr || p->epoch != std::get<leader_epoch>(key)) return nullptr;
+  return p->log->progress_of(t.producer.id, t.producer.epoch).is_open ? p : nullptr;
+}
+
+task<> fenced_transactions::find_previous_markers() {
+  for (auto& [key, t] : open_) {
+    const auto* p = leader_of(key, t);
+    if (p == nullptr || t.facts || is_after_restore(*shard_.image)) continue;
+    undecided_transaction facts{p->key(), t.producer.epoch, {}};
+    if (const auto& config = p->log->config(); config.cleanup_compact)
+      facts.compacted_before = subtract_ms(shard_.now.wall, config.delete_retention_ms);
+    auto job = log::find_previous_marker(*p->log, t.producer, timestamp_margin_ms(*p));
+    auto found = co_await on_worker(shard_, work_class::bulk, [&job, &disk = shard_.disk()] { return job(disk); });
+    if (found) {
+      facts.earlier = std::move(*found);
+      facts.latest_time = add_ms(shard_.now.wall, node_clock_skew_max_ms);
+      t.facts = std::move(facts);
+    } else if (const auto* still = leader_of(key, t)) {
+      warn(*still, t, "its log cannot be read: " + to_string(found.error()));
+    }
+  }
+}
+
+task<> fenced_transactions::complete_open() {
+  const auto first_unfenced = metadata::first_unfenced_producer_id(*shard_.image);
+  const bool is_restored = is_after_restore(*shard_.image);
+  const auto known = co_await lookup_.committable(first_unfenced);
+  if (!known) co_return;
+  std::vector<std::pair<transaction_key, open_transaction*>> due;
+  std::vector<marker_query> queries;
+  for (auto& [key, t] : open_) {
+    const auto* p = leader_of(key, t);
+    if (p == nullptr || known->contains({t.producer.id, p->key()})) continue;
+    if (is_restored && !p->is_held) complete(*p, t.producer, false);
+    if (is_restored || !t.facts) continue;
+    queries.push_back({t.producer.id, t.producer.epoch, earliest_decision(*p, t.facts->earlier, shard_.now.wall)});
+    due.emplace_back(key, &t);
+  }
+  if (due.empty()) co_return;
+  auto survey = co_await lookup_.markers(std::move(queries));
+  // A second recovery may have lost more metadata meanwhile.
+  if (first_unfenced != metadata::first_unfenced_producer_id(*shard_.image)) co_return;
+  std::ranges::sort(survey.markers, {}, &found_marker::producer);
+  for (const auto& [key, t] : due) {
+    const auto* p = leader_of(key, *t);
+    if (p == nullptr || p->is_held) continue;
+    auto evidence = marker_evidence::unrelated;
+    for (const auto& found : std::ranges::equal_range(survey.markers, t->producer.id, {}, &found_marker::producer))
+      evidence = std::max(evidence, evidence_of(*t->facts, found.marker));
+    if (evidence < marker_evidence::aborted && !survey.unavailable.empty()) {
+      warn(*p, *t, "its commit marker may be in " + survey.unavailable);
+    } else if (evidence == marker_evidence::ambiguous) {
+      warn(*p, *t, marker_is_gone);
+    } else {
+      complete(*p, t->producer, evidence == marker_evidence::committed);
+    }
+  }
+}
+
+// After a recovery, the marker has the next epoch, which shows the outcome to the transaction's other partitions.
+void fenced_transactions::complete(const hosted_partition& p, const log::producer_description& producer, bool commits) {
+  auto epoch = producer.epoch;
+  if (!is_after_restore(*shard_.image) && epoch.value() >= 0 && epoch.value() < INT16_MAX) ++epoch;
   auto job = std::make_unique<append_job>();
-  job->frame =
-      marker_batch({producer.id, producer.epoch, std::max(producer.coordinator_epoch, 0), false}, shard_.now.wall);
+  job->frame = marker_batch({producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits}, shard_.now.wall);
   auto& item = job->items.emplace_back();
   item.topic_id = p.topic_id;
   item.partition = p.name.partition;
   item.records = {job->frame->data(), job->frame->size()};
   item.transaction = transaction_part::marker;
-  job->done = [&shard = shard_, name = p.name, producer](const append_job_ptr& filled) {
+  job->done = [&shard = shard_, name = p.name, producer, commits](const append_job_ptr& filled) {
     if (filled->items.front().error != protocol::error_code::none) return;
     shard.log(log_level::warning,
-              fmt::format("Aborted a transaction from before a quorum recovery or restore (partition={} producer_id={} "
-                          "producer_epoch={} first_offset={})",
+              fmt::format("{} (partition={} producer_id={} producer_epoch={} first_offset={})",
+                          commits ? "Committed a transaction from before a quorum recovery"
+                                  : "Aborted a transaction from before a quorum recovery or restore",
                           log::directory_name(name), producer.id.value(), producer.epoch.value(),
                           producer.transaction_start.value()));
   };
   append_(std::move(job));
 }
 
-// A recovered log can show a commit as prepared that was completed long ago. With transaction.version 0 or 1, its
-// marker would also match a later transaction. Such markers have the time of the coordinator's decision, so an earlier
-// marker that is at least as recent shows that the open transaction is a later one.
-bool fenced_transactions::intercepts(const hosted_partition& p, append_item& marker) {
-  if (marker.transaction != transaction_part::marker) return false;
-  const protocol::batch_view batch(marker.records);
-  const auto term = committed_in_term(batch);
-  if (!term || !predates_recovery(*shard_.image, batch.producer_id(), *term)) return false;
-  if (!p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_open) return false;
-  const auto producers = p.log->describe_producers();
-  const auto start =
-      std::ranges::find(producers, batch.producer_id(), &log::producer_description::id)->transaction_start;
-  const lookup_key key{p.key(), p.epoch, start};
-  const auto [at, is_new] = earlier_markers_.try_emplace(key);
-  if (const auto is_duplicate = at->second) {
-    earlier_markers_.erase(at);
-    return *is_duplicate;
-  }
-  if (is_new)
-    tasks_.spawn(
-        find_marker(key, log::prepare_marker_lookup(*p.log, batch.producer_id(), batch.max_timestamp(), start)));
-  marker.error = protocol::error_code::concurrent_transactions;
-  return true;
+void fenced_transactions::warn(const hosted_partition& p, open_transaction& t, std::string_view cause,
+                               bool is_prepared) {
+  if (shard_.now.steady < t.warn_at) return;
+  t.warn_at = shard_.now.steady + undecided_warning_interval;
+  const auto partition = p.name.partition.value();
+  const auto start = t.producer.transaction_start.value();
+  // `txn abort` skips a transaction that the coordinator still has.
+  const auto command = is_prepared
+                           ? fmt::format("kafka-transactions.sh abort --topic {} --partition {} --start-offset {}",
+                                         p.name.topic, partition, start)
+                           : fmt::format("jackdaw txn abort --partition {}:{}", p.name.topic, partition);
+  shard_.log(log_level::warning,
+             fmt::format("Cannot complete a transaction from before a quorum recovery (partition={} producer_id={} "
+                         "first_offset={}): {}. It blocks read_committed consumers. To abort it here even if it is "
+                         "committed elsewhere, run: {}",
+                         log::directory_name(p.name), t.producer.id.value(), start, cause, command));
 }
 
-task<> fenced_transactions::find_marker(lookup_key key, unique_function<result<bool>(log::disk&)> job) {
-  const auto found = co_await on_worker(shard_, work_class::bulk, [&job, &disk = shard_.disk()] { return job(disk); });
-  if (found) {
-    earlier_markers_[key] = *found;
-    co_return;
-  }
-  shard_.log(log_level::warning, "Failed to search a log for a transaction marker: " + to_string(found.error()));
-  co_await pause(shard_, marker_lookup_backoff);
-  earlier_markers_.erase(key);
+// A recovered coordinator's state may be outdated. Its abort could end a later transaction that was committed, and with
+// transaction.version 0 or 1, its commit could end a later one that was not. In a partition without an open
+// transaction, either would replace the producer's last marker, which other partitions may need.
+bool fenced_transactions::intercepts(const hosted_partition& p, append_item& marker,
+                                     const std::optional<marker_origin>& origin) {
+  if (!origin) return false;
+  const auto retry = [&marker] {
+    marker.error = protocol::error_code::concurrent_transactions;
+    return true;
+  };
+  // The next leader must not find a transaction open that this one has completed.
+  const auto skip = [&] {
+    marker.waits_for = p.log->log_end_offset() > p.high_watermark() ? p.log->log_end_offset() : no_offset;
+    return true;
+  };
+  if (is_ahead_of(*shard_.image, *origin)) return retry();
+  const protocol::batch_view batch(marker.records);
+  const auto first_unfenced = metadata::first_unfenced_producer_id(*shard_.image);
+  if (batch.producer_id() >= first_unfenced) return false;
+  const auto producers = p.log->describe_producers();
+  const auto producer = std::ranges::find(producers, batch.producer_id(), &log::producer_description::id);
+  if (producer == producers.end() || producer->transaction_start == no_offset) return skip();
+  const auto sent = log::read_marker(batch);
+  if (!has_fenced_transaction(p, *producer, first_unfenced) || !sent || !*sent) return false;
+  if ((*sent)->commits != true) return skip();
+  if (marker.transaction != transaction_part::marker || batch.producer_epoch() != producer->epoch) return false;
+  const auto open = open_.find({p.key(), p.epoch, producer->transaction_start});
+  if (open == open_.end() || !open->second.facts) return retry();
+  const auto evidence = evidence_of_commit(*open->second.facts, (*sent)->timestamp);
+  if (evidence != marker_evidence::ambiguous) return evidence == marker_evidence::unrelated && skip();
+  warn(p, open->second, marker_is_gone, true);
+  return retry();
 }
 
 }  // namespace jackdaw::broker

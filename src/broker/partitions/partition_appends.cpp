@@ -250,7 +250,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
       item.transaction == transaction_part::marker || item.transaction == transaction_part::last_marker;
   if ((p.is_mirror() || p.must_abort_mirrored) && is_stopped_by_mirror(p, item, is_marker)) return;
   if (job.marker_from) item.error = marker_fence_.admit(*job.marker_from, p.epoch);
-  if (item.error != error_code::none || (is_marker && fenced_.intercepts(p, item))) return;
+  if (item.error != error_code::none || (is_marker && fenced_.intercepts(p, item, job.marker_from))) return;
   if (item.transaction == transaction_part::unverified && !may_be_appended(p, item, job)) return;
   if (overtakes_retry(p, item))
     return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");

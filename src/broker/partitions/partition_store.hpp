@@ -12,7 +12,7 @@
 //   partition_allocations  the first appends to unallocated partitions, which wait for the controller
 //   partition_appends  Produce                                validates, appends, asks for syncs
 //   mirror_appends     what cluster links append              and the aborts after a failover
-//   fenced_transactions  aborts after a quorum recovery or a restore
+//   fenced_transactions  completes them after a quorum recovery or a restore
 //   flush_rounds       syncs, several of a disk beside each other; repairs
 //   partition_progress high watermarks that rise: appends are acknowledged, fetches told, checkpoints
 //   partition_reads    Fetch
@@ -123,7 +123,7 @@ class partition_store {
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
   void set_schema_sources(std::unique_ptr<schema_sources> sources) { appends_.set_schema_sources(std::move(sources)); }
-  void set_transaction_lookup(fenced_transactions::lookup_function f) { appends_.fenced().set_lookup(std::move(f)); }
+  void set_transaction_lookup(fenced_transactions::lookup_functions f) { appends_.fenced().set_lookup(std::move(f)); }
   void set_isr_proposer(isr_proposer proposer) { roles_.set_isr_proposer(std::move(proposer)); }
   // The directory's replicas are lost until the next start; the storage says that it has failed.
   void directory_failed(std::size_t directory) { changes_.directory_failed(directory); }

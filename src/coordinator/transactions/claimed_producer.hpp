@@ -27,4 +27,12 @@ protocol::error_code check_current(const stored_transaction* t, const producer_c
 // which producer is the current one. All do but those of clients without an epoch for each transaction.
 protocol::error_code check_after_markers(const stored_transaction* t, const producer_claim& claim) noexcept;
 
+// The time to store for a change that must not appear to precede `earliest`. After a quorum recovery, the order of
+// timestamps distinguishes the transactions of one epoch. A time far in the future is dropped, because markers with
+// such timestamps would delay retention.
+inline timestamp_ms change_time(timestamp_ms earliest, timestamp_ms now) noexcept {
+  constexpr std::int64_t ahead_max_ms = 3'600'000;
+  return earliest > now && earliest <= add_ms(now, ahead_max_ms) ? earliest : now;
+}
+
 }  // namespace jackdaw::coordinator

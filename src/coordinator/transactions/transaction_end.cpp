@@ -69,7 +69,7 @@ void complete(stored_transaction& t, timestamp_ms now) {
     t.producer_epoch = producer_epoch{0};
   }
   t.partitions.clear();
-  t.changed_at = now;
+  t.changed_at = change_time(t.changed_at, now);
 }
 
 void transaction_requests::end(coordinator_effects& out) {
@@ -91,7 +91,7 @@ void transaction_requests::decide_end(const stored_transaction& t, const decisio
                                       coordinator_effects& out) {
   stored_transaction next = t;
   next.state = how.commit ? transaction_state::prepare_commit : transaction_state::prepare_abort;
-  next.changed_at = now.wall;
+  next.changed_at = how.new_epoch ? now.wall : change_time(add_ms(t.changed_at, 1), now.wall);
   if (next.started_at.value < 0) next.started_at = now.wall;
   if (how.new_epoch) {
     JD_ASSERT(t.producer_epoch.value() < INT16_MAX, t.transactional_id);

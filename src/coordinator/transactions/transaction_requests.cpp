@@ -141,7 +141,7 @@ std::vector<metadata::record> transaction_requests::begin_or_extend(
   has_news |= insert(next.partitions, partitions);
   has_news |= insert(next.groups, groups);
   if (!has_news) return {};
-  next.changed_at = now.wall;
+  next.changed_at = change_time(next.changed_at, now.wall);
   if (begins) schedule(next, now);
   return {std::move(next)};
 }

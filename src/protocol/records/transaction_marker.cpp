@@ -25,6 +25,8 @@ std::vector<std::byte> encode_marker(const marker_fields& marker, timestamp_ms n
   record.timestamp = now;
   record.key = key;
   record.value = value;
+  const record_header partitions{marker_partitions_header, marker.partitions};
+  if (!marker.partitions.empty()) record.headers = {&partitions, 1};
   builder.add(record);
   const auto made = builder.finish();
   JD_ASSERT(made, marker.id.value());

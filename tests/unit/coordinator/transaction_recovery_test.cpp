@@ -37,6 +37,21 @@ TEST_F(transactions, a_recovery_aborts_ongoing_transactions_and_their_offsets) {
   EXPECT_EQ(table.find("g"), nullptr);
 }
 
+TEST_F(transactions, decisions_of_one_epoch_have_increasing_timestamps) {
+  init();
+  timestamp_ms previous{-1};
+  for (const std::int64_t clock_step_ms : {0, 0, -500, 0}) {
+    now.wall = add_ms(now.wall, clock_step_ms);
+    add(claim(100, 0), t0);
+    begin_end(claim(100, 0), true);
+    store();
+    ASSERT_EQ(markers.size(), 1U);
+    EXPECT_GT(markers[0].decided_at, std::exchange(previous, markers[0].decided_at));
+    write_markers();
+    store();
+  }
+}
+
 TEST_F(transactions, a_transaction_cannot_commit_across_a_failback) {
   init();
   add(claim(100, 0), t0);

@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""Transactions stay atomic when `jackdaw quorum recover` loses metadata."""
+import unittest
+
+from broker import Broker
+from raw_transactor import Transactor
+from recovery_case import RecoveryCase, move_metadata_log_aside, wipe
+from three_nodes import APART, NODES
+
+PRODUCER_FENCED = 90
+
+
+class RecoveredTransactions(RecoveryCase):
+    def test_only_transactions_with_a_recovered_commit_are_committed(self):
+        self.start(APART)
+        for topic, node in ('audit', 1), ('debits', 2), ('credits', 3):
+            self.create(topic, (node,))
+        completed, waiting, idle = (Transactor(self.cluster, name) for name in ('completed', 'waiting', 'idle'))
+        completed.write('debits', 2, b'debit')
+        completed.write('credits', 3, b'credit')
+        waiting.write('audit', 1, b'audit')
+        for node in 1, 3:
+            self.brokers[node].stop()
+        self.assertEqual((completed.commit(), waiting.commit()), (0, 0))
+        # The recovered log shows both commits as prepared.
+        self.wait_for_replication([101])
+        self.controllers[1].kill()
+        self.brokers[3].launch()
+        old = [completed, idle, Transactor(self.cluster, 'unknown')]
+        for producer in old:
+            producer.write('debits', 2, b'uncommitted')
+        for node in 2, 3:
+            wipe(self.controllers[node])
+        for node in 2, 3:
+            self.brokers[node].kill()
+            move_metadata_log_aside(self.brokers[node])
+            self.brokers[node].launch()
+        self.controllers[1].launch()
+        self.plan([1, 102, 103])
+        self.cli('quorum', 'recover', '--execute')
+        self.brokers[1].launch()
+        for name in 'completed', 'waiting', 'idle', 'unknown':
+            producer = Transactor(self.cluster, name)
+            producer.write('debits', 2, b'next')
+            self.assertEqual(producer.commit(), 0)
+        for topic, values in ('debits', ['debit'] + ['next'] * 4), ('credits', ['credit']), ('audit', ['audit']):
+            read = self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', len(values), '--format', '%v ')
+            self.assertEqual(read.split(), values)
+        self.assertEqual([producer.commit() for producer in old], [PRODUCER_FENCED] * 3)
+
+    def test_lost_commit_is_completed_from_its_surviving_marker(self):
+        def committed(topic, count):
+            return self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', count, '--format', '%v ').split()
+
+        self.start(APART)
+        for topic, node in ('debits', 1), ('credits', 2), ('fees', 3):
+            self.create(topic, (node,))
+            self.write(topic, [b'first'])
+        self.wait_for_replication([101])
+        self.controllers[1].kill()
+        # The first link moves the next producer ID far ahead.
+        with Broker() as source:
+            self.cli('link', 'create', 'lost', '--from', f'127.0.0.1:{source.port}', '--topics', 'none')
+        partial, undecided, overridden = (Transactor(self.cluster, name) for name in ('partial', 'undecided', 'overridden'))
+        for producer, value in (undecided, b'earlier'), (partial, b'partial'):
+            producer.write('debits', 1, value)
+            producer.write('credits', 2, value)
+            if producer is undecided:
+                self.assertEqual(producer.commit(), 0)
+        undecided.write('credits', 2, b'undecided')
+        overridden.write('fees', 3, b'overridden')
+        # Only broker 1 receives the marker.
+        self.brokers[2].stop()
+        with self.cluster.client(1) as client:
+            self.assertEqual(client.call(26, 2, partial.claim + b'\1').unpack('>ih')[1], 0)
+        self.assertEqual(committed('debits', 3), ['first', 'earlier', 'partial'])
+        for node in 2, 3:
+            wipe(self.controllers[node])
+        for node in NODES:
+            self.brokers[node].kill()
+            move_metadata_log_aside(self.brokers[node])
+        for process in self.brokers[2], self.brokers[3], self.controllers[1]:
+            process.launch()
+        self.plan([1, 102, 103])
+        self.cli('quorum', 'recover', '--execute')
+
+        self.brokers[2].said('Cannot complete a transaction .*credits-0.* may be in ')
+        self.write('fees', [b'next'])
+        self.cli('txn', 'abort', '--partition', 'fees:0')
+        self.assertEqual(committed('fees', 2), ['first', 'next'])
+        self.brokers[1].launch()
+        self.write('credits', [b'next'])
+        self.assertEqual(committed('credits', 4), ['first', 'earlier', 'partial', 'next'])
+
+
+if __name__ == '__main__':
+    unittest.main()
