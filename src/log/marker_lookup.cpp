@@ -17,8 +17,14 @@ namespace {
 class marker_search {
  public:
   marker_search(const partition_log& log, producer_id producer, offset before)
-      : directory_(log.directory()), config_(log.config()), producer_(producer), before_(before) {
-    const auto& all = log_upkeep::state_of(log)->segments;
+      : directory_(log.directory()),
+        config_(log.config()),
+        producer_(producer),
+        before_(before),
+        local_start_(log.log_end_offset()) {
+    const auto* state = log_upkeep::state_of(log);
+    if (state == nullptr) return;  // the log has no segment yet
+    const auto& all = state->segments;
     local_start_ = all.front().base();
     for (const segment& s : all) {
       if (s.base() <= before && s.size_bytes() != 0) segments_.push_back(s);
@@ -30,7 +36,7 @@ class marker_search {
       if (auto scanned = scan(d, s, since); !scanned) return scanned.error();
       if (found_.last) break;
     }
-    found_.is_whole_log = local_start_ == offset{0} && !config_.cleanup_compact;
+    found_.is_whole_log = before_ == offset{0} || (local_start_ == offset{0} && !config_.cleanup_compact);
     return found_;
   }
 

@@ -49,6 +49,12 @@ TEST_F(marker_lookups, return_the_last_marker_as_it_was_sent) {
   EXPECT_EQ(previous().last.value().timestamp, timestamp_ms{2001});
 }
 
+TEST_F(marker_lookups, find_nothing_in_a_log_that_was_never_written) {
+  const auto found = find_last_marker(*log, producer_id{7}, timestamp_ms{0})(disk).value();
+  EXPECT_FALSE(found.last);
+  EXPECT_TRUE(found.is_whole_log);
+}
+
 TEST_F(marker_lookups, do_not_depend_on_the_timestamps_of_a_snapshot) {
   now = timestamp_ms{60'000};
   write();
