@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Transactions stay atomic when `jackdaw quorum recover` loses metadata."""
+import time
 import unittest
 
 from broker import Broker
 from raw_transactor import Transactor
-from recovery_case import RecoveryCase, move_metadata_log_aside, wipe
+from recovery_case import RecoveryCase, eventually, move_metadata_log_aside, wipe
 from three_nodes import APART, NODES
 
 PRODUCER_FENCED = 90
@@ -91,6 +92,29 @@ class RecoveredTransactions(RecoveryCase):
         self.brokers[1].launch()
         self.write('credits', [b'next'])
         self.assertEqual(committed('credits', 4), ['first', 'earlier', 'partial', 'next'])
+        self.assertEqual([committed(topic, 1) for topic in ledgers], [['partial']] * len(ledgers))
+
+    def test_later_transaction_survives_a_leader_change_after_the_first_link(self):
+        self.start(APART)
+        self.wait_for_replication(NODES)
+        for controller in self.controllers.values():
+            wipe(controller)
+        for controller in self.controllers.values():
+            controller.launch()
+        eventually(lambda: self.assertIn('(101,102,103) bootstrapped', self.cli('quorum', 'recover')))
+        self.cli('quorum', 'recover', '--execute')
+        # The producer ID is far ahead and the leader epoch is low, as in a transaction of lost metadata.
+        with Broker() as source:
+            self.cli('link', 'create', 'later', '--from', f'127.0.0.1:{source.port}', '--topics', 'none')
+        self.create('debits', (1,))
+        producer = Transactor(self.cluster, 'later')
+        producer.write('debits', 1, b'debit')
+        self.brokers[1].stop()
+        self.brokers[1].launch()
+        self.write('debits', [b'next'])
+        time.sleep(1)  # The leader would abort it after 200 ms.
+        self.assertEqual(producer.commit(), 0)
+        self.assertEqual(self.cli('consume', 'debits', '--committed', '--from', 'beginning', '--count', 1, '--format', '%v'), 'debit')
 
 
 if __name__ == '__main__':

@@ -21,9 +21,13 @@ constexpr std::string_view marker_is_gone = "a marker that would show its outcom
 
 std::int64_t generation_of(producer_id first_unfenced) { return first_unfenced.value() / recovery_producer_id_step; }
 
-bool has_fenced_transaction(const hosted_partition& p, const log::producer_description& producer,
-                            producer_id first_unfenced) {
+bool has_fenced_transaction(const metadata::image& image, const hosted_partition& p,
+                            const log::producer_description& producer) {
   if (producer.transaction_start == no_offset) return false;
+  const auto first_unfenced = metadata::first_unfenced_producer_id(image);
+  // The recovery raised all leader epochs. A partition with a lower one was created afterward.
+  const auto* state = image.find_partition(p.topic_id, p.name.partition);
+  if (state == nullptr || recovery_generation(state->leader_epoch) < generation_of(first_unfenced)) return false;
   // Lost metadata may have issued higher IDs too, because the first cluster link moves the next ID.
   if (producer.id >= first_unfenced && generation_of(producer.id) == generation_of(first_unfenced)) return false;
   // After a rollback, the coordinator lets fenced IDs begin new transactions.
@@ -31,10 +35,12 @@ bool has_fenced_transaction(const hosted_partition& p, const log::producer_descr
   return recovery_generation(began_in) < generation_of(first_unfenced);
 }
 
-std::vector<log::producer_description> open_fenced_transactions(const hosted_partition& p, producer_id first_unfenced) {
-  if (first_unfenced == producer_id{0} || p.as_leading() == nullptr || p.is_mirror()) return {};
+std::vector<log::producer_description> open_fenced_transactions(const metadata::image& image,
+                                                                const hosted_partition& p) {
+  if (metadata::first_unfenced_producer_id(image) == producer_id{0} || p.as_leading() == nullptr || p.is_mirror())
+    return {};
   auto producers = p.log->describe_producers();
-  std::erase_if(producers, [&](const auto& producer) { return !has_fenced_transaction(p, producer, first_unfenced); });
+  std::erase_if(producers, [&](const auto& producer) { return !has_fenced_transaction(image, p, producer); });
   return producers;
 }
 
@@ -63,7 +69,7 @@ timestamp_ms earliest_decision(const hosted_partition& p, const log::marker_hist
 }  // namespace
 
 void fenced_transactions::check(const hosted_partition& p) {
-  if (open_fenced_transactions(p, metadata::first_unfenced_producer_id(*shard_.image)).empty()) return;
+  if (open_fenced_transactions(*shard_.image, p).empty()) return;
   pending_.insert(p.key());
   backoff_ = fenced_backoff_min;
   if (!std::exchange(is_running_, true)) tasks_.spawn(complete_pending());
@@ -92,7 +98,7 @@ void fenced_transactions::collect_open() {
   for (const auto& partition : std::exchange(pending_, {})) {
     const auto* p = table_.find(partition);
     if (p == nullptr) continue;
-    for (const auto& producer : open_fenced_transactions(*p, metadata::first_unfenced_producer_id(*shard_.image))) {
+    for (const auto& producer : open_fenced_transactions(*shard_.image, *p)) {
       pending_.insert(partition);
       const transaction_key key{partition, p->epoch, producer.transaction_start};
       open_.insert(before.extract(key));
@@ -227,7 +233,7 @@ bool fenced_transactions::intercepts(const hosted_partition& p, append_item& mar
   const auto producer = std::ranges::find(producers, batch.producer_id(), &log::producer_description::id);
   if (producer == producers.end() || producer->transaction_start == no_offset) return skip();
   const auto sent = log::read_marker(batch);
-  if (!has_fenced_transaction(p, *producer, first_unfenced) || !sent || !*sent) return false;
+  if (!has_fenced_transaction(*shard_.image, p, *producer) || !sent || !*sent) return false;
   if ((*sent)->commits != true) return skip();
   if (marker.transaction != transaction_part::marker || batch.producer_epoch() != producer->epoch) return false;
   const auto open = open_.find({p.key(), p.epoch, producer->transaction_start});
