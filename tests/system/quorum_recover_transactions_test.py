@@ -57,6 +57,10 @@ class RecoveredTransactions(RecoveryCase):
         for topic, node in ('debits', 1), ('credits', 2), ('fees', 3):
             self.create(topic, (node,))
             self.write(topic, [b'first'])
+        # The only marker lists just a range of these.
+        ledgers = [f'ledger{number}' for number in range(40)]
+        for topic in ledgers:
+            self.create(topic, (2,))
         self.wait_for_replication([101])
         self.controllers[1].kill()
         # The first link moves the next producer ID far ahead.
@@ -68,6 +72,8 @@ class RecoveredTransactions(RecoveryCase):
             producer.write('credits', 2, value)
             if producer is undecided:
                 self.assertEqual(producer.commit(), 0)
+        for topic in ledgers:
+            partial.write(topic, 2, b'partial')
         undecided.write('credits', 2, b'undecided')
         overridden.write('fees', 3, b'overridden')
         # Only broker 1 receives the marker.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
 
 #include "cluster_view.hpp"
 #include "entry/broker_calls.hpp"
@@ -23,6 +25,7 @@ using protocol::error_code;
 
 constexpr std::uint32_t marker_survey_tag = 10'000;
 constexpr std::size_t marker_query_bytes = 18;
+constexpr std::size_t marker_queries_max = 250;
 constexpr std::size_t found_marker_bytes = 23;
 
 template <class T>
@@ -79,10 +82,39 @@ task<> survey_broker(shard_state& shard, broker_id leader, describe_producers_re
   }
 }
 
+task<> survey_cluster(shard_state& shard, std::vector<marker_query> queries, marker_survey* survey) {
+  const auto image = shard.image;
+  std::vector<std::byte> field;
+  put_survey_field(field, metadata::first_unfenced_producer_id(*image).value());
+  for (const auto& q : queries) {
+    put_survey_field(field, q.producer.value());
+    put_survey_field(field, q.epoch.value());
+    put_survey_field(field, q.since.value);
+  }
+  std::map<broker_id, describe_producers_request> requests;
+  metadata::visit_partitions(*image, [&](const metadata::topic& topic, partition_id p, const auto& state) {
+    if (is_internal_topic(topic.name()) || metadata::is_read_only_mirror(*image, topic.id())) return;
+    if (state.leader == broker_id{}) {
+      survey->unavailable = fmt::format("{}-{}, which is offline", topic.name(), p.value());
+      return;
+    }
+    auto& topics = requests[state.leader].topics;
+    if (topics.empty() || topics.back().name != topic.name()) topics.emplace_back().name = topic.name();
+    topics.back().partition_indexes.push_back(p);
+  });
+  std::vector<task<>> parts;
+  for (auto& [leader, message] : requests) {
+    message.unknown_tags.add({marker_survey_tag, field});
+    parts.push_back(survey_broker(shard, leader, std::move(message), survey));
+  }
+  co_await when_all(std::move(parts));
+}
+
 // ---- the leader
 
 struct marker_search_item : partition_question {
   producer_id first_unfenced;  // of the sender
+  leader_epoch epoch;
   const std::vector<marker_query>* queries = nullptr;
   std::vector<std::byte> found;
 };
@@ -93,30 +125,35 @@ bool have_followers_truncated(const replica::partition_leader& leader, broker_id
          std::ranges::all_of(leader.isr(), [&](broker_id id) { return id == self || leader.follower_end(id); });
 }
 
-struct planned_search {
-  marker_query query;
-  log::marker_lookup job;
-  bool may_have_expired = false;
-};
-
-std::vector<planned_search> plan_searches(shard_state& owner, const hosted_partition& p, marker_search_item& item) {
-  std::vector<planned_search> searches;
-  const auto producers = p.log->describe_producers();
-  const auto expired_before = subtract_ms(owner.now.wall, p.log->config().producer_id_expiration_ms);
-  for (const auto& q : *item.queries) {
-    const auto known = std::ranges::lower_bound(producers, q.producer, {}, &log::producer_description::id);
-    if (known == producers.end() || known->id != q.producer) {
-      if (q.since <= expired_before) searches.push_back({q, log::find_last_marker(*p.log, q.producer, q.since), true});
-    } else if (known->transaction_start != no_offset) {
-      if (!have_followers_truncated(p.as_leading()->core, owner.node_id()))
-        item.error = error_code::not_enough_replicas;
-    } else if (known->epoch == q.epoch || known->epoch.value() == q.epoch.value() + 1) {
-      searches.push_back({q, log::find_last_marker(*p.log, *known)});
-    }
+task<> search_log(shard_state& owner, marker_search_item* item, marker_query query,
+                  std::optional<log::producer_description> known) {
+  const auto* p = co_await open_partition(owner, item);
+  if (p == nullptr) co_return;
+  if (p->epoch != item->epoch) {
+    item->error = error_code::leader_not_available;
+    co_return;
   }
-  return searches;
+  const auto high_watermark = p->high_watermark();
+  const bool is_compacted = p->log->config().cleanup_compact;
+  auto job =
+      known ? log::find_last_marker(*p->log, *known) : log::find_last_marker(*p->log, query.producer, query.since);
+  const auto found = co_await on_worker(owner, work_class::bulk, [&job, &disk = owner.disk()] { return job(disk); });
+  if (!found) {
+    item->error = error_code::kafka_storage_error;
+    co_return;
+  }
+  if (const auto& marker = found->last) {
+    // A leader change could still remove the marker.
+    if (marker->at >= high_watermark) item->error = error_code::offset_not_available;
+    if (marker->commits || marker->epoch != query.epoch || marker->timestamp >= query.since)
+      encode_found_marker(item->found, query.producer, *marker);
+  }
+  // The producer may have expired, so a marker of any time may be gone.
+  if (!known && (found->last ? is_compacted : !found->is_whole_log))
+    encode_found_marker(item->found, query.producer, {query.epoch, timestamp_ms{INT64_MAX}});
 }
 
+// One search at a time, because each has a copy of the log's segment list.
 task<> search_partition(shard_state& owner, marker_search_item* item) {
   const auto* p = co_await open_partition(owner, item);
   if (p == nullptr) co_return;
@@ -125,24 +162,19 @@ task<> search_partition(shard_state& owner, marker_search_item* item) {
       (p->is_placeholder && owner.partitions.found_in(p->name)))
     item->error = error_code::leader_not_available;
   if (item->error != error_code::none || p->is_placeholder) co_return;
-  const auto high_watermark = p->high_watermark();
-  const bool is_compacted = p->log->config().cleanup_compact;
-  auto searches = plan_searches(owner, *p, *item);
-  for (auto& search : searches) {
+  item->epoch = p->epoch;
+  const bool is_stable = have_followers_truncated(p->as_leading()->core, owner.node_id());
+  const auto producers = p->log->describe_producers();
+  const auto expired_before = subtract_ms(owner.now.wall, p->log->config().producer_id_expiration_ms);
+  for (const auto& q : *item->queries) {
     if (item->error != error_code::none) break;
-    auto found =
-        co_await on_worker(owner, work_class::bulk, [&search, &disk = owner.disk()] { return search.job(disk); });
-    if (!found) {
-      item->error = error_code::kafka_storage_error;
-    } else if (const auto& marker = found->last) {
-      // A leader change could still remove the marker.
-      if (marker->at >= high_watermark) item->error = error_code::offset_not_available;
-      if (marker->commits || marker->epoch != search.query.epoch || marker->timestamp >= search.query.since)
-        encode_found_marker(item->found, search.query.producer, *marker);
-    }
-    if (found && search.may_have_expired && (found->last ? is_compacted : !found->is_whole_log)) {
-      // A marker of any time may be gone.
-      encode_found_marker(item->found, search.query.producer, {search.query.epoch, timestamp_ms{INT64_MAX}});
+    const auto known = std::ranges::lower_bound(producers, q.producer, {}, &log::producer_description::id);
+    if (known == producers.end() || known->id != q.producer) {
+      if (q.since <= expired_before) co_await search_log(owner, item, q, std::nullopt);
+    } else if (known->transaction_start != no_offset) {
+      if (!is_stable) item->error = error_code::not_enough_replicas;
+    } else if (known->epoch == q.epoch || known->epoch.value() == q.epoch.value() + 1) {
+      co_await search_log(owner, item, q, *known);
     }
   }
 }
@@ -150,35 +182,15 @@ task<> search_partition(shard_state& owner, marker_search_item* item) {
 }  // namespace
 
 task<marker_survey> survey_markers(shard_state& shard, std::vector<marker_query> queries) {
-  const auto image = shard.image;
   std::ranges::sort(queries, {}, [](const marker_query& q) { return std::tuple(q.producer, q.epoch, q.since); });
   const auto repeated = std::ranges::unique(queries, {}, [](const auto& q) { return std::pair(q.producer, q.epoch); });
   queries.erase(repeated.begin(), repeated.end());
-  std::vector<std::byte> field;
-  put_survey_field(field, metadata::first_unfenced_producer_id(*image).value());
-  for (const auto& q : queries) {
-    put_survey_field(field, q.producer.value());
-    put_survey_field(field, q.epoch.value());
-    put_survey_field(field, q.since.value);
-  }
   marker_survey survey;
-  std::map<broker_id, describe_producers_request> requests;
-  metadata::visit_partitions(*image, [&](const metadata::topic& topic, partition_id p, const auto& state) {
-    if (is_internal_topic(topic.name()) || metadata::is_read_only_mirror(*image, topic.id())) return;
-    if (state.leader == broker_id{}) {
-      survey.unavailable = fmt::format("{}-{}, which is offline", topic.name(), p.value());
-      return;
-    }
-    auto& topics = requests[state.leader].topics;
-    if (topics.empty() || topics.back().name != topic.name()) topics.emplace_back().name = topic.name();
-    topics.back().partition_indexes.push_back(p);
-  });
-  std::vector<task<>> parts;
-  for (auto& [leader, message] : requests) {
-    message.unknown_tags.add({marker_survey_tag, field});
-    parts.push_back(survey_broker(shard, leader, std::move(message), &survey));
+  for (auto first = queries.begin(); first != queries.end();) {
+    const auto last = std::ranges::next(first, std::ptrdiff_t{marker_queries_max}, queries.end());
+    std::vector<marker_query> some(std::exchange(first, last), last);
+    co_await survey_cluster(shard, std::move(some), &survey);
   }
-  co_await when_all(std::move(parts));
   co_return survey;
 }
 
@@ -190,10 +202,14 @@ task<> respond_to_marker_survey(request_ptr r, describe_producers_request messag
   auto& shard = r->home();
   auto field = message.unknown_tags.find(marker_survey_tag)->value;
   auto error = error_code::none;
-  if (field.size() % marker_query_bytes != sizeof(std::int64_t)) error = error_code::invalid_request;
+  if (field.size() % marker_query_bytes != sizeof(std::int64_t) ||
+      field.size() / marker_query_bytes > marker_queries_max)
+    error = error_code::invalid_request;
   if (!is_allowed(*r, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource))
     error = error_code::cluster_authorization_failed;
   const producer_id first_unfenced{error == error_code::none ? take_survey_field<std::int64_t>(field) : 0};
+  // Without a recovery, there is nothing to search for.
+  if (error == error_code::none && first_unfenced == producer_id{0}) error = error_code::invalid_request;
   std::vector<marker_query> queries;
   while (error == error_code::none && !field.empty()) {
     auto& q = queries.emplace_back();
@@ -202,8 +218,11 @@ task<> respond_to_marker_survey(request_ptr r, describe_producers_request messag
     q.since = timestamp_ms{take_survey_field<std::int64_t>(field)};
   }
   std::vector<marker_search_item> items;
+  std::set<partition_key> seen;
   protocol::for_each_partition(message, [&](const protocol::named_partition& name, partition_id partition) {
     auto& item = items.emplace_back(ask_partition<marker_search_item>(*shard.image, name.topic, partition));
+    if (item.error == error_code::none && !seen.insert({item.topic_id, partition}).second)
+      item.error = error_code::invalid_request;
     if (error != error_code::none) item.error = error;
     item.first_unfenced = first_unfenced;
     item.queries = &queries;

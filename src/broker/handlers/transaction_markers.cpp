@@ -15,6 +15,7 @@
 #include "marker_timestamps.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
+#include "partitions/marker_ranges.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
 
@@ -282,7 +283,8 @@ void handle_write_txn_markers(request_ptr r) {
     const auto part = m.transaction_version >= coordinator::epoch_per_transaction ? transaction_part::last_marker
                                                                                   : transaction_part::marker;
     marker_fields fields{m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result};
-    if (const auto* listed = m.unknown_tags.find(marker_partitions_tag)) fields.partitions = listed->value;
+    const auto* listed = m.unknown_tags.find(marker_partitions_tag);
+    marker_ranges ranges(listed != nullptr ? listed->value : bytes_view{});
     for (const auto& t : m.topics) {
       for (const auto partition : t.partition_indexes) {
         auto& q = items.emplace_back(ask_partition<marker_question>(*shard.image, t.name, partition));
@@ -292,6 +294,7 @@ void handle_write_txn_markers(request_ptr r) {
         if (is_sent_by_operator(*r) && metadata::is_read_only_mirror(*shard.image, q.topic_id))
           q.error = error_code::policy_violation;
         if (q.error != error_code::none) continue;
+        fields.partitions = ranges.of({q.topic_id, partition});
         q.frame = marker_batch(fields, marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
       }

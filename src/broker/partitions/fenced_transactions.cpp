@@ -8,6 +8,7 @@
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "marker_batch.hpp"
+#include "marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -16,6 +17,7 @@ constexpr duration fenced_backoff_min = std::chrono::milliseconds(200);
 constexpr duration fenced_backoff_max = std::chrono::seconds(5);
 constexpr duration undecided_warning_after = std::chrono::seconds(5);
 constexpr duration undecided_warning_interval = std::chrono::minutes(5);
+constexpr int survey_rest_factor = 10;
 constexpr std::int64_t node_clock_skew_max_ms = 600'000;
 constexpr std::string_view marker_is_gone = "a marker that would show its outcome was deleted or has a wrong timestamp";
 
@@ -149,6 +151,7 @@ task<> fenced_transactions::complete_open() {
     due.emplace_back(key, &t);
   }
   if (due.empty()) co_return;
+  const auto survey_started = shard_.now.steady;
   auto survey = co_await lookup_.markers(std::move(queries));
   // A second recovery may have lost more metadata meanwhile.
   if (first_unfenced != metadata::first_unfenced_producer_id(*shard_.image)) co_return;
@@ -156,13 +159,17 @@ task<> fenced_transactions::complete_open() {
   for (const auto& [key, t] : due) {
     const auto* p = leader_of(key, *t);
     if (p == nullptr || p->is_held) continue;
-    auto evidence = marker_evidence::unrelated;
+    std::vector<const log::logged_marker*> markers;
     for (const auto& found : std::ranges::equal_range(survey.markers, t->producer.id, {}, &found_marker::producer))
-      evidence = std::max(evidence, evidence_of(*t->facts, found.marker));
+      markers.push_back(&found.marker);
+    const auto evidence = evidence_of_all(*t->facts, markers);
     if (evidence < marker_evidence::aborted && !survey.unavailable.empty()) {
       warn(*p, *t, "its commit marker may be in " + survey.unavailable);
     } else if (evidence == marker_evidence::ambiguous) {
       warn(*p, *t, marker_is_gone);
+      // This can last until an operator acts, and each survey may read whole logs on all brokers.
+      const auto rest = (shard_.now.steady - survey_started) * survey_rest_factor;
+      backoff_ = std::max(backoff_, std::min<duration>(rest, undecided_warning_interval));
     } else {
       complete(*p, t->producer, evidence == marker_evidence::committed);
     }

@@ -1,34 +1,22 @@
 #include "transaction_outcome.hpp"
 
-#include <array>
 #include <cstdint>
 
-#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::int32_t partitions_per_entry = 32;
-constexpr std::size_t marker_entry_bytes = 8;
-
-std::uint32_t entry_key_of(const partition_key& p) noexcept {
-  std::array<std::byte, 20> bytes{};
-  store_be(bytes.data(), p.topic_id.high);
-  store_be(bytes.data() + 8, p.topic_id.low);
-  store_be(bytes.data() + 16, p.partition.value() / partitions_per_entry);
-  return crc32c(bytes);
-}
-
 std::uint32_t entry_bit_of(const partition_key& p) noexcept {
-  return std::uint32_t{1} << (p.partition.value() % partitions_per_entry);
+  return std::uint32_t{1} << (p.partition.value() % partitions_per_marker_entry);
 }
 
 }  // namespace
 
 // Partitions that are added in order share entries.
 void add_marker_partition(std::vector<std::byte>& encoded, const partition_key& partition) {
-  const auto key = entry_key_of(partition);
+  const auto key = marker_entry_key(partition);
   if (encoded.empty() || load_be<std::uint32_t>(&encoded[encoded.size() - marker_entry_bytes]) != key) {
     encoded.resize(encoded.size() + marker_entry_bytes);
     store_be(&encoded[encoded.size() - marker_entry_bytes], key);
@@ -38,7 +26,7 @@ void add_marker_partition(std::vector<std::byte>& encoded, const partition_key& 
 }
 
 bool marker_lists(bytes_view encoded, const partition_key& partition) noexcept {
-  const auto key = entry_key_of(partition);
+  const auto key = marker_entry_key(partition);
   for (; encoded.size() >= marker_entry_bytes; encoded = encoded.subspan(marker_entry_bytes)) {
     const auto bits = load_be<std::uint32_t>(encoded.data() + sizeof(key));
     if (load_be<std::uint32_t>(encoded.data()) == key && (bits & entry_bit_of(partition)) != 0) return true;
@@ -68,7 +56,8 @@ marker_evidence evidence_of(const undecided_transaction& t, const log::logged_ma
     return *marker.commits ? committed : aborted;
   }
   if (marker.epoch != t.epoch) return unrelated;
-  if (!marker.commits) return evidence_of_commit(t, marker.timestamp) == unrelated ? unrelated : ambiguous;
+  if (!marker.commits || !marker_covers(marker.partitions, t.partition))
+    return evidence_of_commit(t, marker.timestamp) == unrelated ? unrelated : ambiguous;
   return *marker.commits && is_listed ? evidence_of_commit(t, marker.timestamp) : unrelated;
 }
 
