@@ -83,9 +83,16 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
                          fetch_effects& out, time_point now) {
   auto* p = find(gap.key);
   if (p == nullptr || !topics_.at(gap.key.topic).source.is_active) return;
+  owner_call call{gap.key, gap.write};
+  if (gap.is_harmless) {
+    // Abort markers are needed only if the source's mark is outdated, as after a rollback. They are omitted where they
+    // could undo an expired tombstone of a committed transaction.
+    if (const auto first = markers.first_removed(); first && gap.probed_removed_end <= *first)
+      call.own_batch = markers.with_abort_markers().value_or(std::vector<std::byte>());
+    return out.writes.push_back(std::move(call));
+  }
   const duration lag = gap.needs_timestamp ? std::max(p->lag.lag(now), stored_lag(history)) : p->lag.lag(now);
   auto stop = missed_tombstones(gap, *p, history, p->was_resumed ? p->lag.lag(now) : lag);
-  owner_call call{gap.key, gap.write};
   if (const auto first = markers.first_removed(); first && !stop) {
     const bool may_have_expired = lag >= gap.source.delete_retention.value_or(duration::zero());
     // An abort marker would also undo the transaction's own tombstones, if it was committed.

@@ -139,8 +139,10 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
     call.own_batch = empty_batch_before(from);
   out.record_bytes += batches.size();
   if (usable.has_gap && mirror.log_end > offset{0}) {
-    return out.gaps.push_back(
-        {key, write, topics_.at(key.topic).source, source_epoch, has_records, !p.lag.is_exact(), mark.end});
+    const bool is_harmless =
+        data.unknown_tags.find(protocol::removal_mark_tag) != nullptr && mark.end <= mirror.log_end;
+    return out.gaps.push_back({key, write, topics_.at(key.topic).source, source_epoch, has_records,
+                               !is_harmless && !p.lag.is_exact(), is_harmless, mark.end});
   }
   if (batches.empty() && call.own_batch.empty()) {
     p.backoff = {};

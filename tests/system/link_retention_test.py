@@ -115,6 +115,24 @@ class MissedRemovals(LinkTest):
         self.assertEqual(table(target), {b'a': b'old', b'b': b'new', b'c': b'committed', b'd': b'next transaction', b'roll': b''})
         self.assertEqual(target.state('table'), 'mirroring')
 
+    def test_committed_tombstone_stays_in_effect_after_the_source_has_removed_it(self):
+        source, target = self.start_source(), self.start()
+        deleting = Producer(source, 'deleting')
+        put(source, b'key', b'deleted')
+        put(source, b'key', None, deleting)
+        target.link_to(source)
+        self.assert_mirrored(source, target, 'table')
+        target.stop()
+        put(source, b'other', b'superseded')
+        put(source, b'last', b'keeps the marker', deleting)
+        deleting.end(True)
+        wait_for(lambda: source.offset('table'), 5)
+        put(source, b'other', b'')
+        self.compact_away(source, 1)
+        target.broker.start()
+        self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == source.offset('table'))
+        self.assertEqual((target.state('table'), table(target).get(b'key')), ('mirroring', None))
+
     def test_mirror_stops_when_a_tombstone_is_removed(self):
         source, target = self.start_source(), self.start()
         target.link_to(source)

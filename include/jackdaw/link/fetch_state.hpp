@@ -43,6 +43,7 @@ struct gap_check {
   leader_epoch source_epoch;
   bool has_records = false;      // the mirror
   bool needs_timestamp = false;  // the lag began before this leader
+  bool is_harmless = false;      // a Jackdaw source confirmed that the gaps held no tombstone or marker
   offset removed_end{0};         // as a Jackdaw source reported it with the batches
   offset probed_removed_end{0};  // and with the probes
 

@@ -33,9 +33,13 @@ bool fetch_operation::leave_out(const read_item& item, fetch_session::entry& sen
   return incremental_ && !changed;
 }
 
-bool fetch_operation::wants_removal_marks() const {
+bool fetch_operation::sends_removal_mark(const read_item& item) const {
+  const bool is_below = item.target.fetch_offset < item.removals.end;
+  if (is_replica()) return is_below;
   const auto* from = r_->client();
-  return is_replica() || (from != nullptr && from->software_name == "jackdaw");  // a cluster link
+  if (from == nullptr || from->software_name != "jackdaw") return false;
+  // A lower mark tells a cluster link that it missed nothing. A mirror's mark omits the removals of its own source.
+  return is_below || (item.records.size != 0 && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
 }
 
 void fetch_operation::add_row(read_item& item) {
@@ -57,7 +61,7 @@ void fetch_operation::add_row(read_item& item) {
   row.diverging_epoch.epoch = item.diverging_epoch;
   row.diverging_epoch.end_offset = item.diverging_end_offset;
   row.preferred_read_replica = item.preferred_replica.value();
-  if (item.error == error_code::none && item.target.fetch_offset < item.removals.end && wants_removal_marks())
+  if (item.error == error_code::none && sends_removal_mark(item))
     row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
   row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {

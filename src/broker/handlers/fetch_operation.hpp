@@ -76,7 +76,7 @@ class fetch_operation {
   static bool is_news(const read_item& item, const fetch_session::entry& sent);
   bool leave_out(const read_item& item, fetch_session::entry& sent) const;
   void add_row(read_item& item);
-  bool wants_removal_marks() const;
+  bool sends_removal_mark(const read_item& item) const;
   void finish_fetch();  // destroys *this
 
   std::uint64_t id_;

@@ -274,6 +274,7 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
   } else {
     if (read.slice->damaged_at != no_offset) found_damage(*p, item, read.slice->damaged_at);
     if (read.read.records) {
+      item.removals = log::removals(*p->log).mark;  // for a cluster link: the cleaner may have raised it meanwhile
       take_slice(item, std::move(*read.slice), limit);
       count(*p, item, job);
     }

@@ -258,9 +258,21 @@ TEST_F(link_fetching, a_removal_within_a_removed_transaction_may_be_its_tombston
   row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
   now_ += std::chrono::minutes(2);
   open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{5}}};
-  EXPECT_TRUE(fetch().stops.empty());
+  EXPECT_FALSE(fetch().writes.at(0).own_batch.empty());
   open_[0].first = offset{4};
-  EXPECT_FALSE(fetch().stops.empty());
+  EXPECT_TRUE(fetch().writes.at(0).own_batch.empty()) << "the source still has the marker";
+}
+
+TEST_F(link_fetching, a_source_that_confirms_that_nothing_was_missed_overrules_the_lag) {
+  history_ = {hours_ago(0), hours_ago(500), hours_ago(500)};
+  open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{4}}, {producer_id{8}, producer_epoch{0}, 0, offset{5}}};
+  state_.add(key, compacted, now_);
+  records_ = batch_at(11, 4);
+  const auto mark = protocol::removal_mark{}.encode();
+  row(15).unknown_tags.add({protocol::removal_mark_tag, mark});
+  const auto effects = fetch();
+  EXPECT_TRUE(effects.stops.empty());
+  EXPECT_EQ(effects.writes.size(), 1U);
 }
 
 TEST_F(link_fetching, a_removal_at_the_source_stops_a_new_leader_whose_records_are_newer_than_the_mirror) {
