@@ -57,6 +57,16 @@ void answer_commit(request& r, const commit_work& work, const rows_answer& a) {
   r.respond(response);
 }
 
+// After NOT_COORDINATOR for a commit, clients suspend their heartbeats to look for another coordinator. If they find
+// this broker again, librdkafka can keep reconnecting until its session expires, even after the outage has ended.
+bool should_retry_commit_here(const shard_state& shard, bool is_member) {
+  const auto& outage = shard.forwarding->outage();
+  if (outage.status().verdict != outage_verdict::unconfirmed)
+    return outage.status().verdict == outage_verdict::confirmed;
+  // There may be another coordinator, but a member's rejected heartbeats already make it look for one.
+  return is_member && outage.since().has_value();
+}
+
 }  // namespace
 
 void handle_offset_commit(request_ptr r) {
@@ -64,8 +74,7 @@ void handle_offset_commit(request_ptr r) {
   if (!r->decode(work.asked)) return;
   auto core = to_core(*r, work);
   if (core.offsets.empty()) return answer_commit(*r, work, {});
-  // After NOT_COORDINATOR, clients suspend their heartbeats to look for another coordinator. There is none to find.
-  if (r->is_refused() && r->home().forwarding->outage().status().verdict == outage_verdict::confirmed)
+  if (r->is_refused() && should_retry_commit_here(r->home(), !core.member_id.empty()))
     return answer_commit(*r, work, {error_code::coordinator_load_in_progress, {}});
   fence_commit(*r, core);
   const auto submitted = r->home().now.steady;

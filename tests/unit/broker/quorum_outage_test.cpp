@@ -39,7 +39,11 @@ TEST_F(groups_without_quorum, isolated_broker_rejects_heartbeats) {
   cluster.cut_off(home);
   wait_for_outage();
   expect_heartbeats(error_code::not_coordinator, seconds(20));
-  EXPECT_EQ(commit(), error_code::not_coordinator);
+  EXPECT_EQ(commit(), error_code::coordinator_load_in_progress) << "the heartbeats redirect a member";
+  auto without_member = commit_request();
+  without_member.member_id = "";
+  without_member.generation_id_or_member_epoch = -1;
+  EXPECT_EQ(call(8, without_member).topics.at(0).partitions.at(0).error_code, error_code::not_coordinator);
 }
 
 TEST_F(groups_without_quorum, confirmation_expires_when_the_broker_becomes_isolated) {
