@@ -91,6 +91,8 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
       call.own_batch = markers.with_abort_markers().value_or(std::vector<std::byte>());
     return out.writes.push_back(std::move(call));
   }
+  // A resume covers only what the mirror missed until it caught up.
+  if (p->lag.is_exact()) p->was_resumed = false;
   const duration lag = gap.needs_timestamp ? std::max(p->lag.lag(now), stored_lag(history)) : p->lag.lag(now);
   auto stop = missed_tombstones(gap, *p, history, p->was_resumed ? p->lag.lag(now) : lag);
   if (const auto first = markers.first_removed(); first && !stop) {
@@ -99,7 +101,8 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
     if (may_have_expired && !p->was_resumed) stop = missed_removals(gap.key, *p, *first, gap.probed_removed_end);
     if (auto batches = markers.with_abort_markers()) {
       call.own_batch = std::move(*batches);
-    } else if (may_have_expired) {
+    } else if (may_have_expired || !p->was_resumed) {
+      // Timestamps or a changed config can hide the lag, so only an operator can accept a short one.
       stop = expired(gap.key, fmt::format("the source may have removed the marker of a transaction that is open at "
                                           "offset {}, and the mirror has no unused offset to abort it",
                                           gap.write.from.value()));

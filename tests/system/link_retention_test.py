@@ -133,6 +133,28 @@ class MissedRemovals(LinkTest):
         self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == source.offset('table'))
         self.assertEqual((target.state('table'), table(target).get(b'key')), ('mirroring', None))
 
+    def test_added_marker_waits_for_a_replica_that_may_be_ahead(self):
+        source, target = self.start_source(), self.enterContext(ThreeNodes())
+        producer = Producer(source, 'aborting')
+        put(source, b'a', b'old')
+        put(source, b'a', b'aborted', producer)
+        target.link_to(source, '--replicas', '3')
+        self.assert_mirrored(source, target, 'table')
+        target.wait_for_all()
+        target.link('pause')
+        former = target.leaders('table')[0]
+        target.kill(former)
+        producer.end(False)
+        put(source, b'b', b'next transaction', producer)
+        producer.end(True)
+        self.compact_away(source, 2)
+        target.link('resume')
+        self.wait_for(target, lambda: f'waiting for the replica on broker {former}' in target.server_log())
+        self.assertEqual(target.offset('table'), 2)
+        target.launch(former)
+        self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
+        self.assertEqual(table(target), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
+
     def test_mirror_stops_when_a_tombstone_is_removed(self):
         source, target = self.start_source(), self.start()
         target.link_to(source)

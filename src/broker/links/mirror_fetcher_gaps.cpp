@@ -1,4 +1,6 @@
 // Collects what link::fetch_state needs to know before a mirror passes a compaction gap.
+#include <fmt/format.h>
+
 #include "entry/shard_calls.hpp"
 #include "mirror_fetcher.hpp"
 
@@ -12,7 +14,8 @@ constexpr int throttled_probes_max = 3;
 struct stored_mirror {
   std::vector<link::open_transaction> open;
   timestamp_ms copy_began;
-  std::shared_ptr<log::timestamp_lookup> newest;
+  std::shared_ptr<log::timestamp_lookup> newest{};
+  std::optional<broker_id> absent_follower{};  // one that has not fetched from this leader
 };
 
 // Runs on the owner. Nothing unless it leads the mirror, and the log still ends at `end`.
@@ -24,18 +27,22 @@ struct read_stored_mirror {
   std::optional<stored_mirror> operator()(shard_state& owner) const {
     const auto position = owner.partitions.mirrors().position(key);
     if (!position || position->log_end != end) return std::nullopt;
-    const auto& log = *owner.partitions.find_open(key)->log;
+    const auto& hosted = *owner.partitions.find_open(key);
+    const auto& log = *hosted.log;
     if (log.is_truncating()) return std::nullopt;
     const auto& mirror = *owner.image->find_mirror(key.topic_id);
     const auto index = static_cast<std::size_t>(key.partition.value());
     const offset fork = index < mirror.forks.size() ? mirror.forks[index].end : offset{0};
     // A failback keeps the records before the fork point.
-    stored_mirror out{{}, fork > offset{0} && end >= fork ? timestamp_ms{-1} : mirror.since, nullptr};
+    stored_mirror out{{}, fork > offset{0} && end >= fork ? timestamp_ms{-1} : mirror.since};
     for (const auto& p : log.describe_producers()) {
       if (p.transaction_start != no_offset)
         out.open.push_back({p.id, p.epoch, p.coordinator_epoch, p.transaction_start});
     }
     if (needs_timestamp) out.newest = std::make_shared<log::timestamp_lookup>(log.find_max_timestamp(end));
+    for (const broker_id id : owner.image->find_partition(key.topic_id, key.partition)->replicas) {
+      if (id != owner.node_id() && !hosted.as_leading()->core.follower_end(id)) out.absent_follower = id;
+    }
     return out;
   }
 };
@@ -66,6 +73,13 @@ task<std::optional<std::string>> mirror_fetcher::check_gap(broker_id broker, std
   }
   link::missed_markers markers(gap->write.batches, gap->write.from, gap->write.source_log_start, stored.open);
   auto problem = co_await find_markers(broker, version, gap, &markers);
+  // An absent follower's log may extend past the gap with the same leader epochs, so it would never fetch the marker.
+  if (!problem && !gap->is_harmless && markers.first_removed() && stored.absent_follower) {
+    problem = fmt::format(
+        "waiting for the replica on broker {}, which could miss an abort marker; start that broker, "
+        "or reassign the partition",
+        stored.absent_follower->value());
+  }
   if (!problem) state_.on_gap(*gap, history, markers, *effects, shard_.now.steady);
   co_return problem;
 }

@@ -237,9 +237,11 @@ TEST_F(link_fetching, aborts_an_open_transaction_that_the_source_has_removed) {
   EXPECT_EQ(marker.base_offset(), offset{10});
 }
 
-TEST_F(link_fetching, a_gap_that_is_too_small_for_the_markers_stops_a_lagging_mirror_even_after_a_resume) {
+TEST_F(link_fetching, a_gap_that_is_too_small_for_the_markers_stops_the_mirror_and_a_lagging_one_stops_again) {
   open_ = {{producer_id{7}, producer_epoch{0}, 0, offset{4}}, {producer_id{8}, producer_epoch{0}, 0, offset{5}}};
-  EXPECT_TRUE(fetch_gap().writes.at(0).own_batch.empty()) << "no marker can have expired";
+  EXPECT_FALSE(fetch_gap().stops.empty()) << "the lag may be hidden";
+  resume(compacted);
+  EXPECT_TRUE(fetch().writes.at(0).own_batch.empty());
   history_ = {hours_ago(0), hours_ago(500), hours_ago(25)};
   resume(compacted);
   const auto effects = fetch();
