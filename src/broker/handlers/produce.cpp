@@ -18,6 +18,12 @@
 namespace jackdaw::broker {
 namespace {
 
+// While requests are held, the broker may know a controller but not yet its successor as the partition's leader.
+bool may_be_replaced(const shard_state& shard, const append_item& item) {
+  const auto* state = shard.image->find_partition(item.topic_id, item.partition);
+  return !shard.controller.is_known() || shard.held.is_holding() || (state && state->leader != shard.node_id());
+}
+
 using protocol::error_code;
 using protocol::produce_request;
 using protocol::produce_response;
@@ -280,10 +286,10 @@ class produce_operation {
   }
 
   void fill_row(answer_row& row, append_item& item) {
-    // Without a controller, a newer leader may have the missing batches, and a sequence error is fatal for producers.
-    const bool may_be_stale = !r_->home().controller.is_known();
-    const bool is_gap = item.error == error_code::out_of_order_sequence_number;
-    row.error_code = is_gap && may_be_stale ? error_code::not_leader_or_follower : item.error;
+    // A newer leader may have the missing batches, and a sequence error is fatal for producers.
+    if (item.error == error_code::out_of_order_sequence_number && may_be_replaced(r_->home(), item))
+      item.error = error_code::not_leader_or_follower;
+    row.error_code = item.error;
     row.base_offset = item.base_offset;
     row.log_append_time_ms = item.log_append_time_ms;
     row.log_start_offset = item.log_start_offset;

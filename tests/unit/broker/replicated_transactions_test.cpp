@@ -46,6 +46,11 @@ class replicated_transactions : public replication_test {
   }
   void write_to(std::int32_t partition) { expect_write(*leader_of(partition), partition, 0, error_code::none); }
   void expect_write(broker_id to, std::int32_t partition, std::int32_t sequence, error_code expected) {
+    const auto response = send_write(to, partition, sequence);
+    ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    ASSERT_EQ(row_of(response).error_code, expected);
+  }
+  produced send_write(broker_id to, std::int32_t partition, std::int32_t sequence) {
     protocol::batch_options how;
     how.producer_id = who.id;
     how.producer_epoch = who.epoch;
@@ -57,7 +62,7 @@ class replicated_transactions : public replication_test {
     record.value = as_bytes("a");
     builder.add(record);
     const auto made = builder.finish();
-    ASSERT_TRUE(made);
+    EXPECT_TRUE(made);
     const std::vector<std::byte> records(made->bytes().begin(), made->bytes().end());
     protocol::produce_request asked;
     asked.transactional_id = "tx";
@@ -68,8 +73,7 @@ class replicated_transactions : public replication_test {
     auto& p = t.partition_data.emplace_back();
     p.index = partition_id{partition};
     p.records = protocol::records_view::of(records);
-    const auto a = ask<protocol::produce_response>(to, 12, asked);
-    ASSERT_EQ(a.responses.at(0).partition_responses.at(0).error_code, expected);
+    return client.send<protocol::produce_response>(to, 0, 12, asked);
   }
   // By what is committed; nothing while nobody coordinates.
   std::optional<transaction_state> state_of_transaction() {
@@ -143,6 +147,24 @@ TEST_P(replicated_transactions, a_sequence_gap_is_retriable_at_an_isolated_leade
   cluster.cut_off(leaders[0]);
   cluster.run_for(std::chrono::seconds(15));
   expect_write(leaders[0], 0, 5, error_code::not_leader_or_follower);
+}
+
+TEST_P(replicated_transactions, a_sequence_gap_is_retriable_at_a_replaced_leader_that_reconnects) {
+  ASSERT_NO_FATAL_FAILURE(commit_one());
+  ASSERT_TRUE(cluster.run_until([&] { return state_of_transaction() == transaction_state::complete_commit; }));
+  ++who.epoch;
+  cluster.cut_off(leaders[0]);
+  const auto successor = [&] { return leads(coordinator) ? coordinator : leaders[1]; };
+  ASSERT_TRUE(cluster.run_until([&] { return leads(successor()); }));
+  expect_write(successor(), 0, 0, error_code::none);
+  cluster.run_for(std::chrono::seconds(6));
+  // The batch waits for the coordinator's verification, which can arrive before the new metadata.
+  const auto response = send_write(leaders[0], 0, 1);
+  cluster.run_for(std::chrono::milliseconds(100));
+  ASSERT_FALSE(response->arrived);
+  cluster.cut_off(leaders[0], false);
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  EXPECT_NE(row_of(response).error_code, error_code::out_of_order_sequence_number);
 }
 
 TEST_P(replicated_transactions, stay_stable_at_a_follower_that_replays_its_log_after_a_crash) {
