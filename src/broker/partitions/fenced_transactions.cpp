@@ -85,7 +85,9 @@ void fenced_transactions::apply(const metadata::delta& change) {
 // A partition stays pending until it has no such transaction, whoever completes it.
 task<> fenced_transactions::complete_pending() {
   while (!pending_.empty() && !is_closed_) {
-    co_await pause(shard_, backoff_);
+    // In steps, because check() shortens the backoff for a partition that this broker has begun to lead.
+    for (const auto since = shard_.now.steady; !is_closed_ && shard_.now.steady < since + backoff_;)
+      co_await pause(shard_, std::min(since + backoff_ - shard_.now.steady, fenced_backoff_max));
     if (is_closed_) break;
     backoff_ = std::min(backoff_ + backoff_ / 4, fenced_backoff_max);
     collect_open();

@@ -56,14 +56,18 @@ bool marker_covers(bytes_view encoded, const partition_key& partition) noexcept 
 marker_evidence evidence_of_all(const undecided_transaction& t, std::span<const log::logged_marker* const> markers) {
   // The markers of one commit share its timestamp, so one that covers this partition speaks for the others.
   std::set<timestamp_ms> covered;
+  // A later commit shows that all markers of the earlier ones were written.
+  timestamp_ms newest{INT64_MIN};
+  const auto has_list = [&t](const log::logged_marker* m) { return m->epoch == t.epoch && !m->partitions.empty(); };
   for (const auto* m : markers) {
-    if (m->epoch == t.epoch && !m->partitions.empty() && marker_covers(m->partitions, t.partition))
-      covered.insert(m->timestamp);
+    if (!has_list(m)) continue;
+    if (marker_covers(m->partitions, t.partition)) covered.insert(m->timestamp);
+    if (m->timestamp <= t.latest_time) newest = std::max(newest, m->timestamp);
   }
   auto evidence = marker_evidence::unrelated;
   for (const auto* m : markers) {
-    if (marker_covers(m->partitions, t.partition) || !covered.contains(m->timestamp))
-      evidence = std::max(evidence, evidence_of(t, *m));
+    const bool is_explained = covered.contains(m->timestamp) || (has_list(m) && m->timestamp < newest);
+    if (marker_covers(m->partitions, t.partition) || !is_explained) evidence = std::max(evidence, evidence_of(t, *m));
   }
   return evidence;
 }

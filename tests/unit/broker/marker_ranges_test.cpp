@@ -64,6 +64,18 @@ TEST_F(marker_lists_of_many_topics, show_that_other_partitions_were_not_in_a_com
   for (auto topic = topics; topic < 2 * topics; ++topic) EXPECT_EQ(evidence(topic, topics), marker_evidence::unrelated);
 }
 
+TEST_F(marker_lists_of_many_topics, are_irrelevant_after_a_later_commit) {
+  broker::marker_ranges ranges(whole_list());
+  const auto range = ranges.of(key(0));
+  const log::logged_marker earlier{producer_epoch{5}, timestamp_ms{200}, true, {range.begin(), range.end()}};
+  log::logged_marker later{producer_epoch{5}, timestamp_ms{300}, true};
+  broker::add_marker_partition(later.partitions, key(1));
+  const log::logged_marker previous{producer_epoch{5}, timestamp_ms{100}, true};
+  const std::vector<const log::logged_marker*> found{&earlier, &later};
+  for (auto topic = topics; topic < 2 * topics; ++topic)
+    EXPECT_EQ(broker::evidence_of_all({key(topic), producer_epoch{5}, {previous}}, found), marker_evidence::unrelated);
+}
+
 TEST_F(marker_lists_of_many_topics, are_stored_in_part) {
   const auto list = whole_list();
   protocol::write_txn_markers_request request;
