@@ -87,7 +87,8 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
   if (gap.is_harmless) {
     // Abort markers are needed only if the source's mark is outdated, as after a rollback. They are omitted where they
     // could undo an expired tombstone of a committed transaction.
-    if (const auto first = markers.first_removed(); first && gap.probed_removed_end <= *first)
+    if (const auto first = markers.first_removed();
+        first && std::max(gap.removed_end, gap.probed_removed_end) <= *first)
       call.own_batch = markers.with_abort_markers().value_or(std::vector<std::byte>());
     return out.writes.push_back(std::move(call));
   }

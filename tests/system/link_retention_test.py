@@ -149,7 +149,7 @@ class MissedRemovals(LinkTest):
         producer.end(True)
         self.compact_away(source, 2)
         target.link('resume')
-        self.wait_for(target, lambda: f'waiting for the replica on broker {former}' in target.server_log())
+        self.wait_for(target, lambda: f'waiting for the replica on broker {former}' in target.link('describe', check=False).stdout)
         self.assertEqual(target.offset('table'), 2)
         target.launch(former)
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
