@@ -32,7 +32,7 @@ class partition_step {
                  partition_state wanted, const replica_report& report = {})
       : rules_(rules),
         topic_(topic.id()),
-        demands_(before.is_unallocated ? cluster_rules::topic_demands{} : rules.demands_of(topic)),
+        demands_(wanted.is_unallocated ? cluster_rules::topic_demands{} : rules.demands_of(topic)),
         before_(before),
         next_(std::move(wanted)),
         report_(report) {}
@@ -45,6 +45,9 @@ class partition_step {
     if (!before_.is_unallocated) {
       settle_eligible();
       doubt_last_leader();
+    } else if (!next_.is_unallocated && rules_.has_eligible_replicas() && is_below_min(next_.isr.size())) {
+      // The log is empty, so the inactive replicas lack nothing.
+      next_.elr = without(next_.replicas, next_.isr);
     }
     elect(choice);
     if (next_.leader != broker_id{}) next_.last_known_elr = {};

@@ -130,6 +130,15 @@ TEST_F(unallocated, allocation_keeps_the_leader_epoch_and_protects_against_lost_
   EXPECT_EQ(c_.state("t").leader, broker_id{});
 }
 
+TEST_F(unallocated, allocation_below_min_isr_keeps_the_inactive_replicas_eligible) {
+  create();
+  c_.config(metadata::config_resource::topic, "t", "min.insync.replicas", "2");
+  c_.fence(2).fence(3);
+  EXPECT_EQ(allocate(), protocol::error_code::none);
+  c_.fence(1).unfence(3);
+  EXPECT_EQ(c_.state("t").leader, broker_id{3});
+}
+
 TEST_F(unallocated, fenced_leader_cannot_allocate) {
   create();
   fence_without_walk(1);
