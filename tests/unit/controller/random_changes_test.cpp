@@ -277,7 +277,8 @@ class random_cluster : public walking_cluster {
     const bool lost_replicas = !without(before.replicas, after.replicas).empty();
     auto& model = model_[{t.id(), p}];
     if (before.is_unallocated) {
-      model = {set_of(after.isr), {}, {}};
+      // The log is empty, and stays without acknowledged records while the ISR is below the minimum.
+      model = {set_of(after.isr.size() < min_of(t, after) ? after.replicas : after.isr), {}, {}};
       return;
     }
     // What a replica fetched before it lost records counts no more.
