@@ -167,20 +167,22 @@ result<void> log_opener::load_epochs() {
   return {};
 }
 
-// Kafka and earlier releases compact without the checkpoint, so anything in their cleaned range may have been removed.
-// The negative ID shows that the mark's end is only assumed.
+// Without the checkpoint, a compacted log may lack anything: the cleaner offset does not cover the gaps that a follower
+// copied. The negative ID shows that the mark's end is only assumed. It is new, because Kafka or an earlier release may
+// have removed a marker since the same end was last assumed.
 result<void> log_opener::load_removals() {
   auto& s = state();
-  s.removals.mark = {s.cleaned_to, -s.cleaned_to.value()};
-  if (!content.has_removal_checkpoint) return {};
-  const auto stored = removal_checkpoint::read(d, log.directory_);
-  if (stored) {
-    s.removals = *stored;
-    return {};
+  if (content.has_removal_checkpoint) {
+    const auto stored = removal_checkpoint::read(d, log.directory_);
+    if (stored) {
+      s.removals = *stored;
+      return {};
+    }
+    if (stored.error().code == errc::io) return stored.error();
+    say("ignored the corrupt removal checkpoint");
   }
-  if (stored.error().code == errc::io) return stored.error();
-  say("ignored the corrupt removal-checkpoint");
-  s.removals.mark = {s.last().base(), -options.now.value};
+  const offset end = log.config_->cleanup_compact || content.has_removal_checkpoint ? log.log_end_ : s.cleaned_to;
+  if (end > offset{0}) s.removals.mark = {end, -std::max<std::int64_t>(options.now.value, 1)};
   return {};
 }
 

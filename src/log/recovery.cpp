@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "compaction/swap_names.hpp"
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/text_lines.hpp"
@@ -24,6 +25,10 @@ void sort_name(const std::string& name, directory_content& out) {
     out.has_metadata = true;
     return;
   }
+  if (name.ends_with(cleaned_suffix) && name == removal_checkpoint_file()) {
+    out.has_removal_checkpoint = true;
+    return;
+  }
   if (is_leftover(name)) {
     out.leftovers.push_back(name);
     return;
@@ -31,7 +36,6 @@ void sort_name(const std::string& name, directory_content& out) {
   if (name == recovery_limit_name) out.recovery_limit = offset{0};
   if (name == sync_failed_name) out.has_failed_sync = true;
   if (name == tiered_marker_name) out.has_tiered_marker = true;
-  if (name == removal_checkpoint_name) out.has_removal_checkpoint = true;
   if (name == handed_over_name) out.has_moved = true;
   const auto base = base_of_file(name);
   if (!base) return;
@@ -52,7 +56,7 @@ void drop_orphans(directory_content& content) {
     if (is_orphan(name)) content.leftovers.push_back(name);
   }
   if (content.segments.empty() && content.has_removal_checkpoint)
-    content.leftovers.emplace_back(removal_checkpoint_name);
+    content.leftovers.push_back(removal_checkpoint_file());
   // Producer snapshots without the records that they were made from.
   while (content.segments.empty() && !content.snapshots.empty()) {
     content.leftovers.push_back(segment_path("", content.snapshots.back(), ".snapshot").substr(1));

@@ -135,6 +135,23 @@ log::compaction_limits log_cleaner::limits(const hosted_partition& p) {
 
 task<bool> log_cleaner::clean_one() {
   if (is_closed_) co_return false;
+  // Without a checkpoint, the next process would assume removals in the whole log.
+  const auto needs_checkpoint = [this](const hosted_partition& p) {
+    const auto& log = *p.log;
+    if (log::removals(log).is_stored || log.segment_count() == 0 || p.is_unwritable) return false;
+    return !log.is_truncating() && !log.needs_repair() && !mover_.find(p) && !cleanings_.contains(p.key());
+  };
+  std::vector<partition_key> unstored;
+  for_each_compacted(table_, *shard_.image, [&](const hosted_partition& p) {
+    if (needs_checkpoint(p)) unstored.push_back(p.key());
+  });
+  for (const auto& key : unstored) {
+    auto* p = table_.find(key);
+    if (p == nullptr || !needs_checkpoint(*p)) continue;
+    const log_lease storing(*p, lease_kind::writing);
+    co_await store_removals(&storing, nothing_removed);
+    if (is_closed_) co_return false;
+  }
   const choice chosen = co_await choose();
   if (is_closed_ || !chosen.lease || !*chosen.lease) co_return false;
   const log_lease lease(**chosen.lease, lease_kind::writing);
@@ -162,8 +179,7 @@ task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job
     auto& p = **lease;
     if (!next) record_failure(p, next.error());
     if (!next) break;
-    // Without a checkpoint, the next process would assume removals in the whole cleaned range.
-    if (*next == step::done) co_return co_await store_removals(lease, nothing_removed);
+    if (*next == step::done) co_return true;
     if (*next == step::segment_ready) {
       // Readers get the new segment at once. The next segment waits until the directory has this one, too.
       const bool is_stored = co_await store_removals(lease, job->removed_end());

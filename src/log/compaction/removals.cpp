@@ -4,13 +4,14 @@
 
 #include "jackdaw/log/text_lines.hpp"
 #include "log_upkeep.hpp"
+#include "swap_names.hpp"
 
 namespace jackdaw::log {
 
 namespace {
 
 std::string removal_checkpoint_path(const std::string& directory) {
-  return directory + '/' + std::string(removal_checkpoint_name);
+  return directory + '/' + removal_checkpoint_file();
 }
 
 // A transaction stays open when retention deletes its records. The state at the end of tiered storage is the leader's.

@@ -54,6 +54,7 @@ result<void> segment_swap::remove_strangers(disk& d) const {
   const std::string own = segment_path("", replaced.front(), "").substr(1);
   for (const auto& entry : *entries) {
     if (!entry.name.ends_with(cleaned_suffix) || entry.name.starts_with(own)) continue;
+    if (entry.name == removal_checkpoint_file()) continue;
     if (auto removed = d.remove(directory + '/' + entry.name); !removed) return removed;
   }
   return {};

@@ -10,6 +10,7 @@ namespace jackdaw::log {
 class removals_test : public compaction_fixture {
  protected:
   static constexpr broker_id leader{1};
+  static constexpr const char* checkpoint = "09223372036854775807.removal-checkpoint.cleaned";
   static constexpr removal_checkpoint copying{{offset{100}, 5}, {leader, 77}, true};
 
   // Leaves a tombstone at offset 1 whose delete horizon has passed, and something to clean.
@@ -88,20 +89,38 @@ TEST_F(removals_test, the_checkpoint_of_an_empty_log_survives_a_restart) {
   EXPECT_EQ(removals(*log), copying);
 }
 
-TEST_F(removals_test, without_a_checkpoint_the_whole_cleaned_range_counts) {
+TEST_F(removals_test, without_a_checkpoint_the_whole_log_counts) {
+  write({{"a", "1"}});  // a follower may have copied gaps that it never compacted
+  reopen();
+  const auto assumed = removals(*log).mark;
+  EXPECT_EQ(assumed.end, offset{1});
+  EXPECT_LT(assumed.id, 0);
+  ++now.value;
+  reopen();
+  EXPECT_NE(removals(*log).mark.id, assumed.id) << "another release may have removed a marker meanwhile";
+}
+
+TEST_F(removals_test, a_corrupt_checkpoint_counts_as_missing) {
+  write({{"a", "1"}});
+  ASSERT_TRUE(replace_file(disk, dir + '/' + checkpoint, as_bytes(std::string_view("0\n1")), true));
+  reopen();
+  EXPECT_EQ(removals(*log).mark.end, offset{1});
+}
+
+TEST_F(removals_test, the_checkpoint_survives_a_compaction_but_not_a_rollback) {
   expire_tombstone();
+  ASSERT_TRUE(copying.write(disk, dir));
+  compact();
+  reopen();
+  EXPECT_EQ(removals(*log), copying);
   close();
-  const open_options options{.directory = dir,
-                             .topic_id = {},
-                             .partition = {},
-                             .config = std::make_shared<log_config>(config),
-                             .clean_shutdown = true,
-                             .cleaned_to = offset{3},
-                             .now = now};
-  EXPECT_EQ(removals(**partition_log::open(disk, options)).mark.end, offset{3});
-  EXPECT_LT(removals(**partition_log::open(disk, options)).mark.id, 0) << "the end is only assumed";
-  ASSERT_TRUE(replace_file(disk, dir + "/removal-checkpoint", as_bytes(std::string_view("0\n1")), true));
-  EXPECT_EQ(removals(**partition_log::open(disk, options)).mark.end, offset{4}) << "corrupt: all inactive segments";
+  // Kafka and release 0.2.0 do this when they open a log.
+  for (const auto& name : files()) {
+    if (name.ends_with(".cleaned")) std::ignore = disk.remove(dir + '/' + name);
+  }
+  open(false, true);
+  EXPECT_EQ(removals(*log).mark.end, log->log_end_offset());
+  EXPECT_LT(removals(*log).mark.id, 0);
 }
 
 }  // namespace jackdaw::log
