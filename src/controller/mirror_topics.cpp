@@ -218,7 +218,11 @@ class mirror_updater {
 
   void set_epoch(const metadata::topic& topic, partition_id p, leader_epoch epoch) {
     const auto& before = topic.partition(p);
-    auto next = before.is_unallocated && before.leader != broker_id{} ? with_allocation(image_, before, p) : before;
+    auto next = before;
+    if (before.is_unallocated && before.leader != broker_id{}) {
+      next = with_allocation(image_, before, p);
+      next.elr = eligible_at_allocation(rules_, rules_.demands_of(topic).min_insync_replicas, next);
+    }
     next.leader_epoch = epoch;
     ++next.partition_epoch;
     check_step(before, next);
@@ -321,6 +325,7 @@ class mirror_updater {
   const metadata::image& image_;
   const metadata::cluster_link& link_;
   const link_request& request_;
+  cluster_rules rules_{image_, context_.config};
   const std::vector<placement_broker> brokers_ = brokers_for_placement(image_);
   std::optional<std::int16_t> configured_replication_factor_;
   std::int32_t partitions_left_ = partitions_per_request_max;

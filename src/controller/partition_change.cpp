@@ -45,9 +45,8 @@ class partition_step {
     if (!before_.is_unallocated) {
       settle_eligible();
       doubt_last_leader();
-    } else if (!next_.is_unallocated && rules_.has_eligible_replicas() && is_below_min(next_.isr.size())) {
-      // The log is empty, so the inactive replicas lack nothing.
-      next_.elr = without(next_.replicas, next_.isr);
+    } else if (!next_.is_unallocated) {
+      next_.elr = eligible_at_allocation(rules_, demands_.min_insync_replicas, next_);
     }
     elect(choice);
     if (next_.leader != broker_id{}) next_.last_known_elr = {};

@@ -6,6 +6,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
+#include "partition_steps.hpp"
 #include "placement.hpp"
 
 namespace jackdaw::controller {
@@ -61,6 +62,13 @@ metadata::partition_state with_allocation(const metadata::image& image, metadata
   state.is_unallocated = false;
   state.directories = first_state(image, state.replicas, static_cast<std::size_t>(p.value())).directories;
   return state;
+}
+
+// The inactive replicas lack nothing, and no record is committed while the ISR is below the minimum.
+metadata::broker_list eligible_at_allocation(const cluster_rules& rules, std::int32_t min_insync_replicas,
+                                             const metadata::partition_state& state) {
+  if (!rules.has_eligible_replicas() || std::ssize(state.isr) >= std::max(min_insync_replicas, 1)) return {};
+  return without(state.replicas, state.isr);
 }
 
 }  // namespace jackdaw::controller

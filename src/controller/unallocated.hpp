@@ -20,4 +20,8 @@ metadata::broker_list unallocated_isr(const cluster_rules& rules, const metadata
 metadata::partition_state with_allocation(const metadata::image& image, metadata::partition_state state,
                                           partition_id p);
 
+// The eligible leader replicas of a partition that is allocated with this ISR and an empty log.
+metadata::broker_list eligible_at_allocation(const cluster_rules& rules, std::int32_t min_insync_replicas,
+                                             const metadata::partition_state& state);
+
 }  // namespace jackdaw::controller

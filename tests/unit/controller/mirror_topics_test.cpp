@@ -1,6 +1,7 @@
 // The life cycle of a mirror topic, and the admin changes that it rejects.
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/topics.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "link_support.hpp"
 
 namespace jackdaw::controller::mirror_topics_test {
@@ -168,6 +169,29 @@ TEST_F(mirror_topics, a_failback_stores_the_fork_points) {
   EXPECT_EQ(mirror("t").fork_epoch.value(), 11'000);
   EXPECT_TRUE(mirror("t").forks == (std::vector<metadata::fork_point>{{leader_epoch{0}, offset{40}}}));
   expect_rejected(update({failback_of_t()}), error_code::invalid_request, "already a mirror");
+}
+
+TEST_F(mirror_topics, a_failback_that_allocates_below_min_isr_keeps_the_inactive_replicas_eligible) {
+  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_partitions_level}});
+  config_.lazy_partitions_threshold = 0;
+  protocol::create_topics_request request;
+  auto& topic = request.topics.emplace_back();
+  topic.name = "lazy";
+  topic.num_partitions = 1;
+  topic.replication_factor = 3;
+  topic.configs.push_back({"min.insync.replicas", "2", {}});
+  commit(create_topics(c_.image(), request, config_, random_));
+  auto state = c_.state("lazy");
+  ASSERT_TRUE(state.is_unallocated);
+  state.isr = {state.leader};
+  c_.change("lazy", state);
+  auto attach = failback_of_t();
+  attach.name = "lazy";
+  attach.topic_id = c_.id_of("lazy");
+  attach.partition_count = 1;
+  ASSERT_EQ(text(update({attach})), "0");
+  EXPECT_FALSE(c_.state("lazy").is_unallocated);
+  EXPECT_EQ(c_.state("lazy").elr.size(), 2U);
 }
 
 TEST_F(mirror_topics, a_failback_rejects_histories_that_epochs_cannot_distinguish) {
