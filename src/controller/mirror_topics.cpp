@@ -271,11 +271,14 @@ class mirror_updater {
     return grown.ok() ? followed.outcome : grown;
   }
 
+  // With the state `mirroring`, the detail is a warning, and the mirror continues.
   verdict stop(mirror_topic mirror, const mirror_update& u) {
     const auto state = static_cast<mirror_state>(u.state);
-    if (!is_stopped(state) || state > mirror_state::invalid_source)
+    const bool is_warning = state == mirror_state::mirroring && !u.detail.empty();
+    if (!is_warning && (!is_stopped(state) || state > mirror_state::invalid_source))
       return reject_update("Invalid state {} for a stopped mirror", u.state);
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
+    if (is_warning && !mirror.detail.empty()) return {};
     mirror.state = state;
     mirror.detail = utf8_prefix(u.detail, stop_detail_bytes_max);
     store(u.topic_id, std::move(mirror));

@@ -10,8 +10,10 @@
 namespace jackdaw::link {
 namespace {
 
-// A topic with a very short delete.retention.ms could otherwise never be copied.
-constexpr duration tolerated_compaction_lag = std::chrono::hours(1);
+// A first copy cannot tell old gaps from new ones, so a topic with a short delete.retention.ms could otherwise never be
+// copied. It causes a warning instead.
+constexpr duration tolerated_first_copy = std::chrono::hours(1);
+constexpr duration warning_interval = std::chrono::minutes(1);
 constexpr std::int64_t tolerated_clock_skew_ms = 3'600'000;
 
 mirror_stop expired(const mirror_key& key, std::string_view why) {
@@ -27,6 +29,12 @@ timestamp_ms newest_plausible(const mirror_history& history) {
 duration stored_lag(const mirror_history& history) {
   const auto complete_at = std::max({history.copy_began, newest_plausible(history), timestamp_ms{0}});
   return duration_of_ms(std::max<std::int64_t>(history.now.value - complete_at.value, 0));
+}
+
+// Whether the mirror is still among the records that the source had when the copy began.
+bool predates_copy(const gap_check& gap, const mirror_history& history) {
+  const auto next = protocol::batch_iterator(gap.write.batches).next();
+  return next && *next && std::max((*next)->max_timestamp(), history.newest) < history.copy_began;
 }
 
 }  // namespace
@@ -73,32 +81,47 @@ std::optional<mirror_stop> fetch_state::missed_tombstones(const gap_check& gap, 
   if (!p.has_passed_removals) p.has_passed_removals = newest_plausible(history) > history.copy_began;
   if (auto stop = missed_removals(gap.key, p, gap.write.from, gap.removed_end)) return stop;
   const auto& retention = gap.source.delete_retention;
-  if (!retention || lag <= std::max(*retention, tolerated_compaction_lag)) return std::nullopt;
+  if (!retention || lag <= *retention) return std::nullopt;
+  // After a resume, too, the mirror must pass gaps of unknown age.
+  const bool is_first_copy =
+      !p.lag.has_caught_up() && (p.lag.is_exact() || p.was_resumed || predates_copy(gap, history));
+  if (is_first_copy && lag <= tolerated_first_copy) return std::nullopt;
   return expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms, so the source may have "
                                       "removed tombstones after offset {}",
                                       gap.write.from.value() - 1));
+}
+
+// For a mirror that passes a gap, although its lag exceeds delete.retention.ms or is too imprecise to rule that out.
+void fetch_state::warn_of_tombstones(const gap_check& gap, partition& p, duration lag, fetch_effects& out,
+                                     time_point now) {
+  if (!gap.has_records || !gap.source.delete_retention || now < p.next_warning) return;
+  if (p.lag.has_caught_up()) lag += fetch_lag::idle_fetch_time;
+  if (gap.needs_timestamp && !p.was_resumed) lag += duration_of_ms(tolerated_clock_skew_ms);
+  if (lag < *gap.source.delete_retention) return;
+  p.next_warning = now + warning_interval;
+  out.warnings.emplace(gap.key.topic,
+                       fmt::format("partition {}: deleted keys may remain, because the link may have lagged by more "
+                                   "than delete.retention.ms at a compaction gap after offset {}",
+                                   gap.key.partition.value(), gap.write.from.value() - 1));
 }
 
 void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers,
                          fetch_effects& out, time_point now) {
   auto* p = find(gap.key);
   if (p == nullptr || !topics_.at(gap.key.topic).source.is_active) return;
-  owner_call call{gap.key, gap.write};
-  if (gap.is_harmless) {
-    // Abort markers are needed only if the source's mark is outdated, as after a rollback. They are omitted where they
-    // could undo an expired tombstone of a committed transaction.
-    if (const auto first = markers.first_removed();
-        first && std::max(gap.removed_end, gap.probed_removed_end) <= *first)
-      call.own_batch = markers.with_abort_markers().value_or(std::vector<std::byte>());
-    return out.writes.push_back(std::move(call));
-  }
   // A resume covers only what the mirror missed until it caught up.
   if (p->lag.is_exact()) p->was_resumed = false;
   const duration lag = gap.needs_timestamp ? std::max(p->lag.lag(now), stored_lag(history)) : p->lag.lag(now);
-  auto stop = missed_tombstones(gap, *p, history, p->was_resumed ? p->lag.lag(now) : lag);
-  if (const auto first = markers.first_removed(); first && !stop) {
-    const bool may_have_expired = lag >= gap.source.delete_retention.value_or(duration::zero());
-    // An abort marker would also undo the transaction's own tombstones, if it was committed.
+  const duration unaccepted_lag = p->was_resumed ? p->lag.lag(now) : lag;
+  auto stop = gap.is_harmless ? std::nullopt : missed_tombstones(gap, *p, history, unaccepted_lag);
+  owner_call call{gap.key, gap.write};
+  // An abort marker also undoes the transaction's own tombstones, if it was committed and they have expired. Where the
+  // source reports or assumes such a removal but confirms the gap, the mirror relies on the real marker, which follows.
+  // Other confirmed gaps get abort markers too, because the source may have copied them from an earlier release.
+  auto first = markers.first_removed();
+  if (gap.is_harmless && first < std::max(gap.removed_end, gap.probed_removed_end)) first.reset();
+  if (first && !stop) {
+    const bool may_have_expired = !gap.is_harmless && lag >= gap.source.delete_retention.value_or(duration::zero());
     if (may_have_expired && !p->was_resumed) stop = missed_removals(gap.key, *p, *first, gap.probed_removed_end);
     if (auto batches = markers.with_abort_markers()) {
       call.own_batch = std::move(*batches);
@@ -109,9 +132,12 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
                                           gap.write.from.value()));
     }
   }
-  if (!stop) return out.writes.push_back(std::move(call));
-  out.stops.emplace(gap.key.topic, *stop);
-  fail(gap.key, *p, stop->detail, now);
+  if (stop) {
+    out.stops.emplace(gap.key.topic, *stop);
+    return fail(gap.key, *p, stop->detail, now);
+  }
+  if (!gap.is_harmless) warn_of_tombstones(gap, *p, unaccepted_lag, out, now);
+  out.writes.push_back(std::move(call));
 }
 
 void fetch_state::on_gap_failure(const mirror_key& key, std::string why, time_point now) {

@@ -4,12 +4,6 @@
 #include <utility>
 
 namespace jackdaw::link {
-namespace {
-
-// An idle fetch waits at the source, which would respond as soon as it had a record.
-constexpr duration idle_fetch_time = std::chrono::seconds(2);
-
-}  // namespace
 
 void fetch_lag::source_ends_at(offset end, time_point now) {
   if (is_caught_up() && now - confirmed_at_ < idle_fetch_time) complete_at_ = now;
@@ -28,7 +22,8 @@ void fetch_lag::mirror_ends_at(offset end) {
 }
 
 void fetch_lag::advance() {
-  is_exact_ = is_exact_ || mirror_end_ == offset{0} || is_caught_up() || (goal_ && mirror_end_ >= goal_->end);
+  has_caught_up_ = has_caught_up_ || is_caught_up() || (goal_ && mirror_end_ >= goal_->end);
+  is_exact_ = is_exact_ || mirror_end_ == offset{0} || has_caught_up_;
   if (goal_ && mirror_end_ >= goal_->end) complete_at_ = std::max(complete_at_, std::exchange(goal_, {})->at);
   if (is_caught_up()) {
     complete_at_ = std::max(complete_at_, confirmed_at_);

@@ -44,6 +44,7 @@ void fetch_state::add(const mirror_key& key, const mirror_source& source, time_p
   if (std::exchange(p.was_stopped, source.is_stopped) && !source.is_stopped) {
     p.lag = fetch_lag(now);
     p.was_resumed = true;
+    p.next_warning = {};
     p.has_passed_removals = false;
   }
   if (!source.is_active) {

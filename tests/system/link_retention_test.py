@@ -93,6 +93,11 @@ class MissedRemovals(LinkTest):
             return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in source.log('table').batches)
         wait_for(has_record, False)
 
+    def resume_when_stopped(self, target):
+        """The lag exceeds delete.retention.ms, so the mirror may also have missed a tombstone."""
+        self.wait_for(target, lambda: target.state('table'), 'source_expired')
+        target.link('resume')
+
     def test_transactions_keep_their_outcome_when_a_marker_is_removed(self):
         source, target = self.start_source(), self.start()
         aborting, committing = Producer(source, 'aborting'), Producer(source, 'committing')
@@ -111,6 +116,7 @@ class MissedRemovals(LinkTest):
         aborting.end(True)
         self.compact_away(source, 4)
         target.broker.start()
+        self.resume_when_stopped(target)
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
         self.assertEqual(table(target), {b'a': b'old', b'b': b'new', b'c': b'committed', b'd': b'next transaction', b'roll': b''})
         self.assertEqual(target.state('table'), 'mirroring')
@@ -152,6 +158,7 @@ class MissedRemovals(LinkTest):
         self.wait_for(target, lambda: f'waiting for the replica on broker {former}' in target.link('describe', check=False).stdout)
         self.assertEqual(target.offset('table'), 2)
         target.launch(former)
+        self.resume_when_stopped(target)
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
         self.assertEqual(table(target), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
 
@@ -171,6 +178,26 @@ class MissedRemovals(LinkTest):
         self.assertEqual(target.state('table'), 'source_expired')
         target.link('resume')
         self.wait_for(target, lambda: target.offset('table'), end)
+
+    def test_log_that_was_never_compacted_gets_a_checkpoint_without_removals(self):
+        source = self.start_source()
+        put(source, b'key', b'value')
+        wait_for(lambda: [file.read_text().split()[1] for file in source.broker.data.glob('table-0/*-checkpoint.cleaned')], ['0'])
+
+    def test_first_copy_that_outlasts_delete_retention_continues_with_a_warning(self):
+        source, target = self.start(*EAGER), self.start()
+        source.create('table', delete_retention_ms=0, segment_bytes=1 << 20, **COMPACTED)
+        for key in numbers(4):   # each fills a segment, so the copy takes several fetches
+            put(source, b'gone', None)
+            put(source, key, bytes(600_000))
+        self.compact_away(source, 6)
+        target.link_to(source)
+        self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
+        self.assertEqual((target.state('table'), table(target)), ('mirroring', table(source)))
+        self.assertIn('Mirror may have missed tombstones', target.server_log())
+        self.wait_for(target, lambda: 'Warning: table, partition 0' in target.link('describe').stdout)
+        target.link('resume')
+        self.wait_for(target, lambda: target.mirror('table')['detail'], '')
 
 
 class Failback(LinkTest):

@@ -11,6 +11,10 @@ namespace jackdaw::link {
 
 class fetch_lag {
  public:
+  // An idle fetch waits at the source, which would respond as soon as it had a record. So a mirror that was up to date
+  // this recently counts as up to date.
+  static constexpr duration idle_fetch_time = std::chrono::seconds(2);
+
   explicit fetch_lag(time_point now) : complete_at_(now) {}
 
   void source_ends_at(offset end, time_point now);
@@ -23,6 +27,8 @@ class fetch_lag {
   duration lag(time_point now) const noexcept;
   // False while the mirror has not caught up since this object was created, so that its lag may be older.
   bool is_exact() const noexcept { return is_exact_; }
+  // Whether the mirror has reached an end of the source since this object was created.
+  bool has_caught_up() const noexcept { return has_caught_up_; }
   duration idle_time(time_point now) const noexcept { return now - moved_at_; }
 
  private:
@@ -39,6 +45,7 @@ class fetch_lag {
   time_point confirmed_at_{};
   time_point complete_at_;
   bool is_exact_ = false;
+  bool has_caught_up_ = false;
   std::optional<sample> goal_;  // so that the lag is bounded even if the mirror never catches up completely
 };
 

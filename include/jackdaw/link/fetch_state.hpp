@@ -65,6 +65,7 @@ struct fetch_effects {
   std::vector<gap_check> gaps;     // the same
   std::vector<std::pair<mirror_key, fetch_point>> out_of_range;
   std::map<uuid, mirror_stop> stops;
+  std::map<uuid, std::string> warnings;  // of mirrors that continue although they may have missed a tombstone
   std::size_t record_bytes = 0;
 };
 
@@ -112,7 +113,7 @@ class fetch_state {
   // The source's offsets for a fetch that was out of range; -1 if it did not return them.
   std::optional<mirror_stop> on_range(const mirror_key& key, const fetch_point& fetched, offset start, offset end,
                                       time_point now);
-  // Adds a write or a stop to `out`. The search of `markers` must be complete.
+  // Adds a stop, or a write and perhaps a warning, to `out`. The search of `markers` must be complete.
   void on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers, fetch_effects& out,
               time_point now);
   void on_gap_failure(const mirror_key& key, std::string why, time_point now);
@@ -132,6 +133,7 @@ class fetch_state {
     // A response showed no removed tombstone or marker ahead of the mirror. Nothing: only an earlier leader can know.
     std::optional<bool> has_passed_removals;
     std::optional<time_point> due;
+    time_point next_warning{};
     duration backoff{};
     offset source_start{0};
     fetch_lag lag;
@@ -160,6 +162,7 @@ class fetch_state {
                                                     offset removed_end);
   static std::optional<mirror_stop> missed_tombstones(const gap_check& gap, partition& p, const mirror_history& history,
                                                       duration lag);
+  static void warn_of_tombstones(const gap_check& gap, partition& p, duration lag, fetch_effects& out, time_point now);
 
   std::map<uuid, topic> topics_;
   std::map<std::string, uuid, std::less<>> by_name_;

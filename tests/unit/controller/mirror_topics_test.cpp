@@ -194,6 +194,17 @@ TEST_F(mirror_topics, a_failback_that_allocates_below_min_isr_keeps_the_inactive
   EXPECT_EQ(c_.state("lazy").elr.size(), 2U);
 }
 
+TEST_F(mirror_topics, keep_a_warning_until_the_link_is_resumed) {
+  auto warning = update_of(mirror_change::stop);
+  warning.state = static_cast<std::int8_t>(mirror_state::mirroring);
+  warning.detail = "deleted keys may remain";
+  ASSERT_EQ(text(update({warning})), "0");
+  EXPECT_EQ(mirror().state, mirror_state::mirroring);
+  EXPECT_EQ(mirror().detail, warning.detail);
+  ASSERT_TRUE(send(link::action::resume).ok());
+  EXPECT_EQ(mirror().detail, "");
+}
+
 TEST_F(mirror_topics, a_failback_rejects_histories_that_epochs_cannot_distinguish) {
   auto attach = failback_of_t();
   attach.forks[0].epoch = attach.fork_epoch;
