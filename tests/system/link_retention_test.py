@@ -186,12 +186,12 @@ class MissedRemovals(LinkTest):
 
     def test_first_copy_that_outlasts_delete_retention_continues_with_a_warning(self):
         source, target = self.start(*EAGER), self.start()
-        source.create('table', delete_retention_ms=0, segment_bytes=1 << 20, **COMPACTED)
-        for key in numbers(4):   # each fills a segment, so the copy takes several fetches
+        source.create('table', delete_retention_ms=0, **COMPACTED)
+        for key in numbers(4):   # each fills a Fetch response
             put(source, b'gone', None)
-            put(source, key, bytes(600_000))
+            put(source, key, bytes(3000))
         self.compact_away(source, 6)
-        target.link_to(source)
+        target.link_to(source, '--bandwidth', '16K')
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
         self.assertEqual((target.state('table'), table(target)), ('mirroring', table(source)))
         self.assertIn('Mirror may have missed tombstones', target.server_log())
