@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "acknowledged_model.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/partitions.hpp"
@@ -17,41 +18,6 @@ using metadata::partition_state;
 using partition_key = std::pair<uuid, partition_id>;
 
 constexpr int broker_count = 5;
-
-std::set<broker_id> set_of(const metadata::broker_list& list) { return {list.begin(), list.end()}; }
-
-// Of one partition: which replicas have every record that was acknowledged.
-struct acknowledged {
-  std::set<broker_id> full;
-  std::set<broker_id> lost;  // came back from an unclean end and haven't joined the ISR since
-  broker_id outlived{};      // its process led in the epoch that is, and ended unclean
-
-  // The leader says that it has all that the leader has.
-  void joined(broker_id id) {
-    full.insert(id);
-    lost.erase(id);
-  }
-  void follow(const partition_state& before, const partition_state& after, bool is_unclean, std::size_t min) {
-    for (const broker_id id : after.isr) {
-      if (!before.isr.contains(id)) lost.erase(id);
-    }
-    const auto in_sync = set_of(after.isr);
-    if (is_unclean) {
-      full = in_sync;
-      lost = {};
-    } else if (after.leader != broker_id{}) {
-      // Below the minimum nothing is acknowledged: who had everything before has it still.
-      if (in_sync.size() >= min) full.clear();
-      full.insert(in_sync.begin(), in_sync.end());
-    }
-    // What a sole replica lost is lost.
-    if (after.replicas.size() == 1) {
-      full = set_of(after.replicas);
-      lost = {};
-    }
-    std::erase_if(full, [&](broker_id id) { return lost.contains(id) || !after.replicas.contains(id); });
-  }
-};
 
 class random_cluster : public walking_cluster {
  public:
@@ -94,6 +60,18 @@ class random_cluster : public walking_cluster {
       case 10: return random_.one_in(3) ? change_min() : balance();
       case 11: return lose_or_find();
       default: return random_.one_in(4) ? forget() : walk_some();
+    }
+  }
+
+  // Finds a wrongly eligible replica even if no election follows.
+  void check_eligible() const {
+    for (const auto& [key, model] : model_) {
+      const auto& s = *image().find_partition(key.first, key.second);
+      for (const broker_id id : s.elr) {
+        // A fenced broker loses its eligibility when it is unfenced after an unclean shutdown.
+        if (model.lost.contains(id) && !is_active(image(), id)) continue;
+        EXPECT_TRUE(model.full.contains(id)) << id.value() << " is eligible in " << text(s);
+      }
     }
   }
 
@@ -191,17 +169,21 @@ class random_cluster : public walking_cluster {
     const auto [name, p] = any_partition();
     const auto before = state(name, p.value());
     const broker_id id = before.replicas[random_.below(before.replicas.size())];
-    const bool is_lost = !before.lost_replicas.contains(id);
+    // After a metadata restore, a broker can report a log of an unallocated partition.
+    const bool has_old_log = before.is_unallocated && random_.one_in(2);
+    const bool is_lost = !has_old_log && !before.lost_replicas.contains(id);
     protocol::assign_replicas_to_dirs_request asked;
     asked.broker_id = id;
     asked.broker_epoch = epoch(id);
     auto& d = asked.directories.emplace_back();
     if (is_lost) d.id = lost_directory;
+    if (has_old_log) d.id = uuid{7, 7};
     auto& t = d.topics.emplace_back();
     t.topic_id = id_of(name);
     t.partitions.emplace_back().partition_index = p;
     take(assign_replicas(image(), asked, config_).records);
     const auto& after = state(name, p.value());
+    if (has_old_log && !after.is_unallocated) model_[{id_of(name), p}] = {{id}, {}, {}};
     // The last one is what it is: nobody has more.
     if (!is_lost || !after.lost_replicas.contains(id) || after.isr.empty() || after.isr.contains(id)) return;
     auto& model = model_[{id_of(name), p}];
@@ -267,6 +249,13 @@ class random_cluster : public walking_cluster {
       const auto before = *image().find_partition(changed->topic, changed->partition);
       apply({r});
       check_change(*image().find_topic(changed->topic), changed->partition, before);
+    }
+    // A lower min.insync.replicas lets a leader acknowledge records without any change of its partition.
+    for (auto& [key, model] : model_) {
+      const auto& t = *image().find_topic(key.first);
+      const auto& s = t.partition(key.second);
+      if (s.is_unallocated || s.leader == broker_id{} || s.isr.size() < min_of(t, s)) continue;
+      std::erase_if(model.full, [&](broker_id id) { return !s.isr.contains(id); });
     }
   }
 
@@ -339,6 +328,7 @@ TEST_P(random_changes, never_elect_somebody_who_lacks_what_was_acknowledged) {
   random_cluster c(GetParam());
   for (int i = 0; i < 600 && !HasFailure(); ++i) {
     c.step();
+    c.check_eligible();
     if (i % 20 == 19) c.walk_to_the_end();
   }
 }
