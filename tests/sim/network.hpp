@@ -38,6 +38,8 @@ using link_ptr = std::shared_ptr<link>;
 class link_user {
  public:
   virtual void on_answer(link& l, const frame_ptr& answer) = 0;
+  // For checkers: the server has created a response, which may arrive much later or never.
+  virtual void on_response_created(link&, const frame_ptr&) {}
   // `was_open`: something may have been done there.
   virtual void on_closed(link& l, bool was_open) = 0;
 

@@ -16,13 +16,18 @@ struct batch_attempt {
 
 // The base sequences of one producer and epoch on one partition.
 struct accepted_batches {
-  std::set<std::int32_t> anywhere;   // acknowledged, or in the log of any replica
-  std::set<std::int32_t> at_leader;  // in the log of the leader that returned the error
+  std::set<std::int32_t> acknowledged;  // by any leader
+  std::set<std::int32_t> at_leader;     // in the log of the leader that returns the error, at that time
 };
 
+// Only the leader's own log justifies the error. Batches that other leaders accepted are not in its producer state.
 inline bool is_overtaken(const batch_attempt& batch, const accepted_batches& accepted) {
   constexpr int batches_remembered = 5;
-  const auto later = std::distance(accepted.anywhere.upper_bound(batch.sequence), accepted.anywhere.end());
+  if (accepted.at_leader.empty()) return false;
+  // Compaction and retention may have removed acknowledged batches before the leader's last one.
+  auto known = accepted.at_leader;
+  known.insert(accepted.acknowledged.begin(), accepted.acknowledged.upper_bound(*accepted.at_leader.rbegin()));
+  const auto later = std::distance(known.upper_bound(batch.sequence), known.end());
   // The leader no longer recognizes the retry as a duplicate.
   if (batch.is_retry && later >= batches_remembered) return true;
   // A leader accepts any sequence from a producer that it does not know, and then rejects the earlier ones.

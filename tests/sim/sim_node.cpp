@@ -267,6 +267,7 @@ void sim_node::answered(const link_ptr& l, std::uint64_t turn, const frame_ptr& 
   frame_ptr bytes = r.what == broker::reply::action::send ? bytes_of(r) : nullptr;
   if (!bytes && r.what == broker::reply::action::send) return world_.network.break_link(*l);
   if (bytes && request) bytes = world_.planted->answered(*this, request, std::move(bytes));
+  if (bytes && l->user != nullptr) l->user->on_response_created(*l, bytes);
   const auto tell = [&](frame_ptr frame) {
     world_.told.mix(frame->view());
     world_.network.answer(*l, std::move(frame));

@@ -8,11 +8,13 @@
 #include <set>
 
 #include "cluster_view.hpp"
+#include "entry/shard_state.hpp"
 #include "final_look.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "numbered_records.hpp"
 #include "overtaken_batches.hpp"
+#include "quorum/cluster_member.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -146,33 +148,46 @@ class producer {
     auto& row = topic.partition_data.emplace_back();
     row.index = partition_id{world_.partition_of(l.log).second};
     row.records = protocol::records_view::of(bytes);
+    call(l, b, at.leader, asked);
+  }
+
+  void call(lane& l, batch& b, broker_id leader, const protocol::produce_request& request) {
+    const auto has_sequence_error = [](const protocol::produce_response* r) {
+      return r != nullptr &&
+             r->responses.at(0).partition_responses.at(0).error_code == error_code::out_of_order_sequence_number;
+    };
     const bool is_next = &b == &l.unacknowledged.front();
     const batch_attempt sent{b.sequence, ++b.attempts > 1};
+    const auto was_overtaken = std::make_shared<bool>(false);
     client_.call<protocol::produce_response>(
-        at.leader, produce_version, asked, answer_max,
-        [this, &l, is_next, sent, leader = at.leader, first = b.records.first,
-         round = round_](const protocol::produce_response* r) {
+        leader, produce_version, request, answer_max,
+        [=, this, &l, first = b.records.first, round = round_](const protocol::produce_response* r) {
           if (round != round_) return;
           if (r == nullptr) return answered(l, first, error_code::network_exception, no_offset);
           const auto& answer = r->responses.at(0).partition_responses.at(0);
           const auto who = is_idempotent_ ? client_kind::idempotent_producer : client_kind::plain_producer;
           if (answer.error_code != error_code::none) world_.facts().add(error_told{who, answer.error_code});
-          if (answer.error_code == error_code::out_of_order_sequence_number && is_next && is_durable(l.log) &&
-              !is_overtaken(sent, accepted_batches_of(l, leader)))
+          if (has_sequence_error(r) && is_next && is_durable(l.log) && !*was_overtaken)
             world_.facts().add(sequence_rejected{l.log, l.last_acknowledged, false});
           answered(l, first, answer.error_code, answer.base_offset);
+        },
+        // By the time the response arrives, the broker may have truncated its log or fetched from a new leader.
+        [=, this, &l](const protocol::produce_response* r) {
+          if (!is_next || !has_sequence_error(r)) return;
+          const auto stored = sequences_in(stored_batches(world_, rejecting_leader(leader, l.log), l.log), id_, epoch_);
+          *was_overtaken = is_overtaken(sent, {l.acknowledged_sequences, stored});
         });
   }
 
-  // The logs contain the batches whose responses were lost. The leader's may have been truncated since it responded.
-  accepted_batches accepted_batches_of(const lane& l, broker_id leader) const {
-    accepted_batches accepted{l.acknowledged_sequences, {}};
-    for (const auto& n : world_.brokers()) {
-      const auto stored = sequences_in(stored_batches(world_, *n, l.log), id_, epoch_);
-      accepted.anywhere.insert(stored.begin(), stored.end());
-      if (n->id() == leader) accepted.at_leader = stored;
-    }
-    return accepted;
+  // A former leader relays a batch to its successor, and returns that broker's error.
+  sim_node& rejecting_leader(broker_id responder, log_number log) const {
+    auto& node = world_.node(responder);
+    const auto [topic, partition] = world_.partition_of(log);
+    const auto& id = world_.topics().at(topic).id;
+    const auto* hosted = node.find_log(id, partition_id{partition});
+    if (hosted != nullptr && hosted->as_leading() != nullptr) return node;
+    const auto* state = node.state(0).metadata->committed()->find_partition(id, partition_id{partition});
+    return state != nullptr && state->leader != broker_id{} ? world_.node(state->leader) : node;
   }
 
   void answered(lane& l, std::uint64_t first, error_code code, offset base) {

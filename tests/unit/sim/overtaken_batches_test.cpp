@@ -19,5 +19,14 @@ TEST(overtaken_batches, a_first_batch_needs_one_later_accepted_batch) {
   EXPECT_FALSE(is_overtaken({3, true}, {{0, 6}, {0, 6}})) << "not the first batch";
 }
 
+TEST(overtaken_batches, batches_that_only_another_leader_accepted_do_not_count) {
+  EXPECT_FALSE(is_overtaken({1, true}, {{0, 2, 3, 4, 5, 6}, {0, 1, 2}}));
+  EXPECT_FALSE(is_overtaken({0, true}, {{3}, {}}));
+}
+
+TEST(overtaken_batches, acknowledged_batches_that_the_leader_has_compacted_count) {
+  EXPECT_TRUE(is_overtaken({1, true}, {{0, 2, 3, 4, 5}, {6}}));
+}
+
 }  // namespace
 }  // namespace jackdaw::sim
