@@ -273,6 +273,7 @@ void forwarding::closed(const connection& c) {
 // ---- waiting
 
 void forwarding::controller_moved() {
+  currency_.controller_moved();
   pause_ = {};
   if (!away_.empty()) {
     shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });

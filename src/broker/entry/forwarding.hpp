@@ -23,6 +23,7 @@
 #include "api_entry.hpp"
 #include "context/waits.hpp"
 #include "lost_leaders.hpp"
+#include "metadata_currency.hpp"
 #include "peak_latency.hpp"
 #include "quorum_outage.hpp"
 #include "shard_state.hpp"
@@ -49,6 +50,7 @@ class forwarding {
   // Requests that wait for the next leader of a partition.
   lost_leaders& leaders() noexcept { return leaders_; }
   quorum_outage& outage() noexcept { return outage_; }
+  const metadata_currency& currency() const noexcept { return currency_; }
   peak_latency& group_latency() noexcept { return group_latency_; }
   // The member may have missed a new assignment, and a local response would hide that. Its connection's first heartbeat
   // after the outage is rejected, so that the client sends all fields and receives its assignment.
@@ -130,6 +132,7 @@ class forwarding {
   // For the answers to send(): commits of offsets go that way, and a task would cost each of them two allocations.
   std::shared_ptr<char> alive_ = std::make_shared<char>();
   task_scope tasks_{shard_.tasks};
+  metadata_currency currency_{shard_};
 };
 
 }  // namespace jackdaw::broker

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "entry/forwarding.hpp"
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
 #include "partition_answers.hpp"
@@ -80,6 +81,7 @@ void fetch_operation::read(bool may_wait) {
   available_bytes_ = arrived_bytes_ = 0;
   is_urgent_ = has_remote_miss_ = false;
   try_again_after_ = {};
+  was_metadata_stale_ = shard.forwarding->currency().may_be_stale();
   passes_ = 0;
   const bool by_id = r_->version() >= 13;
   // A topic that is deleted while the fetch waits is an unknown partition, not an unknown id: observed with Kafka.

@@ -60,6 +60,7 @@ class fetch_operation {
   void complete(read_job& job, bool may_wait) const;
   void note(const read_item& item);
   void round_done();
+  void adjust_out_of_range(read_item& item) const;
   bool extend_wait_for_store();
   void report_remote_misses();
   bool must_answer_now() const;
@@ -102,6 +103,7 @@ class fetch_operation {
   duration try_again_after_{};        // a throttled partition may give more then; 0: none is throttled
   bool has_remote_miss_ = false;      // in the last read
   bool waits_for_store_ = false;      // `deadline_` was extended
+  bool was_metadata_stale_ = false;   // possibly, when the last read began
   bool has_read_ = false;
   bool may_wait_ = false;
   bool waiting_ = false;

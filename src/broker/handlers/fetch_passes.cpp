@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "entry/forwarding.hpp"
 #include "fetch_operation.hpp"
 #include "fetch_plan.hpp"
 #include "handlers.hpp"
@@ -53,10 +54,20 @@ void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
     const std::size_t at = item.answer_at;
     JD_ASSERT(at < items_.size() && items_[at].target.partition == item.target.partition, at, items_.size());
     item.target.max_bytes = items_[at].target.max_bytes;
+    if (item.error == protocol::error_code::offset_out_of_range && !is_replica()) adjust_out_of_range(item);
     note(item);
     items_[at] = std::move(item);
   }
   if (reading_.empty()) has_sole_owner_ ? end_reads() : next_pass();
+}
+
+// This broker may have been replaced, and the consumer may have continued at the new leader. OFFSET_OUT_OF_RANGE would
+// make it reset its position, and so repeat or skip records.
+void fetch_operation::adjust_out_of_range(read_item& item) const {
+  const bool may_be_stale = was_metadata_stale_ || r_->home().forwarding->currency().may_be_stale();
+  if (may_be_stale && item.target.fetch_offset >= item.log_start_offset)
+    item.error = protocol::error_code::not_leader_or_follower;
+  item.log_start_offset = no_offset;  // as in Kafka
 }
 
 void fetch_operation::end_reads() {

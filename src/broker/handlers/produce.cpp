@@ -18,10 +18,10 @@
 namespace jackdaw::broker {
 namespace {
 
-// While requests are held, the broker may know a controller but not yet its successor as the partition's leader.
+// The metadata may also have caught up since the append.
 bool may_be_replaced(const shard_state& shard, const append_item& item) {
   const auto* state = shard.image->find_partition(item.topic_id, item.partition);
-  return !shard.controller.is_known() || shard.held.is_holding() || (state && state->leader != shard.node_id());
+  return shard.forwarding->currency().may_be_stale() || (state && state->leader != shard.node_id());
 }
 
 using protocol::error_code;

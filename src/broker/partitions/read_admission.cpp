@@ -47,14 +47,6 @@ bool is_lost(const hosted_partition& p, const read_item& item, const read_job& j
   return !job.reader.is_replica() && last.value() >= 0 && p.end_of_epoch(last).end_offset.value() < 0;
 }
 
-// Without a controller, this broker may have been replaced, and the consumer may have read on from the new leader.
-// OFFSET_OUT_OF_RANGE would make it reset its position, and so repeat or skip records.
-bool may_be_behind_reader(const shard_context& shard, const hosted_partition& p, const read_item& item,
-                          const read_job& job) {
-  return !job.reader.is_replica() && item.target.fetch_offset >= p.log->log_start_offset() &&
-         !shard.controller.is_known();
-}
-
 }  // namespace
 
 error_code partition_reads::admit(const hosted_partition& p, const fetch_target& target, const read_job& job) const {
@@ -73,13 +65,11 @@ bool partition_reads::find_place(hosted_partition& p, read_item& item, const rea
   // A replica has the records before its fetch offset, unless its log and this one part before.
   const bool parts = from >= p.log->log_start_offset() && find_parting(p, item, job.reader);
   if (!parts && (from < p.log->log_start_offset() || from > p.log->log_end_offset() || is_lost(p, item, job))) {
-    item.error = may_be_behind_reader(shard_, p, item, job) ? error_code::not_leader_or_follower
-                                                            : error_code::offset_out_of_range;
-    item.high_watermark = item.last_stable_offset = item.log_start_offset = no_offset;
-    if (job.reader.is_replica()) {  // the replica learns where it may begin, and where it must end
-      item.log_start_offset = p.log->log_start_offset();
-      item.last_stable_offset = p.log->log_end_offset();
-    }
+    item.error = error_code::offset_out_of_range;
+    item.high_watermark = no_offset;
+    item.log_start_offset = p.log->log_start_offset();
+    // A replica also learns where its log must end.
+    item.last_stable_offset = job.reader.is_replica() ? p.log->log_end_offset() : no_offset;
     return false;
   }
   if (!parts && job.reader.sees_all() && from < p.log->local_log_start_offset()) {

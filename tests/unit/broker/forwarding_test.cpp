@@ -26,6 +26,11 @@ protocol::init_producer_id_request idempotent() {
 // ---- each api once
 
 TEST_F(forwarding, topics_come_and_go_and_the_broker_that_was_asked_knows_it_when_it_says_so) {
+  // An idle shard reads the metadata feed when its next request arrives.
+  const auto topic_at = [&](std::uint32_t shard, const std::string& name) {
+    cluster.state(far, shard).catch_up();
+    return cluster.state(far, shard).image->find_topic(name);
+  };
   for (std::uint32_t s = 0; s < 2; ++s) {
     const std::string name = "t" + std::to_string(s);
     const auto made = client.send<protocol::create_topics_response>(far, s, 7, create(name, 3));
@@ -34,7 +39,7 @@ TEST_F(forwarding, topics_come_and_go_and_the_broker_that_was_asked_knows_it_whe
     EXPECT_EQ(row.error_code, error_code::none);
     EXPECT_EQ(row.num_partitions, 3);
     for (std::uint32_t i = 0; i < 2; ++i) {
-      const auto* topic = cluster.state(far, i).image->find_topic(name);
+      const auto* topic = topic_at(i, name);
       ASSERT_NE(topic, nullptr) << "shard " << i << " doesn't know what the client was told";
       EXPECT_EQ(topic->id(), row.topic_id);
     }
@@ -49,7 +54,7 @@ TEST_F(forwarding, topics_come_and_go_and_the_broker_that_was_asked_knows_it_whe
     gone.topics.emplace_back().name = name;
     const auto deleted = ask<protocol::delete_topics_response>(far, s, 6, gone);
     EXPECT_EQ(deleted->body.responses.at(0).error_code, error_code::none);
-    EXPECT_EQ(cluster.state(far, 1 - s).image->find_topic(name), nullptr);
+    EXPECT_EQ(topic_at(1 - s, name), nullptr);
   }
 }
 

@@ -52,7 +52,7 @@ class test_cluster {
   void cut_off(broker_id id, bool is_cut = true);
   // The same between two nodes only.
   void cut_between(broker_id a, broker_id b) { cut_ways_.insert({std::min(a, b), std::max(a, b)}); }
-
+  void end_cuts_between_nodes() { cut_ways_.clear(); }
   // As SIGSTOP and SIGCONT: the process does nothing meanwhile, and finds all that was sent to it afterwards.
   void pause(broker_id id) { node_of(id).is_paused = true; }
   void go_on(broker_id id);

@@ -30,6 +30,16 @@ class vanished_node : public replication_test {
     }
     return std::nullopt;
   }
+  error_code fetch_error(broker_id from, offset position) {
+    protocol::fetch_request fetch;
+    fetch.session_epoch = -1;
+    auto& t = fetch.topics.emplace_back();
+    t.topic = "t";
+    t.partitions.emplace_back().fetch_offset = position;
+    const auto response = client.send<protocol::fetch_response>(from, 0, 11, fetch);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    return response->body.responses.at(0).partitions.at(0).error_code;
+  }
   const metadata::broker_registered& as_known(broker_id by, broker_id id) {
     return *cluster.state(by).image->find_broker(id);
   }
@@ -144,16 +154,6 @@ TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_that_is_ahead_
   ASSERT_TRUE(cluster.run_until([&] { return leader_beside(gone).has_value(); }, seconds(1)));
   const auto next = *leader_beside(gone);
   ASSERT_EQ(write(next, "a").error_code, error_code::none);
-  const auto fetch_error = [this](broker_id from, offset position) {
-    protocol::fetch_request fetch;
-    fetch.session_epoch = -1;
-    auto& t = fetch.topics.emplace_back();
-    t.topic = "t";
-    t.partitions.emplace_back().fetch_offset = position;
-    const auto response = client.send<protocol::fetch_response>(from, 0, 11, fetch);
-    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
-    return response->body.responses.at(0).partitions.at(0).error_code;
-  };
   EXPECT_EQ(fetch_error(gone, offset{1}), error_code::not_leader_or_follower);
   cluster.cut_off(gone, false);
   const auto is_replaced = [&] { return state_at(gone)->leader != gone; };
@@ -163,6 +163,24 @@ TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_that_is_ahead_
     if (!is_replaced()) cluster.run_for(std::chrono::microseconds(50));
   }
   EXPECT_EQ(fetch_error(next, offset{2}), error_code::offset_out_of_range);
+}
+
+// As after a firewall has reset its connections, the broker does not consider itself cut off and holds no requests.
+TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_before_its_metadata_has_caught_up) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  const auto stale = let_lead(false);
+  cluster.cut_between(*controller(), stale);
+  ASSERT_TRUE(cluster.run_until([&] { return leader_beside(stale).has_value(); }));
+  const auto next = *leader_beside(stale);
+  ASSERT_EQ(write(next, "a").error_code, error_code::none);
+  ASSERT_FALSE(cluster.state(stale).controller.is_known());
+  cluster.end_cuts_between_nodes();
+  ASSERT_TRUE(cluster.run_until([&] { return cluster.state(stale).controller.is_known(); }));
+  ASSERT_EQ(state_at(stale)->leader, stale);
+  EXPECT_EQ(fetch_error(stale, offset{1}), error_code::not_leader_or_follower);
+  ASSERT_TRUE(cluster.run_until([&] { return has_isr(next, {n1, n2, n3}); }));
+  cluster.run_for(seconds(1));
+  EXPECT_EQ(fetch_error(stale, offset{2}), error_code::offset_out_of_range);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, vanished_node, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
