@@ -77,7 +77,7 @@ class local_registry_transport final : public admin::registry_transport {
     using step = protocol::registry_inquiry::step;
     const registry::rest_call call{request.method, request.path, request.query,
                                    request.body.is_null() ? "" : boost::json::serialize(request.body)};
-    protocol::registry_inquiry retries(call.method);
+    protocol::registry_inquiry retries;
     while (true) {
       const auto frame = execute(call, retries);
       const auto decoded =

@@ -52,8 +52,7 @@ http::handler registry_service::answers() {
       [this](const broker::outside_caller& requester, http::request asked, http::responder respond) {
         constexpr auto name = registry::accepts_all_fields;
         if (const auto* value = asked.header(name)) asked.query.emplace_back(name, *value);
-        const protocol::registry_inquiry inquiry(asked.method);
-        ask(std::make_shared<call>(call{requester, std::move(asked), std::move(respond), inquiry}));
+        ask(std::make_shared<call>(call{requester, std::move(asked), std::move(respond), {}}));
       });
 }
 

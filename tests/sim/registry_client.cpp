@@ -10,8 +10,10 @@ namespace {
 
 using protocol::call_schema_registry_response;
 
-// Longer than a broker waits for an active controller, three times.
+// Longer than a broker waits for an active controller.
 constexpr auto registry_answer_max = std::chrono::seconds(20);
+// The client moves on while the broker still tries to forward the request. The fence assumes at least 500 ms.
+constexpr auto short_timeout = std::chrono::milliseconds(700);
 
 }  // namespace
 
@@ -20,6 +22,7 @@ struct registry_client::pending_call {
   registry::rest_call asked;
   protocol::registry_inquiry inquiry;
   answer_function done;  // null once it has run
+  bool has_arrived = false;
 
   void end(const answer* told) {
     if (auto f = std::exchange(done, {})) f(told);
@@ -27,13 +30,16 @@ struct registry_client::pending_call {
 };
 
 void registry_client::call(broker_id to, registry::rest_call asked, answer_function done) {
-  const protocol::registry_inquiry inquiry(asked.method);
-  const auto c = std::make_shared<pending_call>(pending_call{to, std::move(asked), inquiry, std::move(done)});
+  const auto c = std::make_shared<pending_call>(pending_call{to, std::move(asked), {}, std::move(done)});
   world_.time().after(way(), [this, c, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     world_.node(c->to).is_serving() ? ask(c) : c->end(nullptr);
   });
-  world_.time().after(registry_answer_max, [c, alive = std::weak_ptr(alive_)] {
+  time_out_after(c, registry_answer_max);
+}
+
+void registry_client::time_out_after(const call_ptr& c, duration timeout) {
+  world_.time().after(timeout, [c, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) c->end(nullptr);
   });
 }
@@ -42,6 +48,11 @@ void registry_client::ask(const call_ptr& c) {
   auto& node = world_.node(c->to);
   node.environment_at(shard_id{0}).put([this, c, &node, alive = std::weak_ptr(alive_)](broker::shard& s) {
     if (alive.expired()) return;
+    if (!std::exchange(c->has_arrived, true)) {
+      // The broker cannot know how long a request has waited on the client's own connection.
+      if (!c->done) return;
+      if (random_.one_in(2)) time_out_after(c, short_timeout);
+    }
     const auto message = c->inquiry.message_of(c->asked);
     s.ask(
         {}, 0, protocol::message_ref::of(message),

@@ -20,7 +20,8 @@ class registry_client {
     int status = 0;
     std::string body;
   };
-  // `done` runs once, later: with null if nobody answered, and the call may have come about, or may still.
+  // `done` runs once, later: with null if no response came. The request may still take effect then, but not after a
+  // later change of this client.
   using answer_function = unique_function<void(const answer*)>;
   void call(broker_id to, registry::rest_call asked, answer_function done);
 
@@ -28,6 +29,7 @@ class registry_client {
   struct pending_call;
   using call_ptr = std::shared_ptr<pending_call>;
 
+  void time_out_after(const call_ptr& c, duration timeout);
   void ask(const call_ptr& c);
   void answered(const call_ptr& c, const broker::reply& came);
   void tell(const call_ptr& c, answer told);

@@ -56,7 +56,6 @@ struct owned_schema {
   std::int32_t version = 0;   // 0: not known yet
   std::int32_t replaced = 0;  // the one that it had before it was deleted and registered again
   bool is_deleted = false;    // softly
-  bool comes_late = false;    // somebody may still be about to register it: it isn't to be deleted
 };
 
 // Does one thing after the other.
@@ -87,6 +86,7 @@ class registrar {
   }
   void next() {
     if (is_finishing_) return committed_ ? look_at_all() : register_in(subject_, ++last_schema_);
+    if (timed_out_ != 0 && undo_timed_out()) return;
     const auto luck = random_.below(100);
     if (schemas_.empty() || luck < 30) return register_in(subject_, ++last_schema_);
     if (luck < 40) return register_in(common_subject, random_.one_in(2) ? ++last_schema_ : any().number);
@@ -96,6 +96,22 @@ class registrar {
     if (luck < 53 && may_change) return register_in(s.subject, s.number);
     if (options_.happens("deletes", random_) && may_delete(s)) return remove(s);
     look_for(s);
+  }
+  // Retries a registration that got no response, and then deletes the schema. The first attempt must not restore it.
+  bool undo_timed_out() {
+    const auto& s = *find(subject_, timed_out_);
+    if (options_.happens("deletes", random_) && !s.is_deleted && s.version != 0) {
+      timed_out_ = 0;
+      remove(s);
+    } else if (random_.one_in(20)) {
+      timed_out_ = 0;
+      return false;
+    } else if (s.id == 0 || s.is_deleted) {
+      register_in(s.subject, s.number);
+    } else {
+      look_for(s);
+    }
+    return true;
   }
   owned_schema& any() { return schemas_[random_.below(schemas_.size())]; }
   owned_schema* find(std::uint32_t subject, std::uint64_t schema) {
@@ -142,9 +158,9 @@ class registrar {
     call(std::move(asked), ok, [this, subject, schema](const auto* a) {
       auto* known = find(subject, schema);
       if (known == nullptr) known = &schemas_.emplace_back(owned_schema{subject, schema});
-      if (known->is_deleted) known->replaced = std::exchange(known->version, 0);
+      if (known->is_deleted) known->replaced = std::max(known->replaced, std::exchange(known->version, 0));
       if (a == nullptr) {
-        known->comes_late = true;
+        if (subject == subject_) timed_out_ = schema;
         return;
       }
       known->id = whole_in(json::parse(a->body), "id");
@@ -159,7 +175,7 @@ class registrar {
     const json::object body{{"compatibility", levels[random_.below(std::size(levels))]}};
     call({"PUT", {"config", name_of_subject(subject_)}, {}, json::serialize(body)}, ok, [](const auto*) {});
   }
-  bool may_delete(const owned_schema& s) const { return s.subject == subject_ && s.version != 0 && !s.comes_late; }
+  bool may_delete(const owned_schema& s) const { return s.subject == subject_ && s.version != 0; }
   // First softly, then for good.
   void remove(const owned_schema& s) {
     const bool is_permanent = s.is_deleted;
@@ -167,8 +183,6 @@ class registrar {
     rest_call asked{"DELETE", {"subjects", name_of_subject(s.subject), "versions", std::to_string(s.version)}, {}, {}};
     if (is_permanent) asked.query.emplace_back("permanent", "true");
     call(std::move(asked), ok, [this, is_permanent, subject = s.subject, schema = s.number](const auto* a) {
-      // It may still come about, and then take another version with it that has the number by then.
-      if (a == nullptr && is_permanent) ++subject_;
       if (a != nullptr) world_.facts().add(schema_deleted{subject, schema, is_permanent, true});
       if (a == nullptr || is_permanent) return lose_track_of(subject, schema);
       find(subject, schema)->is_deleted = true;
@@ -239,7 +253,6 @@ class registrar {
   void look_at_all() {
     auto& node = *world_.brokers()[nodes_seen_];
     if (!node.is_serving() || node.state(0).metadata->committed()->position().index < *committed_) return go_on();
-    if (subject_seen_ > subject_) subject_seen_ = common_subject;
     const auto subject = subject_seen_;
     rest_call asked{"GET", {"schemas"}, {{"subjectPrefix", name_of_subject(subject)}}, {}};
     call(std::move(asked), ok, [this, subject](const auto* a) {
@@ -249,10 +262,8 @@ class registrar {
       for (const auto& s : schemas_) {
         if (s.subject == subject) look_in(a->node, all.as_array(), s);
       }
-      subject_seen_ = subject == common_subject ? number_ * 1'000 : subject + 1;
-      if (subject != subject_) return;
-      subject_seen_ = common_subject;
-      ++nodes_seen_;
+      subject_seen_ = subject == common_subject ? subject_ : common_subject;
+      if (subject == subject_) ++nodes_seen_;
     });
   }
   void look_in(int node, const json::array& all, const owned_schema& s) {
@@ -270,6 +281,7 @@ class registrar {
   std::uint32_t number_;
   std::uint32_t subject_;
   std::uint64_t last_schema_;
+  std::uint64_t timed_out_ = 0;        // the schema for undo_timed_out()
   std::vector<owned_schema> schemas_;  // that it knows all of
   bool is_finishing_ = false;
   std::optional<raft_index> committed_;  // since faults are over: whoever has this has all that was acknowledged

@@ -19,7 +19,7 @@ class built_in_registry final : public registry_transport {
     using step = protocol::registry_inquiry::step;
     const registry::rest_call call{request.method, request.path, request.query,
                                    request.body.is_null() ? "" : boost::json::serialize(request.body)};
-    protocol::registry_inquiry retries(call.method);
+    protocol::registry_inquiry retries;
     while (true) {
       const auto received = need(client_.call<protocol::call_schema_registry_response>(retries.message_of(call)));
       const auto& body = received.body;

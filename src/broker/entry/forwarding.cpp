@@ -15,6 +15,7 @@
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/leave_group.hpp"
+#include "jackdaw/protocol/registry_inquiry.hpp"
 #include "quorum/cluster_member.hpp"
 #include "shard_calls.hpp"
 
@@ -52,7 +53,13 @@ std::int32_t timeout_ms_of(const request& r, protocol::api_key key) {
   }
 }
 
+bool is_idempotent_registry_call(const request& r) {
+  protocol::call_schema_registry_request call;
+  return r.api().key == protocol::api_key::call_schema_registry && r.peek(call) && protocol::is_idempotent(call);
+}
+
 duration longest_wait(const request& r, protocol::api_key key, duration limit) {
+  if (is_idempotent_registry_call(r)) return 3 * limit;  // many registry clients do not retry
   const auto requested_timeout_ms = timeout_ms_of(r, key);
   return requested_timeout_ms > 0 ? std::min<duration>(limit, std::chrono::milliseconds(requested_timeout_ms)) : limit;
 }
@@ -245,7 +252,7 @@ void forwarding::on_response_lost(number n, passed p) {
     p.give_up = shard_.now.steady + controller_wait_max;
     return retry(n, std::move(p));
   }
-  if (p.entry->is_idempotent) return retry(n, std::move(p));
+  if (p.entry->is_idempotent || is_idempotent_registry_call(*p.r)) return retry(n, std::move(p));
   if (outage_.since()) require_full_heartbeat(*p.r);
   refuse(n, std::move(p));
 }

@@ -6,6 +6,7 @@
 #include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
+#include "jackdaw/protocol/registry_inquiry.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
 #include "jackdaw/security/access.hpp"
 #include "quorum/cluster_member.hpp"
@@ -98,7 +99,8 @@ task<> handle_schema_registry(request_ptr r) {
       return done(registry_answer{error_code::not_controller, {}});
     there.metadata->call_registry(std::move(call), asked.is_for_newest, std::move(may), std::move(done), origin_of(*r));
   });
-  if (given.error == error_code::not_controller && !given.may_be_done && r->can_requeue())
+  const bool can_retry = !given.may_be_done || protocol::is_idempotent(asked);
+  if (given.error == error_code::not_controller && can_retry && r->can_requeue())
     co_return request::requeue(std::move(r));
   constexpr int forbidden = 403;
   if (given.answer.status == forbidden && refused->what != acl_operation::any)

@@ -14,7 +14,7 @@ class registry_nodes : protected forwarding_nodes {
 
   // Asks once more where the service for HTTP does.
   registry_outcome call(broker_id to, const registry::rest_call& asked) {
-    registry_inquiry inquiry(asked.method);
+    registry_inquiry inquiry;
     for (;;) {
       const auto came = send(to, asked, inquiry);
       if (!cluster.run_until([&] { return came->has_value(); }, std::chrono::seconds(20))) return {};
@@ -32,9 +32,7 @@ class registry_nodes : protected forwarding_nodes {
     s.end_of_batch(now);
     return came;
   }
-  outcome_ptr send(broker_id to, const registry::rest_call& asked) {
-    return send(to, asked, registry_inquiry(asked.method));
-  }
+  outcome_ptr send(broker_id to, const registry::rest_call& asked) { return send(to, asked, registry_inquiry{}); }
   // What HTTP asks isn't held until a node is ready, as requests of connections are.
   void start_and_wait() {
     ASSERT_NO_FATAL_FAILURE(start_all());
@@ -83,7 +81,7 @@ TEST_P(replicated_schemas, are_registered_once_when_the_leader_dies_on_the_way) 
   ASSERT_EQ(call(others().front(), registration("before", "string")).body, R"({"id":1})");
   const auto through = others().front();
   const auto asked = registration("a", "bytes");
-  registry_inquiry inquiry(asked.method);
+  registry_inquiry inquiry;
   auto came = send(through, asked, inquiry);
   cluster.run_for(std::chrono::microseconds(random.below(3'000)));
   cluster.kill(*leader(), crash_kind::power, random.one_in(2));
@@ -97,6 +95,29 @@ TEST_P(replicated_schemas, are_registered_once_when_the_leader_dies_on_the_way) 
   }
 }
 
+TEST_P(replicated_schemas, are_registered_without_a_client_retry_when_the_controller_fails) {
+  const auto through = others().front();
+  const auto response = send(through, registration("a", "bytes"));
+  cluster.run_for(std::chrono::microseconds(random.below(3'000)));
+  cluster.kill(*leader(), crash_kind::process);
+  ASSERT_TRUE(cluster.run_until([&] { return response->has_value(); }));
+  EXPECT_EQ((*response)->body, R"({"id":1})");
+}
+
+TEST_P(replicated_schemas, stay_deleted_when_a_registration_arrives_after_its_retry) {
+  const auto isolated = others().front();
+  const auto other = others().back();
+  cluster.cut_off(isolated);
+  const auto late = send(isolated, registration("a", "string"));
+  cluster.run_for(std::chrono::seconds(1));
+  ASSERT_EQ(call(other, registration("a", "string")).status, 200);
+  ASSERT_EQ(call(other, deletion({"subjects", "a"})).status, 200);
+  cluster.cut_off(isolated, false);
+  ASSERT_TRUE(cluster.run_until([&] { return late->has_value(); }));
+  EXPECT_EQ((*late)->error, error_code::not_controller);
+  EXPECT_EQ(call(other, look({"subjects"})).body, "[]");
+}
+
 // Who is cut off may believe for a while that it leads. It tells nobody that something is there which another leader
 // may have deleted by now, or that something isn't.
 TEST_P(replicated_schemas, are_not_told_by_a_leader_that_others_may_have_followed) {
@@ -104,7 +125,7 @@ TEST_P(replicated_schemas, are_not_told_by_a_leader_that_others_may_have_followe
   ASSERT_EQ(call(old, registration("a", "string")).status, 200);
   cluster.cut_off(old);
   const auto registered = send(old, registration("a", "string"));
-  registry_inquiry for_newest("GET");
+  registry_inquiry for_newest;
   protocol::call_schema_registry_response missing;
   missing.status = 404;
   ASSERT_EQ(for_newest.after(missing), registry_inquiry::step::ask_again);

@@ -14,7 +14,7 @@ class schema_registry : public broker_test {
   static outcome_ptr send(test_broker& b, const registry::rest_call& asked) {
     outcome_ptr outcome;
     b.state(0).env.post(shard_id{1}, [&](broker::shard& s) {
-      outcome = ask_registry(s, protocol::registry_inquiry(asked.method), asked, b.now());
+      outcome = ask_registry(s, protocol::registry_inquiry{}, asked, b.now());
     });
     b.run();
     return outcome;
@@ -40,7 +40,7 @@ protocol::call_schema_registry_response given(error_code error, int status = 0, 
 
 TEST(registry_inquiry, asks_for_the_newest_where_a_broker_may_be_behind) {
   using step = protocol::registry_inquiry::step;
-  protocol::registry_inquiry found("GET"), missing("GET"), at_the_controller("GET");
+  protocol::registry_inquiry found, missing, at_the_controller;
   EXPECT_EQ(found.after(given(error_code::none, 200)), step::tell);
   EXPECT_EQ(at_the_controller.after(given(error_code::none, 404, true)), step::tell);
   EXPECT_EQ(missing.after(given(error_code::none, 404)), step::ask_again);
@@ -48,13 +48,9 @@ TEST(registry_inquiry, asks_for_the_newest_where_a_broker_may_be_behind) {
   EXPECT_EQ(missing.after(given(error_code::none, 404, true)), step::tell);
 }
 
-TEST(registry_inquiry, repeats_what_may_be_repeated_where_the_controller_has_moved) {
-  using step = protocol::registry_inquiry::step;
-  protocol::registry_inquiry registers("POST"), deletes("DELETE"), fails("POST");
-  for (const auto expected : {step::ask_again, step::ask_again, step::give_up})
-    EXPECT_EQ(registers.after(given(error_code::not_controller)), expected);
-  EXPECT_EQ(deletes.after(given(error_code::not_controller)), step::give_up);
-  EXPECT_EQ(fails.after(given(error_code::kafka_storage_error)), step::give_up);
+TEST(registry_inquiry, leaves_retries_to_the_broker) {
+  for (const auto error : {error_code::not_controller, error_code::kafka_storage_error})
+    EXPECT_EQ(protocol::registry_inquiry{}.after(given(error)), protocol::registry_inquiry::step::give_up);
 }
 
 TEST_F(schema_registry, is_the_same_after_a_restart_from_the_log_and_from_a_snapshot) {
@@ -103,7 +99,7 @@ TEST_F(schema_registry, decides_calls_that_come_together_one_after_the_other) {
   for (const char* type : {"string", "bytes", "string", "int"}) {
     b.state(0).env.post(shard_id{1}, [&b, &sent, type](broker::shard& s) {
       const auto asked = registration("a-" + std::to_string(sent.size()), type);
-      sent.push_back(ask_registry(s, protocol::registry_inquiry(asked.method), asked, b.now()));
+      sent.push_back(ask_registry(s, protocol::registry_inquiry{}, asked, b.now()));
     });
   }
   b.release();
@@ -125,7 +121,7 @@ TEST_F(schema_registry, divides_what_short_calls_store_among_entries) {
   for (const char* type : {"string", "bytes", "int", "long"}) {
     b.state(0).env.post(shard_id{1}, [&b, &sent, type](broker::shard& s) {
       const auto asked = registration(std::string("of-") + type, type);
-      sent.push_back(ask_registry(s, protocol::registry_inquiry(asked.method), asked, b.now()));
+      sent.push_back(ask_registry(s, protocol::registry_inquiry{}, asked, b.now()));
     });
   }
   b.release();
