@@ -64,10 +64,12 @@ TEST_P(snapshots_for_others, one_stays_until_a_slow_follower_has_it_or_is_gone) 
   const auto leader = controller().value();
   const auto late = leader == n3 ? n2 : n3;
   for (const bool is_gone : {false, true}) {
+    const auto sent = [&] { return cluster.state(leader).metadata->raft()->followers().at(late); };
+    // The leader retains entries for a follower that has not reached a later snapshot since its last transfer.
+    for (int i = 0; i < 20 && sent().is_catching_up; ++i) log_much(leader);
     kill(late);
     log_much(leader);
     cluster.start(late);
-    const auto sent = [&] { return cluster.state(leader).metadata->raft()->followers().at(late); };
     ASSERT_TRUE(cluster.run_until([&] {
       const auto& metadata = cluster.state(late).metadata;
       return metadata && metadata->raft() != nullptr && sent().state == raft::progress::mode::snapshot;
