@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
-"""A throttled reassignment of a compacted partition completes while the leader has tombstones to remove."""
+"""Replicas that copy a compacted partition while or after the leader removes tombstones and markers."""
 import subprocess
 import time
 import unittest
 
 import kafka
 from broker import BIN
+from link_retention_test import COMPACTED, EAGER, put, put_into_new_segment, reassign, table
+from links import Producer, ThreeNodes
 from three_nodes import Jackdaws
+from tiered import wait_for
 
 SETTINGS = ('replica.lag.time.max.ms=600', 'replica.fetch.max.bytes=10000', 'log.cleaner.backoff.ms=50')
 CONFIGS = (('cleanup.policy', 'compact'), ('delete.retention.ms', '100'), ('segment.ms', '100'),
@@ -39,6 +42,60 @@ class CompactedCopy(unittest.TestCase):
         cluster.leaders('t', [follower])
         with cluster.client(follower) as copy:
             self.assertEqual([value for _, value in copy.read('t', 0, 0, len(VALUES))], VALUES)
+
+
+class CopiedGaps(unittest.TestCase):
+    """Broker 2 copies a gap from broker 1, and then leads broker 3, which was offline when the gap appeared."""
+
+    def start(self):
+        cluster = self.enterContext(ThreeNodes((*EAGER, 'min.insync.replicas=1', 'replica.lag.time.max.ms=2000')))
+        configs = [(key.replace('_', '.'), str(value)) for key, value in COMPACTED.items()]
+        with cluster.client(1) as client:
+            client.create_topic('table', 1, [*configs, ('delete.retention.ms', '1')], nodes=[1, 3])
+        cluster.leaders('table', [1])
+        return cluster
+
+    def compact_away(self, cluster, offset):
+        def has_record():
+            put_into_new_segment(cluster, b'roll', b'')
+            return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in cluster.log('table').batches)
+        wait_for(has_record, False)
+
+    def read_from_broker_3(self, cluster):
+        reassign(cluster, [2, 3])
+        cluster.leaders('table', [2])
+        cluster.launch(3)
+        wait_for(lambda: set(cluster.partitions('table')[0]['isr_nodes']), {2, 3})
+        reassign(cluster, [3])
+        cluster.leaders('table', [3])
+        return table(cluster)
+
+    def test_gap_from_a_leader_that_reports_no_removals_may_have_held_a_marker(self):
+        cluster = self.start()
+        producer = Producer(cluster, 'aborting')
+        put(cluster, b'a', b'old')
+        put(cluster, b'a', b'aborted', producer)
+        cluster.stop(3)
+        producer.end(False)
+        wait_for(lambda: cluster.offset('table'), 3)
+        put(cluster, b'b', b'next transaction', producer)
+        producer.end(True)
+        self.compact_away(cluster, 2)
+        cluster.kill(1)
+        [checkpoint] = cluster.brokers[1].data.glob('table-0/*-checkpoint.cleaned')
+        checkpoint.write_text('0\n0\n0\n-1\n0\n')   # broker 1 now sends no mark, like release 0.2.0
+        cluster.launch(1)
+        self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
+
+    def test_gap_without_removals_does_not_restart_a_replica(self):
+        cluster = self.start()
+        put(cluster, b'a', b'old')
+        cluster.stop(3)
+        put(cluster, b'b', b'superseded')
+        put(cluster, b'b', b'new')
+        self.compact_away(cluster, 1)
+        self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'new', b'roll': b''})
+        self.assertNotIn('Replica missed tombstones', cluster.server_log())
 
 
 if __name__ == '__main__':

@@ -35,7 +35,11 @@ bool fetch_operation::leave_out(const read_item& item, fetch_session::entry& sen
 
 bool fetch_operation::sends_removal_mark(const read_item& item) const {
   const bool is_below = item.target.fetch_offset < item.removals.end;
-  if (is_replica()) return is_below;
+  if (is_replica()) {
+    // A lower mark tells a follower that the gaps held no tombstone or marker. Only a compacted log has a mark ID.
+    const bool may_have_gaps = item.removals.id != 0 && item.target.fetch_offset < item.high_watermark;
+    return is_below || (may_have_gaps && item.records.size != 0);
+  }
   const auto* from = r_->client();
   if (from == nullptr || from->software_name != "jackdaw") return false;
   // A lower mark tells a cluster link that it missed nothing. A mirror's mark omits the removals of its own source.

@@ -5,8 +5,28 @@
 
 #include "follower_steps.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// A 0.2.0 leader reports no removals, so any gap in a response without a mark may have held a tombstone or marker.
+// Returns the offset after the last batch that follows or has such a gap; 0 if there is none.
+offset unreported_gaps_end(const protocol::fetch_response::partition_data& response, offset from) {
+  offset gaps_end{0};
+  // Only committed records are compacted.
+  if (from >= response.high_watermark || !response.records) return gaps_end;
+  if (response.unknown_tags.find(protocol::removal_mark_tag) != nullptr) return gaps_end;
+  protocol::batch_iterator batches(response.records->bytes());
+  for (auto found = batches.next(); found && *found; found = batches.next()) {
+    const offset next = (*found)->next_offset();
+    if (next - from > (*found)->record_count()) gaps_end = next;
+    from = next;
+  }
+  return gaps_end;
+}
+
+}  // namespace
 
 // Returns the outcome that replaces `records`. After `failed`, the follower fetches the same records again.
 replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& p, const following& f,
@@ -20,7 +40,19 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   const bool is_eligible = is_in_sync || (state != nullptr && state->elr.contains(shard_.node_id()));
   // Only committed records are compacted, so a replica that has them all missed nothing, and must keep its log.
   if (is_eligible && end >= response.high_watermark) mark = {};
-  const auto step = log::next_copy_step(*p.log, f.leader, mark);
+  auto step = log::next_copy_step(*p.log, f.leader, mark);
+  const auto own = log::removals(*p.log);
+  const log::copy_source unmarked{f.leader, 0};
+  const offset gaps_end = unreported_gaps_end(response, end);
+  // The assumed mark ends at the high watermark, so that one write covers the rest of the copy. The follower keeps its
+  // log, because most gaps held only superseded records.
+  const bool is_covered = own.source == unmarked && gaps_end <= own.mark.end;
+  const bool assumes = gaps_end > end && !is_covered;
+  if (is_covered && step == log::copy_step::limit) step = log::copy_step::append;
+  if (assumes) {
+    step = log::copy_step::adopt;
+    mark = {std::max(gaps_end, response.high_watermark), -1};
+  }
   if (step == log::copy_step::append) return outcome::records;
   if (step == log::copy_step::restart) {
     if (is_in_sync) return outcome::failed;  // the leader is about to remove it from the ISR
@@ -32,11 +64,11 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   }
   if (p.is_storing_removals) return outcome::failed;
   const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
-  const bool is_end_assumed = (step == log::copy_step::adopt ? mark : log::removals(*p.log).mark).id < 0;
+  const bool is_end_assumed = (step == log::copy_step::adopt ? mark : own.mark).id < 0;
   log::removal_checkpoint next{{end, is_end_assumed ? ~id : id}, {}, true};
   if (step == log::copy_step::adopt) {
     next.mark.end = mark.end;
-    next.source = {f.leader, mark.id};
+    next.source = assumes ? unmarked : log::copy_source{f.leader, mark.id};
   }
   tasks_.spawn(store_removals(&p, f.number, next));
   return outcome::failed;

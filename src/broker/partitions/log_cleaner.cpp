@@ -205,7 +205,8 @@ task<bool> log_cleaner::store_removals(const log_lease* lease, offset removed_en
   if (p.is_storing_removals || removed_end > removal_limit(p)) co_return false;
   auto next = before;
   next.is_stored = true;
-  if (removed_end != nothing_removed) {
+  // With an ID, even a mark without removals is sent to followers, which would otherwise assume some in every gap.
+  if (removed_end != nothing_removed || before.mark.id == 0) {
     const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
     const bool is_end_assumed = before.mark.id < 0 && removed_end < before.mark.end;
     next.mark = {std::max(before.mark.end, removed_end), is_end_assumed ? ~id : id};
