@@ -23,6 +23,7 @@ constexpr type_info rows[] = {
     {remote_data_deleted, "remote_data_deleted", "Remote data deleted", admin},
     {records_produced, "records_produced", "Records produced from the console", admin},
     {transaction_aborted, "transaction_aborted", "Transaction aborted by an administrator", admin},
+    {transaction_committed, "transaction_committed", "Transaction committed by an administrator", admin},
     {producer_fenced, "producer_fenced", "Producer fenced from the console", admin, alter},
     {config_changed, "config_changed", "Config changed", admin, describe_configs},
     {feature_changed, "feature_changed", "Feature level changed", admin},

@@ -72,6 +72,7 @@ class marker_search {
     if (!start) return start.error();
     header_scanner headers(*v->log_file, **start, v->size_bytes, wait_mode::may_wait);
     std::vector<std::byte> buffer;
+    std::optional<producer_epoch> data_epoch;
     while (true) {
       const auto step = headers.next();
       if (!step) return step.error();
@@ -79,14 +80,18 @@ class marker_search {
       if (*step != scan_step::found) return fail(errc::corrupt, "a segment is corrupt");
       const auto& header = headers.header();
       if (header.base_offset() >= before_) return {};
-      if (!header.is_control() || header.producer_id() != producer_) continue;
-      if (config_.foreign.contains(header.leader_epoch(), producer_)) continue;
+      if (header.producer_id() != producer_ || config_.foreign.contains(header.leader_epoch(), producer_)) continue;
+      if (!header.is_control()) {
+        data_epoch = header.producer_epoch();
+        continue;
+      }
       const auto batch = whole_batch(*v->log_file, headers, buffer);
       if (!batch) return batch.error();
       auto marker = read_marker(*batch);
       if (!marker) return marker.error();
       if (!*marker) continue;
       found_.last = std::move(*marker);
+      found_.last->raises_epoch = data_epoch && *data_epoch < found_.last->epoch;
       found_time_ = batch->max_timestamp();
     }
   }
@@ -141,7 +146,9 @@ marker_lookup find_previous_marker(const partition_log& log, const producer_desc
 
 marker_lookup find_last_marker(const partition_log& log, const producer_description& producer) {
   return [search = marker_search(log, producer.id, log.log_end_offset()), producer](disk& d) mutable {
-    return search.until_last(d, producer);
+    auto found = search.until_last(d, producer);
+    if (found && found->last) found->last->raises_epoch = producer.last_sequence < 0;
+    return found;
   };
 }
 

@@ -5,13 +5,16 @@ import unittest
 
 from broker import Broker
 from raw_transactor import Transactor
-from recovery_case import RecoveryCase, eventually, move_metadata_log_aside, wipe
+from recovery_case import RecoveryCase, eventually, jackdaw, move_metadata_log_aside, wipe
 from three_nodes import APART, NODES
 
 PRODUCER_FENCED = 90
 
 
 class RecoveredTransactions(RecoveryCase):
+    def committed(self, topic, count):
+        return self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', count, '--format', '%v ').split()
+
     def test_only_transactions_with_a_recovered_commit_are_committed(self):
         self.start(APART)
         for topic, node in ('audit', 1), ('debits', 2), ('credits', 3):
@@ -50,14 +53,12 @@ class RecoveredTransactions(RecoveryCase):
         self.assertEqual([producer.commit() for producer in old], [PRODUCER_FENCED] * 3)
 
     def test_lost_commit_is_completed_from_its_surviving_marker(self):
-        def committed(topic, count):
-            return self.cli('consume', topic, '--committed', '--from', 'beginning', '--count', count, '--format', '%v ').split()
-
+        committed = self.committed
         self.start(APART)
         for topic, node in ('debits', 1), ('credits', 2), ('fees', 3):
             self.create(topic, (node,))
             self.write(topic, [b'first'])
-        # The only marker lists just a range of these.
+        # More than the usual range of a marker's list.
         ledgers = [f'ledger{number}' for number in range(40)]
         for topic in ledgers:
             self.create(topic, (2,))
@@ -99,6 +100,45 @@ class RecoveredTransactions(RecoveryCase):
         self.write('credits', [b'next'])
         self.assertEqual(committed('credits', 4), ['first', 'earlier', 'partial', 'next'])
         self.assertEqual([committed(topic, 1) for topic in ledgers], [['partial']] * len(ledgers))
+
+    def test_unclear_markers_neither_abort_a_commit_nor_commit_a_hanging_transaction(self):
+        self.start(APART)
+        for topic, node in ('debits', 1), ('credits', 2), ('fees', 3):
+            self.create(topic, (node,))
+        old, hanging = Transactor(self.cluster, 'old'), Transactor(self.cluster, 'hanging')
+        old.write('debits', 1, b'old')
+        old.write('credits', 2, b'old')
+        self.assertIn('is not hanging', jackdaw(*self.options, 'txn', 'commit', '-p', 'credits', '--producer-id', old.id).stderr)
+        old.write_commit_marker('debits', 1)
+        # A replica without the abort marker takes over, as in an unclean leader election.
+        hanging.write('fees', 3, b'hanging')
+        segment = self.brokers[3].data / 'fees-0' / f'{0:020}.log'
+        without_marker = segment.read_bytes()
+        hanging.abort()
+        successor = Transactor(self.cluster, 'hanging')
+        self.assertEqual((successor.id, successor.epoch), (hanging.id, hanging.epoch + 1))
+        self.brokers[3].kill()
+        segment.write_bytes(without_marker)
+        self.brokers[3].launch()
+        successor.write('debits', 1, b'successor')
+        self.assertEqual(successor.commit(), 0)
+        self.assertEqual(self.committed('debits', 2), ['old', 'successor'])
+        self.wait_for_replication(NODES)
+        for controller in self.controllers.values():
+            wipe(controller)
+        for controller in self.controllers.values():
+            controller.launch()
+        eventually(lambda: self.assertIn('(101,102,103) bootstrapped', self.cli('quorum', 'recover')))
+        self.cli('quorum', 'recover', '--execute')
+
+        for topic in 'credits', 'fees':
+            self.write(topic, [b'next'])
+        self.assertEqual(self.committed('fees', 1), ['next'])
+        command = f'txn commit --partition credits:0 --producer-id {old.id}'
+        self.brokers[2].said(f'Cannot complete a transaction .* do not show its outcome.* jackdaw {command}')
+        self.cli(*command.split())
+        self.assertEqual(self.committed('credits', 2), ['old', 'next'])
+        self.brokers[2].said('Transaction committed by an administrator')
 
     def test_later_transaction_survives_a_leader_change_after_the_first_link(self):
         self.start(APART)

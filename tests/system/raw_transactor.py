@@ -32,6 +32,16 @@ class Transactor:
         data = kafka.array([kafka.string(topic) + kafka.array([struct.pack('>ii', 0, len(batch)) + batch])])
         self.call(kafka.PRODUCE, 7, self.name + struct.pack('>hi', -1, 30_000) + data, first_error, leader)
 
+    def write_commit_marker(self, topic, leader):
+        """Sends the request of a 0.2.0 coordinator, which has no partition list."""
+        marker = struct.pack('>qh?', self.id, self.epoch, True) + b'\2' + bytes([len(topic) + 1]) + topic.encode()
+        marker += b'\2' + struct.pack('>i', 0) + b'\0' + struct.pack('>i', 1000) + b'\0'
+        with self.cluster.client(leader) as client:
+            client.call(27, 1, b'\0\2' + marker + b'\0')
+
+    def abort(self):
+        self.call(26, 2, self.claim + b'\0', lambda r: r.unpack('>ih')[1:])
+
     def commit(self):
         """Returns the error code."""
         with self.cluster.client(2) as client:

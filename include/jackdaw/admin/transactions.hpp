@@ -49,5 +49,6 @@ std::vector<open_transaction> open_transactions(net::client& client, const parti
 void fence_producer(coordinators& directory, const std::string& transactional_id, std::int32_t timeout_ms);
 // Aborts the transaction in its partition only, past the coordinator. The client must know the topic.
 void write_abort_marker(net::client& client, const open_transaction& t);
+void write_commit_marker(net::client& client, const open_transaction& t);
 
 }  // namespace jackdaw::admin

@@ -23,6 +23,7 @@ enum class event_type : std::uint8_t {
   remote_data_deleted,
   records_produced,
   transaction_aborted,
+  transaction_committed,
   producer_fenced,
   config_changed,
   feature_changed,

@@ -17,6 +17,8 @@ struct logged_marker {
   std::optional<bool> commits{};
   std::vector<std::byte> partitions{};  // see protocol::marker_partitions_header
   offset at = no_offset;
+  // The partition has no batch of the marker's epoch, as with transaction protocol 2. False if that is unknown.
+  bool raises_epoch = false;
 };
 
 struct marker_history {

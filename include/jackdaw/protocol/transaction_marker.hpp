@@ -12,7 +12,7 @@
 
 namespace jackdaw::protocol {
 
-// The record header in which a commit marker of transaction protocol 1 lists the transaction's partitions.
+// The record header in which a marker of transaction protocol 1 lists the transaction's partitions.
 inline constexpr std::string_view marker_partitions_header = "p";
 
 struct marker_fields {

@@ -216,12 +216,15 @@ void fence_producer(coordinators& directory, const std::string& transactional_id
   }
 }
 
-void write_abort_marker(net::client& client, const open_transaction& t) {
+namespace {
+
+void write_marker(net::client& client, const open_transaction& t, bool commits) {
   protocol::write_txn_markers_request request;
   auto& m = request.markers.emplace_back();
   m.producer_id = t.producer;
   m.producer_epoch = producer_epoch{static_cast<std::int16_t>(t.producer_epoch)};
   m.coordinator_epoch = std::max(t.coordinator_epoch, 0);
+  m.transaction_result = commits;
   auto& topic = m.topics.emplace_back();
   topic.name = t.topic;
   topic.partition_indexes = {t.partition};
@@ -237,5 +240,10 @@ void write_abort_marker(net::client& client, const open_transaction& t) {
     }
   }
 }
+
+}  // namespace
+
+void write_abort_marker(net::client& client, const open_transaction& t) { write_marker(client, t, false); }
+void write_commit_marker(net::client& client, const open_transaction& t) { write_marker(client, t, true); }
 
 }  // namespace jackdaw::admin

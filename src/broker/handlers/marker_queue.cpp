@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "jackdaw/base/assert.hpp"
-#include "partitions/transaction_outcome.hpp"
+#include "partitions/marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -21,7 +21,7 @@ void marker_queue::add(coordinator::marker_order order) {
   if (!open_.emplace(order.transactional_id, order.epoch).second) return;
   const auto partitions = std::exchange(order.partitions, {});
   const auto t = std::make_shared<transaction>(transaction{++last_number_, std::move(order), partitions.size()});
-  const bool is_listed = t->order.commit && t->order.version < coordinator::epoch_per_transaction && t->unwritten > 1;
+  const bool is_listed = t->order.version < coordinator::epoch_per_transaction;
   for (const auto& p : partitions) {
     const partition_key key{p.topic_id, p.partition};
     if (is_listed) add_marker_partition(t->listed, key);

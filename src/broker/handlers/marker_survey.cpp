@@ -142,11 +142,12 @@ task<> search_log(shard_state& owner, marker_search_item* item, marker_query que
     item->error = error_code::kafka_storage_error;
     co_return;
   }
-  if (const auto& marker = found->last) {
+  if (found->last) {
+    const auto marker = as_evidence(*found->last);
     // A leader change could still remove the marker.
-    if (marker->at >= high_watermark) item->error = error_code::offset_not_available;
-    if (marker->commits || marker->epoch != query.epoch || marker->timestamp >= query.since)
-      encode_found_marker(item->found, query.producer, *marker);
+    if (marker.at >= high_watermark) item->error = error_code::offset_not_available;
+    if (marker.commits || marker.epoch != query.epoch || marker.timestamp >= query.since)
+      encode_found_marker(item->found, query.producer, marker);
   }
   // The producer may have expired, so a marker of any time may be gone.
   if (!known && (found->last ? is_compacted : !found->is_whole_log))

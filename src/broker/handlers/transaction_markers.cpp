@@ -243,11 +243,12 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
 // Coordinators use the relay lane's client ID, or none.
 bool is_sent_by_operator(const request& r) { return !r.client_id().empty() && r.client_id() != relay_client_id; }
 
-void report_abort(const request& r, producer_id producer, std::string_view topic, partition_id partition) {
+void report_marker(const request& r, producer_id producer, bool commits, std::string_view topic,
+                   partition_id partition) {
   if (!is_sent_by_operator(r)) return;
-  events::event aborted(events::event_type::transaction_aborted);
-  aborted.with("topic", topic).with("partition", partition.value()).with("producer_id", producer.value());
-  r.home().report_event(aborted.with(origin_of(r)));
+  events::event written(commits ? events::event_type::transaction_committed : events::event_type::transaction_aborted);
+  written.with("topic", topic).with("partition", partition.value()).with("producer_id", producer.value());
+  r.home().report_event(written.with(origin_of(r)));
 }
 
 void answer_markers(request& r, const write_txn_markers_request& asked, const std::vector<marker_question>& filled) {
@@ -264,8 +265,8 @@ void answer_markers(request& r, const write_txn_markers_request& asked, const st
         auto& row = topic.partitions.emplace_back();
         row.partition_index = partition;
         row.error_code = at++->error;
-        if (row.error_code == error_code::none && !m.transaction_result)
-          report_abort(r, m.producer_id, t.name, partition);
+        if (row.error_code == error_code::none)
+          report_marker(r, m.producer_id, m.transaction_result, t.name, partition);
       }
     }
   }

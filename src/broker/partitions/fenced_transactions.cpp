@@ -18,8 +18,7 @@ constexpr duration fenced_backoff_max = std::chrono::seconds(5);
 constexpr duration undecided_warning_after = std::chrono::seconds(5);
 constexpr duration undecided_warning_interval = std::chrono::minutes(5);
 constexpr int survey_rest_factor = 10;
-constexpr std::int64_t node_clock_skew_max_ms = 600'000;
-constexpr std::string_view marker_is_gone = "a marker that would show its outcome was deleted or has a wrong timestamp";
+constexpr std::string_view outcome_is_unknown = "the remaining markers do not show its outcome";
 
 std::int64_t generation_of(producer_id first_unfenced) { return first_unfenced.value() / recovery_producer_id_step; }
 
@@ -66,6 +65,18 @@ timestamp_ms earliest_decision(const hosted_partition& p, const log::marker_hist
   const auto started = subtract_ms(earlier.started_at, timestamp_margin_ms(p));
   if (!earlier.last || !earlier.last->commits.has_value() || earlier.last->timestamp > now) return started;
   return std::max(started, subtract_ms(earlier.last->timestamp, node_clock_skew_max_ms));
+}
+
+// A commit repeats the list of the marker that decided it. An aborted transaction may have been hanging, so its marker
+// must say nothing about the producer's last one.
+std::vector<std::byte> list_for_outcome(const undecided_transaction& t,
+                                        std::span<const log::logged_marker* const> markers) {
+  for (const auto* m : markers) {
+    if (evidence_of(t, *m) == marker_evidence::committed) return m->partitions;
+  }
+  std::vector<std::byte> own;
+  add_marker_partition(own, t.partition);
+  return own;
 }
 
 }  // namespace
@@ -147,7 +158,7 @@ task<> fenced_transactions::complete_open() {
   for (auto& [key, t] : open_) {
     const auto* p = leader_of(key, t);
     if (p == nullptr || known->contains({t.producer.id, p->key()})) continue;
-    if (is_restored && !p->is_held) complete(*p, t.producer, false);
+    if (is_restored && !p->is_held) complete(*p, t.producer, false, {});
     if (is_restored || !t.facts) continue;
     queries.push_back({t.producer.id, t.producer.epoch, earliest_decision(*p, t.facts->earlier, shard_.now.wall)});
     due.emplace_back(key, &t);
@@ -168,22 +179,24 @@ task<> fenced_transactions::complete_open() {
     if (evidence < marker_evidence::aborted && !survey.unavailable.empty()) {
       warn(*p, *t, "its commit marker may be in " + survey.unavailable);
     } else if (evidence == marker_evidence::ambiguous) {
-      warn(*p, *t, marker_is_gone);
+      warn(*p, *t, outcome_is_unknown);
       // This can last until an operator acts, and each survey may read whole logs on all brokers.
       const auto rest = (shard_.now.steady - survey_started) * survey_rest_factor;
       backoff_ = std::max(backoff_, std::min<duration>(rest, undecided_warning_interval));
     } else {
-      complete(*p, t->producer, evidence == marker_evidence::committed);
+      complete(*p, t->producer, evidence == marker_evidence::committed, list_for_outcome(*t->facts, markers));
     }
   }
 }
 
-// After a recovery, the marker has the next epoch, which shows the outcome to the transaction's other partitions.
-void fenced_transactions::complete(const hosted_partition& p, const log::producer_description& producer, bool commits) {
+// After a recovery, the marker has the next epoch, which shows the outcome to the partitions in `listed`.
+void fenced_transactions::complete(const hosted_partition& p, const log::producer_description& producer, bool commits,
+                                   bytes_view listed) {
   auto epoch = producer.epoch;
   if (!is_after_restore(*shard_.image) && epoch.value() >= 0 && epoch.value() < INT16_MAX) ++epoch;
   auto job = std::make_unique<append_job>();
-  job->frame = marker_batch({producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits}, shard_.now.wall);
+  job->frame =
+      marker_batch({producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits, listed}, shard_.now.wall);
   auto& item = job->items.emplace_back();
   item.topic_id = p.topic_id;
   item.partition = p.name.partition;
@@ -214,9 +227,10 @@ void fenced_transactions::warn(const hosted_partition& p, open_transaction& t, s
                            : fmt::format("jackdaw txn abort --partition {}:{}", p.name.topic, partition);
   shard_.log(log_level::warning,
              fmt::format("Cannot complete a transaction from before a quorum recovery (partition={} producer_id={} "
-                         "first_offset={}): {}. It blocks read_committed consumers. To abort it here even if it is "
-                         "committed elsewhere, run: {}",
-                         log::directory_name(p.name), t.producer.id.value(), start, cause, command));
+                         "first_offset={}): {}. It blocks read_committed consumers. If it is committed in another "
+                         "partition, run: jackdaw txn commit --partition {}:{} --producer-id {}. Otherwise, run: {}",
+                         log::directory_name(p.name), t.producer.id.value(), start, cause, p.name.topic, partition,
+                         t.producer.id.value(), command));
 }
 
 // A recovered coordinator's state may be outdated. Its abort could end a later transaction that was committed, and with
@@ -249,7 +263,7 @@ bool fenced_transactions::intercepts(const hosted_partition& p, append_item& mar
   if (open == open_.end() || !open->second.facts) return retry();
   const auto evidence = evidence_of_commit(*open->second.facts, (*sent)->timestamp);
   if (evidence != marker_evidence::ambiguous) return evidence == marker_evidence::unrelated && skip();
-  warn(p, open->second, marker_is_gone, true);
+  warn(p, open->second, outcome_is_unknown, true);
   return retry();
 }
 

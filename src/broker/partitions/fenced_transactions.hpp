@@ -72,7 +72,7 @@ class fenced_transactions {
   task<> find_previous_markers();
   task<> complete_open();
   hosted_partition* leader_of(const transaction_key& key, const open_transaction& t) const;
-  void complete(const hosted_partition& p, const log::producer_description& producer, bool commits);
+  void complete(const hosted_partition& p, const log::producer_description& producer, bool commits, bytes_view listed);
   void warn(const hosted_partition& p, open_transaction& t, std::string_view cause, bool is_prepared = false);
 
   shard_context& shard_;

@@ -2,12 +2,18 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/endian.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+constexpr std::int32_t partitions_per_marker_entry = 32;
+constexpr std::size_t marker_entry_bytes = 8;
+constexpr std::size_t marker_entries_max = 32;
+// A leader's first marker has a longer range, because it may be the transaction's only marker after a recovery.
+constexpr std::size_t first_marker_entries_max = 1024;
 
 std::uint32_t marker_entry_key(const partition_key& partition) noexcept {
   std::array<std::byte, 20> bytes{};
@@ -15,6 +21,32 @@ std::uint32_t marker_entry_key(const partition_key& partition) noexcept {
   store_be(bytes.data() + 8, partition.topic_id.low);
   store_be(bytes.data() + 16, partition.partition.value() / partitions_per_marker_entry);
   return crc32c(bytes);
+}
+
+std::uint32_t entry_bit_of(const partition_key& p) noexcept {
+  return std::uint32_t{1} << (p.partition.value() % partitions_per_marker_entry);
+}
+
+}  // namespace
+
+// Partitions that are added in order share entries.
+void add_marker_partition(std::vector<std::byte>& encoded, const partition_key& partition) {
+  const auto key = marker_entry_key(partition);
+  if (encoded.empty() || load_be<std::uint32_t>(&encoded[encoded.size() - marker_entry_bytes]) != key) {
+    encoded.resize(encoded.size() + marker_entry_bytes);
+    store_be(&encoded[encoded.size() - marker_entry_bytes], key);
+  }
+  auto* bits = &encoded[encoded.size() - sizeof(std::uint32_t)];
+  store_be(bits, load_be<std::uint32_t>(bits) | entry_bit_of(partition));
+}
+
+bool marker_lists(bytes_view encoded, const partition_key& partition) noexcept {
+  const auto key = marker_entry_key(partition);
+  for (; encoded.size() >= marker_entry_bytes; encoded = encoded.subspan(marker_entry_bytes)) {
+    const auto bits = load_be<std::uint32_t>(encoded.data() + sizeof(key));
+    if (load_be<std::uint32_t>(encoded.data()) == key && (bits & entry_bit_of(partition)) != 0) return true;
+  }
+  return false;
 }
 
 marker_ranges::marker_ranges(bytes_view whole_list) {
@@ -29,8 +61,8 @@ marker_ranges::marker_ranges(bytes_view whole_list) {
 }
 
 bytes_view marker_ranges::of(const partition_key& partition) {
-  const bool is_partial = entries_.size() > marker_entries_max;
-  const auto count = std::min(entries_.size(), marker_entries_max);
+  const auto count = std::min(entries_.size(), encoded_.empty() ? first_marker_entries_max : marker_entries_max);
+  const bool is_partial = count < entries_.size();
   const auto own =
       is_partial ? std::ranges::lower_bound(entries_, marker_entry_key(partition), {}, &entry::key) : entries_.begin();
   const auto first = static_cast<std::size_t>(own - entries_.begin());
@@ -51,25 +83,6 @@ bool marker_covers(bytes_view encoded, const partition_key& partition) noexcept 
   const auto last = load_be<std::uint32_t>(&encoded[(count - 1) * marker_entry_bytes]);
   const auto key = marker_entry_key(partition);
   return first <= last ? first <= key && key <= last : first <= key || key <= last;
-}
-
-marker_evidence evidence_of_all(const undecided_transaction& t, std::span<const log::logged_marker* const> markers) {
-  // The markers of one commit share its timestamp, so one that covers this partition speaks for the others.
-  std::set<timestamp_ms> covered;
-  // A later commit shows that all markers of the earlier ones were written.
-  timestamp_ms newest{INT64_MIN};
-  const auto has_list = [&t](const log::logged_marker* m) { return m->epoch == t.epoch && !m->partitions.empty(); };
-  for (const auto* m : markers) {
-    if (!has_list(m)) continue;
-    if (marker_covers(m->partitions, t.partition)) covered.insert(m->timestamp);
-    if (m->timestamp <= t.latest_time) newest = std::max(newest, m->timestamp);
-  }
-  auto evidence = marker_evidence::unrelated;
-  for (const auto* m : markers) {
-    const bool is_explained = covered.contains(m->timestamp) || (has_list(m) && m->timestamp < newest);
-    if (marker_covers(m->partitions, t.partition) || !is_explained) evidence = std::max(evidence, evidence_of(t, *m));
-  }
-  return evidence;
 }
 
 }  // namespace jackdaw::broker

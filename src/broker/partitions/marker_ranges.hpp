@@ -1,24 +1,23 @@
-// Limits the partition list in a commit marker (transaction_outcome.hpp). With the whole list in every marker, a
-// commit's size would be quadratic in its number of topics. Each marker therefore has only a range of a long list.
-// The ranges overlap and form a ring, so if some markers are missing, a written one lists a partition that lacks its
-// own. That partition commits with the next epoch, which shows the outcome to all others. Pure.
+// The partition list in a marker of transaction protocol 1 (protocol::marker_partitions_header). With the whole list in
+// every marker, a commit's size would be quadratic in its number of topics. A marker therefore has only a range of a
+// long list, and the ranges overlap. docs/development/formats/log.md has the layout. Pure.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <vector>
 
-#include "transaction_outcome.hpp"
+#include "context/partition_key.hpp"
+#include "jackdaw/base/bytes.hpp"
 
 namespace jackdaw::broker {
 
-inline constexpr std::int32_t partitions_per_marker_entry = 32;
-inline constexpr std::size_t marker_entry_bytes = 8;
-inline constexpr std::size_t marker_entries_max = 32;
+void add_marker_partition(std::vector<std::byte>& encoded, const partition_key& partition);
+bool marker_lists(bytes_view encoded, const partition_key& partition) noexcept;
+// Whether the header value would list the partition if the transaction had included it.
+bool marker_covers(bytes_view encoded, const partition_key& partition) noexcept;
 
-std::uint32_t marker_entry_key(const partition_key& partition) noexcept;
-
+// Divides a transaction's list among the markers that one leader writes.
 class marker_ranges {
  public:
   explicit marker_ranges(bytes_view whole_list);
@@ -33,11 +32,5 @@ class marker_ranges {
   std::vector<entry> entries_;  // in ascending order of distinct keys
   std::vector<std::byte> encoded_;
 };
-
-// Whether the header value would list the partition if the transaction had included it.
-bool marker_covers(bytes_view encoded, const partition_key& partition) noexcept;
-
-// What all last markers of the transaction's producer show together.
-marker_evidence evidence_of_all(const undecided_transaction& t, std::span<const log::logged_marker* const> markers);
 
 }  // namespace jackdaw::broker

@@ -5,17 +5,15 @@
 // therefore its producer's last, and any marker of it is the producer's last marker in that partition.
 #pragma once
 
-#include <cstddef>
-#include <vector>
+#include <cstdint>
+#include <span>
 
 #include "context/partition_key.hpp"
 #include "jackdaw/log/marker_lookup.hpp"
 
 namespace jackdaw::broker {
 
-// The value of protocol::marker_partitions_header. docs/development/formats/forwarding.md has the layout.
-void add_marker_partition(std::vector<std::byte>& encoded, const partition_key& partition);
-bool marker_lists(bytes_view encoded, const partition_key& partition) noexcept;
+inline constexpr std::int64_t node_clock_skew_max_ms = 600'000;
 
 struct undecided_transaction {
   partition_key partition;
@@ -28,9 +26,14 @@ struct undecided_transaction {
 // In ascending order of precedence.
 enum class marker_evidence { unrelated, ambiguous, aborted, committed };
 
+// Hides the outcome of a protocol 1 commit that an operator or an earlier release wrote.
+log::logged_marker as_evidence(log::logged_marker marker);
+
 // What a marker of the transaction's producer shows.
 marker_evidence evidence_of(const undecided_transaction& t, const log::logged_marker& marker);
 // The same for a commit with the transaction's epoch that is known to include its partition.
 marker_evidence evidence_of_commit(const undecided_transaction& t, timestamp_ms decided_at);
+// What all last markers of the transaction's producer show together.
+marker_evidence evidence_of_all(const undecided_transaction& t, std::span<const log::logged_marker* const> markers);
 
 }  // namespace jackdaw::broker

@@ -73,6 +73,7 @@ void add_txn(command app, context& ctx) {
   add_txn_explain(noun, ctx);
   add_txn_hanging(noun, ctx);
   add_txn_abort(noun, ctx);
+  add_txn_commit(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -1,4 +1,4 @@
-// jackdaw txn find-hanging|abort
+// jackdaw txn find-hanging|abort|commit
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/transaction_diagnosis.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -77,6 +77,28 @@ void abort_txn(context& ctx, const abort_options& o) {
   for (const auto& id : o.ids) abort_of(ctx, directory, id);
 }
 
+// ---- commit
+
+struct commit_options {
+  std::vector<std::string> partitions;
+  std::int64_t producer = -1;
+};
+
+void commit_txn(context& ctx, const commit_options& o) {
+  auto& client = ctx.client();
+  auto open = open_transactions(client, parse_selection(o.partitions));
+  std::erase_if(open, [&o](const auto& t) { return t.producer != producer_id{o.producer}; });
+  const auto found = diagnose_transactions(client, open);
+  for (const auto& t : found) {
+    // After a recovery, a leader can be unable to match a prepared commit to its open transaction.
+    if (t.verdict == transaction_verdict::hanging || t.state == "PrepareCommit") continue;
+    throw usage("the transaction of producer " + std::to_string(o.producer) + " in " + t.open.topic + ':' +
+                std::to_string(t.open.partition.value()) + " is not hanging; see: jackdaw txn explain");
+  }
+  for (const auto& t : found) write_commit_marker(client, t.open);
+  ctx.note("transaction committed in " + counted(found.size(), "partition"));
+}
+
 }  // namespace
 
 void add_txn_hanging(command noun, context& ctx) {
@@ -98,6 +120,16 @@ void add_txn_abort(command noun, context& ctx) {
             .repeatable();
       },
       abort_txn);
+}
+
+void add_txn_commit(command noun, context& ctx) {
+  add_verb<commit_options>(
+      noun, ctx, "commit", "Commit a hanging transaction that is committed in its other partitions",
+      [](command verb, commit_options& o) {
+        verb.add_option("-p,--partition", o.partitions, "Commit it on: topic or topic:0,2-4").repeatable().required();
+        verb.add_option("--producer-id", o.producer, "The transaction's producer ID").required();
+      },
+      commit_txn);
 }
 
 }  // namespace jackdaw::cli

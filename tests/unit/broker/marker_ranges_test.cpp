@@ -7,6 +7,7 @@
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "jackdaw/protocol/transaction_marker.hpp"
+#include "partitions/transaction_outcome.hpp"
 #include "transaction_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -16,7 +17,7 @@ using broker::marker_evidence;
 
 class marker_lists_of_many_topics : public transactions {
  protected:
-  static constexpr std::uint64_t topics = 200;
+  static constexpr std::uint64_t topics = 1'100;
 
   static broker::partition_key key(std::uint64_t topic) { return {{1, topic}, partition_id{0}}; }
   static std::vector<std::byte> whole_list() {
@@ -24,8 +25,13 @@ class marker_lists_of_many_topics : public transactions {
     for (std::uint64_t topic = 0; topic < topics; ++topic) broker::add_marker_partition(list, key(topic));
     return list;
   }
-  // The partition has an open transaction, and the topics below `written` have the marker of a later commit.
-  static marker_evidence evidence(std::uint64_t topic, std::uint64_t written) {
+  static broker::undecided_transaction open_in(std::uint64_t topic) {
+    log::logged_marker previous{producer_epoch{5}, timestamp_ms{100}, true};
+    broker::add_marker_partition(previous.partitions, key(topic));
+    return {key(topic), producer_epoch{5}, {previous}};
+  }
+  // A range of topics has open transactions, and the topics below `written` have the marker of a later commit.
+  static std::set<marker_evidence> evidence(std::uint64_t first, std::uint64_t last, std::uint64_t written) {
     broker::marker_ranges ranges(whole_list());
     std::vector<log::logged_marker> markers(written, {producer_epoch{5}, timestamp_ms{200}, true});
     std::vector<const log::logged_marker*> found;
@@ -34,8 +40,9 @@ class marker_lists_of_many_topics : public transactions {
       m.partitions.assign(range.begin(), range.end());
       found.push_back(&m);
     }
-    const log::logged_marker previous{producer_epoch{5}, timestamp_ms{100}, true};
-    return broker::evidence_of_all({key(topic), producer_epoch{5}, {previous}}, found);
+    std::set<marker_evidence> seen;
+    for (auto topic = first; topic < last; ++topic) seen.insert(broker::evidence_of_all(open_in(topic), found));
+    return seen;
   }
   std::vector<error_code> survey(std::int64_t first_unfenced, std::size_t queries, std::size_t repeats) {
     std::vector<std::byte> field(8 + 18 * queries);
@@ -53,15 +60,14 @@ class marker_lists_of_many_topics : public transactions {
 
 TEST_F(marker_lists_of_many_topics, commit_some_partition_of_a_partly_written_commit_and_abort_none) {
   for (const std::uint64_t written : {std::uint64_t{1}, topics / 2, topics - 1}) {
-    std::set<marker_evidence> seen;
-    for (auto topic = written; topic < topics; ++topic) seen.insert(evidence(topic, written));
+    auto seen = evidence(written, topics, written);
     seen.erase(marker_evidence::ambiguous);
     EXPECT_EQ(seen, std::set{marker_evidence::committed}) << written;
   }
 }
 
 TEST_F(marker_lists_of_many_topics, show_that_other_partitions_were_not_in_a_completed_commit) {
-  for (auto topic = topics; topic < 2 * topics; ++topic) EXPECT_EQ(evidence(topic, topics), marker_evidence::unrelated);
+  EXPECT_EQ(evidence(topics, 2 * topics, topics), std::set{marker_evidence::unrelated});
 }
 
 TEST_F(marker_lists_of_many_topics, are_irrelevant_after_a_later_commit) {
@@ -70,10 +76,9 @@ TEST_F(marker_lists_of_many_topics, are_irrelevant_after_a_later_commit) {
   const log::logged_marker earlier{producer_epoch{5}, timestamp_ms{200}, true, {range.begin(), range.end()}};
   log::logged_marker later{producer_epoch{5}, timestamp_ms{300}, true};
   broker::add_marker_partition(later.partitions, key(1));
-  const log::logged_marker previous{producer_epoch{5}, timestamp_ms{100}, true};
   const std::vector<const log::logged_marker*> found{&earlier, &later};
   for (auto topic = topics; topic < 2 * topics; ++topic)
-    EXPECT_EQ(broker::evidence_of_all({key(topic), producer_epoch{5}, {previous}}, found), marker_evidence::unrelated);
+    EXPECT_EQ(broker::evidence_of_all(open_in(topic), found), marker_evidence::unrelated);
 }
 
 TEST_F(marker_lists_of_many_topics, are_stored_in_part) {
@@ -84,13 +89,16 @@ TEST_F(marker_lists_of_many_topics, are_stored_in_part) {
   m.producer_epoch = producer_epoch{0};
   m.transaction_result = true;
   m.topics.emplace_back().name = "t";
-  m.topics.back().partition_indexes = {partition_id{0}};
+  m.topics.back().partition_indexes = {partition_id{0}, partition_id{0}};
   m.unknown_tags.add({10'001, list});
   b.call<protocol::write_txn_markers_response>(2, request);
-  const auto response = b.call<protocol::fetch_response>(fetch_version, fetch_request("t", 0, 0));
-  const auto stored =
-      log::read_marker(protocol::batch_view(response.responses.at(0).partitions.at(0).records->bytes()));
-  EXPECT_EQ(stored.value().value().partitions.size(), 257U);
+  const auto stored_bytes = [this](std::int64_t at) {
+    const auto response = b.call<protocol::fetch_response>(fetch_version, fetch_request("t", 0, at));
+    const protocol::batch_view batch(response.responses.at(0).partitions.at(0).records->bytes());
+    return log::read_marker(batch).value().value().partitions.size();
+  };
+  EXPECT_EQ(stored_bytes(0), 8193U);
+  EXPECT_EQ(stored_bytes(1), 257U);
 }
 
 // Later releases must read these bytes in the same way.

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "partitions/marker_ranges.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -20,7 +22,7 @@ class transaction_outcome : public ::testing::Test {
     return m;
   }
 
-  undecided_transaction open{key(0), producer_epoch{5}, {marker(5, 100, true)}};
+  undecided_transaction open{key(0), producer_epoch{5}, {marker(5, 100, true, {0})}};
 };
 
 TEST_F(transaction_outcome, a_marker_lists_32_partitions_in_8_bytes) {
@@ -55,8 +57,9 @@ TEST_F(transaction_outcome, missing_markers_and_wrong_clocks_decide_nothing) {
   EXPECT_EQ(evidence_of(open, marker(5, 101, std::nullopt)), ambiguous);
   EXPECT_EQ(evidence_of(open, marker(5, 100, std::nullopt)), unrelated);
   auto tiered = open;
-  tiered.earlier.last->commits.reset();
-  EXPECT_EQ(evidence_of(tiered, commit), committed);
+  tiered.earlier.last = marker(5, 100, std::nullopt);
+  EXPECT_EQ(evidence_of(tiered, commit), ambiguous);
+  EXPECT_EQ(evidence_of(tiered, marker(5, 101 + node_clock_skew_max_ms, true, {0, 1})), committed);
   EXPECT_EQ(evidence_of(tiered, marker(5, 100, true, {0, 1})), unrelated);
   EXPECT_EQ(evidence_of(tiered, marker(5, 99, true, {0, 1})), ambiguous);
   auto compacted = open;
@@ -66,6 +69,32 @@ TEST_F(transaction_outcome, missing_markers_and_wrong_clocks_decide_nothing) {
   EXPECT_EQ(evidence_of(open, marker(5, 50, true, {0, 1})), ambiguous);
   open.earlier = {};
   EXPECT_EQ(evidence_of(open, commit), ambiguous);
+}
+
+TEST_F(transaction_outcome, a_protocol_1_commit_without_a_list_decides_nothing) {
+  EXPECT_EQ(evidence_of(open, as_evidence(marker(5, 101, true))), ambiguous);
+  EXPECT_EQ(evidence_of(open, as_evidence(marker(5, 99, true))), ambiguous) << "another leader's clock";
+  EXPECT_EQ(evidence_of(open, as_evidence(marker(6, 101, true))), ambiguous) << "the next producer's transaction";
+  EXPECT_EQ(evidence_of(open, as_evidence(marker(5, 99 - node_clock_skew_max_ms, true))), unrelated);
+  EXPECT_EQ(evidence_of(open, as_evidence(marker(5, 101, true, {0}))), committed);
+  auto protocol_2 = marker(6, 101, true);
+  protocol_2.raises_epoch = true;
+  EXPECT_EQ(evidence_of(open, as_evidence(protocol_2)), committed);
+}
+
+TEST_F(transaction_outcome, a_previous_marker_without_a_list_may_have_another_clocks_time) {
+  open.earlier = {marker(5, 100, true)};
+  EXPECT_EQ(evidence_of_commit(open, timestamp_ms{101}), ambiguous);
+  EXPECT_EQ(evidence_of_commit(open, timestamp_ms{99}), ambiguous);
+  EXPECT_EQ(evidence_of_commit(open, timestamp_ms{101 + node_clock_skew_max_ms}), committed);
+}
+
+TEST_F(transaction_outcome, a_later_transaction_does_not_decide_a_hanging_one) {
+  EXPECT_EQ(evidence_of(open, marker(6, 200, true, {1})), unrelated);
+  EXPECT_EQ(evidence_of(open, marker(6, 200, false, {1})), unrelated);
+  auto range = marker(6, 200, true, {1000});
+  range.partitions.emplace_back();
+  EXPECT_EQ(evidence_of(open, range), ambiguous);
 }
 
 }  // namespace

@@ -49,6 +49,19 @@ TEST_F(marker_lookups, return_the_last_marker_as_it_was_sent) {
   EXPECT_EQ(previous().last.value().timestamp, timestamp_ms{2001});
 }
 
+TEST_F(marker_lookups, report_whether_the_last_marker_raised_the_epoch) {
+  const auto expired = [this] { return find_last_marker(*log, producer_id{7}, timestamp_ms{0})(disk).value().last; };
+  write();
+  commit(2000);
+  EXPECT_FALSE(last().raises_epoch);
+  EXPECT_FALSE(expired().value().raises_epoch);
+  write();
+  const protocol::marker_fields fields{producer_id{7}, producer_epoch{1}, 0, true};
+  ASSERT_TRUE(append(protocol::encode_marker(fields, timestamp_ms{2001}), append_origin::coordinator).ok());
+  EXPECT_TRUE(last().raises_epoch);
+  EXPECT_TRUE(expired().value().raises_epoch);
+}
+
 TEST_F(marker_lookups, find_nothing_in_a_log_that_was_never_written) {
   const auto found = find_last_marker(*log, producer_id{7}, timestamp_ms{0})(disk).value();
   EXPECT_FALSE(found.last);
