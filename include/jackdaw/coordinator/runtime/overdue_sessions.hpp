@@ -6,7 +6,7 @@
 // The caller must not acknowledge a request of a group before its awaited_report() is committed. Otherwise the next
 // coordinator could expire a member by a deadline that its last heartbeat had replaced.
 //
-// A core: the time comes in. Exists only while this node is the coordinator.
+// Pure: the caller supplies the time. Exists only while this node is the coordinator.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ class overdue_sessions {
  public:
   static constexpr duration scan_interval = std::chrono::milliseconds(250);
 
-  // Shortens the inherited sessions in `groups`, which was just created and outlives this.
+  // Shortens the inherited sessions in `groups`, which was just created and outlives this object.
   overdue_sessions(group_runtime& groups, const inherited_sessions& inherited, raft_term term, time_point now);
 
   // Examines the next slice of the groups. Call it once per scan_interval.
@@ -36,7 +36,7 @@ class overdue_sessions {
   // The number of the uncommitted report that withdraws a deadline of this group, or 0. Reports count from 1.
   std::uint64_t awaited_report(std::string_view group) const;
 
-  // Nothing if none is due, or if one is in flight.
+  // Returns nothing if no report is due, or if a report is in flight.
   std::optional<session_report> due_report(time_point now) const;
   // The log accepted the result of due_report(now).
   void report_proposed(time_point now);

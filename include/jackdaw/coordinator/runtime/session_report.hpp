@@ -20,7 +20,7 @@ using member_key = std::pair<std::string, std::string>;  // group ID and member 
 // Times are measured from the controller's takeover.
 struct session_report {
   duration elapsed{};
-  // When each session expires. Nothing: the member is no longer overdue. Members that are omitted have not changed.
+  // When each session expires, or no time if the member is no longer overdue. Omitted members have not changed.
   std::map<member_key, std::optional<duration>> changes;
 
   bool operator==(const session_report&) const = default;
@@ -36,7 +36,7 @@ struct inherited_sessions {
   duration previous_tenure = duration::max();  // as far as this node saw it
 };
 
-// A core: committed entries and the time come in. Not stored, since a missing member only gets a full session.
+// Pure: the caller supplies committed entries and the time. Not stored: a missing member only gets a full session.
 class session_replica {
  public:
   // Must be shorter than the time after which brokers answer heartbeats themselves, which no report reflects.
