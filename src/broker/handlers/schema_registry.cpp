@@ -1,5 +1,6 @@
 // Calls of the schema registry's REST interface, which the HTTP server hands to this broker: rights, and the way to
 // shard 0.
+#include <algorithm>
 #include <optional>
 
 #include "entry/request_checks.hpp"
@@ -26,6 +27,13 @@ registry::rest_call call_of(const call_schema_registry_request& asked) {
   for (const auto& p : asked.query) call.query.emplace_back(p.name, p.value);
   call.body = as_text(asked.body);
   return call;
+}
+
+// A principal's writes to different subjects are usually from different clients, and must not reject each other.
+void fence_by_subject(request& r, const registry::rest_call& call) {
+  const auto precedes_subject = [](const std::string& s) { return s == "subjects" || s == "config" || s == "mode"; };
+  const auto found = std::ranges::find_if(call.segments, precedes_subject);
+  if (call.segments.end() - found > 1) fence_by(r, fence_rule::shared, fence_key_of(r, "subject", *std::next(found)));
 }
 
 acl_operation operation_on(resource_type on, needed_right right) noexcept {
@@ -91,6 +99,7 @@ task<> handle_schema_registry(request_ptr r) {
   auto may = check_for(*r, refused);
   auto& shard = r->home();
   auto call = call_of(asked);
+  if (registry::may_change(call)) fence_by_subject(*r, call);
   // An active controller answers other calls like any broker, by the state that it knows: another controller may have
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);

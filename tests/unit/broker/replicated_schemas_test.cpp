@@ -109,13 +109,15 @@ TEST_P(replicated_schemas, stay_deleted_when_a_registration_arrives_after_its_re
   const auto other = others().back();
   cluster.cut_off(isolated);
   const auto late = send(isolated, registration("a", "string"));
+  const auto unrelated = send(isolated, registration("b", "string"));
   cluster.run_for(std::chrono::seconds(1));
   ASSERT_EQ(call(other, registration("a", "string")).status, 200);
   ASSERT_EQ(call(other, deletion({"subjects", "a"})).status, 200);
   cluster.cut_off(isolated, false);
-  ASSERT_TRUE(cluster.run_until([&] { return late->has_value(); }));
+  ASSERT_TRUE(cluster.run_until([&] { return late->has_value() && unrelated->has_value(); }));
   EXPECT_EQ((*late)->error, error_code::not_controller);
-  EXPECT_EQ(call(other, look({"subjects"})).body, "[]");
+  EXPECT_EQ((*unrelated)->status, 200);
+  EXPECT_EQ(call(isolated, look({"subjects"})).body, R"(["b"])");
 }
 
 // Who is cut off may believe for a while that it leads. It tells nobody that something is there which another leader
