@@ -108,8 +108,13 @@ class RecoveredTransactions(RecoveryCase):
         old, hanging = Transactor(self.cluster, 'old'), Transactor(self.cluster, 'hanging')
         old.write('debits', 1, b'old')
         old.write('credits', 2, b'old')
-        self.assertIn('is not hanging', jackdaw(*self.options, 'txn', 'commit', '-p', 'credits', '--producer-id', old.id).stderr)
+        self.assertIn('is not from before', jackdaw(*self.options, 'txn', 'commit', '-p', 'credits', '--producer-id', old.id).stderr)
         old.write_commit_marker('debits', 1)
+        # The marker of its previous transaction could also be of this one.
+        undecided = Transactor(self.cluster, 'undecided')
+        undecided.write('debits', 1, b'earlier')
+        undecided.write_commit_marker('debits', 1)
+        undecided.write('credits', 2, b'undecided')
         # A replica without the abort marker takes over, as in an unclean leader election.
         hanging.write('fees', 3, b'hanging')
         segment = self.brokers[3].data / 'fees-0' / f'{0:020}.log'
@@ -122,7 +127,7 @@ class RecoveredTransactions(RecoveryCase):
         self.brokers[3].launch()
         successor.write('debits', 1, b'successor')
         self.assertEqual(successor.commit(), 0)
-        self.assertEqual(self.committed('debits', 2), ['old', 'successor'])
+        self.assertEqual(self.committed('debits', 3), ['old', 'earlier', 'successor'])
         self.wait_for_replication(NODES)
         for controller in self.controllers.values():
             wipe(controller)
@@ -134,11 +139,28 @@ class RecoveredTransactions(RecoveryCase):
         for topic in 'credits', 'fees':
             self.write(topic, [b'next'])
         self.assertEqual(self.committed('fees', 1), ['next'])
-        command = f'txn commit --partition credits:0 --producer-id {old.id}'
-        self.brokers[2].said(f'Cannot complete a transaction .* do not show its outcome.* jackdaw {command}')
-        self.cli(*command.split())
+        for outcome, producer in ('abort', undecided), ('commit', old):
+            command = f'txn {outcome} --partition credits:0 --producer-id {producer.id}'
+            self.brokers[2].said(f'Cannot complete a transaction .* do not show its outcome.* jackdaw {command}')
+            self.cli(*command.split())
+        self.assertEqual(jackdaw(*self.options, *command.split()).returncode, 4)
         self.assertEqual(self.committed('credits', 2), ['old', 'next'])
         self.brokers[2].said('Transaction committed by an administrator')
+
+    def test_hidden_live_transaction_is_not_treated_as_hanging(self):
+        self.start(APART, ['authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+                           'allow.everyone.if.no.acl.found=true'])
+        self.create('debits', (2,))
+        live = Transactor(self.cluster, 'live')
+        live.write('debits', 2, b'live')
+        acl = 'bob', 'write', '--transactional-id', 'live'
+        self.cli('acl', 'add', *acl)
+        eventually(lambda: self.assertNotIn('live', self.cli('txn', 'list')))
+        for options in ('--producer-id', live.id), ():
+            self.assertIn('requires DESCRIBE', jackdaw(*self.options, 'txn', 'abort', '-p', 'debits', *options).stderr)
+        self.cli('acl', 'remove', *acl)
+        eventually(lambda: self.assertEqual(live.commit(), 0))
+        self.assertEqual(self.committed('debits', 1), ['live'])
 
     def test_later_transaction_survives_a_leader_change_after_the_first_link(self):
         self.start(APART)

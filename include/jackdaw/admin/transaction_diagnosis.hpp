@@ -29,7 +29,7 @@ std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, co
 std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
 
 // Coordinators hide the transactional IDs that the caller may not describe, so their transactions appear to hang. This
-// tests for a wildcard permission. It cannot detect ACLs that hide individual IDs.
+// tests for a wildcard permission, and for every ID and prefix in the ACLs that the caller may describe.
 bool may_describe_all_transactions(coordinators& directory);
 
 }  // namespace jackdaw::admin

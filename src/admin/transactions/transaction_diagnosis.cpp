@@ -1,6 +1,10 @@
 #include "jackdaw/admin/transaction_diagnosis.hpp"
 
+#include <algorithm>
 #include <tuple>
+
+#include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/protocol/messages/describe_transactions.hpp"
 
 namespace jackdaw::admin {
 
@@ -45,6 +49,19 @@ void recheck_hanging(net::client& client, std::vector<diagnosed_transaction>& al
   }
 }
 
+// One ID for each ACL resource. None if the caller may not describe ACLs, in which case it cannot write markers either.
+std::set<std::string> ids_with_acls(net::client& client) {
+  const auto acls = attempt([&] { return fetch_acls(client, {.type = metadata::resource_type::transactional_id}); });
+  if (!acls) {
+    using enum protocol::error_code;
+    if (acls.error().code == security_disabled || acls.error().code == cluster_authorization_failed) return {};
+    throw failure(acls.error());
+  }
+  std::set<std::string> ids;
+  for (const auto& e : *acls) ids.insert(e.pattern == metadata::pattern_type::prefixed ? e.name + '*' : e.name);
+  return ids;
+}
+
 }  // namespace
 
 std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, const std::vector<open_transaction>& open,
@@ -78,7 +95,16 @@ std::vector<open_transaction> hanging(net::client& client, const std::vector<ope
 
 bool may_describe_all_transactions(coordinators& directory) {
   const auto probe = attempt([&] { return describe_transaction(directory, "*"); });
-  return probe.has_value() || probe.error().status == failure_kind::not_found;
+  if (!probe && probe.error().status != failure_kind::not_found) return false;
+  const auto ids = ids_with_acls(directory.client());
+  if (ids.empty()) return true;
+  protocol::describe_transactions_request request;
+  request.transactional_ids.assign(ids.begin(), ids.end());
+  // Any broker will do, because authorization precedes the check for the coordinator.
+  const auto response = need(directory.client().call<protocol::describe_transactions_response>(request));
+  return std::ranges::none_of(response.body.transaction_states, [](const auto& t) {
+    return t.error_code == protocol::error_code::transactional_id_authorization_failed;
+  });
 }
 
 }  // namespace jackdaw::admin

@@ -218,19 +218,17 @@ void fenced_transactions::warn(const hosted_partition& p, open_transaction& t, s
                                bool is_prepared) {
   if (shard_.now.steady < t.warn_at) return;
   t.warn_at = shard_.now.steady + undecided_warning_interval;
-  const auto partition = p.name.partition.value();
-  const auto start = t.producer.transaction_start.value();
-  // `txn abort` skips a transaction that the coordinator still has.
-  const auto command = is_prepared
-                           ? fmt::format("kafka-transactions.sh abort --topic {} --partition {} --start-offset {}",
-                                         p.name.topic, partition, start)
-                           : fmt::format("jackdaw txn abort --partition {}:{}", p.name.topic, partition);
-  shard_.log(log_level::warning,
-             fmt::format("Cannot complete a transaction from before a quorum recovery (partition={} producer_id={} "
-                         "first_offset={}): {}. It blocks read_committed consumers. If it is committed in another "
-                         "partition, run: jackdaw txn commit --partition {}:{} --producer-id {}. Otherwise, run: {}",
-                         log::directory_name(p.name), t.producer.id.value(), start, cause, p.name.topic, partition,
-                         t.producer.id.value(), command));
+  const std::string_view hint =
+      is_prepared ? " The coordinator has committed it, unless it began after the last recovered metadata." : "";
+  const auto options =
+      fmt::format("--partition {}:{} --producer-id {}", p.name.topic, p.name.partition.value(), t.producer.id.value());
+  shard_.log(
+      log_level::warning,
+      fmt::format("Cannot complete a transaction from before a quorum recovery (partition={} producer_id={} "
+                  "first_offset={}): {}. It blocks read_committed consumers.{} If it was committed, run: jackdaw "
+                  "txn commit {}. Otherwise, run: jackdaw txn abort {}",
+                  log::directory_name(p.name), t.producer.id.value(), t.producer.transaction_start.value(), cause, hint,
+                  options, options));
 }
 
 // A recovered coordinator's state may be outdated. Its abort could end a later transaction that was committed, and with

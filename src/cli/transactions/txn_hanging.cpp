@@ -1,7 +1,11 @@
 // jackdaw txn find-hanging|abort|commit
+#include <algorithm>
+
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/transaction_diagnosis.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
 #include "kit/terminal.hpp"
 #include "txn.hpp"
 
@@ -39,12 +43,83 @@ void find_hanging(context& ctx, const hanging_options& o) {
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
-// ---- abort
+// ---- abort and commit
+
+std::string partition_name(const open_transaction& t) { return t.topic + ':' + std::to_string(t.partition.value()); }
 
 struct abort_options {
   std::vector<std::string> ids;
   std::vector<std::string> partitions;
+  std::optional<std::int64_t> producer;
 };
+
+struct commit_options {
+  std::vector<std::string> partitions;
+  std::int64_t producer = -1;
+};
+
+// A live transaction appears to hang if the caller may not describe its transactional ID.
+std::vector<diagnosed_transaction> diagnose_for_markers(net::client& client,
+                                                        const std::vector<open_transaction>& open) {
+  auto found = diagnose_transactions(client, open);
+  const auto is_unknown = [](const auto& t) {
+    return t.verdict == transaction_verdict::hanging && !t.transactional_id;
+  };
+  coordinators directory(client, coordinators::coordinated::transactions);
+  if (std::ranges::any_of(found, is_unknown) && !may_describe_all_transactions(directory))
+    throw failure(failure_kind::failed,
+                  "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs");
+  return found;
+}
+
+// A recovery raises all leader epochs and fences all producers, so no client can still complete such a transaction.
+bool began_before_recovery(net::client& client, const open_transaction& t) {
+  const auto* known = client.metadata().partition(t.topic, t.partition);
+  if (known == nullptr || recovery_generation(known->epoch) == 0) return false;
+  protocol::offset_for_leader_epoch_request request;
+  request.replica_id = broker_id{-1};
+  request.topics.emplace_back().topic = t.topic;
+  auto& entry = request.topics.back().partitions.emplace_back();
+  entry.partition = t.partition;
+  entry.leader_epoch =
+      leader_epoch{static_cast<std::int32_t>(recovery_generation(known->epoch) * recovery_epoch_step - 1)};
+  const auto response = need(client.call<protocol::offset_for_leader_epoch_response>(request, known->leader));
+  for (const auto& topic : response.body.topics) {
+    for (const auto& p : topic.partitions) {
+      if (p.error_code != protocol::error_code::none) throw refused(partition_name(t), p.error_code);
+      if (t.start < p.end_offset) return true;
+    }
+  }
+  return false;
+}
+
+void complete_for_producer(context& ctx, const std::vector<std::string>& partitions, producer_id producer,
+                           bool commits) {
+  auto& client = ctx.client();
+  auto open = open_transactions(client, parse_selection(partitions));
+  std::erase_if(open, [producer](const auto& t) { return t.producer != producer; });
+  const auto name = "producer " + std::to_string(producer.value());
+  if (open.empty())
+    throw failure(failure_kind::not_found,
+                  name + " has no open transaction in these partitions; see: jackdaw txn explain");
+  for (const auto& t : open) {
+    if (began_before_recovery(client, t)) continue;
+    if (!commits && diagnose_for_markers(client, {t}).front().verdict == transaction_verdict::hanging) continue;
+    const std::string_view cause = commits ? " is not from before a quorum recovery" : " is not hanging";
+    throw failure(failure_kind::failed, "the transaction of " + name + " in " + partition_name(t) + std::string(cause) +
+                                            "; see: jackdaw txn explain");
+  }
+  table rows({{"partition"}, {"start_offset"}, {"outcome"}});
+  for (const auto& t : open) {
+    (commits ? write_commit_marker : write_abort_marker)(client, t);
+    rows.add({partition_name(t), t.start.value(), std::string(commits ? "committed" : "aborted")});
+  }
+  ctx.print(rows);
+}
+
+void commit_txn(context& ctx, const commit_options& o) {
+  complete_for_producer(ctx, o.partitions, producer_id{o.producer}, true);
+}
 
 void abort_of(context& ctx, coordinators& directory, const std::string& id) {
   auto now = describe_transaction(directory, id);
@@ -59,8 +134,9 @@ void abort_of(context& ctx, coordinators& directory, const std::string& id) {
 void abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
   auto selection = parse_selection(partitions);
   auto open = open_transactions(client, selection);
-  auto left = hanging(client, open);
-  for (const auto& t : left) write_abort_marker(client, t);
+  auto left = diagnose_for_markers(client, open);
+  std::erase_if(left, [](const auto& t) { return t.verdict != transaction_verdict::hanging; });
+  for (const auto& t : left) write_abort_marker(client, t.open);
   if (left.size() < open.size()) {
     ctx.note("skipped " + counted(open.size() - left.size(), "transaction") +
              " still tracked by a coordinator; abort by transactional ID instead; see: jackdaw txn explain");
@@ -71,32 +147,12 @@ void abort_in(context& ctx, net::client& client, const std::vector<std::string>&
 void abort_txn(context& ctx, const abort_options& o) {
   if (o.ids.empty() == o.partitions.empty())
     throw usage("specify either transactional IDs, or --partition for hanging transactions");
+  if (o.producer && o.partitions.empty()) throw usage("--producer-id requires --partition");
+  if (o.producer) return complete_for_producer(ctx, o.partitions, producer_id{*o.producer}, false);
   auto& client = ctx.client();
   if (!o.partitions.empty()) return abort_in(ctx, client, o.partitions);
   coordinators directory(client, coordinators::coordinated::transactions);
   for (const auto& id : o.ids) abort_of(ctx, directory, id);
-}
-
-// ---- commit
-
-struct commit_options {
-  std::vector<std::string> partitions;
-  std::int64_t producer = -1;
-};
-
-void commit_txn(context& ctx, const commit_options& o) {
-  auto& client = ctx.client();
-  auto open = open_transactions(client, parse_selection(o.partitions));
-  std::erase_if(open, [&o](const auto& t) { return t.producer != producer_id{o.producer}; });
-  const auto found = diagnose_transactions(client, open);
-  for (const auto& t : found) {
-    // After a recovery, a leader can be unable to match a prepared commit to its open transaction.
-    if (t.verdict == transaction_verdict::hanging || t.state == "PrepareCommit") continue;
-    throw usage("the transaction of producer " + std::to_string(o.producer) + " in " + t.open.topic + ':' +
-                std::to_string(t.open.partition.value()) + " is not hanging; see: jackdaw txn explain");
-  }
-  for (const auto& t : found) write_commit_marker(client, t.open);
-  ctx.note("transaction committed in " + counted(found.size(), "partition"));
 }
 
 }  // namespace
@@ -118,13 +174,14 @@ void add_txn_abort(command noun, context& ctx) {
         verb.add_option("ids", o.ids, "Transactional IDs; their producers are fenced");
         verb.add_option("-p,--partition", o.partitions, "Abort hanging transactions on: topic or topic:0,2-4")
             .repeatable();
+        verb.add_option("--producer-id", o.producer, "With --partition: abort only this producer's transaction");
       },
       abort_txn);
 }
 
 void add_txn_commit(command noun, context& ctx) {
   add_verb<commit_options>(
-      noun, ctx, "commit", "Commit a hanging transaction that is committed in its other partitions",
+      noun, ctx, "commit", "Commit a transaction whose outcome a quorum recovery could not determine",
       [](command verb, commit_options& o) {
         verb.add_option("-p,--partition", o.partitions, "Commit it on: topic or topic:0,2-4").repeatable().required();
         verb.add_option("--producer-id", o.producer, "The transaction's producer ID").required();
