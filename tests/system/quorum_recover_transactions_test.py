@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Transactions stay atomic when `jackdaw quorum recover` loses metadata."""
+import struct
 import time
 import unittest
 
+import kafka
 from broker import Broker
 from raw_transactor import Transactor
 from recovery_case import RecoveryCase, eventually, jackdaw, move_metadata_log_aside, wipe
@@ -108,7 +110,7 @@ class RecoveredTransactions(RecoveryCase):
         old, hanging = Transactor(self.cluster, 'old'), Transactor(self.cluster, 'hanging')
         old.write('debits', 1, b'old')
         old.write('credits', 2, b'old')
-        self.assertIn('is not from before', jackdaw(*self.options, 'txn', 'commit', '-p', 'credits', '--producer-id', old.id).stderr)
+        self.assertIn('is not hanging', jackdaw(*self.options, 'txn', 'commit', '-p', 'credits', '--producer-id', old.id).stderr)
         old.write_commit_marker('debits', 1)
         # The marker of its previous transaction could also be of this one.
         undecided = Transactor(self.cluster, 'undecided')
@@ -147,6 +149,18 @@ class RecoveredTransactions(RecoveryCase):
         self.assertEqual(self.committed('credits', 2), ['old', 'next'])
         self.brokers[2].said('Transaction committed by an administrator')
 
+        # A live transaction whose first record is deleted starts below all leader epochs.
+        live = Transactor(self.cluster, 'live')
+        for value in b'deleted', b'live':
+            live.write('fees', 3, value)
+        with self.leader('fees') as client:
+            last = client.list_offset('fees', 0) - 1
+            client.call(21, 1, kafka.array([kafka.string('fees') + kafka.array([struct.pack('>iq', 0, last)])]) + struct.pack('>i', 30_000))
+            self.assertEqual(client.list_offset('fees', 0, -2), last)
+        self.assertIn('is not hanging', jackdaw(*self.options, 'txn', 'abort', '-p', 'fees', '--producer-id', live.id).stderr)
+        self.assertEqual(live.commit(), 0)
+        self.assertEqual(self.committed('fees', 1), ['live'])
+
     def test_hidden_live_transaction_is_not_treated_as_hanging(self):
         self.start(APART, ['authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
                            'allow.everyone.if.no.acl.found=true'])
@@ -181,6 +195,7 @@ class RecoveredTransactions(RecoveryCase):
         self.brokers[1].launch()
         self.write('debits', [b'next'])
         time.sleep(1)  # The leader would abort it after 200 ms.
+        self.assertIn('is not hanging', jackdaw(*self.options, 'txn', 'abort', '-p', 'debits', '--producer-id', producer.id).stderr)
         self.assertEqual(producer.commit(), 0)
         self.assertEqual(self.cli('consume', 'debits', '--committed', '--from', 'beginning', '--count', 1, '--format', '%v'), 'debit')
 

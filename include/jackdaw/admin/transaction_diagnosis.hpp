@@ -29,7 +29,9 @@ std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, co
 std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
 
 // Coordinators hide the transactional IDs that the caller may not describe, so their transactions appear to hang. This
-// tests for a wildcard permission, and for every ID and prefix in the ACLs that the caller may describe.
+// tests for a wildcard permission. It cannot detect ACLs that hide individual IDs.
 bool may_describe_all_transactions(coordinators& directory);
+// The stricter test before writing a marker: it also tries every ID and prefix in the ACLs, which it must describe.
+bool can_verify_hanging(coordinators& directory);
 
 }  // namespace jackdaw::admin

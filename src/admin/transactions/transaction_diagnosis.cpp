@@ -49,12 +49,13 @@ void recheck_hanging(net::client& client, std::vector<diagnosed_transaction>& al
   }
 }
 
-// One ID for each ACL resource. None if the caller may not describe ACLs, in which case it cannot write markers either.
-std::set<std::string> ids_with_acls(net::client& client) {
+// One ID for each ACL resource. Returns nothing if the caller may not describe ACLs.
+std::optional<std::set<std::string>> ids_with_acls(net::client& client) {
   const auto acls = attempt([&] { return fetch_acls(client, {.type = metadata::resource_type::transactional_id}); });
   if (!acls) {
     using enum protocol::error_code;
-    if (acls.error().code == security_disabled || acls.error().code == cluster_authorization_failed) return {};
+    if (acls.error().code == security_disabled) return std::set<std::string>();
+    if (acls.error().code == cluster_authorization_failed) return std::nullopt;
     throw failure(acls.error());
   }
   std::set<std::string> ids;
@@ -95,11 +96,15 @@ std::vector<open_transaction> hanging(net::client& client, const std::vector<ope
 
 bool may_describe_all_transactions(coordinators& directory) {
   const auto probe = attempt([&] { return describe_transaction(directory, "*"); });
-  if (!probe && probe.error().status != failure_kind::not_found) return false;
+  return probe.has_value() || probe.error().status == failure_kind::not_found;
+}
+
+bool can_verify_hanging(coordinators& directory) {
+  if (!may_describe_all_transactions(directory)) return false;
   const auto ids = ids_with_acls(directory.client());
-  if (ids.empty()) return true;
+  if (!ids || ids->empty()) return ids.has_value();
   protocol::describe_transactions_request request;
-  request.transactional_ids.assign(ids.begin(), ids.end());
+  request.transactional_ids.assign(ids->begin(), ids->end());
   // Any broker will do, because authorization precedes the check for the coordinator.
   const auto response = need(directory.client().call<protocol::describe_transactions_response>(request));
   return std::ranges::none_of(response.body.transaction_states, [](const auto& t) {

@@ -66,16 +66,18 @@ std::vector<diagnosed_transaction> diagnose_for_markers(net::client& client,
     return t.verdict == transaction_verdict::hanging && !t.transactional_id;
   };
   coordinators directory(client, coordinators::coordinated::transactions);
-  if (std::ranges::any_of(found, is_unknown) && !may_describe_all_transactions(directory))
+  if (std::ranges::any_of(found, is_unknown) && !can_verify_hanging(directory))
     throw failure(failure_kind::failed,
-                  "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs");
+                  "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
   return found;
 }
 
-// A recovery raises all leader epochs and fences all producers, so no client can still complete such a transaction.
+// A recovery moves all leader epochs and the next producer ID to a new generation.
 bool began_before_recovery(net::client& client, const open_transaction& t) {
   const auto* known = client.metadata().partition(t.topic, t.partition);
   if (known == nullptr || recovery_generation(known->epoch) == 0) return false;
+  // The epochs do not show this if the transaction's first records were deleted.
+  if (t.producer.value() / recovery_producer_id_step == recovery_generation(known->epoch)) return false;
   protocol::offset_for_leader_epoch_request request;
   request.replica_id = broker_id{-1};
   request.topics.emplace_back().topic = t.topic;
@@ -102,12 +104,15 @@ void complete_for_producer(context& ctx, const std::vector<std::string>& partiti
   if (open.empty())
     throw failure(failure_kind::not_found,
                   name + " has no open transaction in these partitions; see: jackdaw txn explain");
-  for (const auto& t : open) {
-    if (began_before_recovery(client, t)) continue;
-    if (!commits && diagnose_for_markers(client, {t}).front().verdict == transaction_verdict::hanging) continue;
-    const std::string_view cause = commits ? " is not from before a quorum recovery" : " is not hanging";
-    throw failure(failure_kind::failed, "the transaction of " + name + " in " + partition_name(t) + std::string(cause) +
-                                            "; see: jackdaw txn explain");
+  for (const auto& t : diagnose_for_markers(client, open)) {
+    const bool is_hanging = t.verdict == transaction_verdict::hanging;
+    // The decision that a recovered coordinator has prepared may be for an earlier transaction, so leaders can ignore
+    // it.
+    const bool is_prepared = t.state == "PrepareCommit" || t.state == "PrepareAbort";
+    if ((is_hanging && !commits) || ((is_hanging || is_prepared) && began_before_recovery(client, t.open))) continue;
+    const std::string_view cause = is_hanging ? " is not from before a quorum recovery" : " is not hanging";
+    throw failure(failure_kind::failed, "the transaction of " + name + " in " + partition_name(t.open) +
+                                            std::string(cause) + "; see: jackdaw txn explain");
   }
   table rows({{"partition"}, {"start_offset"}, {"outcome"}});
   for (const auto& t : open) {
