@@ -106,8 +106,7 @@ void complete_for_producer(context& ctx, const std::vector<std::string>& partiti
                   name + " has no open transaction in these partitions; see: jackdaw txn explain");
   for (const auto& t : diagnose_for_markers(client, open)) {
     const bool is_hanging = t.verdict == transaction_verdict::hanging;
-    // The decision that a recovered coordinator has prepared may be for an earlier transaction, so leaders can ignore
-    // it.
+    // Leaders can ignore a recovered coordinator's decision, because it may be for an earlier transaction.
     const bool is_prepared = t.state == "PrepareCommit" || t.state == "PrepareAbort";
     if ((is_hanging && !commits) || ((is_hanging || is_prepared) && began_before_recovery(client, t.open))) continue;
     const std::string_view cause = is_hanging ? " is not from before a quorum recovery" : " is not hanging";
