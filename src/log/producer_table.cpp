@@ -244,7 +244,9 @@ std::unordered_map<producer_id, producer_last> producer_table::last_batches() co
   std::unordered_map<producer_id, producer_last> all;
   all.reserve(entries_.size());
   for (const auto& [id, entry] : entries_) {
-    all.emplace(id, producer_last{entry.has_batches() ? entry.last_batch().last_offset : no_offset, entry.epoch});
+    all.emplace(id, entry.has_batches()
+                        ? producer_last{entry.last_batch().last_offset, entry.epoch, entry.oldest_batch().last_offset}
+                        : producer_last{no_offset, entry.epoch});
   }
   return all;
 }

@@ -44,6 +44,7 @@ class producer_entry {
 
   bool has_batches() const noexcept { return count_ != 0; }
   const batch_memory& last_batch() const noexcept { return batches_[count_ - 1]; }
+  const batch_memory& oldest_batch() const noexcept { return batches_[0]; }
   std::int32_t last_sequence() const noexcept { return has_batches() ? last_batch().last_sequence : -1; }
   void remember(const batch_memory& batch) noexcept;
   void forget_batches() noexcept { count_ = 0; }
@@ -71,6 +72,7 @@ struct transaction_marker {
 struct producer_last {
   offset data = no_offset;  // last offset of its last batch in this epoch; -1: the epoch has only a marker
   producer_epoch epoch;
+  offset oldest = no_offset;  // last offset of the oldest batch whose retry is recognized as a duplicate
 };
 
 class producer_table {

@@ -3,13 +3,17 @@
 namespace jackdaw::log {
 
 // The last batch of a producer stays: without it a restart that has no snapshot wouldn't know the producer's last
-// sequence and epoch.
+// sequence and epoch. So do the headers of the four before it, because the client may still retry them. A transaction
+// is compacted only when it is complete, and then has no retries.
 bool retention_filter::is_last_of_producer(const batch_view& batch) const noexcept {
   if (!batch.has_producer_id()) return false;
   const auto found = last_.find(batch.producer_id());
   if (found == last_.end()) return false;
   const producer_last& last = found->second;
-  if (last.data != no_offset) return !batch.is_control() && batch.last_offset() == last.data;
+  if (last.data != no_offset) {
+    const offset first_kept = batch.is_transactional() ? last.data : last.oldest;
+    return !batch.is_control() && batch.last_offset() >= first_kept && batch.last_offset() <= last.data;
+  }
   return batch.is_control() && batch.producer_epoch() == last.epoch;
 }
 

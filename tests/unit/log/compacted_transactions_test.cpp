@@ -43,7 +43,7 @@ TEST_F(compacted_transactions_test, the_last_batch_of_a_producer_stays_without_i
   write({{"a", "2"}, {"b", "2"}}, from_producer(7, 0, 2));
   write({{"a", "3"}, {"b", "3"}});
   compact();
-  EXPECT_THAT(kinds(), ElementsAre("3 empty batch", "5 batch"));
+  EXPECT_THAT(kinds(), ElementsAre("1 empty batch", "3 empty batch", "5 batch"));
   // Without any snapshot the batches alone tell what the producer wrote last.
   close();
   for (const auto& name : files()) {
@@ -53,6 +53,17 @@ TEST_F(compacted_transactions_test, the_last_batch_of_a_producer_stays_without_i
   EXPECT_TRUE(append(batch_of({{"a", "2"}, {"b", "2"}}, from_producer(7, 0, 2))).duplicate);
   EXPECT_EQ(append(batch_of({{"a", "4"}}, from_producer(7, 0, 9))).error, append_error::out_of_order_sequence_number);
   EXPECT_TRUE(append(batch_of({{"a", "4"}}, from_producer(7, 0, 4))).ok());
+}
+
+TEST_F(compacted_transactions_test, a_retry_of_the_last_five_batches_is_a_duplicate_after_a_restart) {
+  for (int sequence = 0; sequence < 7; ++sequence) write({{"a", "1"}}, from_producer(7, 0, sequence));
+  write({{"a", "2"}});
+  compact();
+  EXPECT_EQ(kinds().size(), 6U);
+  close();
+  open(false, true);
+  for (int sequence = 2; sequence < 7; ++sequence)
+    EXPECT_TRUE(append(batch_of({{"a", "1"}}, from_producer(7, 0, sequence))).duplicate) << sequence;
 }
 
 TEST_F(compacted_transactions_test, a_marker_goes_when_nothing_of_its_transaction_was_there_for_long_enough) {
