@@ -18,6 +18,7 @@ using std::chrono::milliseconds;
 constexpr duration local_response_timeout = milliseconds(200);
 // The kernel resends the SYN after one second, and next after two more. A new attempt finds a restored network sooner.
 constexpr duration connect_timeout = milliseconds(1800);
+constexpr duration syn_retransmission = milliseconds(1000);
 // For each step after TCP has connected: TLS, ApiVersions and each SASL exchange.
 constexpr duration handshake_step_timeout = std::chrono::seconds(10);
 // A timer that comes so late says that this process stood still, not that the other node is silent.
@@ -134,8 +135,10 @@ void peer_link::retry_after(duration pause) {
 void peer_link::on_reached() {
   is_known_dead_ = false;
   table_.timers().cancel(timer_);
-  if (connect_started_ != time_point{})
-    round_trip_ = std::min(table_.now() - std::exchange(connect_started_, {}), connect_timeout);
+  // A connect that needed a second SYN shows the length of an outage, not the round trip time. Counting it would extend
+  // later attempts into the kernel's backoff.
+  const time_point started = std::exchange(connect_started_, {});
+  if (started != time_point{} && table_.now() - started < syn_retransmission) round_trip_ = table_.now() - started;
   watch_attempt(handshake_step_timeout, &peer_link::on_timeout);
 }
 
