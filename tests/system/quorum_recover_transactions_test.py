@@ -4,6 +4,7 @@ import struct
 import time
 import unittest
 
+import api
 import kafka
 from broker import Broker
 from raw_transactor import Transactor
@@ -174,6 +175,22 @@ class RecoveredTransactions(RecoveryCase):
             self.assertIn('requires DESCRIBE', jackdaw(*self.options, 'txn', 'abort', '-p', 'debits', *options).stderr)
         self.cli('acl', 'remove', *acl)
         eventually(lambda: self.assertEqual(live.commit(), 0))
+        self.assertEqual(self.committed('debits', 1), ['live'])
+
+    def test_every_broker_reports_a_producers_transaction_to_the_cli(self):
+        self.start(APART)
+        self.create('debits', (2,))
+        live = Transactor(self.cluster, 'live')
+        live.write('debits', 2, b'live')
+
+        def listed(node, software):
+            with api.Connection(self.cluster.ports[node]) as client:
+                client.ask('api_versions', 3, client_software_name=software, client_software_version='1')
+                return len(client.ask('list_transactions', 0, state_filters=[], producer_id_filters=[live.id])['transaction_states'])
+        self.assertEqual([listed(node, 'jackdaw') for node in NODES], [1, 1, 1])
+        eventually(lambda: self.assertEqual(sum(listed(node, 'other') for node in NODES), 1))
+        self.cli('txn', 'abort', '-p', 'debits')
+        self.assertEqual(live.commit(), 0)
         self.assertEqual(self.committed('debits', 1), ['live'])
 
     def test_later_transaction_survives_a_leader_change_after_the_first_link(self):

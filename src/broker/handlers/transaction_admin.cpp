@@ -63,7 +63,16 @@ void fill(const request& r, protocol::describe_transactions_response::transactio
   }
 }
 
+// While a coordinator moves, the old and the new one can both omit a transaction. The CLI and the console would treat
+// it as hanging, so they get a producer's transactions from every broker, and remove the duplicates.
+bool is_producer_lookup_by_tool(const request& r) {
+  protocol::list_transactions_request asked;
+  const auto* from = r.client();
+  return from != nullptr && from->software_name == "jackdaw" && r.peek(asked) && !asked.producer_id_filters.empty();
+}
+
 void respond_own(request& r, protocol::list_transactions_response message) {
+  if (is_producer_lookup_by_tool(r)) return r.respond(message);
   keep_own(message.transaction_states, r.home(), coordinator::state_topic::transactions,
            [](const auto& row) { return row.transactional_id; });
   r.respond(message);
