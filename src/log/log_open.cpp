@@ -167,9 +167,9 @@ result<void> log_opener::load_epochs() {
   return {};
 }
 
-// Without the checkpoint, a compacted log may lack anything: the cleaner offset does not cover the gaps that a follower
-// copied. The negative ID shows that the mark's end is only assumed. It is new, because Kafka or an earlier release may
-// have removed a marker since the same end was last assumed.
+// Without the checkpoint, the log may lack anything: the cleaner offset does not cover the gaps that a follower copied,
+// and the topic may have been compacted earlier. The negative ID shows that the mark's end is only assumed. It is new,
+// because Kafka or an earlier release may have removed a marker since the same end was last assumed.
 result<void> log_opener::load_removals() {
   auto& s = state();
   if (content.has_removal_checkpoint) {
@@ -181,8 +181,9 @@ result<void> log_opener::load_removals() {
     if (stored.error().code == errc::io) return stored.error();
     say("ignored the corrupt removal checkpoint");
   }
-  const offset end = log.config_->cleanup_compact || content.has_removal_checkpoint ? log.log_end_ : s.cleaned_to;
-  if (end > offset{0}) s.removals.mark = {end, -std::max<std::int64_t>(options.now.value, 1)};
+  if (log.log_end_ > offset{0}) s.removals.mark = {log.log_end_, -std::max<std::int64_t>(options.now.value, 1)};
+  // Otherwise every restart of a leader would make its lagging followers copy the log again.
+  s.removals.is_dormant = !log.config_->cleanup_compact && !content.has_removal_checkpoint;
   return {};
 }
 

@@ -6,7 +6,7 @@ import unittest
 
 import kafka
 from broker import BIN
-from link_retention_test import COMPACTED, EAGER, put, put_into_new_segment, reassign, table
+from link_retention_test import COMPACTED, EAGER, put, put_into_new_segment, reassign, set_config, table
 from links import Producer, ThreeNodes
 from three_nodes import Jackdaws
 from tiered import wait_for
@@ -70,8 +70,7 @@ class CopiedGaps(unittest.TestCase):
         cluster.leaders('table', [3])
         return table(cluster)
 
-    def test_gap_from_a_leader_that_reports_no_removals_may_have_held_a_marker(self):
-        cluster = self.start()
+    def remove_a_marker_that_broker_3_lacks(self, cluster):
         producer = Producer(cluster, 'aborting')
         put(cluster, b'a', b'old')
         put(cluster, b'a', b'aborted', producer)
@@ -81,10 +80,25 @@ class CopiedGaps(unittest.TestCase):
         put(cluster, b'b', b'next transaction', producer)
         producer.end(True)
         self.compact_away(cluster, 2)
+
+    def test_gap_from_a_leader_that_reports_no_removals_may_have_held_a_marker(self):
+        cluster = self.start()
+        self.remove_a_marker_that_broker_3_lacks(cluster)
         cluster.kill(1)
         [checkpoint] = cluster.brokers[1].data.glob('table-0/*-checkpoint.cleaned')
         checkpoint.write_text('0\n0\n0\n-1\n0\n')   # broker 1 now sends no mark, like release 0.2.0
         cluster.launch(1)
+        self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
+
+    def test_gap_in_a_topic_that_was_compacted_only_before_an_upgrade_may_have_held_a_marker(self):
+        cluster = self.start()
+        self.remove_a_marker_that_broker_3_lacks(cluster)
+        reassign(cluster, [1, 2, 3])
+        set_config(cluster, 'cleanup.policy', 'delete')
+        cluster.stop(2)
+        [checkpoint] = cluster.brokers[2].data.glob('table-0/*-checkpoint.cleaned')
+        checkpoint.unlink()   # release 0.2.0 writes none
+        cluster.launch(2)
         self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
 
     def test_gap_without_removals_does_not_restart_a_replica(self):

@@ -30,6 +30,9 @@ struct removal_checkpoint {
   protocol::removal_mark mark;
   copy_source source{};    // of all local records, while the log ends below the end of that source's mark
   bool is_stored = false;  // the file has these values
+  // Assumed for a topic that was not compacted when its log was opened. It applies only if the topic is compacted
+  // later.
+  bool is_dormant = false;
 
   // Durable when it returns, and only after all earlier renames in the directory. Waits for the disk.
   result<void> write(disk& d, const std::string& directory) const;
@@ -46,6 +49,9 @@ void set_removals(partition_log& log, const removal_checkpoint& to) noexcept;
 result<void> prepare_removals(partition_log& log, timestamp_ms now);
 // A new leader writes its own records from `epoch_start` on, so what its source had removed there does not apply.
 void limit_removals(partition_log& log, offset epoch_start) noexcept;
+
+// If the log is empty, notes in memory that all its records will come from this leader, which reports no mark.
+void note_unmarked_source(partition_log& log, broker_id leader, timestamp_ms now);
 
 // What a follower must do before it appends at its log end offset.
 enum class copy_step : std::uint8_t {

@@ -5,6 +5,7 @@
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 #include "leader_hints.hpp"
 
 namespace jackdaw::broker {
@@ -35,15 +36,13 @@ bool fetch_operation::leave_out(const read_item& item, fetch_session::entry& sen
 
 bool fetch_operation::sends_removal_mark(const read_item& item) const {
   const bool is_below = item.target.fetch_offset < item.removals.end;
-  if (is_replica()) {
-    // A lower mark tells a follower that the gaps held no tombstone or marker. Only a compacted log has a mark ID.
-    const bool may_have_gaps = item.removals.id != 0 && item.target.fetch_offset < item.high_watermark;
-    return is_below || (may_have_gaps && item.records.size != 0);
-  }
+  // A lower mark confirms that the gaps held no tombstone or marker. A mark without an ID confirms nothing.
+  const bool confirms = item.removals.id != 0 && item.records.size != 0;
+  if (is_replica()) return is_below || (confirms && item.target.fetch_offset < item.high_watermark);
   const auto* from = r_->client();
-  if (from == nullptr || from->software_name != "jackdaw") return false;
-  // A lower mark tells a cluster link that it missed nothing. A mirror's mark omits the removals of its own source.
-  return is_below || (item.records.size != 0 && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
+  if (from == nullptr || from->software_name != protocol::own_software_name) return false;
+  // A mirror's mark omits the removals of its own source.
+  return is_below || (confirms && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
 }
 
 void fetch_operation::add_row(read_item& item) {

@@ -10,13 +10,16 @@
 namespace jackdaw::broker {
 namespace {
 
-// A 0.2.0 leader reports no removals, so any gap in a response without a mark may have held a tombstone or marker.
-// Returns the offset after the last batch that follows or has such a gap; 0 if there is none.
-offset unreported_gaps_end(const protocol::fetch_response::partition_data& response, offset from) {
+// A leader reports no removals if it runs 0.2.0, or if the topic was compacted only under that release or Kafka. Any
+// gap in its committed records may then have held a tombstone or marker.
+bool may_hide_removals(const protocol::fetch_response::partition_data& response, offset from) {
+  return from < response.high_watermark && response.records && !response.records->bytes().empty() &&
+         response.unknown_tags.find(protocol::removal_mark_tag) == nullptr;
+}
+
+// Returns the offset after the last batch that follows or has a gap; 0 if there is none.
+offset end_of_gaps(const protocol::fetch_response::partition_data& response, offset from) {
   offset gaps_end{0};
-  // Only committed records are compacted.
-  if (from >= response.high_watermark || !response.records) return gaps_end;
-  if (response.unknown_tags.find(protocol::removal_mark_tag) != nullptr) return gaps_end;
   protocol::batch_iterator batches(response.records->bytes());
   for (auto found = batches.next(); found && *found; found = batches.next()) {
     const offset next = (*found)->next_offset();
@@ -43,17 +46,25 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   auto step = log::next_copy_step(*p.log, f.leader, mark);
   const auto own = log::removals(*p.log);
   const log::copy_source unmarked{f.leader, 0};
-  const offset gaps_end = unreported_gaps_end(response, end);
-  // The assumed mark ends at the high watermark, so that one write covers the rest of the copy. The follower keeps its
-  // log, because most gaps held only superseded records.
+  const bool is_unreported = may_hide_removals(response, end);
+  const offset gaps_end = is_unreported ? end_of_gaps(response, end) : offset{0};
   const bool is_covered = own.source == unmarked && gaps_end <= own.mark.end;
   const bool assumes = gaps_end > end && !is_covered;
   if (is_covered && step == log::copy_step::limit) step = log::copy_step::append;
   if (assumes) {
-    step = log::copy_step::adopt;
-    mark = {std::max(gaps_end, response.high_watermark), -1};
+    // The assumed mark ends at the high watermark, so that one write covers the rest of the copy.
+    const offset assumed_end = std::max(gaps_end, response.high_watermark);
+    step = log::next_copy_step(*p.log, f.leader, {assumed_end, unmarked.mark_id});
+    if (step == log::copy_step::append) step = log::copy_step::adopt;
+    mark = {assumed_end, -1};
   }
-  if (step == log::copy_step::append) return outcome::records;
+  if (step == log::copy_step::append) {
+    if (is_unreported && p.log->size_bytes() == 0) {
+      files_.use(p);
+      log::note_unmarked_source(*p.log, f.leader, shard_.now.wall);
+    }
+    return outcome::records;
+  }
   if (step == log::copy_step::restart) {
     if (is_in_sync) return outcome::failed;  // the leader is about to remove it from the ISR
     shard_.log(log_level::warning,

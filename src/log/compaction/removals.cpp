@@ -49,7 +49,10 @@ result<removal_checkpoint> removal_checkpoint::read(disk& d, const std::string& 
 
 removal_checkpoint removals(const partition_log& log) noexcept {
   const auto* s = log_upkeep::state_of(log);
-  return s == nullptr ? removal_checkpoint{} : s->removals;
+  if (s == nullptr) return {};
+  const auto& own = s->removals;
+  const bool is_hidden = own.is_dormant && !log.config().cleanup_compact;
+  return {is_hidden ? protocol::removal_mark{} : own.mark, own.source, own.is_stored};
 }
 
 void set_removals(partition_log& log, const removal_checkpoint& to) noexcept {
@@ -62,6 +65,12 @@ result<void> prepare_removals(partition_log& log, timestamp_ms now) { return log
 void limit_removals(partition_log& log, offset epoch_start) noexcept {
   const auto mark = removals(log).mark;
   if (mark.end > epoch_start) set_removals(log, {.mark = {epoch_start, mark.id}});
+}
+
+void note_unmarked_source(partition_log& log, broker_id leader, timestamp_ms now) {
+  // The append that follows reports a failure.
+  if (depends_on_later_records(log) || !prepare_removals(log, now)) return;
+  if (auto* s = log_upkeep::state_of(log)) s->removals.source = {leader, 0};
 }
 
 // The offsets of the two marks are not enough: a commit marker below an earlier removal is removed later, when the last

@@ -100,6 +100,17 @@ TEST_F(removals_test, without_a_checkpoint_the_whole_log_counts) {
   EXPECT_NE(removals(*log).mark.id, assumed.id) << "another release may have removed a marker meanwhile";
 }
 
+TEST_F(removals_test, a_topic_that_is_no_longer_compacted_has_a_mark_only_if_it_is_compacted_again) {
+  expire_tombstone();
+  compact();
+  config.cleanup_compact = false;
+  reopen();
+  EXPECT_EQ(removals(*log).mark, protocol::removal_mark{}) << "a lower mark would confirm that no gap held a marker";
+  config.cleanup_compact = true;
+  reconfigure();
+  EXPECT_EQ(removals(*log).mark.end, log->log_end_offset());
+}
+
 TEST_F(removals_test, a_corrupt_checkpoint_counts_as_missing) {
   write({{"a", "1"}});
   ASSERT_TRUE(replace_file(disk, dir + '/' + checkpoint, as_bytes(std::string_view("0\n1")), true));
