@@ -167,8 +167,7 @@ class link_updater {
     // A link that was restored from the bucket lacks its credentials.
     if (auto v = check_link_settings(current_->settings); !v.ok()) return v;
     for (const auto& [id, mirror] : image_.mirrors()) {
-      const bool has_warning = mirror->state == metadata::mirror_state::mirroring && !mirror->detail.empty();
-      if (mirror->link_id != current_->id || !(is_stopped(mirror->state) || has_warning)) continue;
+      if (mirror->link_id != current_->id || !is_stopped(mirror->state)) continue;
       auto next = std::make_shared<metadata::mirror_topic>(*mirror);
       next->state = metadata::mirror_state::mirroring;
       next->detail.clear();

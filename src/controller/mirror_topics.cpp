@@ -8,6 +8,7 @@
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/requests.hpp"
 #include "jackdaw/link/settings.hpp"
+#include "jackdaw/link/sync_plan.hpp"
 #include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
@@ -125,6 +126,7 @@ class mirror_updater {
     switch (change) {
       case mirror_change::follow: return follow(*topic, *mirror, u);
       case mirror_change::stop: return stop(*mirror, u);
+      case mirror_change::checkpoint: return checkpoint(*topic, *mirror, u);
       case mirror_change::restart: return restart(*mirror, u);
       case mirror_change::promote:
         return is_stopped(mirror->state) ? wrong_state(*mirror, u) : promote(*topic, *mirror);
@@ -249,16 +251,23 @@ class mirror_updater {
     return placed.outcome;
   }
 
+  void set_configs(const metadata::topic& topic, const config_map& configs, mirror_topic& mirror) {
+    set_followed_configs(image_, topic.name(), configs, out_.records);
+    const auto before = link::delete_retention_of(image_.configs(metadata::config_resource::topic, topic.name()));
+    if (!before || before == link::delete_retention_of(configs)) return;
+    const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(*before).count();
+    mirror.earlier_delete_retention_ms = std::min(ms, mirror.earlier_delete_retention_ms.value_or(ms));
+  }
+
   // The three parts are independent: an invalid config must not hold back the epochs, which fetching needs.
   verdict follow(const metadata::topic& topic, const mirror_topic& mirror, const mirror_update& u) {
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
     if (auto v = check_source_numbers(u); !v.ok()) return v;
+    auto next = mirror;
     if (!u.source_topic_id.is_zero() && u.source_topic_id != mirror.source_topic_id) {
       if (!mirror.source_topic_id.is_zero())
         return refuse(error_code::inconsistent_topic_id, fmt::format("Source topic {} was re-created.", u.name));
-      auto next = mirror;  // the source was upgraded to a version with topic IDs
-      next.source_topic_id = u.source_topic_id;
-      store(topic.id(), std::move(next));
+      next.source_topic_id = u.source_topic_id;  // the source was upgraded to a version with topic IDs
     }
     const auto epoch = epoch_above(u.source_epoch);
     for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
@@ -266,21 +275,32 @@ class mirror_updater {
         set_epoch(topic, partition_id{p}, epoch);
     }
     const auto followed = select_followed_configs(context_, u);
-    if (u.configs && followed.outcome.ok()) set_followed_configs(image_, topic.name(), followed.configs, out_.records);
+    if (u.configs && followed.outcome.ok()) set_configs(topic, followed.configs, next);
+    if (next != mirror) store(topic.id(), std::move(next));
     const auto grown = add_partitions(topic, u.partition_count, epoch);
     return grown.ok() ? followed.outcome : grown;
   }
 
-  // With the state `mirroring`, the detail is a warning, and the mirror continues.
   verdict stop(mirror_topic mirror, const mirror_update& u) {
     const auto state = static_cast<mirror_state>(u.state);
-    const bool is_warning = state == mirror_state::mirroring && !u.detail.empty();
-    if (!is_warning && (!is_stopped(state) || state > mirror_state::invalid_source))
+    if (!is_stopped(state) || state > mirror_state::invalid_source)
       return reject_update("Invalid state {} for a stopped mirror", u.state);
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
-    if (is_warning && !mirror.detail.empty()) return {};
     mirror.state = state;
     mirror.detail = utf8_prefix(u.detail, stop_detail_bytes_max);
+    store(u.topic_id, std::move(mirror));
+    return {};
+  }
+
+  verdict checkpoint(const metadata::topic& topic, mirror_topic mirror, const mirror_update& u) {
+    if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
+    mirror.checkpoints.resize(static_cast<std::size_t>(topic.partition_count()));
+    for (const auto& c : u.checkpoints) {
+      if (c.partition < partition_id{0} || c.partition.value() >= topic.partition_count())
+        return reject_update("Mirror topic {} has no partition {}.", u.name, c.partition.value());
+      mirror.checkpoints[static_cast<std::size_t>(c.partition.value())] = {
+          c.end_offset, timestamp_ms{c.at_ms}, c.delete_retention_ms, c.has_passed_removals};
+    }
     store(u.topic_id, std::move(mirror));
     return {};
   }
@@ -300,6 +320,7 @@ class mirror_updater {
       return reject_update("The leader epochs of topic {} are exhausted.", topic.name());
     mirror.state = mirror_state::promoted;
     mirror.detail.clear();
+    mirror.checkpoints.clear();
     mirror.promoted_epoch = highest + link::promotion_epoch_step;
     set_epochs(topic, mirror.promoted_epoch);
     store(topic.id(), std::move(mirror));
@@ -316,8 +337,8 @@ class mirror_updater {
     const auto epoch = epoch_above(std::max(u.source_epoch, u.fork_epoch));
     if (auto v = add_partitions(topic, u.partition_count, epoch); !v.ok()) return v;
     set_epochs(topic, epoch);
-    if (u.configs) set_followed_configs(image_, topic.name(), followed.configs, out_.records);
     auto mirror = new_mirror(u);
+    if (u.configs) set_configs(topic, followed.configs, mirror);
     mirror.fork_epoch = u.fork_epoch;
     for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
     store(topic.id(), std::move(mirror));

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <utility>
 
 #include "jackdaw/link/fetch_state.hpp"
 #include "jackdaw/protocol/removal_mark.hpp"
@@ -10,34 +12,39 @@
 namespace jackdaw::link {
 namespace {
 
-// A first copy cannot tell old gaps from new ones, so a topic with a short delete.retention.ms could otherwise never be
-// copied. It causes a warning instead.
-constexpr duration tolerated_first_copy = std::chrono::hours(1);
-constexpr duration warning_interval = std::chrono::minutes(1);
-constexpr std::int64_t tolerated_clock_skew_ms = 3'600'000;
+// Kafka's default for message.timestamp.after.max.ms.
+constexpr std::int64_t timestamp_skew_ms = 3'600'000;
+constexpr duration checkpoint_interval_min = std::chrono::seconds(10);
+// A new leader overestimates the lag by up to this part of delete.retention.ms.
+constexpr int checkpoints_per_retention = 16;
 
 mirror_stop expired(const mirror_key& key, std::string_view why) {
   return {metadata::mirror_state::source_expired, fmt::format("partition {}: {}", key.partition.value(), why)};
 }
 
-timestamp_ms newest_plausible(const mirror_history& history) {
-  return history.newest <= add_ms(history.now, tolerated_clock_skew_ms) ? history.newest : timestamp_ms{-1};
+std::optional<duration> lower_of(std::optional<duration> a, std::optional<duration> b) {
+  return a && b ? std::min(a, b) : a ? a : b;
 }
 
-// Whatever the mirror lacks was written after its newest record, and concerns it only if compacted after the copy
-// began.
-duration stored_lag(const mirror_history& history) {
-  const auto complete_at = std::max({history.copy_began, newest_plausible(history), timestamp_ms{0}});
-  return duration_of_ms(std::max<std::int64_t>(history.now.value - complete_at.value, 0));
-}
+std::int64_t ms_of(duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); }
 
-// Whether the mirror is still among the records that the source had when the copy began.
-bool predates_copy(const gap_check& gap, const mirror_history& history) {
-  const auto next = protocol::batch_iterator(gap.write.batches).next();
-  return next && *next && std::max((*next)->max_timestamp(), history.newest) < history.copy_began;
+// Without a checkpoint. A failback lacks only records that were written after its newest one.
+timestamp_ms earliest_exposure(const mirror_history& history) {
+  if (history.copy_began >= timestamp_ms{0}) return history.copy_began;
+  const auto written_at = add_ms(history.newest, -timestamp_skew_ms);
+  return written_at <= history.now ? std::max(written_at, timestamp_ms{0}) : timestamp_ms{0};
 }
 
 }  // namespace
+
+bool is_checkpoint_due(const metadata::mirror_checkpoint& stored, const metadata::mirror_checkpoint& current) {
+  const auto interval =
+      std::max(duration_of_ms(current.delete_retention_ms) / checkpoints_per_retention, checkpoint_interval_min);
+  return stored.at < timestamp_ms{0} || stored.end > current.end ||
+         stored.delete_retention_ms != current.delete_retention_ms ||
+         stored.has_passed_removals != current.has_passed_removals ||
+         std::abs(current.at.value - stored.at.value) > ms_of(interval);
+}
 
 protocol::fetch_request gap_check::probe(offset from, std::int32_t max_bytes) const {
   protocol::fetch_request request;
@@ -54,16 +61,16 @@ protocol::fetch_request gap_check::probe(offset from, std::int32_t max_bytes) co
   return request;
 }
 
-std::string gap_check::on_probe(const protocol::fetch_response& response, missed_markers& markers) {
-  if (response.error_code != protocol::error_code::none) return source_error("Fetch", response.error_code);
-  if (!response.responses.empty() && !response.responses[0].partitions.empty()) {
-    const auto& data = response.responses[0].partitions[0];
-    if (data.error_code != protocol::error_code::none) return source_error("Fetch", data.error_code);
-    const auto mark = protocol::removal_mark::from(data.unknown_tags);
-    if (mark.id >= 0) probed_removed_end = std::max(probed_removed_end, mark.end);
-    if (data.records && markers.on_probe(data.records->bytes())) return {};
-  }
-  return "the source returned no batch at the offsets of an open transaction";
+result<bytes_view> gap_check::on_probe(const protocol::fetch_response& response) {
+  if (response.error_code != protocol::error_code::none)
+    return jackdaw::fail(errc::closed, source_error("Fetch", response.error_code));
+  if (response.responses.empty() || response.responses[0].partitions.empty()) return bytes_view{};
+  const auto& data = response.responses[0].partitions[0];
+  if (data.error_code != protocol::error_code::none)
+    return jackdaw::fail(errc::closed, source_error("Fetch", data.error_code));
+  const auto mark = protocol::removal_mark::from(data.unknown_tags);
+  if (mark.id >= 0) probed_removed_end = std::max(probed_removed_end, mark.end);
+  return data.records ? data.records->bytes() : bytes_view{};
 }
 
 std::optional<mirror_stop> fetch_state::missed_removals(const mirror_key& key, const partition& p, offset from,
@@ -74,46 +81,73 @@ std::optional<mirror_stop> fetch_state::missed_removals(const mirror_key& key, c
                                   from.value(), removed_end.value() - 1));
 }
 
-std::optional<mirror_stop> fetch_state::missed_tombstones(const gap_check& gap, partition& p,
-                                                          const mirror_history& history, duration lag) {
-  if (!gap.has_records) return std::nullopt;
-  // The removals that a first copy may ignore precede the records that were written after it began.
-  if (!p.has_passed_removals) p.has_passed_removals = newest_plausible(history) > history.copy_began;
-  if (auto stop = missed_removals(gap.key, p, gap.write.from, gap.removed_end)) return stop;
-  const auto& retention = gap.source.delete_retention;
-  if (!retention || lag <= *retention) return std::nullopt;
-  // After a resume, too, the mirror must pass gaps of unknown age.
-  const bool is_first_copy =
-      !p.lag.has_caught_up() && (p.lag.is_exact() || p.was_resumed || predates_copy(gap, history));
-  if (is_first_copy && lag <= tolerated_first_copy) return std::nullopt;
-  return expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms, so the source may have "
-                                      "removed tombstones after offset {}",
-                                      gap.write.from.value() - 1));
+void fetch_state::update_source(topic& t, const mirror_source& source, time_point now) {
+  const auto before = std::exchange(t.source, source).delete_retention;
+  if (lower_of(before, source.delete_retention) == source.delete_retention) return;
+  t.earlier_retention = lower_of(t.earlier_retention, before);
+  t.retention_raised_at = now;
 }
 
-// For a mirror that passes a gap, although its lag exceeds delete.retention.ms or is too imprecise to rule that out.
-void fetch_state::warn_of_tombstones(const gap_check& gap, partition& p, duration lag, fetch_effects& out,
-                                     time_point now) {
-  if (!gap.has_records || !gap.source.delete_retention || now < p.next_warning) return;
-  if (p.lag.has_caught_up()) lag += fetch_lag::idle_fetch_time;
-  if (gap.needs_timestamp && !p.was_resumed) lag += duration_of_ms(tolerated_clock_skew_ms);
-  if (lag < *gap.source.delete_retention) return;
-  p.next_warning = now + warning_interval;
-  out.warnings.emplace(gap.key.topic,
-                       fmt::format("partition {}: deleted keys may remain, because the link may have lagged by more "
-                                   "than delete.retention.ms at a compaction gap after offset {}",
-                                   gap.key.partition.value(), gap.write.from.value() - 1));
+fetch_state::exposure fetch_state::known_exposure(const topic& t, const partition& p, const fetch_lag& lag,
+                                                  time_point now) {
+  exposure out{lag.lag(now), t.source.delete_retention};
+  if (lag.has_caught_up()) out.lag += fetch_lag::idle_fetch_time;
+  if (p.intact_at) out.lag = std::min(out.lag, now - *p.intact_at);
+  if (now - out.lag <= t.retention_raised_at) out.retention = lower_of(out.retention, t.earlier_retention);
+  return out;
+}
+
+fetch_state::exposure fetch_state::exposure_at(const gap_check& gap, const partition& p,
+                                               const mirror_history& history) const {
+  auto out = known_exposure(topics_.at(gap.key.topic), p, p.lag, gap.fetched_at);
+  out.retention = lower_of(out.retention, gap.described_retention);
+  if (!gap.needs_history) return out;
+  const auto& checkpoint = history.checkpoint;
+  const bool has_checkpoint = checkpoint.at >= timestamp_ms{0} && checkpoint.end <= gap.write.from;
+  if (const auto ms = has_checkpoint ? checkpoint.delete_retention_ms : history.earlier_retention_ms)
+    out.retention = lower_of(out.retention, duration_of_ms(*ms));
+  const auto since = has_checkpoint ? checkpoint.at : earliest_exposure(history);
+  out.lag = std::max(out.lag, duration_of_ms(history.now.value - since.value));
+  return out;
+}
+
+void fetch_state::for_each_checkpoint(time_point now, timestamp_ms wall, const checkpoint_visitor& visit) const {
+  for (const auto& [id, t] : topics_) {
+    if (!t.source.is_active || !lower_of(t.source.delete_retention, t.earlier_retention)) continue;
+    for (const auto& [index, p] : t.partitions) {
+      if (!p.position || p.position->log_end == offset{0} || !p.lag.is_exact()) continue;
+      const auto known = known_exposure(t, p, confirmed_lag(p), now);
+      if (known.retention)
+        visit({id, index}, {p.position->log_end, add_ms(wall, -ms_of(known.lag)), ms_of(*known.retention),
+                            p.has_passed_removals == true});
+    }
+  }
+}
+
+void fetch_state::plan_recount(gap_check& gap, const mirror_history& history) {
+  auto* p = find(gap.key);
+  if (p == nullptr || gap.is_harmless || !gap.has_records || p->was_resumed) return;
+  if (!exposure_at(gap, *p, history).is_too_long()) return;
+  gap.recount = p->copied.begin_recount(gap.write.source_log_start);
 }
 
 void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers,
                          fetch_effects& out, time_point now) {
   auto* p = find(gap.key);
   if (p == nullptr || !topics_.at(gap.key.topic).source.is_active) return;
-  // A resume covers only what the mirror missed until it caught up.
   if (p->lag.is_exact()) p->was_resumed = false;
-  const duration lag = gap.needs_timestamp ? std::max(p->lag.lag(now), stored_lag(history)) : p->lag.lag(now);
-  const duration unaccepted_lag = p->was_resumed ? p->lag.lag(now) : lag;
-  auto stop = gap.is_harmless ? std::nullopt : missed_tombstones(gap, *p, history, unaccepted_lag);
+  const bool is_intact = gap.recount && gap.recount->is_intact();
+  const auto exposed = exposure_at(gap, *p, history);
+  if (is_intact) p->intact_at = gap.fetched_at;
+  // The removals that a first copy may ignore concern records that it never received. A failback is no first copy.
+  if (!p->has_passed_removals)
+    p->has_passed_removals = history.checkpoint.has_passed_removals || history.copy_began < timestamp_ms{0};
+  auto stop = missed_removals(gap.key, *p, gap.write.from, gap.removed_end);
+  if (!stop && !gap.is_harmless && gap.has_records && !is_intact && !p->was_resumed && exposed.is_too_long()) {
+    stop = expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms ({}), so the source may have "
+                                        "removed tombstones after offset {}",
+                                        ms_of(*exposed.retention), gap.write.from.value() - 1));
+  }
   owner_call call{gap.key, gap.write};
   // An abort marker also undoes the transaction's own tombstones, if it was committed and they have expired. Where the
   // source reports or assumes such a removal but confirms the gap, the mirror relies on the real marker, which follows.
@@ -121,12 +155,12 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
   auto first = markers.first_removed();
   if (gap.is_harmless && first < std::max(gap.removed_end, gap.probed_removed_end)) first.reset();
   if (first && !stop) {
-    const bool may_have_expired = !gap.is_harmless && lag >= gap.source.delete_retention.value_or(duration::zero());
+    const bool may_have_expired = !gap.is_harmless && exposed.lag >= exposed.retention.value_or(duration::zero());
     if (may_have_expired && !p->was_resumed) stop = missed_removals(gap.key, *p, *first, gap.probed_removed_end);
     if (auto batches = markers.with_abort_markers()) {
       call.own_batch = std::move(*batches);
     } else if (may_have_expired || !p->was_resumed) {
-      // Timestamps or a changed config can hide the lag, so only an operator can accept a short one.
+      // A config that was lowered only briefly can hide an expiry, so only an operator can accept a short lag.
       stop = expired(gap.key, fmt::format("the source may have removed the marker of a transaction that is open at "
                                           "offset {}, and the mirror has no unused offset to abort it",
                                           gap.write.from.value()));
@@ -136,7 +170,6 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
     out.stops.emplace(gap.key.topic, *stop);
     return fail(gap.key, *p, stop->detail, now);
   }
-  if (!gap.is_harmless) warn_of_tombstones(gap, *p, unaccepted_lag, out, now);
   out.writes.push_back(std::move(call));
 }
 

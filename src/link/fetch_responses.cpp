@@ -83,7 +83,8 @@ fetch_effects fetch_state::on_response(broker_id broker, const protocol::fetch_r
       }
     }
   }
-  from.responded_at = now;
+  // A source that enforces a quota responds without rows, although it may have new records.
+  if (response.throttle_time_ms == 0 || !response.responses.empty()) from.responded_at = now;
   return out;
 }
 
@@ -138,10 +139,12 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   if (batches.empty() && mirror.log_end < from && data.high_watermark == from)
     call.own_batch = empty_batch_before(from);
   out.record_bytes += batches.size();
+  if (mirror.log_end == offset{0}) p.intact_at = now;
+  p.copied.add(mirror.log_end, call.own_batch.empty() ? usable.bytes : bytes_view(call.own_batch));
   if (usable.has_gap && mirror.log_end > offset{0}) {
     const bool is_harmless =
         data.unknown_tags.find(protocol::removal_mark_tag) != nullptr && mark.end <= mirror.log_end;
-    return out.gaps.push_back({key, write, topics_.at(key.topic).source, source_epoch, has_records,
+    return out.gaps.push_back({key, write, topics_.at(key.topic).source, source_epoch, now, has_records,
                                !is_harmless && !p.lag.is_exact(), is_harmless, mark.end});
   }
   if (batches.empty() && call.own_batch.empty()) {

@@ -36,15 +36,14 @@ void fetch_state::add(const mirror_key& key, const mirror_source& source, time_p
   if (const auto known = topics_.find(key.topic); known != topics_.end() && known->second.source.id != source.id)
     remove_topic(key.topic);
   auto& t = topics_[key.topic];
-  t.source = source;
+  update_source(t, source, now);
   by_name_[source.name] = key.topic;
   if (!source.id.is_zero()) by_source_id_[source.id] = key.topic;
   auto& p = t.partitions.try_emplace(key.partition, now).first->second;
-  // An operator who resumes a stopped mirror accepts the tombstones that it missed until now.
+  // An operator who resumes a stopped mirror accepts the tombstones that it misses until it catches up.
   if (std::exchange(p.was_stopped, source.is_stopped) && !source.is_stopped) {
     p.lag = fetch_lag(now);
     p.was_resumed = true;
-    p.next_warning = {};
     p.has_passed_removals = false;
   }
   if (!source.is_active) {
@@ -210,11 +209,16 @@ bool fetch_state::has_partitions(broker_id broker) const {
   return found != brokers_.end() && !found->second.session.partitions().empty();
 }
 
+fetch_lag fetch_state::confirmed_lag(const partition& p) const {
+  auto lag = p.lag;
+  if (p.is_confirmed) lag.confirm(brokers_.at(p.session).responded_at);
+  return lag;
+}
+
 void fetch_state::for_each_status(time_point now, const std::function<void(const fetch_status&)>& visit) const {
   for (const auto& [id, t] : topics_) {
     for (const auto& [index, p] : t.partitions) {
-      auto lag = p.lag;
-      if (p.is_confirmed) lag.confirm(brokers_.at(p.session).responded_at);
+      const auto lag = confirmed_lag(p);
       visit({mirror_key{id, index}, p.position ? p.position->log_end : no_offset, lag.source_end(), lag.lag(now),
              lag.idle_time(now), p.error, t.source.is_active});
     }

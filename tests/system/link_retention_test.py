@@ -28,14 +28,16 @@ def put(site, key, value, producer=None):
     site.produce('table', bytes(batch), 0, producer and producer.transactional_id)
 
 
+def set_config(site, name, value):
+    site.request('incremental_alter_configs', 1, resources=[{'resource_type': 2, 'resource_name': 'table', 'configs': [
+        {'name': name, 'config_operation': 0, 'value': str(value)}]}])
+    time.sleep(0.1)
+
+
 def put_into_new_segment(site, key, value):
-    def set_segment_ms(ms):
-        site.request('incremental_alter_configs', 1, resources=[{'resource_type': 2, 'resource_name': 'table', 'configs': [
-            {'name': 'segment.ms', 'config_operation': 0, 'value': str(ms)}]}])
-        time.sleep(0.1)
-    set_segment_ms(1)
+    set_config(site, 'segment.ms', 1)
     put(site, key, value)
-    set_segment_ms(COMPACTED['segment_ms'])
+    set_config(site, 'segment.ms', COMPACTED['segment_ms'])
 
 
 def table(site):
@@ -97,6 +99,13 @@ class MissedRemovals(LinkTest):
         """The lag exceeds delete.retention.ms, so the mirror may also have missed a tombstone."""
         self.wait_for(target, lambda: target.state('table'), 'source_expired')
         target.link('resume')
+
+    def assert_stops(self, source, target):
+        end = source.offset('table')
+        self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == end)
+        self.assertEqual(target.state('table'), 'source_expired')
+        target.link('resume')
+        self.wait_for(target, lambda: target.offset('table'), end)
 
     def test_transactions_keep_their_outcome_when_a_marker_is_removed(self):
         source, target = self.start_source(), self.start()
@@ -173,18 +182,14 @@ class MissedRemovals(LinkTest):
         put(source, b'key', None)
         self.compact_away(source, 1)
         target.broker.start()
-        end = source.offset('table')
-        self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == end)
-        self.assertEqual(target.state('table'), 'source_expired')
-        target.link('resume')
-        self.wait_for(target, lambda: target.offset('table'), end)
+        self.assert_stops(source, target)
 
     def test_log_that_was_never_compacted_gets_a_checkpoint_without_removals(self):
         source = self.start_source()
         put(source, b'key', b'value')
         wait_for(lambda: [file.read_text().split()[1] for file in source.broker.data.glob('table-0/*-checkpoint.cleaned')], ['0'])
 
-    def test_first_copy_that_outlasts_delete_retention_continues_with_a_warning(self):
+    def test_first_copy_that_outlasts_delete_retention_passes_old_gaps(self):
         source, target = self.start(*EAGER), self.start()
         source.create('table', delete_retention_ms=0, **COMPACTED)
         for key in numbers(4):   # each fills a Fetch response
@@ -194,10 +199,35 @@ class MissedRemovals(LinkTest):
         target.link_to(source, '--bandwidth', '16K')
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
         self.assertEqual((target.state('table'), table(target)), ('mirroring', table(source)))
-        self.assertIn('Mirror may have missed tombstones', target.server_log())
-        self.wait_for(target, lambda: 'Warning: table, partition 0' in target.link('describe').stdout)
+
+    def test_first_copy_stops_when_a_copied_key_is_deleted_and_its_tombstone_removed(self):
+        source, target = self.start_source(), self.start()
+        put(source, b'key', b'deleted')
+        for key in numbers(100):   # 18 seconds at the link's bandwidth
+            put(source, key, bytes(3000))
+        put(source, b'gone', None)
+        self.compact_away(source, 101)
+        target.link_to(source, '--bandwidth', '16K')
+        self.wait_for(target, lambda: target.offset('table') > 0)
+        target.link('pause')
+        put(source, b'key', None)
+        self.compact_away(source, source.offset('table') - 1)
+        target.link('alter', '--reset', 'bandwidth')
         target.link('resume')
-        self.wait_for(target, lambda: target.mirror('table')['detail'], '')
+        self.assert_stops(source, target)
+
+    def test_mirror_stops_although_delete_retention_was_raised_after_the_removal(self):
+        source, target = self.start_source(), self.start()
+        put(source, b'key', b'deleted')
+        target.link_to(source)
+        self.assert_mirrored(source, target, 'table')
+        target.link('pause')
+        put(source, b'key', None)
+        self.compact_away(source, 1)
+        set_config(source, 'delete.retention.ms', 86_400_000)
+        target.restart()
+        target.link('resume')
+        self.assert_stops(source, target)
 
 
 class Failback(LinkTest):

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/link/copied_records.hpp"
 #include "jackdaw/link/fetch_lag.hpp"
 #include "jackdaw/link/fetch_session.hpp"
 #include "jackdaw/link/missed_markers.hpp"
@@ -41,31 +42,39 @@ struct gap_check {
   mirror_write write;
   mirror_source source;
   leader_epoch source_epoch;
+  time_point fetched_at;
   bool has_records = false;      // the mirror
-  bool needs_timestamp = false;  // the lag began before this leader
+  bool needs_history = false;    // the lag began before this leader
   bool is_harmless = false;      // a Jackdaw source confirmed that the gaps held no tombstone or marker
   offset removed_end{0};         // as a Jackdaw source reported it with the batches
   offset probed_removed_end{0};  // and with the probes
+  // As the source described it after the fetch. The mirror's own config can be outdated, for example after an outage.
+  std::optional<duration> described_retention{};
+  std::optional<record_recount> recount{};
 
   // A Fetch outside the session. It has views into this object.
   protocol::fetch_request probe(offset from, std::int32_t max_bytes) const;
-  // Why the response is unusable, or an empty string.
-  std::string on_probe(const protocol::fetch_response& response, missed_markers& markers);
+  // The records of its response, or why the response is unusable.
+  result<bytes_view> on_probe(const protocol::fetch_response& response);
 };
 
 // What survives restarts and leader changes, by the wall clock.
 struct mirror_history {
   timestamp_ms now;
-  timestamp_ms copy_began{-1};  // -1: the log has records from before it became a mirror
-  timestamp_ms newest{-1};      // the largest record timestamp, if the check needs it
+  timestamp_ms copy_began{-1};  // -1: the log has records from before a failback
+  timestamp_ms newest{-1};      // the largest timestamp of those records
+  metadata::mirror_checkpoint checkpoint{};
+  std::optional<std::int64_t> earlier_retention_ms{};  // the lowest since the copy began
 };
+
+// Whether the controller should replace the checkpoint that it has.
+bool is_checkpoint_due(const metadata::mirror_checkpoint& stored, const metadata::mirror_checkpoint& current);
 
 struct fetch_effects {
   std::vector<owner_call> writes;  // views into the response
   std::vector<gap_check> gaps;     // the same
   std::vector<std::pair<mirror_key, fetch_point>> out_of_range;
   std::map<uuid, mirror_stop> stops;
-  std::map<uuid, std::string> warnings;  // of mirrors that continue although they may have missed a tombstone
   std::size_t record_bytes = 0;
 };
 
@@ -113,12 +122,17 @@ class fetch_state {
   // The source's offsets for a fetch that was out of range; -1 if it did not return them.
   std::optional<mirror_stop> on_range(const mirror_key& key, const fetch_point& fetched, offset start, offset end,
                                       time_point now);
-  // Adds a stop, or a write and perhaps a warning, to `out`. The search of `markers` must be complete.
+  // Sets `gap.recount` if the mirror would otherwise stop because of its lag, and a recount can prevent that.
+  void plan_recount(gap_check& gap, const mirror_history& history);
+  // Adds a stop or a write to `out`. The search of `markers` and the recount must be complete.
   void on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers, fetch_effects& out,
               time_point now);
   void on_gap_failure(const mirror_key& key, std::string why, time_point now);
 
   void for_each_status(time_point now, const std::function<void(const fetch_status&)>& visit) const;
+  // Of the partitions of compacted topics whose lag is known. `wall` is the same moment as `now`.
+  using checkpoint_visitor = std::function<void(const mirror_key&, const metadata::mirror_checkpoint&)>;
+  void for_each_checkpoint(time_point now, timestamp_ms wall, const checkpoint_visitor& visit) const;
 
  private:
   struct partition {
@@ -129,11 +143,12 @@ class fetch_state {
     bool is_confirmed = false;  // that session has returned a row without an error
     bool is_backing_off = false;
     bool was_stopped = false;
-    bool was_resumed = false;  // an operator has accepted the tombstones that the mirror missed until then
+    bool was_resumed = false;  // an operator has accepted missed tombstones until the mirror catches up
     // A response showed no removed tombstone or marker ahead of the mirror. Nothing: only an earlier leader can know.
     std::optional<bool> has_passed_removals;
+    std::optional<time_point> intact_at;  // the source still had every record of the mirror
+    copied_records copied;
     std::optional<time_point> due;
-    time_point next_warning{};
     duration backoff{};
     offset source_start{0};
     fetch_lag lag;
@@ -141,7 +156,16 @@ class fetch_state {
   };
   struct topic {
     mirror_source source;
+    // A tombstone keeps the delete.retention.ms that applied when it was first compacted.
+    std::optional<duration> earlier_retention;  // the lowest one before `retention_raised_at`
+    time_point retention_raised_at{};
     std::map<partition_id, partition> partitions;
+  };
+  // For how long the source may have been compacting records of the mirror with tombstones that the mirror lacks.
+  struct exposure {
+    duration lag;
+    std::optional<duration> retention;  // the lowest delete.retention.ms during that time
+    bool is_too_long() const noexcept { return retention && lag > *retention; }
   };
   struct source_broker {
     fetch_session session;
@@ -160,9 +184,10 @@ class fetch_state {
   void on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
   static std::optional<mirror_stop> missed_removals(const mirror_key& key, const partition& p, offset from,
                                                     offset removed_end);
-  static std::optional<mirror_stop> missed_tombstones(const gap_check& gap, partition& p, const mirror_history& history,
-                                                      duration lag);
-  static void warn_of_tombstones(const gap_check& gap, partition& p, duration lag, fetch_effects& out, time_point now);
+  static void update_source(topic& t, const mirror_source& source, time_point now);
+  fetch_lag confirmed_lag(const partition& p) const;
+  static exposure known_exposure(const topic& t, const partition& p, const fetch_lag& lag, time_point now);
+  exposure exposure_at(const gap_check& gap, const partition& p, const mirror_history& history) const;
 
   std::map<uuid, topic> topics_;
   std::map<std::string, uuid, std::less<>> by_name_;

@@ -39,6 +39,7 @@ enum class mirror_change : std::int8_t {
   promote = 4,    // of mirrors that are not stopped; all in the request, or none
   fail_over = 5,  // the same, also of stopped mirrors
   attach = 6,     // a failback: a writable topic becomes a mirror
+  checkpoint = 7,
 };
 
 // The `detail` of DescribeClusterLinks.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,15 @@ struct fork_point {
   bool operator==(const fork_point&) const = default;
 };
 
+// When a partition of a compacted mirror was last known to be complete. A new leader measures its lag from here.
+struct mirror_checkpoint {
+  offset end{0};                         // it applies only to a log that ends at or above this offset
+  timestamp_ms at{-1};                   // -1: there is no checkpoint
+  std::int64_t delete_retention_ms = 0;  // the lowest value since then
+  bool has_passed_removals = false;      // a Jackdaw source had reported no removal ahead of the mirror
+  bool operator==(const mirror_checkpoint&) const = default;
+};
+
 // A topic that is a mirror, or once was. The entry outlives a promotion and the link, and is deleted with the topic.
 struct mirror_topic {
   std::string link;
@@ -62,7 +72,13 @@ struct mirror_topic {
   // After a failback: the source's `promoted_epoch`, and a fork point for each partition that existed here.
   leader_epoch fork_epoch{};
   std::vector<fork_point> forks{};
+  std::vector<mirror_checkpoint> checkpoints{};  // by partition; the last ones can be missing
+  // The lowest delete.retention.ms that the topic had before its current one. It applies where a checkpoint is missing.
+  std::optional<std::int64_t> earlier_delete_retention_ms{};
 
+  mirror_checkpoint checkpoint_of(partition_id p) const noexcept {
+    return p.value() < std::ssize(checkpoints) ? checkpoints[static_cast<std::size_t>(p.value())] : mirror_checkpoint{};
+  }
   bool is_read_only() const noexcept { return state != mirror_state::promoted; }
   bool operator==(const mirror_topic&) const = default;
 };

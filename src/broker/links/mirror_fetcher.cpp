@@ -51,6 +51,7 @@ void mirror_fetcher::connect(std::unique_ptr<source_client> client) {
   if (!client_) return;
   tasks_.spawn(poll_owners());
   tasks_.spawn(follow_metadata());
+  tasks_.spawn(store_checkpoints());
 }
 
 void mirror_fetcher::resume() {
@@ -159,13 +160,6 @@ task<result<std::size_t>> mirror_fetcher::fetch_once(broker_id broker, std::size
     co_await call_owners(std::move(effects.writes), response->frame);
   }
   if (!effects.out_of_range.empty()) co_await check_ranges(broker, &effects);
-  for (auto& [id, warning] : effects.warnings) {
-    const auto* topic = shard_.image->find_topic(id);
-    if (topic == nullptr) continue;
-    shard_.log(log_level::warning, fmt::format("Mirror may have missed tombstones (link={} topic={}): {}", link_.name,
-                                               topic->name(), warning));
-    effects.stops.try_emplace(id, link::mirror_stop{metadata::mirror_state::mirroring, std::move(warning)});
-  }
   std::erase_if(effects.stops, [this](const auto& stop) { return !stopping_.insert(stop.first).second; });
   if (!effects.stops.empty()) tasks_.spawn(report_stops(std::move(effects.stops)));
   resume();
@@ -207,7 +201,7 @@ task<> mirror_fetcher::check_ranges(broker_id broker, link::fetch_effects* effec
   }
 }
 
-// If this fails, the next fetch finds the reason for a stop again. A warning is then only in the log.
+// If this fails, the next fetch finds the reason for a stop again.
 task<> mirror_fetcher::report_stops(std::map<uuid, link::mirror_stop> stops) {
   const auto image = shard_.image;
   auto request = link_request(shard_, link_, link::action::update_mirrors);

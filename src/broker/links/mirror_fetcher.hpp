@@ -1,5 +1,5 @@
 // Fetches from a link's source for the mirror partitions of a group of shards. link::fetch_state decides; this class
-// runs one task for the owners, one for the source's metadata, and one for each source broker.
+// runs one task for the owners, one for the source's metadata, one for checkpoints, and one for each source broker.
 #pragma once
 
 #include <memory>
@@ -36,8 +36,10 @@ class mirror_fetcher {
   // These return why they failed. The reason is empty if the mirror has only moved.
   task<std::optional<std::string>> check_gap(broker_id broker, std::int16_t version, link::gap_check* gap,
                                              link::fetch_effects* effects);
-  task<std::optional<std::string>> find_markers(broker_id broker, std::int16_t version, link::gap_check* gap,
-                                                link::missed_markers* markers);
+  // `search` is link::missed_markers or link::record_recount.
+  template <class Search>
+  task<std::optional<std::string>> probe(broker_id broker, std::int16_t version, link::gap_check* gap, Search* search);
+  task<> store_checkpoints();
   task<> report_stops(std::map<uuid, link::mirror_stop> stops);
   void count_received(std::size_t bytes);
   std::size_t fair_fetch_bytes() const;

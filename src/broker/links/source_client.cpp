@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -97,7 +98,7 @@ task<> source_client::verify(channel_ptr to) {
 
 task<result<void>> source_client::read_versions(channel_ptr to) {
   protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
+  request.client_software_name = protocol::own_software_name;
   request.client_software_version = "link";
   auto frame = co_await exchange(to, named_api_versions, protocol::message_ref::of(request));
   if (!frame) co_return frame.error();

@@ -36,14 +36,15 @@ const metadata::config_map* find_configs(const source_configs& configs, std::str
 
 }  // namespace
 
-task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics) {
+task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics,
+                                                     broker_id broker) {
   source_configs out;
   for (const auto& name : topics) out.emplace(name, fail(errc::not_found, "the source did not return the configs"));
   for (std::size_t first = 0; first < topics.size(); first += configs_per_request) {
     protocol::describe_configs_request request;
     for (std::size_t i = first; i < std::min(first + configs_per_request, topics.size()); ++i)
       request.resources.push_back({topic_config_resource, topics[i], std::nullopt, {}});
-    const auto response = co_await source->call(source_client::any_broker, describe_configs_versions, &request);
+    const auto response = co_await source->call(broker, describe_configs_versions, &request);
     if (!response) co_return response.error();
     for (const auto& row : response->body.results) {
       const auto found = out.find(row.resource_name);

@@ -11,7 +11,8 @@ namespace jackdaw::broker {
 
 // By topic; an error says why the source did not return them.
 using source_configs = std::map<std::string, result<metadata::config_map>, std::less<>>;
-task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics);
+task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics,
+                                                     broker_id broker = source_client::any_broker);
 
 class topic_sync {
  public:

@@ -163,15 +163,6 @@ table mirror_partition_rows(const link_listing& listing) {
   return rows;
 }
 
-std::string mirror_warning(const mirror_description& mirror, const link_description& link) {
-  if (mirror.state != metadata::mirror_state::mirroring || mirror.detail.empty()) return {};
-  return fmt::format(
-      "Warning: {}, {}\n"
-      "  - To copy it again, raise delete.retention.ms at the source and delete the topic here.\n"
-      "  - To accept this: jackdaw link resume {}\n",
-      mirror.topic, mirror.detail, link.name);
-}
-
 std::string mirror_problems(const mirror_description& mirror, bool is_paused) {
   if (is_stopped(mirror.state)) {
     auto text = fmt::format("{} is stopped ({}). {}\n", mirror.topic, name_of(mirror.state), stop_cause(mirror.state));
@@ -211,8 +202,7 @@ void run_link_describe(context& ctx, const link_describe_options& o) {
     ctx.print(rows);
   }
   std::string notes;
-  for (const auto& mirror : listing.mirrors)
-    notes += mirror_warning(mirror, one) + mirror_problems(mirror, one.is_paused);
+  for (const auto& mirror : listing.mirrors) notes += mirror_problems(mirror, one.is_paused);
   for (const auto& skipped : one.skipped_topics)
     notes += fmt::format("Skipped {}: {}\n", skipped.topic, skipped.reason);
   notes += link_next_step(listing, one);

@@ -45,6 +45,13 @@ request
       epoch: int32 as leader_epoch
       end_offset: int64 as offset
       missing_offsets: int64
+    # For checkpoint.
+    checkpoints: [checkpoint] tag 0
+      partition: int32 as partition_id
+      end_offset: int64 as offset
+      at_ms: int64
+      delete_retention_ms: int64
+      has_passed_removals: boolean
   # For the action update_access: all entries of the source that are to be copied. Null: no change.
   acls: [source_acl] ? = null
     resource_type: int8

@@ -194,15 +194,30 @@ TEST_F(mirror_topics, a_failback_that_allocates_below_min_isr_keeps_the_inactive
   EXPECT_EQ(c_.state("lazy").elr.size(), 2U);
 }
 
-TEST_F(mirror_topics, keep_a_warning_until_the_link_is_resumed) {
-  auto warning = update_of(mirror_change::stop);
-  warning.state = static_cast<std::int8_t>(mirror_state::mirroring);
-  warning.detail = "deleted keys may remain";
-  ASSERT_EQ(text(update({warning})), "0");
-  EXPECT_EQ(mirror().state, mirror_state::mirroring);
-  EXPECT_EQ(mirror().detail, warning.detail);
-  ASSERT_TRUE(send(link::action::resume).ok());
-  EXPECT_EQ(mirror().detail, "");
+TEST_F(mirror_topics, remember_the_lowest_earlier_delete_retention) {
+  for (const char* ms : {"2000", "1000", "3000", "4000"}) {
+    auto follow = with_config(mirror_change::follow, "cleanup.policy", "compact");
+    follow.configs->push_back({"delete.retention.ms", ms, {}});
+    ASSERT_EQ(text(update({follow})), "0");
+  }
+  EXPECT_EQ(mirror().earlier_delete_retention_ms, 1000);
+}
+
+TEST_F(mirror_topics, keep_a_checkpoint_for_each_partition_until_the_promotion) {
+  auto first = update_of(mirror_change::checkpoint);
+  auto second = first;
+  first.checkpoints.push_back({partition_id{1}, offset{7}, 1000, 60'000, true, {}});
+  second.checkpoints.push_back({partition_id{0}, offset{3}, 2000, 0, false, {}});
+  ASSERT_EQ(text(update({first})), "0");
+  EXPECT_EQ(mirror().checkpoint_of(partition_id{0}), metadata::mirror_checkpoint{});
+  ASSERT_EQ(text(update({second})), "0");
+  EXPECT_EQ(mirror().checkpoint_of(partition_id{0}).end, offset{3});
+  EXPECT_EQ(mirror().checkpoint_of(partition_id{1}),
+            (metadata::mirror_checkpoint{offset{7}, timestamp_ms{1000}, 60'000, true}));
+  second.checkpoints[0].partition = partition_id{100};
+  expect_rejected(update({second}), error_code::invalid_request, "has no partition 100");
+  ASSERT_EQ(text(update({update_of(mirror_change::promote)})), "0");
+  EXPECT_TRUE(mirror().checkpoints.empty());
 }
 
 TEST_F(mirror_topics, a_failback_rejects_histories_that_epochs_cannot_distinguish) {

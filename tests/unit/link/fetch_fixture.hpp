@@ -69,7 +69,13 @@ class link_fetching : public ::testing::Test {
       missed_markers markers(gap.write.batches, gap.write.from, gap.write.source_log_start, open_);
       // The source has nothing before the fetched batches.
       if (markers.next_probe()) {
-        EXPECT_EQ(gap.on_probe(response_, markers), "");
+        EXPECT_TRUE(markers.on_probe(*gap.on_probe(response_)));
+      }
+      gap.described_retention = described_retention_;
+      state_.plan_recount(gap, history_);
+      if (gap.recount) {
+        gap.recount->on_probe(still_at_source_);
+        gap.recount->on_probe(records_);
       }
       state_.on_gap(gap, history_, markers, effects, now_);
     }
@@ -101,6 +107,18 @@ class link_fetching : public ::testing::Test {
     row(10);
     fetch();
   }
+  void copy_from_start() {
+    mirror_ends_at(0);
+    records_ = batch_at(0, 10);
+    row(15);
+    fetch();
+    mirror_ends_at(10);
+  }
+  std::optional<metadata::mirror_checkpoint> checkpoint() const {
+    std::optional<metadata::mirror_checkpoint> out;
+    state_.for_each_checkpoint(now_, history_.now, [&out](const auto&, const auto& c) { out = c; });
+    return out;
+  }
   fetch_status status() const {
     fetch_status out{};
     state_.for_each_status(now_, [&out](const fetch_status& s) { out = s; });
@@ -115,6 +133,8 @@ class link_fetching : public ::testing::Test {
   fetch_state state_;
   std::vector<open_transaction> open_;
   mirror_history history_{hours_ago(0), hours_ago(0)};
+  std::optional<duration> described_retention_;
+  std::vector<std::byte> still_at_source_;  // before `records_`
   std::vector<std::byte> records_;
   protocol::removal_mark::encoded mark_{};
   protocol::fetch_request request_;
