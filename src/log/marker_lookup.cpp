@@ -147,6 +147,7 @@ marker_lookup find_previous_marker(const partition_log& log, const producer_desc
 marker_lookup find_last_marker(const partition_log& log, const producer_description& producer) {
   return [search = marker_search(log, producer.id, log.log_end_offset()), producer](disk& d) mutable {
     auto found = search.until_last(d, producer);
+    // The scan knows this only if it saw the data, which can be in an earlier segment or compacted away.
     if (found && found->last) found->last->raises_epoch = producer.last_sequence < 0;
     return found;
   };

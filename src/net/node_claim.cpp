@@ -4,6 +4,7 @@
 #include "jackdaw/protocol/headers.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -18,7 +19,8 @@ bool is_node_handshake(bytes_view frame) {
   if (key != protocol::api_key::api_versions) return false;
   protocol::api_versions_request request;
   request.decode(in, header->api_version);
-  return in.ok() && request.client_software_name == "jackdaw" && request.client_software_version == "node";
+  return in.ok() && request.client_software_name == protocol::own_software_name &&
+         request.client_software_version == "node";
 }
 
 }  // namespace

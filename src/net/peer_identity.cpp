@@ -4,6 +4,7 @@
 
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::net {
 
@@ -30,7 +31,7 @@ bool peer_versions::supports(bytes_view request) const {
 
 result<std::vector<std::byte>> identity_request(const peer_identity& expected) {
   protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
+  request.client_software_name = protocol::own_software_name;
   request.client_software_version = "node";
   request.cluster_id = expected.cluster_id;
   request.node_id = expected.node;

@@ -32,6 +32,7 @@ std::vector<open_transaction> hanging(net::client& client, const std::vector<ope
 // tests for a wildcard permission. It cannot detect ACLs that hide individual IDs.
 bool may_describe_all_transactions(coordinators& directory);
 // The stricter test before writing a marker: it also tries every ID and prefix in the ACLs, which it must describe.
-bool can_verify_hanging(coordinators& directory);
+// True without a request if every hanging transaction has a known ID.
+bool can_verify_hanging(coordinators& directory, const std::vector<diagnosed_transaction>& found);
 
 }  // namespace jackdaw::admin

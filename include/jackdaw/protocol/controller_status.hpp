@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::protocol {
 
@@ -21,7 +22,7 @@ enum class controller_status : std::uint8_t {
 
 inline api_versions_request controller_status_request() {
   api_versions_request request;
-  request.client_software_name = "jackdaw";
+  request.client_software_name = own_software_name;
   request.client_software_version = "unknown";
   request.unknown_tags.add({controller_status_tag, {}});
   return request;

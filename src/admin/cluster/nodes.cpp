@@ -2,6 +2,7 @@
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/unregister_broker.hpp"
 #include "jackdaw/protocol/messages/unregister_controller.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::admin {
 
@@ -39,7 +40,7 @@ void unregister_node(net::client& client, node_kind kind, broker_id id) {
 
 node_versions versions_of_node(net::client& client) {
   protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
+  request.client_software_name = protocol::own_software_name;
   request.client_software_version = "1";
   auto answered = need(client.call<protocol::api_versions_response>(request));
   if (answered.body.error_code != protocol::error_code::none) throw refused("the node", answered.body.error_code);

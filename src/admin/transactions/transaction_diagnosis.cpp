@@ -99,7 +99,11 @@ bool may_describe_all_transactions(coordinators& directory) {
   return probe.has_value() || probe.error().status == failure_kind::not_found;
 }
 
-bool can_verify_hanging(coordinators& directory) {
+bool can_verify_hanging(coordinators& directory, const std::vector<diagnosed_transaction>& found) {
+  const auto is_unknown = [](const auto& t) {
+    return t.verdict == transaction_verdict::hanging && !t.transactional_id;
+  };
+  if (std::ranges::none_of(found, is_unknown)) return true;
   if (!may_describe_all_transactions(directory)) return false;
   const auto ids = ids_with_acls(directory.client());
   if (!ids || ids->empty()) return ids.has_value();

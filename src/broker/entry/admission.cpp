@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/node_listeners.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/access.hpp"
 
 namespace jackdaw::broker {
@@ -40,7 +41,7 @@ bool must_use_another_broker(const shard_state& shard, const connection& c, cons
   const auto since = shard.monitor().self_fenced_since();
   if (!since || c.is_for_controller || entry.callers != audience::clients) return false;
   // Other nodes, and the CLI that diagnoses this state.
-  if (c.software_name == "jackdaw" && c.software_version != "link") return false;
+  if (c.software_name == protocol::own_software_name && c.software_version != "link") return false;
   return c.opened < *since || entry.key == protocol::api_key::metadata ||
          entry.key == protocol::api_key::find_coordinator;
 }

@@ -8,6 +8,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -45,7 +46,7 @@ bool is_about_telemetry(const api_entry& e) {
 bool is_advertised(const api_entry& e, const connection& to, const shard_state& shard) {
   if (to.is_for_controller) return is_answered_on(e, to);
   if (e.callers == audience::recovery) return to.is_recovery_only;
-  if (e.callers == audience::tools) return to.software_name == "jackdaw";
+  if (e.callers == audience::tools) return to.software_name == protocol::own_software_name;
   return e.callers == audience::clients && (shard.telemetry.wants_any() || !is_about_telemetry(e));
 }
 
@@ -105,7 +106,7 @@ void handle_api_versions(request_ptr r) {
   if (is_misrouted(asked, r->home())) {
     answer.error_code = error_code::rebootstrap_required;
     // Only this side knows both identities, so its log explains a misconfigured node.
-    if (asked.client_software_name == "jackdaw" && asked.client_software_version == "node")
+    if (asked.client_software_name == protocol::own_software_name && asked.client_software_version == "node")
       r->close_after_answer(identity_mismatch(r->home(), *asked.cluster_id, asked.node_id));
     r->respond(answer);
     return;

@@ -8,6 +8,7 @@
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/list_transactions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -68,7 +69,8 @@ void fill(const request& r, protocol::describe_transactions_response::transactio
 bool is_producer_lookup_by_tool(const request& r) {
   protocol::list_transactions_request asked;
   const auto* from = r.client();
-  return from != nullptr && from->software_name == "jackdaw" && r.peek(asked) && !asked.producer_id_filters.empty();
+  return from != nullptr && from->software_name == protocol::own_software_name && r.peek(asked) &&
+         !asked.producer_id_filters.empty();
 }
 
 void respond_own(request& r, protocol::list_transactions_response message) {

@@ -57,12 +57,13 @@ bool is_being_copied(const hosted_partition& p, const metadata::image& image, ti
 
 // ---- which
 
+// A log that moves to another directory is cleaned after the move.
+bool log_cleaner::is_busy(const hosted_partition& p) const {
+  return p.log->is_truncating() || p.log->needs_repair() || mover_.find(p) || cleanings_.contains(p.key());
+}
+
 bool log_cleaner::may_clean(const hosted_partition& p) const {
-  const auto& log = *p.log;
-  if (log.segment_count() < 2) return false;
-  // A log that moves to another directory is cleaned after the move.
-  if (log.is_truncating() || log.needs_repair() || log::has_unplaced_segment(log) || mover_.find(p)) return false;
-  return !cleanings_.contains(p.key()) && why_not(p).empty();
+  return p.log->segment_count() >= 2 && !is_busy(p) && !log::has_unplaced_segment(*p.log) && why_not(p).empty();
 }
 
 std::string log_cleaner::why_not(const hosted_partition& p) const {
@@ -137,9 +138,7 @@ task<bool> log_cleaner::clean_one() {
   if (is_closed_) co_return false;
   // Without a checkpoint, the next process would assume removals in the whole log.
   const auto needs_checkpoint = [this](const hosted_partition& p) {
-    const auto& log = *p.log;
-    if (log::removals(log).is_stored || log.segment_count() == 0 || p.is_unwritable) return false;
-    return !log.is_truncating() && !log.needs_repair() && !mover_.find(p) && !cleanings_.contains(p.key());
+    return !log::removals(*p.log).is_stored && p.log->segment_count() != 0 && !p.is_unwritable && !is_busy(p);
   };
   std::vector<partition_key> unstored;
   for_each_compacted(table_, *shard_.image, [&](const hosted_partition& p) {

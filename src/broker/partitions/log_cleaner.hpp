@@ -56,6 +56,7 @@ class log_cleaner {
     std::int64_t buffer_bytes = 0;
   };
 
+  bool is_busy(const hosted_partition& p) const;
   bool may_clean(const hosted_partition& p) const;
   void consider(hosted_partition& p, const log::cleanable_range& range, choice& best) const;
   task<choice> choose();

@@ -6,6 +6,7 @@
 #include "client_properties.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 #include "terminal.hpp"
 
 namespace jackdaw::cli {
@@ -15,7 +16,7 @@ namespace {
 void wait_for_broker(net::client& client, std::chrono::milliseconds patience) {
   const auto until = net::client::clock::now() + patience;
   protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
+  request.client_software_name = protocol::own_software_name;
   request.client_software_version = client.options().software_version;
   for (bool has_warned = false;; has_warned = true) {
     const auto answered = client.call<protocol::api_versions_response>(request);

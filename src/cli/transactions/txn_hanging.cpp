@@ -13,6 +13,8 @@ namespace jackdaw::cli {
 
 namespace {
 
+std::string partition_name(const open_transaction& t) { return t.topic + ':' + std::to_string(t.partition.value()); }
+
 struct hanging_options {
   std::vector<std::string> topics;
   std::string longer_than = "15m";  // transaction.max.timeout.ms: nobody is allowed to take longer
@@ -36,16 +38,14 @@ void find_hanging(context& ctx, const hanging_options& o) {
   auto left = hanging(client, open);
   table rows({{"partition"}, {"start_offset"}, {"producer_id"}, {"producer_epoch"}, {"last_write"}});
   for (const auto& t : left) {
-    rows.add({t.topic + ':' + std::to_string(t.partition.value()), t.start.value(), t.producer.value(),
-              std::int64_t{t.producer_epoch}, format_time(t.last_write_ms)});
+    rows.add({partition_name(t), t.start.value(), t.producer.value(), std::int64_t{t.producer_epoch},
+              format_time(t.last_write_ms)});
   }
   if (rows.empty()) ctx.note("no hanging transactions found");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
 // ---- abort and commit
-
-std::string partition_name(const open_transaction& t) { return t.topic + ':' + std::to_string(t.partition.value()); }
 
 struct abort_options {
   std::vector<std::string> ids;
@@ -62,11 +62,8 @@ struct commit_options {
 std::vector<diagnosed_transaction> diagnose_for_markers(net::client& client,
                                                         const std::vector<open_transaction>& open) {
   auto found = diagnose_transactions(client, open);
-  const auto is_unknown = [](const auto& t) {
-    return t.verdict == transaction_verdict::hanging && !t.transactional_id;
-  };
   coordinators directory(client, coordinators::coordinated::transactions);
-  if (std::ranges::any_of(found, is_unknown) && !can_verify_hanging(directory))
+  if (!can_verify_hanging(directory, found))
     throw failure(failure_kind::failed,
                   "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
   return found;

@@ -137,7 +137,7 @@ nothing abort_hanging_transaction(api_call& call, const nothing&, const admin::o
   if (found.front().verdict != transaction_verdict::hanging)
     throw api_error(409, "The transaction is still tracked by a coordinator; abort it by its transactional ID instead");
   auto directory = transaction_coordinators(call);
-  if (!found.front().transactional_id && !admin::can_verify_hanging(directory))
+  if (!admin::can_verify_hanging(directory, found))
     throw api_error(
         403, "Verifying that the transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
   admin::write_abort_marker(call.client, found.front().open);

@@ -5,7 +5,7 @@ namespace jackdaw::log {
 // The last batch of a producer stays: without it a restart that has no snapshot wouldn't know the producer's last
 // sequence and epoch. So do the headers of the four before it, because the client may still retry them. A transaction
 // is compacted only when it is complete, and then has no retries.
-bool retention_filter::is_last_of_producer(const batch_view& batch) const noexcept {
+bool retention_filter::holds_producer_state(const batch_view& batch) const noexcept {
   if (!batch.has_producer_id()) return false;
   const auto found = last_.find(batch.producer_id());
   if (found == last_.end()) return false;
@@ -22,7 +22,7 @@ result<batch_fate> retention_filter::judge(const batch_view& batch, bool ends_se
   // then as the leader it would let a former leader keep records that diverge below that offset.
   const bool starts_epoch = batch.leader_epoch() > latest_epoch_;
   if (starts_epoch) latest_epoch_ = batch.leader_epoch();
-  const bool must_stay = ends_segment || starts_epoch || is_last_of_producer(batch);
+  const bool must_stay = ends_segment || starts_epoch || holds_producer_state(batch);
   if (batch.is_control()) return judge_marker(batch, must_stay);
   transactions_.saw_data(batch);
   if (batch.base_offset() >= end_) return batch_fate::stays;

@@ -27,7 +27,7 @@ class retention_filter {
   std::vector<aborted_transaction> take_aborted() noexcept { return std::exchange(aborted_, {}); }
 
  private:
-  bool is_last_of_producer(const batch_view& batch) const noexcept;
+  bool holds_producer_state(const batch_view& batch) const noexcept;
   result<batch_fate> judge_marker(const batch_view& marker, bool must_stay);
 
   batch_filter& filter_;

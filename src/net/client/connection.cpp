@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::net {
 
@@ -90,7 +91,7 @@ void client_connection::negotiate(std::int16_t version) {
   request.encode = [this](std::int16_t v, correlation_id id) {
     protocol::api_versions_request body;
     if (v >= 3) {
-      body.client_software_name = "jackdaw";
+      body.client_software_name = protocol::own_software_name;
       body.client_software_version = options_.software_version;
     }
     protocol::request_header header;
