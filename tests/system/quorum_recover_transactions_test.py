@@ -145,6 +145,7 @@ class RecoveredTransactions(RecoveryCase):
         for outcome, producer in ('abort', undecided), ('commit', old):
             command = f'txn {outcome} --partition credits:0 --producer-id {producer.id}'
             self.brokers[2].said(f'Cannot complete a transaction .* do not show its outcome.* jackdaw {command}')
+            self.assertIn(command, jackdaw(*self.options, 'txn', 'explain', 'credits').stderr)
             self.cli(*command.split())
         self.assertEqual(jackdaw(*self.options, *command.split()).returncode, 4)
         self.assertEqual(self.committed('credits', 2), ['old', 'next'])

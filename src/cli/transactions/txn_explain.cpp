@@ -1,4 +1,6 @@
 // jackdaw txn explain
+#include <fmt/format.h>
+
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/finding.hpp"
 #include "jackdaw/admin/transaction_diagnosis.hpp"
@@ -12,14 +14,21 @@ struct explain_txn_options {
   std::vector<std::string> partitions;
 };
 
-std::string name_of(const open_transaction& o) { return o.topic + ':' + std::to_string(o.partition.value()); }
-
 cell time_of(std::optional<std::int64_t> ms) { return ms && *ms >= 0 ? cell{format_time(*ms)} : cell{}; }
 
-void tell_way_out(const context& ctx, const std::vector<open_transaction>& left) {
+std::string remedy_for(net::client& client, const open_transaction& t) {
+  const auto partition = "--partition " + partition_name(t);
+  if (!began_before_recovery(client, t)) return "abort it with: jackdaw txn abort " + partition;
+  return fmt::format(
+      "it began before a quorum recovery and may have been committed. If the application committed it, run: "
+      "jackdaw txn commit {0} --producer-id {1}. Otherwise, run: jackdaw txn abort {0} --producer-id {1}",
+      partition, t.producer.value());
+}
+
+void tell_way_out(context& ctx, const std::vector<open_transaction>& left) {
   for (const auto& o : left) {
-    const finding hangs{name_of(o), "hanging transaction of producer " + std::to_string(o.producer.value()),
-                        "abort it with: jackdaw txn abort --partition " + name_of(o)};
+    const finding hangs{partition_name(o), "hanging transaction of producer " + std::to_string(o.producer.value()),
+                        remedy_for(ctx.client(), o)};
     ctx.note(hangs.sentence());
   }
 }
@@ -40,7 +49,7 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
   for (const auto& t : diagnose_transactions(client, open)) {
     const bool is_left = t.verdict == transaction_verdict::hanging;
     if (is_left) left.push_back(t.open);
-    rows.add({name_of(t.open), t.open.start.value(), t.open.producer.value(),
+    rows.add({partition_name(t.open), t.open.start.value(), t.open.producer.value(),
               t.transactional_id ? cell{*t.transactional_id} : cell{}, t.state.value_or(is_left ? "hanging" : "ended"),
               time_of(t.started_ms), time_of(t.times_out_ms), time_of(t.open.last_write_ms)});
   }

@@ -11,9 +11,32 @@
 
 namespace jackdaw::cli {
 
-namespace {
-
 std::string partition_name(const open_transaction& t) { return t.topic + ':' + std::to_string(t.partition.value()); }
+
+// A recovery moves all leader epochs and the next producer ID to a new generation.
+bool began_before_recovery(net::client& client, const open_transaction& t) {
+  const auto* known = client.metadata().partition(t.topic, t.partition);
+  if (known == nullptr || recovery_generation(known->epoch) == 0) return false;
+  // The epochs do not show this if the transaction's first records were deleted.
+  if (t.producer.value() / recovery_producer_id_step == recovery_generation(known->epoch)) return false;
+  protocol::offset_for_leader_epoch_request request;
+  request.replica_id = broker_id{-1};
+  request.topics.emplace_back().topic = t.topic;
+  auto& entry = request.topics.back().partitions.emplace_back();
+  entry.partition = t.partition;
+  entry.leader_epoch =
+      leader_epoch{static_cast<std::int32_t>(recovery_generation(known->epoch) * recovery_epoch_step - 1)};
+  const auto response = need(client.call<protocol::offset_for_leader_epoch_response>(request, known->leader));
+  for (const auto& topic : response.body.topics) {
+    for (const auto& p : topic.partitions) {
+      if (p.error_code != protocol::error_code::none) throw refused(partition_name(t), p.error_code);
+      if (t.start < p.end_offset) return true;
+    }
+  }
+  return false;
+}
+
+namespace {
 
 struct hanging_options {
   std::vector<std::string> topics;
@@ -67,29 +90,6 @@ std::vector<diagnosed_transaction> diagnose_for_markers(net::client& client,
     throw failure(failure_kind::failed,
                   "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
   return found;
-}
-
-// A recovery moves all leader epochs and the next producer ID to a new generation.
-bool began_before_recovery(net::client& client, const open_transaction& t) {
-  const auto* known = client.metadata().partition(t.topic, t.partition);
-  if (known == nullptr || recovery_generation(known->epoch) == 0) return false;
-  // The epochs do not show this if the transaction's first records were deleted.
-  if (t.producer.value() / recovery_producer_id_step == recovery_generation(known->epoch)) return false;
-  protocol::offset_for_leader_epoch_request request;
-  request.replica_id = broker_id{-1};
-  request.topics.emplace_back().topic = t.topic;
-  auto& entry = request.topics.back().partitions.emplace_back();
-  entry.partition = t.partition;
-  entry.leader_epoch =
-      leader_epoch{static_cast<std::int32_t>(recovery_generation(known->epoch) * recovery_epoch_step - 1)};
-  const auto response = need(client.call<protocol::offset_for_leader_epoch_response>(request, known->leader));
-  for (const auto& topic : response.body.topics) {
-    for (const auto& p : topic.partitions) {
-      if (p.error_code != protocol::error_code::none) throw refused(partition_name(t), p.error_code);
-      if (t.start < p.end_offset) return true;
-    }
-  }
-  return false;
 }
 
 void complete_for_producer(context& ctx, const std::vector<std::string>& partitions, producer_id producer,
