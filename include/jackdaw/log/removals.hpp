@@ -33,6 +33,8 @@ struct removal_checkpoint {
   // Assumed for a topic that was not compacted when its log was opened. It applies only if the topic is compacted
   // later.
   bool is_dormant = false;
+  // Only in memory: a source without a mark applies while the log ends below this offset, or below the local mark.
+  offset unmarked_copy_end{0};
 
   // Durable when it returns, and only after all earlier renames in the directory. Waits for the disk.
   result<void> write(disk& d, const std::string& directory) const;
@@ -50,8 +52,8 @@ result<void> prepare_removals(partition_log& log, timestamp_ms now);
 // A new leader writes its own records from `epoch_start` on, so what its source had removed there does not apply.
 void limit_removals(partition_log& log, offset epoch_start) noexcept;
 
-// If the log is empty, notes in memory that all its records will come from this leader, which reports no mark.
-void note_unmarked_source(partition_log& log, broker_id leader, timestamp_ms now);
+// If the log is empty, notes in memory that its records up to `end` will come from this leader, which reports no mark.
+void note_unmarked_source(partition_log& log, broker_id leader, offset end, timestamp_ms now);
 
 // What a follower must do before it appends at its log end offset.
 enum class copy_step : std::uint8_t {

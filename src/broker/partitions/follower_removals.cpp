@@ -29,6 +29,27 @@ offset end_of_gaps(const protocol::fetch_response::partition_data& response, off
   return gaps_end;
 }
 
+struct planned_step {
+  log::copy_step step;
+  protocol::removal_mark mark;  // the leader's, or one that the follower assumes
+  log::copy_source source;      // to adopt with the mark
+};
+
+planned_step plan_step(const log::partition_log& log, broker_id leader, const protocol::removal_mark& reported,
+                       offset unreported_gaps_end, offset high_watermark) {
+  const auto own = log::removals(log);
+  const log::copy_source unmarked{leader, 0};
+  const bool is_covered = own.source == unmarked && unreported_gaps_end <= own.mark.end;
+  if (unreported_gaps_end > log.log_end_offset() && !is_covered) {
+    // The assumed mark ends at the high watermark, so that one write covers the rest of the copy.
+    const offset end = std::max(unreported_gaps_end, high_watermark);
+    const bool restarts = log::next_copy_step(log, leader, {end, unmarked.mark_id}) == log::copy_step::restart;
+    return {restarts ? log::copy_step::restart : log::copy_step::adopt, {end, -1}, unmarked};
+  }
+  const auto step = log::next_copy_step(log, leader, reported);
+  return {is_covered && step == log::copy_step::limit ? log::copy_step::append : step, reported, {leader, reported.id}};
+}
+
 }  // namespace
 
 // Returns the outcome that replaces `records`. After `failed`, the follower fetches the same records again.
@@ -37,31 +58,20 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   using outcome = replica::fetch_result::outcome;
   const offset end = p.log->log_end_offset();
   if (f.out.at != end) return outcome::records;  // the fetch only queried the leader's log start offset
-  auto mark = protocol::removal_mark::from(response.unknown_tags);
-  const auto* state = mark.end > end ? shard_.image->find_partition(p.topic_id, p.name.partition) : nullptr;
+  auto reported = protocol::removal_mark::from(response.unknown_tags);
+  const bool is_unreported = may_hide_removals(response, end);
+  const offset gaps_end = is_unreported ? end_of_gaps(response, end) : offset{0};
+  const bool may_restart = std::max(reported.end, gaps_end) > end;
+  const auto* state = may_restart ? shard_.image->find_partition(p.topic_id, p.name.partition) : nullptr;
   const bool is_in_sync = state != nullptr && state->isr.contains(shard_.node_id());
   const bool is_eligible = is_in_sync || (state != nullptr && state->elr.contains(shard_.node_id()));
   // Only committed records are compacted, so a replica that has them all missed nothing, and must keep its log.
-  if (is_eligible && end >= response.high_watermark) mark = {};
-  auto step = log::next_copy_step(*p.log, f.leader, mark);
-  const auto own = log::removals(*p.log);
-  const log::copy_source unmarked{f.leader, 0};
-  const bool is_unreported = may_hide_removals(response, end);
-  const offset gaps_end = is_unreported ? end_of_gaps(response, end) : offset{0};
-  const bool is_covered = own.source == unmarked && gaps_end <= own.mark.end;
-  const bool assumes = gaps_end > end && !is_covered;
-  if (is_covered && step == log::copy_step::limit) step = log::copy_step::append;
-  if (assumes) {
-    // The assumed mark ends at the high watermark, so that one write covers the rest of the copy.
-    const offset assumed_end = std::max(gaps_end, response.high_watermark);
-    step = log::next_copy_step(*p.log, f.leader, {assumed_end, unmarked.mark_id});
-    if (step == log::copy_step::append) step = log::copy_step::adopt;
-    mark = {assumed_end, -1};
-  }
+  if (is_eligible && end >= response.high_watermark) reported = {};
+  const auto [step, mark, source] = plan_step(*p.log, f.leader, reported, gaps_end, response.high_watermark);
   if (step == log::copy_step::append) {
     if (is_unreported && p.log->size_bytes() == 0) {
       files_.use(p);
-      log::note_unmarked_source(*p.log, f.leader, shard_.now.wall);
+      log::note_unmarked_source(*p.log, f.leader, response.high_watermark, shard_.now.wall);
     }
     return outcome::records;
   }
@@ -75,11 +85,11 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   }
   if (p.is_storing_removals) return outcome::failed;
   const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
-  const bool is_end_assumed = (step == log::copy_step::adopt ? mark : own.mark).id < 0;
+  const bool is_end_assumed = (step == log::copy_step::adopt ? mark : log::removals(*p.log).mark).id < 0;
   log::removal_checkpoint next{{end, is_end_assumed ? ~id : id}, {}, true};
   if (step == log::copy_step::adopt) {
     next.mark.end = mark.end;
-    next.source = assumes ? unmarked : log::copy_source{f.leader, mark.id};
+    next.source = source;
   }
   tasks_.spawn(store_removals(&p, f.number, next));
   return outcome::failed;

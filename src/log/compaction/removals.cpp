@@ -1,6 +1,7 @@
 #include "jackdaw/log/removals.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "jackdaw/log/text_lines.hpp"
 #include "log_upkeep.hpp"
@@ -50,9 +51,9 @@ result<removal_checkpoint> removal_checkpoint::read(disk& d, const std::string& 
 removal_checkpoint removals(const partition_log& log) noexcept {
   const auto* s = log_upkeep::state_of(log);
   if (s == nullptr) return {};
-  const auto& own = s->removals;
-  const bool is_hidden = own.is_dormant && !log.config().cleanup_compact;
-  return {is_hidden ? protocol::removal_mark{} : own.mark, own.source, own.is_stored};
+  auto own = s->removals;
+  if (std::exchange(own.is_dormant, false) && !log.config().cleanup_compact) own.mark = {};
+  return own;
 }
 
 void set_removals(partition_log& log, const removal_checkpoint& to) noexcept {
@@ -67,10 +68,13 @@ void limit_removals(partition_log& log, offset epoch_start) noexcept {
   if (mark.end > epoch_start) set_removals(log, {.mark = {epoch_start, mark.id}});
 }
 
-void note_unmarked_source(partition_log& log, broker_id leader, timestamp_ms now) {
+void note_unmarked_source(partition_log& log, broker_id leader, offset end, timestamp_ms now) {
   // The append that follows reports a failure.
   if (depends_on_later_records(log) || !prepare_removals(log, now)) return;
-  if (auto* s = log_upkeep::state_of(log)) s->removals.source = {leader, 0};
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr) return;
+  s->removals.source = {leader, 0};
+  s->removals.unmarked_copy_end = end;
 }
 
 // The offsets of the two marks are not enough: a commit marker below an earlier removal is removed later, when the last
@@ -79,7 +83,9 @@ copy_step next_copy_step(const partition_log& log, broker_id leader, const proto
   const auto own = removals(log);
   const offset end = log.log_end_offset();
   if (end >= leaders_mark.end) return end < own.mark.end ? copy_step::limit : copy_step::append;
-  if (own.source == copy_source{leader, leaders_mark.id}) return copy_step::append;
+  // Without an ID, nothing shows that the leader has removed more since the copy was complete.
+  const bool is_outdated = leaders_mark.id == 0 && end >= std::max(own.mark.end, own.unmarked_copy_end);
+  if (own.source == copy_source{leader, leaders_mark.id} && !is_outdated) return copy_step::append;
   return depends_on_later_records(log) ? copy_step::restart : copy_step::adopt;
 }
 

@@ -111,6 +111,15 @@ TEST_F(removals_test, a_topic_that_is_no_longer_compacted_has_a_mark_only_if_it_
   EXPECT_EQ(removals(*log).mark.end, log->log_end_offset());
 }
 
+TEST_F(removals_test, a_source_without_a_mark_applies_only_until_the_copy_is_complete) {
+  note_unmarked_source(*log, leader, offset{2}, now);
+  write({{"a", "1"}});
+  EXPECT_EQ(step_for(9, 0), copy_step::append);
+  EXPECT_EQ(step_for(9, 0, broker_id{2}), copy_step::restart);
+  write({{"b", "1"}});
+  EXPECT_EQ(step_for(9, 0), copy_step::restart);
+}
+
 TEST_F(removals_test, a_corrupt_checkpoint_counts_as_missing) {
   write({{"a", "1"}});
   ASSERT_TRUE(replace_file(disk, dir + '/' + checkpoint, as_bytes(std::string_view("0\n1")), true));
