@@ -1,6 +1,8 @@
 // The parts of update_cluster_link(). `current` is the link that the request names.
 #pragma once
 
+#include <fmt/format.h>
+
 #include <string_view>
 #include <vector>
 
@@ -12,6 +14,11 @@ namespace jackdaw::controller {
 using link_request = protocol::update_cluster_link_request;
 using mirror_update = link_request::mirror_update;
 
+template <class... Args>
+verdict reject_update(fmt::format_string<Args...> format, Args&&... args) {
+  return refuse(protocol::error_code::invalid_request, fmt::format(format, std::forward<Args>(args)...));
+}
+
 // Returns one verdict for each update.
 decision<std::vector<verdict>> update_mirrors(const link_context& context, const metadata::cluster_link& current,
                                               const link_request& request);
@@ -22,15 +29,21 @@ decision<verdict> update_mirrored_access(const metadata::image& image, const met
 std::int64_t mirror_partitions_left(const metadata::image& image, const metadata::cluster_link& current);
 verdict too_many_mirror_partitions(std::string_view link_name);
 
+leader_epoch highest_leader_epoch(const metadata::topic& topic);
+verdict check_source_numbers(const mirror_update& u);
+verdict check_failback(const metadata::image& image, const metadata::topic& topic, const mirror_update& u);
+
 struct followed_configs {
   verdict outcome;
   config_map configs{};
 };
 // The source's configs that are followed and valid here. `update.configs` may be null.
 followed_configs select_followed_configs(const link_context& context, const mirror_update& update);
-// Adds the records that replace the topic's followed configs and keep its other configs.
+// Adds the records that replace the topic's followed configs and keep its other configs. Notes a change of
+// delete.retention.ms in `mirror`.
 void set_followed_configs(const metadata::image& image, const std::string& topic, const config_map& configs,
-                          std::vector<metadata::record>& records);
+                          metadata::mirror_topic& mirror, std::vector<metadata::record>& records);
+verdict set_checkpoints(const metadata::topic& topic, const mirror_update& u, metadata::mirror_topic& mirror);
 
 // Guards for admin requests. They succeed unless the topic is a read-only mirror.
 verdict check_mirror_configs(const metadata::image& image, const metadata::topic& topic, const config_map& proposed);

@@ -3,6 +3,7 @@
 
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/link/settings.hpp"
+#include "jackdaw/link/sync_plan.hpp"
 #include "link_parts.hpp"
 
 namespace jackdaw::controller {
@@ -67,9 +68,31 @@ followed_configs select_followed_configs(const link_context& context, const mirr
 
 // Conflicts with tiered storage are not checked. The log resolves them, as it does those with static broker configs.
 void set_followed_configs(const metadata::image& image, const std::string& topic, const config_map& configs,
-                          std::vector<metadata::record>& records) {
-  for (auto& [key, value] : followed_changes(image.configs(config_resource::topic, topic), configs))
+                          metadata::mirror_topic& mirror, std::vector<metadata::record>& records) {
+  const auto& current = image.configs(config_resource::topic, topic);
+  for (auto& [key, value] : followed_changes(current, configs))
     records.emplace_back(metadata::config_changed{config_resource::topic, topic, key, std::move(value)});
+  const auto before = link::delete_retention_of(current);
+  const auto after = link::delete_retention_of(configs);
+  if (before == after) return;
+  const auto ms_of = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
+  if (before)
+    mirror.earlier_delete_retention_ms =
+        std::min(ms_of(*before), mirror.earlier_delete_retention_ms.value_or(INT64_MAX));
+  if (!after) return;
+  // An offline partition has no leader that would notice.
+  for (auto& c : mirror.checkpoints) c.delete_retention_ms = std::min(c.delete_retention_ms, ms_of(*after));
+}
+
+verdict set_checkpoints(const metadata::topic& topic, const mirror_update& u, metadata::mirror_topic& mirror) {
+  mirror.checkpoints.resize(static_cast<std::size_t>(topic.partition_count()));
+  for (const auto& c : u.checkpoints) {
+    if (c.partition < partition_id{0} || c.partition.value() >= topic.partition_count())
+      return reject_update("Mirror topic {} has no partition {}.", u.name, c.partition.value());
+    mirror.checkpoints[static_cast<std::size_t>(c.partition.value())] = {c.end_offset, timestamp_ms{c.at_ms},
+                                                                         c.delete_retention_ms, c.has_passed_removals};
+  }
+  return {};
 }
 
 verdict check_mirror_configs(const metadata::image& image, const metadata::topic& topic, const config_map& proposed) {

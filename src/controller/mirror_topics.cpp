@@ -8,7 +8,6 @@
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/requests.hpp"
 #include "jackdaw/link/settings.hpp"
-#include "jackdaw/link/sync_plan.hpp"
 #include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
@@ -24,58 +23,7 @@ using protocol::error_code;
 
 constexpr std::size_t stop_detail_bytes_max = 1000;
 
-template <class... Args>
-verdict reject_update(fmt::format_string<Args...> format, Args&&... args) {
-  return refuse(error_code::invalid_request, fmt::format(format, std::forward<Args>(args)...));
-}
-
 leader_epoch epoch_above(leader_epoch source) { return std::max(source, leader_epoch{0}) + link::epoch_margin; }
-
-leader_epoch highest_leader_epoch(const metadata::topic& topic) {
-  leader_epoch highest{0};
-  for (std::int32_t p = 0; p < topic.partition_count(); ++p)
-    highest = std::max(highest, topic.partition(partition_id{p}).leader_epoch);
-  return highest;
-}
-
-// The numbers come from the source, which is not trusted.
-verdict check_source_numbers(const mirror_update& u) {
-  if (u.partition_count < 1)
-    return refuse(error_code::invalid_partitions, fmt::format("Invalid source partition count {}", u.partition_count));
-  if (std::max(u.source_epoch, u.fork_epoch) <= link::source_epoch_max) return {};
-  return reject_update("Source leader epoch {} is too high: the limit is {}",
-                       std::max(u.source_epoch, u.fork_epoch).value(), link::source_epoch_max.value());
-}
-
-verdict check_failback(const metadata::image& image, const metadata::topic& topic, const mirror_update& u) {
-  constexpr std::string_view fix =
-      "Save the records that you need. Delete the local topic; the link then copies it in full.";
-  if (const auto highest = highest_leader_epoch(topic); highest >= u.fork_epoch) {
-    return reject_update("Local leader epoch {} is not below epoch {}, at which the source promoted the topic. {}",
-                         highest.value(), u.fork_epoch.value(), fix);
-  }
-  if (topic.partition_count() > u.partition_count) {
-    return reject_update("The topic has {} partitions here but {} at the source. {}", topic.partition_count(),
-                         u.partition_count, fix);
-  }
-  if (std::ssize(u.forks) != topic.partition_count())
-    return reject_update("Expected {} fork points, found {}. Try again.", topic.partition_count(), u.forks.size());
-  for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
-    const auto& fork = u.forks[static_cast<std::size_t>(p)];
-    if (fork.missing_offsets < 0 || fork.end_offset.value() < fork.missing_offsets || fork.epoch >= u.fork_epoch)
-      return reject_update("The source returned an invalid fork point for partition {}. {}", p, fix);
-    const auto* remote = image.find_remote_log(topic.id(), partition_id{p});
-    const offset common_end = fork.end_offset - fork.missing_offsets;
-    if (remote != nullptr && remote->end > common_end) {
-      return reject_update("Partition {} has diverged records in tiered storage: offsets {} to {}. {}", p,
-                           common_end.value(), remote->end.value() - 1, fix);
-    }
-    // Allocating it would leave no replica that is eligible to lead.
-    if (const auto& state = topic.partition(partition_id{p}); state.is_unallocated && state.leader == broker_id{})
-      return refuse(error_code::leader_not_available, fmt::format("Partition {} has no leader. Start its brokers.", p));
-  }
-  return {};
-}
 
 class mirror_updater {
  public:
@@ -251,14 +199,6 @@ class mirror_updater {
     return placed.outcome;
   }
 
-  void set_configs(const metadata::topic& topic, const config_map& configs, mirror_topic& mirror) {
-    set_followed_configs(image_, topic.name(), configs, out_.records);
-    const auto before = link::delete_retention_of(image_.configs(metadata::config_resource::topic, topic.name()));
-    if (!before || before == link::delete_retention_of(configs)) return;
-    const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(*before).count();
-    mirror.earlier_delete_retention_ms = std::min(ms, mirror.earlier_delete_retention_ms.value_or(ms));
-  }
-
   // The three parts are independent: an invalid config must not hold back the epochs, which fetching needs.
   verdict follow(const metadata::topic& topic, const mirror_topic& mirror, const mirror_update& u) {
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
@@ -275,7 +215,8 @@ class mirror_updater {
         set_epoch(topic, partition_id{p}, epoch);
     }
     const auto followed = select_followed_configs(context_, u);
-    if (u.configs && followed.outcome.ok()) set_configs(topic, followed.configs, next);
+    if (u.configs && followed.outcome.ok())
+      set_followed_configs(image_, topic.name(), followed.configs, next, out_.records);
     if (next != mirror) store(topic.id(), std::move(next));
     const auto grown = add_partitions(topic, u.partition_count, epoch);
     return grown.ok() ? followed.outcome : grown;
@@ -294,13 +235,7 @@ class mirror_updater {
 
   verdict checkpoint(const metadata::topic& topic, mirror_topic mirror, const mirror_update& u) {
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
-    mirror.checkpoints.resize(static_cast<std::size_t>(topic.partition_count()));
-    for (const auto& c : u.checkpoints) {
-      if (c.partition < partition_id{0} || c.partition.value() >= topic.partition_count())
-        return reject_update("Mirror topic {} has no partition {}.", u.name, c.partition.value());
-      mirror.checkpoints[static_cast<std::size_t>(c.partition.value())] = {
-          c.end_offset, timestamp_ms{c.at_ms}, c.delete_retention_ms, c.has_passed_removals};
-    }
+    if (auto v = set_checkpoints(topic, u, mirror); !v.ok()) return v;
     store(u.topic_id, std::move(mirror));
     return {};
   }
@@ -338,7 +273,7 @@ class mirror_updater {
     if (auto v = add_partitions(topic, u.partition_count, epoch); !v.ok()) return v;
     set_epochs(topic, epoch);
     auto mirror = new_mirror(u);
-    if (u.configs) set_configs(topic, followed.configs, mirror);
+    if (u.configs) set_followed_configs(image_, topic.name(), followed.configs, mirror, out_.records);
     mirror.fork_epoch = u.fork_epoch;
     for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
     store(topic.id(), std::move(mirror));

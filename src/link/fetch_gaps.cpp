@@ -28,6 +28,10 @@ std::optional<duration> lower_of(std::optional<duration> a, std::optional<durati
 
 std::int64_t ms_of(duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); }
 
+bool has_checkpoint(const mirror_history& history, offset mirror_end) {
+  return history.checkpoint.at >= timestamp_ms{0} && history.checkpoint.end <= mirror_end;
+}
+
 // Without a checkpoint. A failback lacks only records that were written after its newest one.
 timestamp_ms earliest_exposure(const mirror_history& history) {
   if (history.copy_began >= timestamp_ms{0}) return history.copy_began;
@@ -103,10 +107,10 @@ fetch_state::exposure fetch_state::exposure_at(const gap_check& gap, const parti
   out.retention = lower_of(out.retention, gap.described_retention);
   if (!gap.needs_history) return out;
   const auto& checkpoint = history.checkpoint;
-  const bool has_checkpoint = checkpoint.at >= timestamp_ms{0} && checkpoint.end <= gap.write.from;
-  if (const auto ms = has_checkpoint ? checkpoint.delete_retention_ms : history.earlier_retention_ms)
+  const bool applies = has_checkpoint(history, gap.write.from);
+  if (const auto ms = applies ? checkpoint.delete_retention_ms : history.earlier_retention_ms)
     out.retention = lower_of(out.retention, duration_of_ms(*ms));
-  const auto since = has_checkpoint ? checkpoint.at : earliest_exposure(history);
+  const auto since = applies ? checkpoint.at : earliest_exposure(history);
   out.lag = std::max(out.lag, duration_of_ms(history.now.value - since.value));
   return out;
 }
@@ -124,11 +128,17 @@ void fetch_state::for_each_checkpoint(time_point now, timestamp_ms wall, const c
   }
 }
 
+bool fetch_state::may_lack_tombstones(const gap_check& gap, const partition& p, const mirror_history& history) const {
+  // A resume covers only what the mirror misses until it has caught up.
+  if (gap.is_harmless || !gap.has_records || (p.was_resumed && !p.lag.is_exact())) return false;
+  return exposure_at(gap, p, history).is_too_long() &&
+         !p.copied.has_only_old_gaps(gap.write.from, gap.write.batches, gap.source_epoch);
+}
+
 void fetch_state::plan_recount(gap_check& gap, const mirror_history& history) {
   auto* p = find(gap.key);
-  if (p == nullptr || gap.is_harmless || !gap.has_records || p->was_resumed) return;
-  if (!exposure_at(gap, *p, history).is_too_long()) return;
-  gap.recount = p->copied.begin_recount(gap.write.source_log_start);
+  if (p != nullptr && may_lack_tombstones(gap, *p, history))
+    gap.recount = p->copied.begin_recount(gap.write.source_log_start, p->lag.source_end());
 }
 
 void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, const missed_markers& markers,
@@ -138,12 +148,16 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
   if (p->lag.is_exact()) p->was_resumed = false;
   const bool is_intact = gap.recount && gap.recount->is_intact();
   const auto exposed = exposure_at(gap, *p, history);
-  if (is_intact) p->intact_at = gap.fetched_at;
+  if (is_intact) {
+    p->intact_at = gap.fetched_at;
+    p->copied.finish_recount(*gap.recount, gap.source_epoch);
+  }
   // The removals that a first copy may ignore concern records that it never received. A failback is no first copy.
   if (!p->has_passed_removals)
-    p->has_passed_removals = history.checkpoint.has_passed_removals || history.copy_began < timestamp_ms{0};
+    p->has_passed_removals = has_checkpoint(history, gap.write.from) ? history.checkpoint.has_passed_removals
+                                                                     : history.copy_began < timestamp_ms{0};
   auto stop = missed_removals(gap.key, *p, gap.write.from, gap.removed_end);
-  if (!stop && !gap.is_harmless && gap.has_records && !is_intact && !p->was_resumed && exposed.is_too_long()) {
+  if (!stop && !is_intact && may_lack_tombstones(gap, *p, history)) {
     stop = expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms ({}), so the source may have "
                                         "removed tombstones after offset {}",
                                         ms_of(*exposed.retention), gap.write.from.value() - 1));

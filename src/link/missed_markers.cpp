@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "complete_batches.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 #include "jackdaw/protocol/transaction_marker.hpp"
 
@@ -10,13 +11,6 @@ namespace jackdaw::link {
 namespace {
 
 using protocol::batch_view;
-
-// Stops before a partial or corrupt batch.
-template <class Visit>
-void for_each_complete_batch(bytes_view records, Visit visit) {
-  protocol::batch_iterator batches(records);
-  for (auto found = batches.next(); found && *found; found = batches.next()) visit(**found);
-}
 
 bool is_abort_marker(const batch_view& batch) {
   if (!batch.is_control() || batch.compressed_by() != protocol::codec::none) return false;

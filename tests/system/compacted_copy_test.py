@@ -6,7 +6,7 @@ import unittest
 
 import kafka
 from broker import BIN
-from link_retention_test import COMPACTED, EAGER, put, put_into_new_segment, reassign, set_config, table
+from link_retention_test import COMPACTED, EAGER, compact_away, put, reassign, set_config, table
 from links import Producer, ThreeNodes
 from three_nodes import Jackdaws
 from tiered import wait_for
@@ -55,12 +55,6 @@ class CopiedGaps(unittest.TestCase):
         cluster.leaders('table', [1])
         return cluster
 
-    def compact_away(self, cluster, offset):
-        def has_record():
-            put_into_new_segment(cluster, b'roll', b'')
-            return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in cluster.log('table').batches)
-        wait_for(has_record, False)
-
     def read_from_broker_3(self, cluster):
         reassign(cluster, [2, 3])
         cluster.leaders('table', [2])
@@ -79,7 +73,7 @@ class CopiedGaps(unittest.TestCase):
         wait_for(lambda: cluster.offset('table'), 3)
         put(cluster, b'b', b'next transaction', producer)
         producer.end(True)
-        self.compact_away(cluster, 2)
+        compact_away(cluster, 2)
 
     def test_gap_from_a_leader_that_reports_no_removals_may_have_held_a_marker(self):
         cluster = self.start()
@@ -107,7 +101,7 @@ class CopiedGaps(unittest.TestCase):
         cluster.stop(3)
         put(cluster, b'b', b'superseded')
         put(cluster, b'b', b'new')
-        self.compact_away(cluster, 1)
+        compact_away(cluster, 1)
         self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'new', b'roll': b''})
         self.assertNotIn('Replica missed tombstones', cluster.server_log())
 

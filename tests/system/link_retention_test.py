@@ -40,6 +40,13 @@ def put_into_new_segment(site, key, value):
     set_config(site, 'segment.ms', COMPACTED['segment_ms'])
 
 
+def compact_away(site, offset):
+    def has_record():
+        put_into_new_segment(site, b'roll', b'')
+        return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in site.log('table').batches)
+    wait_for(has_record, False)
+
+
 def table(site):
     return {record.key: record.value for record in site.log('table').committed()}
 
@@ -89,12 +96,6 @@ class MissedRemovals(LinkTest):
         source.create('table', delete_retention_ms=1, **COMPACTED)
         return source
 
-    def compact_away(self, source, offset):
-        def has_record():
-            put_into_new_segment(source, b'roll', b'')
-            return any(batch.base <= offset <= batch.last and list(batch.records()) for batch in source.log('table').batches)
-        wait_for(has_record, False)
-
     def resume_when_stopped(self, target):
         """The lag exceeds delete.retention.ms, so the mirror may also have missed a tombstone."""
         self.wait_for(target, lambda: target.state('table'), 'source_expired')
@@ -123,7 +124,7 @@ class MissedRemovals(LinkTest):
         committing.end(True)
         put(source, b'd', b'next transaction', aborting)
         aborting.end(True)
-        self.compact_away(source, 4)
+        compact_away(source, 4)
         target.broker.start()
         self.resume_when_stopped(target)
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
@@ -143,7 +144,7 @@ class MissedRemovals(LinkTest):
         deleting.end(True)
         wait_for(lambda: source.offset('table'), 5)
         put(source, b'other', b'')
-        self.compact_away(source, 1)
+        compact_away(source, 1)
         target.broker.start()
         self.wait_for(target, lambda: target.state('table') != 'mirroring' or target.offset('table') == source.offset('table'))
         self.assertEqual((target.state('table'), table(target).get(b'key')), ('mirroring', None))
@@ -162,7 +163,7 @@ class MissedRemovals(LinkTest):
         producer.end(False)
         put(source, b'b', b'next transaction', producer)
         producer.end(True)
-        self.compact_away(source, 2)
+        compact_away(source, 2)
         target.link('resume')
         self.wait_for(target, lambda: f'waiting for the replica on broker {former}' in target.link('describe', check=False).stdout)
         self.assertEqual(target.offset('table'), 2)
@@ -180,7 +181,7 @@ class MissedRemovals(LinkTest):
         self.assert_mirrored(source, target, 'table')
         target.stop()
         put(source, b'key', None)
-        self.compact_away(source, 1)
+        compact_away(source, 1)
         target.broker.start()
         self.assert_stops(source, target)
 
@@ -195,7 +196,7 @@ class MissedRemovals(LinkTest):
         for key in numbers(4):   # each fills a Fetch response
             put(source, b'gone', None)
             put(source, key, bytes(3000))
-        self.compact_away(source, 6)
+        compact_away(source, 6)
         target.link_to(source, '--bandwidth', '16K')
         self.wait_for(target, lambda: target.offset('table'), source.offset('table'))
         self.assertEqual((target.state('table'), table(target)), ('mirroring', table(source)))
@@ -206,12 +207,12 @@ class MissedRemovals(LinkTest):
         for key in numbers(100):   # 18 seconds at the link's bandwidth
             put(source, key, bytes(3000))
         put(source, b'gone', None)
-        self.compact_away(source, 101)
+        compact_away(source, 101)
         target.link_to(source, '--bandwidth', '16K')
         self.wait_for(target, lambda: target.offset('table') > 0)
         target.link('pause')
         put(source, b'key', None)
-        self.compact_away(source, source.offset('table') - 1)
+        compact_away(source, source.offset('table') - 1)
         target.link('alter', '--reset', 'bandwidth')
         target.link('resume')
         self.assert_stops(source, target)
@@ -223,7 +224,7 @@ class MissedRemovals(LinkTest):
         self.assert_mirrored(source, target, 'table')
         target.link('pause')
         put(source, b'key', None)
-        self.compact_away(source, 1)
+        compact_away(source, 1)
         set_config(source, 'delete.retention.ms', 86_400_000)
         target.restart()
         target.link('resume')
@@ -253,6 +254,26 @@ class Failback(LinkTest):
         put(standby, b'new', b'')
         self.fail_back(primary, standby, 'table')
         self.wait_for(primary, lambda: table(primary), {b'key': b'committed', b'other': b'', b'new': b''})
+
+    def test_log_that_lost_its_tail_stops_when_a_tombstone_is_removed(self):
+        primary, standby = self.start(), self.start(*EAGER)
+        primary.create('table', delete_retention_ms=1, **COMPACTED)
+        put(primary, b'key', b'deleted')
+        [segment] = primary.broker.data.glob('table-0/*.log')
+        flushed = segment.stat().st_size
+        put(primary, b'lost', b'')
+        standby.link_to(primary)
+        self.assert_mirrored(primary, standby, 'table')
+        standby.link('failover', '--execute')
+        primary.broker.kill()
+        lose_power(primary.broker, segment, flushed)
+        put(standby, b'key', None)
+        compact_away(standby, 2)
+        primary.broker.start()
+        primary.link_to(standby)
+        primary.link('failback', '--execute')
+        self.wait_for(primary, lambda: primary.state('table') != 'mirroring' or primary.offset('table') == standby.offset('table'))
+        self.assertEqual(primary.state('table'), 'source_expired')
 
     def test_fork_point_of_a_rebuilt_compacted_replica_is_not_trusted(self):
         primary, standby = self.start(), self.enterContext(ThreeNodes(EAGER))

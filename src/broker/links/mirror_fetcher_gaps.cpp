@@ -34,9 +34,8 @@ struct read_stored_mirror {
     if (log.is_truncating()) return std::nullopt;
     const auto& mirror = *owner.image->find_mirror(key.topic_id);
     const auto index = static_cast<std::size_t>(key.partition.value());
-    const offset fork = index < mirror.forks.size() ? mirror.forks[index].end : offset{0};
     // A failback keeps the records before the fork point.
-    const bool is_failback = fork > offset{0} && end >= fork;
+    const bool is_failback = index < mirror.forks.size() && mirror.forks[index].common_end() > offset{0};
     stored_mirror out{{},
                       {.now = owner.now.wall,
                        .copy_began = is_failback ? timestamp_ms{-1} : mirror.since,
@@ -135,13 +134,14 @@ task<std::optional<std::string>> mirror_fetcher::check_gap(broker_id broker, std
 
 // A missing checkpoint only makes the next leader overestimate the lag.
 task<> mirror_fetcher::store_checkpoints() {
+  uuid last_sent;  // so that the topics take turns
   while (true) {
     co_await pause(shard_, std::chrono::seconds(1));
     const auto image = shard_.image;
     auto request = link_request(shard_, link_, link::action::update_mirrors);
     auto& updates = request.mirrors;
     state_.for_each_checkpoint(shard_.now.steady, shard_.now.wall, [&](const auto& key, const auto& current) {
-      const auto* mirror = image->find_mirror(key.topic);
+      const auto* mirror = key.topic > last_sent ? image->find_mirror(key.topic) : nullptr;
       if (mirror == nullptr || !link::is_checkpoint_due(mirror->checkpoint_of(key.partition), current)) return;
       if (updates.empty() || updates.back().topic_id != key.topic) {
         if (updates.size() == checkpointed_topics_max) return;
@@ -150,6 +150,7 @@ task<> mirror_fetcher::store_checkpoints() {
       updates.back().checkpoints.push_back(
           {key.partition, current.end, current.at.value, current.delete_retention_ms, current.has_passed_removals, {}});
     });
+    last_sent = updates.size() == checkpointed_topics_max ? updates.back().topic_id : uuid{};
     if (updates.empty()) continue;
     const auto verdicts = co_await update_link(shard_, asker(), std::move(request));
     // A 0.2.0 controller rejects every checkpoint.

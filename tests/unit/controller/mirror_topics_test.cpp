@@ -195,12 +195,16 @@ TEST_F(mirror_topics, a_failback_that_allocates_below_min_isr_keeps_the_inactive
 }
 
 TEST_F(mirror_topics, remember_the_lowest_earlier_delete_retention) {
+  auto checkpoint = update_of(mirror_change::checkpoint);
+  checkpoint.checkpoints.push_back({partition_id{0}, offset{7}, 1, 60'000, true, {}});
+  ASSERT_EQ(text(update({checkpoint})), "0");
   for (const char* ms : {"2000", "1000", "3000", "4000"}) {
     auto follow = with_config(mirror_change::follow, "cleanup.policy", "compact");
     follow.configs->push_back({"delete.retention.ms", ms, {}});
     ASSERT_EQ(text(update({follow})), "0");
   }
   EXPECT_EQ(mirror().earlier_delete_retention_ms, 1000);
+  EXPECT_EQ(mirror().checkpoint_of(partition_id{0}).delete_retention_ms, 1000);
 }
 
 TEST_F(mirror_topics, keep_a_checkpoint_for_each_partition_until_the_promotion) {

@@ -237,12 +237,29 @@ TEST_F(link_fetching, a_new_leader_cannot_recount_a_first_copy) {
   EXPECT_EQ(fetch_gap(short_retention).stops.at(key.topic).state, mirror_state::source_expired);
 }
 
+TEST(copied_records, one_recount_covers_the_gaps_ahead_unless_they_grow) {
+  copied_records copied;
+  copied.add(offset{0}, batch_at(0, 10));
+  auto recount = *copied.begin_recount(offset{0}, offset{30});
+  for (const auto& [from, base, count] : {std::tuple{10, 12, 8}, {20, 25, 5}, {0, 0, 10}}) {
+    EXPECT_EQ(recount.next_probe(), offset{from});
+    EXPECT_TRUE(recount.on_probe(batch_at(base, count)));
+  }
+  ASSERT_TRUE(recount.is_intact());
+  copied.finish_recount(recount, leader_epoch{3});
+  EXPECT_TRUE(copied.has_only_old_gaps(offset{10}, batch_at(12, 8), leader_epoch{3}));
+  EXPECT_TRUE(copied.has_only_old_gaps(offset{20}, batch_at(25, 5), leader_epoch{3}));
+  EXPECT_FALSE(copied.has_only_old_gaps(offset{20}, batch_at(25, 5), leader_epoch{4}));
+  EXPECT_FALSE(copied.has_only_old_gaps(offset{20}, batch_at(26, 4), leader_epoch{3}));
+  EXPECT_FALSE(copied.has_only_old_gaps(offset{10}, batch_at(25, 5), leader_epoch{3}));
+}
+
 TEST(copied_records, recounts_are_limited_in_total) {
   copied_records copied;
   const auto batch = batch_at(0, 1000);
   copied.add(offset{0}, batch);
   std::uint64_t recounts = 0;
-  while (copied.begin_recount(offset{0})) ++recounts;
+  while (copied.begin_recount(offset{0}, offset{1000})) ++recounts;
   EXPECT_EQ(recounts, copied_records::recount_bytes_max / batch.size());
 }
 
