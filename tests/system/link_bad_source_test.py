@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """A link treats the source's responses as untrusted input. A proxy in front of the source rewrites them."""
-import pathlib
 import struct
-import subprocess
 import tempfile
 import threading
 import time
@@ -10,6 +8,7 @@ import unittest
 
 import inventory
 import kafka
+import preload
 from broker import free_port
 from link_proxy import Proxy, fetched_partitions, framed
 from links import LINK, LinkTest, keyed_batch, numbers
@@ -152,9 +151,8 @@ class BadSource(LinkTest):
     def test_blocked_lookups_delay_neither_other_lookups_nor_a_shutdown(self):
         def add_brokers(response):
             response['brokers'] += [{'node_id': node, 'host': f'{node}.blocked', 'port': 1, 'rack': None} for node in range(2, 32)]
-        library = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')), 'other_machine.so')
-        subprocess.run(['cc', '-shared', '-fPIC', '-o', library, pathlib.Path(__file__).with_name('other_machine.c'), '-ldl'], check=True)
-        self.target.broker.environment = {**self.target.broker.environment, 'LD_PRELOAD': str(library)}
+        preloaded = preload.build('other_machine.c', self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
+        self.target.broker.environment = {**self.target.broker.environment, **preloaded}
         self.target.restart()
         is_listing = threading.Event()
         self.proxy.on_response['metadata'] = add_brokers

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Machines as they are: nohup, /etc/hosts, control groups, limits of threads, Kubernetes' variables, Kafka's files."""
-import os
 import pathlib
 import signal
 import subprocess
@@ -8,6 +7,7 @@ import tempfile
 import unittest
 
 import kafka
+import preload
 from broker import Broker, free_port
 
 STARTED = 'Kafka Server started'   # stands behind all that is said of the machine
@@ -27,19 +27,16 @@ def files_in(folder: pathlib.Path) -> dict[str, bytes]:
 
 
 class Machines(unittest.TestCase):
-    preloaded: str
+    preloaded: dict[str, str]
 
     @classmethod
     def setUpClass(cls) -> None:
         folder = tempfile.TemporaryDirectory(prefix='jackdaw-test-')
         cls.addClassCleanup(folder.cleanup)
-        cls.preloaded = f'{folder.name}/other_machine.so'
-        source = pathlib.Path(__file__).with_name('other_machine.c')
-        subprocess.run(['cc', '-shared', '-fPIC', '-o', cls.preloaded, source, '-ldl'], check=True)
+        cls.preloaded = preload.build('other_machine.c', folder.name)
 
     def broker(self, *overrides: str, **variables: str) -> Broker:
-        sanitizer = os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'
-        broker = Broker(overrides, environment={'LD_PRELOAD': self.preloaded, 'ASAN_OPTIONS': sanitizer, **variables})
+        broker = Broker(overrides, environment={**self.preloaded, **variables})
         self.addCleanup(broker.__exit__)
         return broker
 

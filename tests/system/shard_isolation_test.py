@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """A node with many shards: a stalled data write, read-your-writes on every connection, and the shared inter-node lanes."""
-import os
 import pathlib
 import struct
 import subprocess
@@ -9,6 +8,7 @@ import time
 import unittest
 
 import kafka
+import preload
 from broker import BIN, Broker, free_port
 from http_test import get
 from three_nodes import NODES, Jackdaws
@@ -25,14 +25,12 @@ class ShardIsolation(unittest.TestCase):
             time.sleep(0.05)
 
     def start_with_stallable_disks(self):
-        library = f'{self.enterContext(tempfile.TemporaryDirectory(prefix="jackdaw-test-"))}/stalled_disk.so'
-        subprocess.run(['cc', '-shared', '-fPIC', '-o', library, pathlib.Path(__file__).with_name('stalled_disk.c'), '-ldl'], check=True)
+        preloaded = preload.build('stalled_disk.c', self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
         nodes = Jackdaws([f'jackdaw.shards={SHARDS}', 'broker.session.timeout.ms=6000'])
         http_ports = {node: free_port() for node in NODES}
         for node, broker in nodes.brokers.items():
             broker.arguments += ['--override', f'jackdaw.http.listeners=http://localhost:{http_ports[node]}']
-            broker.environment = {'LD_PRELOAD': library, 'STALL_FLAG': str(broker.folder / 'stall'),
-                                  'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
+            broker.environment = {**preloaded, 'STALL_FLAG': str(broker.folder / 'stall')}
         return self.enterContext(nodes), http_ports
 
     def test_a_stalled_write_blocks_neither_the_controller_nor_its_partition(self):
