@@ -16,7 +16,7 @@ import time
 
 import kafka
 import troublemakers
-from broker import Broker
+from broker import Broker, resident_mib
 from well_behaved import WellBehaved
 
 SLOWEST_MS_MAX = 100
@@ -35,11 +35,6 @@ KINDS = {
     'resets': troublemakers.resets,
     'slow_readers': functools.partial(troublemakers.slow_readers, topic=STORE),
 }
-
-
-def resident_mib(pid):
-    with open(f'/proc/{pid}/status') as file:
-        return next(int(line.split()[1]) for line in file if line.startswith('VmRSS')) / 1024
 
 
 def cpu_s(pid):

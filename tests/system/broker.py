@@ -41,6 +41,11 @@ def free_port(beside=()):
         return port
 
 
+def resident_mib(pid: int) -> float:
+    with open(f'/proc/{pid}/status') as file:
+        return next(int(line.split()[1]) for line in file if line.startswith('VmRSS')) / 1024
+
+
 class Broker:
     def __init__(self, overrides=(), properties=None, environment=None, data=None, port=None, program=PROGRAM):
         """`properties` is the text of a server.properties; without it and without `data` the broker gets a folder of
