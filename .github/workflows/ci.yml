@@ -10,7 +10,9 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --init
+      options: --init --privileged  # the network partition and full disk tests create namespaces
+    env:
+      JACKDAW_REQUIRE_NAMESPACES: 1  # those tests fail instead of skipping
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git

@@ -7,12 +7,12 @@ import subprocess
 import time
 import unittest
 
+import namespaces
 import network
 from broker import BIN
 from sites import CLIENT_PORT, CONTROLLERS, SiteNetwork, StretchedCluster
 
 
-@unittest.skipUnless(shutil.which('openssl') and os.path.exists('/dev/net/tun'), 'requires openssl and /dev/net/tun')
 class ControllerUnreachable(unittest.TestCase):
     def wait_for_findings(self, condition):
         command = [BIN / 'jackdaw', '-b', f'{network.host(1)}:{CLIENT_PORT}', '-o', 'json', 'cluster', 'explain']
@@ -27,6 +27,8 @@ class ControllerUnreachable(unittest.TestCase):
             time.sleep(0.2)
 
     def test_reports_only_the_partitioned_broker(self):
+        if not (shutil.which('openssl') and os.path.exists('/dev/net/tun')):
+            self.skipTest(namespaces.skip_reason('requires openssl and /dev/net/tun'))
         if reason := network.why_not():
             self.skipTest(reason)
         # A fenced broker would be reported as down instead.

@@ -11,6 +11,7 @@ import time
 import unittest
 
 import kafka
+import namespaces
 from broker import Broker
 
 STORAGE_ERROR = 56
@@ -81,7 +82,7 @@ class DiskTrouble(unittest.TestCase):
             inside = ['unshare', '-Urm', 'sh', '-c', script, sys.executable, __file__, '-q',
                       'DiskTrouble.test_a_full_disk_refuses_writes_reads_on_and_takes_writes_again']
             if subprocess.run(['unshare', '-Urm', 'true'], capture_output=True, check=False).returncode:
-                self.skipTest('this machine allows no user namespaces')
+                self.skipTest(namespaces.skip_reason('this machine allows no user namespaces'))
             done = subprocess.run(inside, env={**os.environ, INSIDE: str(mount)}, capture_output=True, text=True, timeout=120,
                                   check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

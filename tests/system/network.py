@@ -7,6 +7,8 @@ import os
 import pathlib
 import subprocess
 
+import namespaces
+
 PREFIX = 'jackdaw-test-'
 CLIENTS = 0
 
@@ -85,10 +87,10 @@ def remove_old():
 def why_not():
     """Why there can't be such a network here; None if there can."""
     if os.geteuid() != 0:
-        return 'only root can make network namespaces'
+        return namespaces.skip_reason('only root can make network namespaces')
     try:
         with Network(nodes=()):
             return None
     except (OSError, subprocess.CalledProcessError) as failure:
         said = getattr(failure, 'stderr', None)
-        return f'no network namespaces here: {(said or str(failure)).strip()}'
+        return namespaces.skip_reason(f'no network namespaces here: {(said or str(failure)).strip()}')

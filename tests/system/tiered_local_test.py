@@ -7,6 +7,7 @@ import time
 import unittest
 
 import kafka
+import namespaces
 from broker import BIN
 from three_nodes import NODES
 from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
@@ -117,7 +118,7 @@ class DefaultIntervals(unittest.TestCase):
 
     def test_a_filling_disk_evicts_the_oldest_uploaded_segments(self):
         if not self.has_small_volume:
-            self.skipTest('mount namespaces are not available')
+            self.skipTest(namespaces.skip_reason('mount namespaces are not available'))
         recent = self.cluster.topic('recent', [1], local_retention_ms=-1)
         recent.timestamp_ms += 500 * HOUR
         recent.write_segments(3).wait_for_offset(LATEST_TIERED, 19)
@@ -139,7 +140,7 @@ class DefaultIntervals(unittest.TestCase):
 
     def test_disk_that_filled_during_a_store_outage_recovers(self):
         if not self.has_small_volume:
-            self.skipTest('mount namespaces are not available')
+            self.skipTest(namespaces.skip_reason('mount namespaces are not available'))
         topic = self.cluster.topic('outage', [1], segment_bytes=4 << 20)
         topic.write_segments(2).wait_for_offset(EARLIEST_LOCAL, 10)
         batch = kafka.record_batch([b'x' * 100_000])
