@@ -4,10 +4,11 @@
 # The console is on http://localhost:9680, and on ports 9681 and 9682 for the other nodes.
 # The schema registry is on localhost:8081, and on port 8081 of each node.
 # To add Prometheus on localhost:9090, run `docker compose --profile monitoring up`.
+# To use a published image instead of building one, set JACKDAW_IMAGE to its full name.
 name: jackdaw
 
 x-node: &node
-  image: jackdaw
+  image: ${JACKDAW_IMAGE:-jackdaw}
   build:
     context: ..
     dockerfile: docker/Dockerfile

@@ -3,7 +3,7 @@ name: apache-kafka-example
 
 services:
   controller-1:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: controller-1
     environment:
       KAFKA_NODE_ID: 1
@@ -15,7 +15,7 @@ services:
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
 
   controller-2:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: controller-2
     environment:
       KAFKA_NODE_ID: 2
@@ -27,7 +27,7 @@ services:
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
 
   controller-3:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: controller-3
     environment:
       KAFKA_NODE_ID: 3
@@ -39,7 +39,7 @@ services:
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
 
   broker-1:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-1
     ports:
       - "9092:9092"
@@ -59,7 +59,7 @@ services:
       - controller-3
 
   broker-2:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-2
     ports:
       - "9094:9092"
@@ -79,7 +79,7 @@ services:
       - controller-3
 
   broker-3:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-3
     ports:
       - "9096:9092"

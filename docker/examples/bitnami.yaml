@@ -4,7 +4,7 @@ name: bitnami-example
 
 services:
   kafka:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     ports:
       - "9094:9094"
     volumes:
@@ -25,7 +25,7 @@ services:
       retries: 30
 
   topics:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     depends_on:
       kafka:
         condition: service_healthy

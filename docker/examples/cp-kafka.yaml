@@ -3,7 +3,7 @@ name: cp-kafka-example
 
 services:
   kafka1:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     hostname: kafka1
     container_name: kafka1
     ports:
@@ -29,7 +29,7 @@ services:
       CLUSTER_ID: 'MkU3OEVBNTcwNTJENDM2Qk'
 
   kafka2:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     hostname: kafka2
     container_name: kafka2
     ports:
@@ -55,7 +55,7 @@ services:
       CLUSTER_ID: 'MkU3OEVBNTcwNTJENDM2Qk'
 
   kafka3:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     hostname: kafka3
     container_name: kafka3
     ports:

@@ -6,7 +6,7 @@ name: jackdaw-tiered
 
 services:
   jackdaw:
-    image: jackdaw
+    image: ${JACKDAW_IMAGE:-jackdaw}
     ports: ["127.0.0.1:9092:9092", "127.0.0.1:9680:9680"]
     volumes: ["jackdaw:/var/lib/kafka/data"]
     environment:

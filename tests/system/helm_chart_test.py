@@ -58,8 +58,8 @@ INVALID = {
     'networkPolicy.clients[0].podSelector.matchLabels.a=b': 'networkPolicy.enabled=true'}
 
 
-def template(values, *options):
-    return run(HELM, 'template', 'jackdaw', CHART, '--namespace=default', '--values=-', *options, text=json.dumps(values))
+def template(values, *options, chart=CHART):
+    return run(HELM, 'template', 'jackdaw', chart, '--namespace=default', '--values=-', *options, text=json.dumps(values))
 
 
 def render(values):
@@ -101,6 +101,23 @@ class Rendering(unittest.TestCase):
 
     def test_default_cluster_id_never_changes(self):
         self.assertIn('jackdaw.cluster.id=23efd1cd4edec1ffd7d9dA\n', template(EVERYTHING))
+
+    def assert_image(self, expected, values, chart=CHART):
+        self.assertEqual(set(re.findall(r'(?m)^[ -]+image: "(.*)"$', template(EVERYTHING | {'image': values}, chart=chart))), {expected})
+
+    def test_selects_the_image(self):
+        version = run(ROOT / 'cmake/version', 'number').strip()
+        self.assert_image('jackdaw:latest', {})   # existing installs rely on this tag
+        self.assert_image('a/b:latest', {'repository': 'a/b', 'reference': None})
+        self.assert_image('jackdaw:20260101', {'tag': 20260101})
+        self.assert_image(f'jackdaw:{version}', {'tag': ''})
+        self.assert_image('a:5000/b@sha256:12', {'reference': 'a:5000/b@sha256:12', 'tag': 'ignored'})
+
+    def test_released_chart_defaults_to_the_released_image(self):
+        version = run(ROOT / 'cmake/version', 'number').strip()
+        with tempfile.TemporaryDirectory() as directory:
+            run('env', f'PATH={os.path.dirname(HELM)}:{os.environ["PATH"]}', ROOT / 'packaging/package-chart', 'a:5000/b', directory)
+            self.assert_image(f'a:5000/b:{version}', {}, f'{directory}/jackdaw-{version}.tgz')
 
     def test_rejects_invalid_values(self):
         for values, message in INVALID.items():

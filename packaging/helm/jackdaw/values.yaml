@@ -2,7 +2,8 @@
 
 image:
   repository: jackdaw
-  tag: latest
+  tag: latest  # if empty, the chart's appVersion
+  reference: ""  # a full image name with a tag or digest, which overrides repository and tag
   pullPolicy: IfNotPresent
   pullSecrets: []  # Secret names
 

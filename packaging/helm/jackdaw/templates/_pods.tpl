@@ -34,7 +34,8 @@ volumes:
 {{/* Ends with the volume mounts. */}}
 {{- define "jackdaw.container" -}}
 name: jackdaw
-image: "{{ .Values.image.repository }}:{{ include "jackdaw.text" .Values.image.tag }}"
+{{- $tag := include "jackdaw.text" .Values.image.tag | default .Chart.AppVersion }}
+image: {{ .Values.image.reference | default (print .Values.image.repository ":" $tag) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
