@@ -1,0 +1,63 @@
+# Builds and smoke-tests everything that a release publishes. The weekly run finds arm64 and packaging failures early.
+name: Packages and images
+on:
+  schedule:
+    - cron: '17 3 * * 2'
+  workflow_dispatch:
+  workflow_call:
+permissions:
+  contents: read
+defaults:
+  run:
+    shell: bash  # enables pipefail
+jobs:
+  build:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 120
+    env:
+      ARCHITECTURE: ${{ matrix.architecture }}
+    steps:
+      - uses: actions/checkout@v4
+      - name: Build the packages
+        run: |
+          mkdir -p build/packages  # owned by the runner's user, which adds the image
+          docker run --rm --init --volume "$PWD:/src" --workdir /src debian:12 bash -ec '
+            apt-get update && apt-get install -y --no-install-recommends git
+            git config --global --add safe.directory /src
+            ./dev package'
+      - name: Test the Debian package on a bare system
+        run: |
+          docker run --rm --init --volume "$PWD:/src:ro" --workdir /src debian:12 bash -ec '
+            apt-get update && apt-get install -y --no-install-recommends ./build/packages/jackdaw_*.deb
+            packaging/smoke-test programs /usr/bin'
+      - name: Test the tarball on Ubuntu
+        run: |
+          mkdir build/tarball
+          tar -xf build/packages/jackdaw-*-linux-*.tar.gz -C build/tarball --strip-components 1
+          packaging/smoke-test programs build/tarball/bin
+      - name: Build and test the image
+        run: |
+          version=$(cmake/version number)
+          docker/build-image --tag "jackdaw:$version"
+          packaging/smoke-test image "jackdaw:$version"
+          docker save "jackdaw:$version" | gzip > "build/packages/jackdaw-$version-image-$ARCHITECTURE.tar.gz"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages-${{ matrix.architecture }}
+          path: build/packages
+          if-no-files-found: error
+          retention-days: 7
+
+  cross-compile:
+    if: github.ref_type != 'tag'  # a release is compiled natively
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker/build-image --platform linux/arm64
