@@ -55,12 +55,8 @@ if(NOT CMAKE_UNITY_BUILD)
   endif()
 endif()
 
-# The tests that compare files of the repository with what they are made from. Only these: a path in the flags of all
-# would keep clones from sharing what they compiled.
-set_source_files_properties(unit/base/config_table_test.cpp unit/base/config_loader_test.cpp unit/broker/compatibility_test.cpp
-  unit/metrics/table_test.cpp unit/broker/log_component_test.cpp unit/admin/node_health_test.cpp unit/migration/import_test.cpp
-  unit/migration/metadata_records_test.cpp
-  PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+# Only in this file: with the path in their flags, clones could not share the tests' objects through ccache.
+set_source_files_properties(support/source_path.cpp PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 foreach(dir golden fuzz system console compatibility sim tidy)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt)

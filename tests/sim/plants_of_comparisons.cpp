@@ -6,6 +6,7 @@
 
 #include "jackdaw/replica/comparison.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

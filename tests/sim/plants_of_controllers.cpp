@@ -9,6 +9,7 @@
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

@@ -14,6 +14,7 @@
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {
@@ -110,10 +111,10 @@ class inherited_vote final : public mistake {
     for (const auto& at : all_directories(disk)) {
       auto now = identity_of(disk, at);
       if (!now) continue;
-      const std::pair place(&disk, at);
+      const std::pair location(&disk, at);
       const bool has_log = disk.exists(at + "/__cluster_metadata-0");
-      if (has_log) first_.insert_or_assign(place, now->directory_id);
-      const auto before = first_.find(place);
+      if (has_log) first_.insert_or_assign(location, now->directory_id);
+      const auto before = first_.find(location);
       if (has_log || before == first_.end()) continue;
       now->directory_id = before->second;
       identify(disk, at, *now);

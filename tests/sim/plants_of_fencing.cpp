@@ -8,6 +8,7 @@
 #include "jackdaw/raft/raft_node.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

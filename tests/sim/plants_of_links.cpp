@@ -5,6 +5,7 @@
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

@@ -14,6 +14,7 @@
 #include "jackdaw/protocol/record_reader.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

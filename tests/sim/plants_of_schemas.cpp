@@ -8,6 +8,7 @@
 
 #include "jackdaw/registry/rest_interface.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

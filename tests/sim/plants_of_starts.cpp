@@ -13,6 +13,7 @@
 #include "jackdaw/log/offset_checkpoint.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

@@ -3,6 +3,7 @@
 #include "jackdaw/tier/cleanup.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "plants.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

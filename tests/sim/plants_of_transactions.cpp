@@ -13,6 +13,7 @@
 #include "plant_frames.hpp"
 #include "plants.hpp"
 #include "sim_node.hpp"
+#include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
 namespace {

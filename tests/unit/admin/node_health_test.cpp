@@ -10,6 +10,7 @@
 
 #include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -58,7 +59,7 @@ std::regex pattern_of(std::string summary) {
 }
 
 std::vector<std::regex> summaries_of_alerts() {
-  std::ifstream file(JACKDAW_SOURCE_DIR "/config/monitoring/alerts.yml");
+  std::ifstream file(jackdaw::testing::source_path("config/monitoring/alerts.yml"));
   std::stringstream text;
   text << file.rdbuf();
   const std::string rules = text.str();

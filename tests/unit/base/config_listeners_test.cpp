@@ -80,13 +80,13 @@ struct bad_listeners {
   const char* problem;
 };
 
-class config_listeners_refused : public testing::TestWithParam<bad_listeners> {};
+class config_listeners_refused : public ::testing::TestWithParam<bad_listeners> {};
 
 TEST_P(config_listeners_refused, with_a_sentence) { EXPECT_EQ(problems(file(GetParam().text)), GetParam().problem); }
 
 INSTANTIATE_TEST_SUITE_P(
     cases, config_listeners_refused,
-    testing::Values(
+    ::testing::Values(
         bad_listeners{"listeners=PLAINTEXT:9092\n",
                       "server.properties:1: Invalid configuration listeners=PLAINTEXT:9092: PLAINTEXT:9092: expected "
                       "NAME://HOST:PORT with a port from 0 to 65535"},

@@ -1,6 +1,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "support/source_path.hpp"
 #include "unit/base/config_support.hpp"
 
 namespace jackdaw {
@@ -251,7 +252,7 @@ TEST(config_loader, secrets_are_not_shown) {
 }
 
 TEST(config_samples, load_without_warnings) {
-  const std::string path = JACKDAW_SOURCE_DIR "/config/server.properties";
+  const std::string path = jackdaw::testing::source_path("config/server.properties");
   std::ostringstream text;
   text << std::ifstream(path).rdbuf();
   config_input in = file(text.str());

@@ -8,6 +8,7 @@
 
 #include "config/config_docs.hpp"
 #include "jackdaw/base/config.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw {
 namespace {
@@ -100,7 +101,7 @@ TEST(config_table, units_come_from_names) {
 TEST(config_docs, pages_match_the_key_tables) {
   for (const auto& [name, page] : {std::pair("configuration.md", configuration_page()),
                                    std::pair("ignored-settings.md", ignored_settings_page())}) {
-    const std::string path = std::string(JACKDAW_SOURCE_DIR "/docs/reference/") + name;
+    const std::string path = jackdaw::testing::source_path("docs/reference/") + name;
     if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
     std::ostringstream file;
     file << std::ifstream(path).rdbuf();

@@ -12,7 +12,7 @@ struct refusal {
   const char* sentence;  // as Apache Kafka 4.3 says it
 };
 
-class config_refused : public testing::TestWithParam<refusal> {};
+class config_refused : public ::testing::TestWithParam<refusal> {};
 
 TEST_P(config_refused, with_kafkas_sentence) {
   const refusal& c = GetParam();
@@ -30,7 +30,7 @@ constexpr auto group = config_scope::group;
 
 INSTANTIATE_TEST_SUITE_P(
     values, config_refused,
-    testing::Values(
+    ::testing::Values(
         refusal{topic, "segment.bytes", "-1",
                 "Invalid value -1 for configuration segment.bytes: Value must be at least 1048576"},
         refusal{topic, "segment.bytes", "abc",

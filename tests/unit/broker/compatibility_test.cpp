@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "handlers/api_table.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -34,7 +35,7 @@ std::string made_table() {
 }
 
 TEST(compatibility, the_page_lists_what_the_api_table_answers) {
-  const std::string path = std::string(JACKDAW_SOURCE_DIR) + "/docs/reference/compatibility.md";
+  const std::string path = jackdaw::testing::source_path("docs/reference/compatibility.md");
   std::ostringstream file;
   file << std::ifstream(path).rdbuf();
   std::string page = file.str();

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "jackdaw/protocol/messages/metadata.hpp"
+#include "support/source_path.hpp"
 #include "test_broker.hpp"
 
 namespace jackdaw::broker {
@@ -18,7 +19,7 @@ TEST(log_component, rows_stand_in_the_order_of_the_components) {
 }
 
 TEST(log_component, operators_read_of_each_in_the_docs) {
-  std::ifstream file(JACKDAW_SOURCE_DIR "/docs/operations/logging.md");
+  std::ifstream file(jackdaw::testing::source_path("docs/operations/logging.md"));
   std::stringstream page;
   page << file.rdbuf();
   for (const auto& row : log_components) {

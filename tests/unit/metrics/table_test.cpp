@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "docs.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw::metrics {
 namespace {
@@ -60,7 +61,7 @@ struct kafka_name {
 
 std::vector<kafka_name> kafka_names() {
   std::vector<kafka_name> all;
-  std::ifstream file(JACKDAW_SOURCE_DIR "/tests/unit/metrics/kafka_names.txt");
+  std::ifstream file(jackdaw::testing::source_path("tests/unit/metrics/kafka_names.txt"));
   for (std::string line; std::getline(file, line);) {
     if (line.starts_with('#')) continue;
     std::istringstream words(line);
@@ -151,7 +152,7 @@ TEST(metrics_table, no_name_is_given_to_kafka_that_it_does_not_have) {
 }
 
 TEST(metrics_docs, the_page_is_made_from_the_table) {
-  const std::string path = JACKDAW_SOURCE_DIR "/docs/reference/metrics.md";
+  const std::string path = jackdaw::testing::source_path("docs/reference/metrics.md");
   const std::string page = metrics_page();
   if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
   std::ostringstream file;

@@ -9,6 +9,7 @@
 #include "fault_sweep.hpp"
 #include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/migration/switch_journal.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw::migration {
 namespace {
@@ -20,7 +21,7 @@ using testing::read_tree;
 using testing::write_tree;
 
 file_tree small_kafka_node() {
-  const std::filesystem::path root = JACKDAW_SOURCE_DIR "/tests/golden/kafka/small";
+  const std::filesystem::path root = jackdaw::testing::source_path("tests/golden/kafka/small");
   file_tree files;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
     if (!entry.is_regular_file()) continue;

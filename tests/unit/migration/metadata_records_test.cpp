@@ -11,6 +11,7 @@
 #include "jackdaw/protocol/messages/remove_access_control_entry_record.hpp"
 #include "jackdaw/protocol/messages/zk_migration_state_record.hpp"
 #include "metadata_fixture.hpp"
+#include "support/source_path.hpp"
 
 namespace jackdaw::migration {
 namespace {
@@ -22,7 +23,7 @@ class metadata_records : public metadata_fixture {
 
   static std::string kafka_file(const std::string& name) {
     std::ostringstream content;
-    content << std::ifstream(JACKDAW_SOURCE_DIR "/tests/unit/migration/metadata_logs/" + name).rdbuf();
+    content << std::ifstream(jackdaw::testing::source_path("tests/unit/migration/metadata_logs/") + name).rdbuf();
     return content.str();
   }
   void add_empty(type of, std::int16_t version = 0) { add(of, protocol::end_transaction_record{}, version); }
