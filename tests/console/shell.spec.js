@@ -79,6 +79,30 @@ test('signs in, keeps a form when the session ends, and signs out', async ({ pag
   await expect(page).toHaveTitle('Sign in · Jackdaw');
 });
 
+test('Escape closes neither the sign-in form nor the dialog behind it', async ({ page, context, ui, cluster }) => {
+  test.skip(!cluster.secured);
+  await ui.open('#/topics');
+  await button(page, 'Create topic').click();
+  const name = page.getByRole('dialog', { name: 'Create topic' }).getByRole('textbox').first();
+  await name.fill('half-filled');
+  await context.clearCookies();
+  await ui.refresh();
+  const username = page.getByLabel('Username');
+  await expect(username).toBeFocused();
+
+  // A busy browser delivers the close event late. Withholding it shows where the keys go in the meantime.
+  await page.evaluate(() => addEventListener('close', (event) => event.stopPropagation(), { capture: true }));
+  // Browsers let a page cancel only the first of several close requests.
+  for (let i = 0; i < 3; i++) await page.keyboard.press('Escape');
+  await page.keyboard.type('admin');
+  await expect(username).toHaveValue('admin');
+  await signIn(page, 'admin', cluster.users.admin);
+  await expect(name).toBeFocused();
+  await expect(name).toHaveValue('half-filled');
+  await page.keyboard.press('Escape');
+  await expect(name).toBeHidden();
+});
+
 test('works under a path prefix', async ({ page, cluster }) => {
   const prefix = '/tools/kafka';
   const outside = [];

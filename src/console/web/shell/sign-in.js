@@ -12,6 +12,15 @@ function fields(method) {
     field({ name: 'password', label: 'Password', ...secret, attributes: { autocomplete: 'current-password' } })];
 }
 
+/**
+ * Reopening the form after Escape is not enough: until the close event arrives, keys go to the view behind it, and a
+ * second Escape closes that view's dialog. The cancel event cannot be prevented twice in a row.
+ * @param {KeyboardEvent} event
+ */
+function ignoreEscape(event) {
+  if (event.key === 'Escape') event.preventDefault();
+}
+
 /** @param {() => void} done */
 function open(done) {
   const { title } = document;
@@ -21,6 +30,7 @@ function open(done) {
   const cover = h('dialog', {
     class: 'sign-in',
     'aria-label': 'Sign in',
+    // For other close requests, such as Android's back gesture.
     onclose: () => cover.isConnected && cover.showModal(),
   }, panel);
 
@@ -32,6 +42,7 @@ function open(done) {
     if (session.principal && renewed.principal !== session.principal) return location.reload();
     if (!(await api.get('session')).signed_in) throw new Error('The browser rejected the session cookie.');
     Object.assign(session, renewed);
+    removeEventListener('keydown', ignoreEscape);
     cover.close();
     cover.remove();
     document.title = title;
@@ -52,6 +63,7 @@ function open(done) {
   }
 
   document.title = 'Sign in · Jackdaw';
+  addEventListener('keydown', ignoreEscape);
   document.body.appendChild(cover).showModal();
   show(methods.find((method) => method === session.authenticated_by) ?? methods[0]);
 }
