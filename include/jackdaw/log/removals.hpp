@@ -52,7 +52,8 @@ result<void> prepare_removals(partition_log& log, timestamp_ms now);
 // A new leader writes its own records from `epoch_start` on, so what its source had removed there does not apply.
 void limit_removals(partition_log& log, offset epoch_start) noexcept;
 
-// If the log is empty, notes in memory that its records up to `end` will come from this leader, which reports no mark.
+// If the log is empty or still being copied, notes in memory that its records up to `end` will come from this leader,
+// which reports no mark.
 void note_unmarked_source(partition_log& log, broker_id leader, offset end, timestamp_ms now);
 
 // What a follower must do before it appends at its log end offset.

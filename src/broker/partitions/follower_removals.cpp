@@ -69,10 +69,8 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
   if (is_eligible && end >= response.high_watermark) reported = {};
   const auto [step, mark, source] = plan_step(*p.log, f.leader, reported, gaps_end, response.high_watermark);
   if (step == log::copy_step::append) {
-    if (is_unreported && p.log->size_bytes() == 0) {
-      files_.use(p);
-      log::note_unmarked_source(*p.log, f.leader, response.high_watermark, shard_.now.wall);
-    }
+    if (is_unreported && p.log->size_bytes() == 0) files_.use(p);
+    if (is_unreported) log::note_unmarked_source(*p.log, f.leader, response.high_watermark, shard_.now.wall);
     return outcome::records;
   }
   if (step == log::copy_step::restart) {

@@ -23,6 +23,12 @@ bool depends_on_later_records(const partition_log& log) {
                              [](const producer_description& p) { return p.transaction_start != no_offset; });
 }
 
+// Without a mark ID, nothing shows that the leader has removed more since the copy was complete.
+bool is_copying_unmarked(const partition_log& log, broker_id leader) {
+  const auto own = removals(log);
+  return own.source == copy_source{leader, 0} && log.log_end_offset() < std::max(own.mark.end, own.unmarked_copy_end);
+}
+
 }  // namespace
 
 result<void> removal_checkpoint::write(disk& d, const std::string& directory) const {
@@ -70,7 +76,7 @@ void limit_removals(partition_log& log, offset epoch_start) noexcept {
 
 void note_unmarked_source(partition_log& log, broker_id leader, offset end, timestamp_ms now) {
   // The append that follows reports a failure.
-  if (depends_on_later_records(log) || !prepare_removals(log, now)) return;
+  if (!is_copying_unmarked(log, leader) && (depends_on_later_records(log) || !prepare_removals(log, now))) return;
   auto* s = log_upkeep::state_of(log);
   if (s == nullptr) return;
   s->removals.source = {leader, 0};
@@ -83,9 +89,9 @@ copy_step next_copy_step(const partition_log& log, broker_id leader, const proto
   const auto own = removals(log);
   const offset end = log.log_end_offset();
   if (end >= leaders_mark.end) return end < own.mark.end ? copy_step::limit : copy_step::append;
-  // Without an ID, nothing shows that the leader has removed more since the copy was complete.
-  const bool is_outdated = leaders_mark.id == 0 && end >= std::max(own.mark.end, own.unmarked_copy_end);
-  if (own.source == copy_source{leader, leaders_mark.id} && !is_outdated) return copy_step::append;
+  const bool is_same_source =
+      leaders_mark.id == 0 ? is_copying_unmarked(log, leader) : own.source == copy_source{leader, leaders_mark.id};
+  if (is_same_source) return copy_step::append;
   return depends_on_later_records(log) ? copy_step::restart : copy_step::adopt;
 }
 

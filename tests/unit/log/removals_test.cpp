@@ -116,7 +116,11 @@ TEST_F(removals_test, a_source_without_a_mark_applies_only_until_the_copy_is_com
   write({{"a", "1"}});
   EXPECT_EQ(step_for(9, 0), copy_step::append);
   EXPECT_EQ(step_for(9, 0, broker_id{2}), copy_step::restart);
+  note_unmarked_source(*log, leader, offset{3}, now);
   write({{"b", "1"}});
+  EXPECT_EQ(step_for(9, 0), copy_step::append) << "a follower of a busy leader must be able to finish";
+  write({{"c", "1"}});
+  note_unmarked_source(*log, leader, offset{9}, now);
   EXPECT_EQ(step_for(9, 0), copy_step::restart);
 }
 
