@@ -14,6 +14,13 @@ std::optional<sparse_range> gap_until(offset from, const protocol::batch_view& b
   return sparse_range{from, batch.next_offset(), batch.record_count()};
 }
 
+// After a leader change at the source, an extra record in one batch must not make up for a missing one in another.
+std::uint64_t weighted_count(const protocol::batch_view& batch) {
+  auto weight = (static_cast<std::uint64_t>(batch.base_offset().value()) + 1) * 0x9e3779b97f4a7c15U;
+  weight ^= weight >> 32U;
+  return weight * static_cast<std::uint64_t>(batch.record_count());
+}
+
 }  // namespace
 
 std::optional<offset> record_recount::next_probe() const {
@@ -40,7 +47,7 @@ bool record_recount::on_probe(bytes_view records) {
   const offset before = next_;
   for_each_complete_batch(records, [this](const protocol::batch_view& batch) {
     if (batch.next_offset() <= next_) return;
-    if (batch.base_offset() < end_) missing_ -= batch.record_count();
+    if (batch.base_offset() < end_) missing_ -= weighted_count(batch);
     next_ = batch.next_offset();
   });
   return next_ > before;
@@ -58,7 +65,7 @@ void copied_records::add(offset mirror_end, bytes_view batches) {
     if (batch.base_offset() < end_) return;
     if (bytes_ == 0) first_ = batch.base_offset();
     end_ = batch.next_offset();
-    records_ += batch.record_count();
+    records_ += weighted_count(batch);
     bytes_ += std::ssize(batch.bytes());
   });
 }

@@ -154,8 +154,8 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
   }
   // The removals that a first copy may ignore concern records that it never received. A failback is no first copy.
   if (!p->has_passed_removals)
-    p->has_passed_removals = has_checkpoint(history, gap.write.from) ? history.checkpoint.has_passed_removals
-                                                                     : history.copy_began < timestamp_ms{0};
+    p->has_passed_removals = history.checkpoint.has_passed_removals ||
+                             (!has_checkpoint(history, gap.write.from) && history.copy_began < timestamp_ms{0});
   auto stop = missed_removals(gap.key, *p, gap.write.from, gap.removed_end);
   if (!stop && !is_intact && may_lack_tombstones(gap, *p, history)) {
     stop = expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms ({}), so the source may have "

@@ -40,7 +40,7 @@ class record_recount {
   std::vector<sparse_range> gaps_;
   offset next_;
   offset end_;
-  std::int64_t missing_ = 0;
+  std::uint64_t missing_ = 0;  // a weighted count
 };
 
 // What one fetcher has copied into a mirror partition since the partition was empty.
@@ -60,8 +60,8 @@ class copied_records {
 
  private:
   offset first_{0};
-  offset end_ = no_offset;  // -1: the mirror has records that were not counted
-  std::int64_t records_ = 0;
+  offset end_ = no_offset;     // -1: the mirror has records that were not counted
+  std::uint64_t records_ = 0;  // a weighted count
   std::int64_t bytes_ = 0;
   std::int64_t bytes_left_ = recount_bytes_max;
   std::vector<sparse_range> old_gaps_;

@@ -254,6 +254,21 @@ TEST(copied_records, one_recount_covers_the_gaps_ahead_unless_they_grow) {
   EXPECT_FALSE(copied.has_only_old_gaps(offset{10}, batch_at(25, 5), leader_epoch{3}));
 }
 
+TEST(copied_records, other_records_do_not_make_up_for_missing_ones) {
+  copied_records copied;
+  copied.add(offset{0}, batch_at(0, 5));
+  copied.add(offset{5}, batch_at(10, 5));
+  auto recount = *copied.begin_recount(offset{0}, offset{15});
+  recount.on_probe(batch_at(5, 5));
+  recount.on_probe(batch_at(10, 5));
+  EXPECT_FALSE(recount.next_probe() || recount.is_intact());
+}
+
+TEST_F(link_fetching, a_removal_at_the_source_stops_a_mirror_that_lost_its_tail) {
+  history_ = {hours_ago(0), hours_ago(2), hours_ago(1), {offset{11}, hours_ago(1), day_ms, true}};
+  EXPECT_FALSE(fetch_confirmed_gap({offset{11}, 1}).stops.empty());
+}
+
 TEST(copied_records, recounts_are_limited_in_total) {
   copied_records copied;
   const auto batch = batch_at(0, 1000);
