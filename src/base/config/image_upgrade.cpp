@@ -46,8 +46,7 @@ void check_upgraded_settings(settings& to, const config_input& input, const brok
   if (!is_first_start_after_upgrade(config, input.read_file)) return;
   const auto environment = with_file_variables(input.environment, input.read_file);
   if (!environment) return;
-  settings previous;
-  for (const auto& each : previous_image_settings(input)) previous.add(each, false);
+  auto previous = settings_of(previous_image_settings(input));
   add_image_security(previous, config, *environment, input.read_file);
   config_list changed;
   for (const auto& [key, value] : previous.plain()) {

@@ -15,12 +15,6 @@
 namespace jackdaw::config_loader {
 namespace {
 
-settings settings_of(const std::vector<config_setting>& given) {
-  settings all;
-  for (const auto& each : given) all.add(each, false);
-  return all;
-}
-
 config_list legacy_directories(settings literal, const config_input& input) {
   if (is_in_container(input.environment)) resolve_relative_directories(literal, input.read_file);
   config_list directories = literal.list(literal.has("log.dirs") ? "log.dirs" : "log.dir");

@@ -54,6 +54,13 @@ class settings {
   std::vector<std::string> unknown_;  // a sentence for each key that settle_unknown() decides on
 };
 
+// The settings that result from adding `given` in order.
+inline settings settings_of(const std::vector<config_setting>& given) {
+  settings all;
+  for (const auto& each : given) all.add(each, false);
+  return all;
+}
+
 // False for a file that exists but cannot be read.
 inline bool is_missing(const std::string& path, read_file_function read_file) {
   const auto text = read_file(path);
