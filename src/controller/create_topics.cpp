@@ -159,7 +159,7 @@ class topic_creator {
     if (t.num_partitions < -1 || t.num_partitions == 0)
       return refuse(error_code::invalid_partitions, "Number of partitions was set to an invalid non-positive value.");
     // Internal topics are created on first use. A cordon must neither prevent that nor lower their replication factor.
-    const bool is_internal = is_internal_topic(t.name) || t.name == "_schemas";
+    const bool is_internal = is_system_topic(t.name);
     auto placed =
         place_replicas(is_internal ? brokers_for_placement(image_, t.replication_factor) : brokers_,
                        t.num_partitions == -1 ? config_.num_partitions : t.num_partitions,

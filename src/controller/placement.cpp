@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/topic_names.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -92,6 +93,8 @@ class placer {
 };
 
 }  // namespace
+
+bool is_system_topic(std::string_view name) noexcept { return is_internal_topic(name) || name == "_schemas"; }
 
 std::vector<placement_broker> brokers_for_placement(const metadata::image& image, std::int32_t at_least) {
   std::vector<placement_broker> out;

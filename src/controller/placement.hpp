@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "jackdaw/base/random.hpp"
@@ -18,6 +19,9 @@ struct placement_broker {
   std::string rack;    // empty: not known; all of these count as one rack
   bool active = true;  // neither fenced nor about to stop
 };
+
+// Whether the cluster creates the topic for its own use: Kafka's internal topics and the schema registry's topic.
+bool is_system_topic(std::string_view name) noexcept;
 
 // The registered brokers that are not cordoned, and as many cordoned ones as it takes to have `at_least`.
 std::vector<placement_broker> brokers_for_placement(const metadata::image& image, std::int32_t at_least = 0);

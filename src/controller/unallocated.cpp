@@ -4,7 +4,6 @@
 #include <boost/container/small_vector.hpp>
 
 #include "jackdaw/controller/features.hpp"
-#include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
@@ -41,7 +40,7 @@ void defer_allocation(const metadata::image& image, std::int32_t threshold, std:
     auto* created = std::get_if<metadata::partition_created>(&r);
     if (created == nullptr) continue;
     if (std::exchange(id, created->topic) != created->topic) name = image.find_topic(id)->name();
-    if (is_internal_topic(name) || name == "_schemas") continue;
+    if (is_system_topic(name)) continue;
     created->state.is_unallocated = true;
     created->state.directories = {};
   }
