@@ -7,6 +7,7 @@
 
 #include <fmt/ranges.h>
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/registry/topic_view.hpp"
 #include "metadata/kafka_format.hpp"
 #include "setting_rules.hpp"
 
@@ -149,7 +150,7 @@ findings check_running_topic(const broker_config& options, const std::string& na
          "Hanging transactions block read_committed consumers, and will still do so after the import",
          "List them with jackdaw txn find-hanging, and abort them with jackdaw txn abort --partition TOPIC"});
   }
-  if (name == "_schemas") {
+  if (name == registry::schemas_topic) {
     found.push_back(
         {severity::warning, "schemas_topic",
          "An external schema registry uses this cluster, so the built-in registry will start empty and read-only",

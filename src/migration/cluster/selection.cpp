@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "name_list.hpp"
+
 namespace jackdaw::migration {
 namespace {
 
@@ -102,10 +104,6 @@ std::string describe_nodes(const std::vector<broker_id>& ids) {
   return (ids.size() == 1 ? "node " : "nodes ") + text;
 }
 
-std::string describe_logs(const std::vector<std::string>& names) {
-  const auto shown = std::min<std::ptrdiff_t>(std::ssize(names), 5);
-  const auto text = fmt::format("{}", fmt::join(names.begin(), names.begin() + shown, ", "));
-  return shown == std::ssize(names) ? text : fmt::format("{} and {} more", text, std::ssize(names) - shown);
-}
+std::string describe_logs(const std::vector<std::string>& names) { return list_names(names, 5); }
 
 }  // namespace jackdaw::migration

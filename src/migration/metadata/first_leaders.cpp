@@ -6,6 +6,7 @@
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 #include "jackdaw/migration/kafka_metadata.hpp"
+#include "jackdaw/registry/topic_view.hpp"
 #include "metadata/conversion.hpp"
 
 namespace jackdaw::migration {
@@ -132,7 +133,7 @@ std::vector<metadata::record> initial_records(const metadata::image& kafka, std:
       partition->state = election.prepare(partition->state);
     records.push_back(std::move(r));
   });
-  if (kafka.find_topic("_schemas") != nullptr) {
+  if (kafka.find_topic(registry::schemas_topic) != nullptr) {
     // The empty registry must not assign schema IDs that existing records use.
     const metadata::registry_change read_only{metadata::registry_mode_stored{"", "READONLY"}};
     records.emplace_back(metadata::registry_changed{std::make_shared<const metadata::registry_change>(read_only)});

@@ -8,6 +8,7 @@
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/link_records.hpp"
+#include "jackdaw/registry/topic_view.hpp"
 #include "metadata/conversion.hpp"
 #include "metadata/kafka_format.hpp"
 
@@ -168,7 +169,7 @@ result<metadata::image_ptr> import_image(cluster_state& from, const std::string&
   store(from, metadata::cluster_created{cluster_id, metadata::cluster_links_level, {}, import_index});
   for (auto& [id, topic] : from.topics) {
     if (auto imported = import_topic(from.rest, id, topic); !imported) return imported.error();
-    if (topic.name == "_schemas") schemas_topic.report(found, topic.name);
+    if (topic.name == registry::schemas_topic) schemas_topic.report(found, topic.name);
     topic.partitions.clear();
   }
   for (auto& [resource, configs] : from.configs) {

@@ -4,6 +4,7 @@
 
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/migration/layout.hpp"
+#include "name_list.hpp"
 
 namespace jackdaw::migration::partitions {
 namespace {
@@ -101,11 +102,8 @@ directory_changes changes_for(log::disk& d, const directory_listing& listing) {
 }
 
 void report_paths(findings& to, finding what, const std::vector<std::string>& paths) {
-  constexpr std::size_t listed_max = 10;
   if (paths.empty()) return;
-  for (std::size_t i = 0; i < std::min(paths.size(), listed_max); ++i)
-    what.message += (i == 0 ? ": " : ", ") + paths[i];
-  if (paths.size() > listed_max) what.message += " and " + std::to_string(paths.size() - listed_max) + " more";
+  what.message += ": " + list_names(paths, 10);
   to.push_back(std::move(what));
 }
 
