@@ -58,7 +58,7 @@ std::optional<double> local_quota(const metadata::image& image, const quota_name
   return found != (*values)->end() ? std::optional(found->second) : std::nullopt;
 }
 
-// Several sources can have the same ACL. Each of their links owns it, and the last one removes it.
+// Several sources can have the same ACL. Each of their links owns the ACL, and the last link to release it removes it.
 std::set<metadata::acl> acls_of_other_links(const metadata::image& image, const uuid& own) {
   std::set<metadata::acl> shared;
   for (const auto& [name, other] : image.links()) {

@@ -75,7 +75,7 @@ class broad_grants {
 
 metadata::acl fence_of(std::string_view topic) {
   using namespace metadata;
-  return {resource_type::topic, pattern_type::literal, std::string(topic),   "User:*",
+  return {resource_type::topic, pattern_type::literal, std::string(topic),   std::string(every_user),
           acl_permission::deny, acl_operation::write,  std::string(any_name)};
 }
 

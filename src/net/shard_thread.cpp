@@ -46,9 +46,7 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
       connection_table::identity{id_, static_cast<std::uint32_t>(everybody_.size()), std::move(listeners)}, options,
       loop_.sockets(), timers_, handler, std::move(on_closed),
       [this](auto work, auto done) { run_on_worker(broker::work_class::logins, std::move(work), std::move(done)); });
-  peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, [this](auto work, auto done) {
-    run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
-  });
+  peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, on_dns_worker(*this));
   source_credentials_ = std::make_unique<source_credentials>(*this, [this](task done) { run_here(std::move(done)); });
   peers_->set_source_setup(*source_credentials_);
 }

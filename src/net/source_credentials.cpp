@@ -16,12 +16,6 @@ constexpr std::size_t source_lookups_max = 64;
 // At most five shards work for links, which leaves some `dns` workers to this cluster.
 constexpr std::size_t token_requests_max = 1;
 
-peer_names::run_function on_dns_worker(broker::environment& environment) {
-  return [&environment](auto work, auto done) {
-    environment.run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
-  };
-}
-
 struct source_preparation {
   std::shared_ptr<const tls_context> tls;
   result<prepared_security> outcome = prepared_security{};
@@ -64,6 +58,12 @@ void prepare_source(const link::source_security& security, const std::shared_ptr
 }
 
 }  // namespace
+
+peer_names::run_function on_dns_worker(broker::environment& environment) {
+  return [&environment](auto work, auto done) {
+    environment.run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
+  };
+}
 
 source_credentials::source_credentials(broker::environment& environment, detached_jobs::post_function post)
     : environment_(environment),

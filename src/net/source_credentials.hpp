@@ -12,6 +12,9 @@
 
 namespace jackdaw::net {
 
+// Runs jobs on the `dns` workers of `environment`, which must outlive the result.
+peer_names::run_function on_dns_worker(broker::environment& environment);
+
 class source_credentials final : public source_setup {
  public:
   source_credentials(broker::environment& environment, detached_jobs::post_function post);

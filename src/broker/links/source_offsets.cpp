@@ -110,7 +110,8 @@ task<std::vector<link::source_offsets>> list_source_offsets(source_client* clien
       parts.push_back(list_bounds_at_leader(client, asked, &led, &out));
       continue;
     }
-    // Pipelined: their order does not matter, because a promotion reads both again and requires the same values.
+    // The two ListOffsets requests are pipelined. Their order does not matter, because a promotion reads both offsets
+    // again and requires the same values.
     parts.push_back(list_one_at_leader(client, asked, &led, last_stable_query, &out));
     parts.push_back(list_one_at_leader(client, asked, &led, log_end_query, &out));
   }
