@@ -5,23 +5,15 @@
 #include <string_view>
 #include <vector>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::app {
 namespace {
 
 using text_reader = std::function<std::string(const std::string&)>;
 
-std::vector<std::string_view> parts_of(std::string_view text, char between) {
-  std::vector<std::string_view> parts;
-  for (auto at = text.find(between); at != std::string_view::npos; at = text.find(between)) {
-    parts.push_back(text.substr(0, at));
-    text.remove_prefix(at + 1);
-  }
-  parts.push_back(text);
-  return parts;
-}
-
 bool lists(std::string_view list, char between, std::string_view word) {
-  return std::ranges::count(parts_of(list, between), word) != 0;
+  return std::ranges::count(split(list, between), word) != 0;
 }
 
 // A path of mountinfo, which writes blanks and backslashes as \040 and \134. The root is the empty text.
@@ -46,8 +38,8 @@ struct membership {
 // Lines of /proc/self/cgroup are ID:CONTROLLERS:PATH. A controller that no hierarchy of v1 has is in that of v2.
 membership membership_of(std::string_view controller, std::string_view groups) {
   membership found;
-  for (const auto line : parts_of(groups, '\n')) {
-    const auto fields = parts_of(line, ':');
+  for (const auto line : split(groups, '\n')) {
+    const auto fields = split(line, ':');
     if (fields.size() < 3) continue;
     std::string path(line.substr(fields[0].size() + fields[1].size() + 2));  // containerd's paths have colons
     if (path == "/" || !path.starts_with('/')) path.clear();
@@ -63,8 +55,8 @@ std::vector<std::string> directories_of(std::string_view controller, const membe
   constexpr std::size_t fields_min = 10;
   std::vector<std::string> found;
   std::vector<std::string> others;
-  for (const auto line : parts_of(mounts, '\n')) {
-    const auto fields = parts_of(line, ' ');
+  for (const auto line : split(mounts, '\n')) {
+    const auto fields = split(line, ' ');
     if (fields.size() < fields_min) continue;
     const auto type = fields[fields.size() - 3];  // before the source and the file system's options
     if (own.is_v1 ? type != "cgroup" || !lists(fields.back(), ',', controller) : type != "cgroup2") continue;
@@ -93,7 +85,7 @@ std::optional<std::uint64_t> limit_in(std::string_view text) {
 std::optional<std::uint64_t> cores_in(const std::string& directory, bool is_v1, const text_reader& text_of) {
   const auto text = is_v1 ? text_of(directory + "/cpu.cfs_quota_us") + ' ' + text_of(directory + "/cpu.cfs_period_us")
                           : text_of(directory + "/cpu.max");
-  const auto words = parts_of(text, ' ');
+  const auto words = split(text, ' ');
   const auto quota = limit_in(words.front());
   const auto period = words.size() == 2 ? limit_in(words.back()) : std::nullopt;
   if (!quota || !period) return std::nullopt;

@@ -15,6 +15,7 @@
 #include <list>
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/java_regex.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -31,22 +32,16 @@ constexpr std::array<std::string_view, client_fact_count> names{
 // A pattern's program and what it remembers while matching.
 constexpr std::int64_t pattern_memory_bytes = 1 << 20;
 
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
 struct named_text {
   client_fact fact;
   std::string_view text;
 };
 
-std::optional<named_text> split(std::string_view item) {
+std::optional<named_text> parse_named_text(std::string_view item) {
   const auto equals = item.find('=');
   if (equals == std::string_view::npos) return std::nullopt;
-  const auto name = std::find(names.begin(), names.end(), trimmed(item.substr(0, equals)));
-  const auto text = trimmed(item.substr(equals + 1));
+  const auto name = std::find(names.begin(), names.end(), trim(item.substr(0, equals), " "));
+  const auto text = trim(item.substr(equals + 1), " ");
   if (name == names.end() || text.empty() || text.find('=') != std::string_view::npos) return std::nullopt;
   return named_text{static_cast<client_fact>(name - names.begin()), text};
 }
@@ -98,7 +93,7 @@ struct client_match::pattern {
 result<client_match> client_match::parse(const std::vector<std::string>& items, pattern_source source) {
   client_match out;
   for (const auto& item : items) {
-    const auto parts = split(item);
+    const auto parts = parse_named_text(item);
     auto made = parts ? std::make_shared<const pattern>(parts->fact, parts->text, source) : nullptr;
     if (!made || !made->is_pattern()) return fail(errc::invalid_argument, "Illegal client matching pattern: " + item);
     std::erase_if(out.patterns_, [&](const auto& other) { return other->fact == parts->fact; });

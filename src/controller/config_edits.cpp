@@ -4,6 +4,7 @@
 #include <set>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -43,17 +44,10 @@ verdict no_list(config_scope scope, const config_edit& e) {
 }
 
 config_list items_of(const config_key& key, std::string_view text) {
-  config_list out;
-  std::size_t at = 0;
   const std::string shown = canonical(key, text);
-  while (at <= shown.size() && !shown.empty()) {
-    const auto comma = std::min(shown.find(',', at), shown.size());
-    std::string item = shown.substr(at, comma - at);
-    item.erase(0, item.find_first_not_of(' '));
-    item.erase(item.find_last_not_of(' ') + 1);
-    out.push_back(std::move(item));
-    at = comma + 1;
-  }
+  if (shown.empty()) return {};
+  config_list out;
+  for (const auto item : split(shown, ',')) out.emplace_back(trim(item, " "));
   return out;
 }
 

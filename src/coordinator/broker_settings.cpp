@@ -4,11 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <limits>
 #include <optional>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::coordinator {
 namespace {
@@ -26,12 +26,6 @@ bool is_for_new_topics(const config_key& key) noexcept {
 }
 
 bool is_for_acls(const config_key& key) noexcept { return key.name == super_users_key || key.name == open_key; }
-
-std::string lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char l) { return static_cast<char>(std::tolower(l)); });
-  return text;
-}
 
 enum class choice : std::uint8_t { highest, lowest, set_one, newest, all };
 
@@ -68,7 +62,7 @@ std::string value_of_all(const std::vector<const metadata::broker_registered*>& 
   for (const auto* b : newest_first) {
     const auto value = parse(key, value_on(*b, key));
     if (!value) continue;
-    const auto own = key.type == config_type::list ? value->list() : config_list{lower(value->text())};
+    const auto own = key.type == config_type::list ? value->list() : config_list{to_lower(value->text())};
     for (const auto& item : own) {
       if (std::find(items.begin(), items.end(), item) == items.end()) items.push_back(item);
     }
@@ -163,7 +157,7 @@ consumer_settings consumer_settings_from(const reader& from) {
     if (std::find(known.begin(), known.end(), name) != known.end()) offered.push_back(name);
   }
   if (!offered.empty()) s.assignors = std::move(offered);
-  const auto policy = lower(from.get<std::string>(migration_key));
+  const auto policy = to_lower(from.get<std::string>(migration_key));
   s.may_upgrade = policy == "bidirectional" || policy == "upgrade";
   s.may_downgrade = policy == "bidirectional" || policy == "downgrade";
   return s;
@@ -191,7 +185,7 @@ std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image
     if (newest == nullptr || b->epoch > newest->epoch) newest = b.get();
   }
   if (newest == nullptr) return std::nullopt;
-  return acl_settings{value_on(*newest, row(super_users_key)), lower(value_on(*newest, row(open_key))) == "true"};
+  return acl_settings{value_on(*newest, row(super_users_key)), to_lower(value_on(*newest, row(open_key))) == "true"};
 }
 
 bool have_brokers_settings(const metadata::image& image) noexcept {

@@ -83,7 +83,7 @@ void request_parser::on_field_impl(boost::beast::http::field, text_view name, te
   wrong = {};
   if (has_reported_head_) return;  // a trailer after a chunked body: nobody checked it
   std::string key(name.data(), name.size());
-  for (char& c : key) c = lower_case(c);
+  for (char& c : key) c = to_lower(c);
   head_.headers.emplace_back(std::move(key), std::string(value.data(), value.size()));
 }
 

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "jackdaw/base/java_regex.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::link {
 namespace {
@@ -65,17 +66,7 @@ key_group group_of(std::string_view name) noexcept {
   return row != nullptr ? row->group : key_group::other;
 }
 
-std::vector<std::string> split_list(std::string_view list) {
-  std::vector<std::string> items;
-  while (!list.empty()) {
-    auto item = list.substr(0, list.find(','));
-    list.remove_prefix(std::min(item.size() + 1, list.size()));
-    item.remove_prefix(std::min(item.find_first_not_of(" \t"), item.size()));
-    item = item.substr(0, item.find_last_not_of(" \t") + 1);
-    if (!item.empty()) items.emplace_back(item);
-  }
-  return items;
-}
+std::vector<std::string> split_list(std::string_view list) { return list_items(list, " \t"); }
 
 std::optional<std::int64_t> to_integer(std::string_view text) {
   std::int64_t value = 0;

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <utility>
 
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/metrics/exposition.hpp"
 
 namespace jackdaw::metrics {
@@ -11,16 +12,9 @@ namespace {
 // The part of `text` before `end`, without blanks around it; `text` keeps what follows.
 std::string_view take_until(std::string_view& text, char end) noexcept {
   const auto at = std::min(text.find(end), text.size());
-  auto part = text.substr(0, at);
+  const auto part = text.substr(0, at);
   text.remove_prefix(std::min(at + 1, text.size()));
-  while (part.starts_with(' ') || part.starts_with('\t')) part.remove_prefix(1);
-  while (part.ends_with(' ') || part.ends_with('\t')) part.remove_suffix(1);
-  return part;
-}
-
-bool is_same_word(std::string_view text, std::string_view lower_case) noexcept {
-  return std::equal(text.begin(), text.end(), lower_case.begin(), lower_case.end(),
-                    [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a - 'A' + 'a' : a) == b; });
+  return trim(part, http_whitespace);
 }
 
 struct media_range {
@@ -35,8 +29,8 @@ media_range parse_range(std::string_view text) noexcept {
     auto value = take_until(text, ';');
     const auto name = take_until(value, '=');
     if (value.size() > 1 && value.starts_with('"') && value.ends_with('"')) value = value.substr(1, value.size() - 2);
-    if (is_same_word(name, "version")) range.version = value;
-    if (is_same_word(name, "q") &&
+    if (equal_ignoring_case(name, "version")) range.version = value;
+    if (equal_ignoring_case(name, "q") &&
         std::from_chars(value.data(), value.data() + value.size(), range.quality).ec != std::errc{}) {
       range.quality = 0;
     }
@@ -52,9 +46,9 @@ exposition_format format_for(std::string_view accept) noexcept {
   while (!accept.empty()) {
     const auto range = parse_range(take_until(accept, ','));
     const auto is_version = [&](std::string_view served) { return range.version.empty() || range.version == served; };
-    if (is_same_word(range.type, "application/openmetrics-text") && is_version("1.0.0")) {
+    if (equal_ignoring_case(range.type, "application/openmetrics-text") && is_version("1.0.0")) {
       open_metrics = std::max(open_metrics, range.quality);
-    } else if (is_same_word(range.type, "text/plain") && is_version("0.0.4")) {
+    } else if (equal_ignoring_case(range.type, "text/plain") && is_version("0.0.4")) {
       text = std::max(text, {3, range.quality});
     } else if (range.type == "text/*") {
       text = std::max(text, {2, range.quality});

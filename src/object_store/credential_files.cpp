@@ -25,7 +25,8 @@ result<std::optional<credentials>> parse_profile(std::string_view text, const st
                                                  const std::string& path) {
   std::map<std::string, std::string> values;
   bool is_selected = false;
-  for (auto& untrimmed : split(text, '\n')) {
+  for (const auto part : split(text, '\n')) {
+    std::string untrimmed(part);
     // Text that is pasted from a web page contains no-break spaces.
     for (auto at = untrimmed.find("\u00a0"); at != std::string::npos; at = untrimmed.find("\u00a0", at))
       untrimmed[at] = untrimmed[at + 1] = ' ';

@@ -20,6 +20,12 @@ constexpr std::size_t page_objects_max = 1000;
 
 using path_parts = std::span<const std::string>;
 
+// Returns copies, because system calls need null-terminated names.
+std::vector<std::string> split_path(std::string_view key) {
+  const auto parts = split(key, '/');
+  return {parts.begin(), parts.end()};
+}
+
 // Other brokers remove files and empty directories at any time.
 result<void> ignore_missing(const error& failure) { return failure.code == errc::not_found ? result<void>() : failure; }
 
@@ -133,7 +139,7 @@ result<void> directory_store::put(const std::string& key, std::uint64_t size_byt
   for (int attempts_left = done ? 20 : 0; attempts_left > 0; --attempts_left) {
     // The root can have been emptied during a long upload.
     const auto current = open_root(key, false);
-    done = current ? publish(*root, staged, *current, split(key, '/')) : current.error();
+    done = current ? publish(*root, staged, *current, split_path(key)) : current.error();
     if (done || done.error().code != errc::not_found) break;
     done = fail(errc::io, done.error().detail);
   }
@@ -144,7 +150,7 @@ result<void> directory_store::put(const std::string& key, std::uint64_t size_byt
 
 result<void> directory_store::get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
                                   const tier::object_sink& sink) {
-  const auto path = split(key, '/');
+  const auto path = split_path(key);
   const auto parent = parent_of(open_root(key, false), path);
   const auto is_complete = parent ? read_file(*parent, path.back(), position, size_bytes, sink) : parent.error();
   if (!is_complete) return is_complete.error();
@@ -155,7 +161,7 @@ result<void> directory_store::get(const std::string& key, std::uint64_t position
 
 result<tier::object_page> directory_store::list(const std::string& prefix, const std::string& after) {
   const auto any_key = prefix + '*';
-  const auto start = parent_of(open_root(any_key, false), split(any_key, '/'));
+  const auto start = parent_of(open_root(any_key, false), split_path(any_key));
   tier::object_page page;
   const auto done = start ? fill_page(*start, prefix.substr(0, prefix.rfind('/') + 1), prefix, after, page)
                           : ignore_missing(start.error());
@@ -174,7 +180,7 @@ result<void> directory_store::remove(std::span<const std::string> keys) {
     const auto root = open_root(base + names.front(), false);
     if (!root) return root.error();
     remove_abandoned_uploads(*root);
-    const auto path = split(base, '/');
+    const auto path = split_path(base);
     const auto is_root_changed = remove_below(*root, path_parts(path).first(path.size() - 1), names);
     if (!is_root_changed) return is_root_changed.error();
     if (!*is_root_changed) continue;

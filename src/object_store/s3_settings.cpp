@@ -140,7 +140,8 @@ std::string authority_of(const net::web_address& server) {
 std::optional<net::web_address> proxy_for(const s3_settings& settings, const net::web_address& server) {
   if (!server.is_secure) return std::nullopt;
   const auto host = '.' + server.host;
-  for (const auto& entry : split(to_lower(variable(settings.environment, {"no_proxy", "NO_PROXY"})), ',')) {
+  const auto no_proxy = to_lower(variable(settings.environment, {"no_proxy", "NO_PROXY"}));
+  for (const auto entry : split(no_proxy, ',')) {
     auto domain = trim(entry);
     if (domain == "*") return std::nullopt;
     domain.remove_prefix(std::min(domain.find_first_not_of("*."), domain.size()));

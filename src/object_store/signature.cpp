@@ -29,7 +29,7 @@ std::string sha256_hex(std::string_view text) {
   return to_hex(digest);
 }
 
-std::string hmac_sha256(const std::string& key, const std::string& text) {
+std::string hmac_sha256(const std::string& key, std::string_view text) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char*>(text.data()),
        text.size(), writable(digest), nullptr);

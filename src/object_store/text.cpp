@@ -14,30 +14,6 @@ bool is_control(char c) { return std::iscntrl(static_cast<unsigned char>(c)) != 
 
 }  // namespace
 
-std::string_view trim(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
-
-std::string to_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts(1);
-  for (const char c : text) {
-    if (c == separator) {
-      parts.emplace_back();
-    } else {
-      parts.back() += c;
-    }
-  }
-  return parts;
-}
-
 std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
   std::uint64_t value = 0;
   const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -101,7 +77,7 @@ std::string variable(const variables& environment, std::initializer_list<std::st
 }
 
 result<void> check_key(std::string_view key) {
-  const auto is_special = [](const std::string& part) { return part.empty() || part == "." || part == ".."; };
+  const auto is_special = [](std::string_view part) { return part.empty() || part == "." || part == ".."; };
   if (std::ranges::none_of(split(key, '/'), is_special) && std::ranges::none_of(key, is_control)) return {};
   return fail(errc::invalid_argument, fmt::format("Invalid object key {:?}", key));
 }

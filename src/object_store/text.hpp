@@ -5,17 +5,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/object_store/open.hpp"
 
 namespace jackdaw::store {
 
 using wall_time = std::chrono::sys_seconds;
 
-std::string_view trim(std::string_view text);
-std::string to_lower(std::string_view text);
-// Keeps empty parts.
-std::vector<std::string> split(std::string_view text, char separator);
 std::optional<std::uint64_t> parse_unsigned(std::string_view text);
 // Whether it is not empty and has only ASCII letters, digits and the characters in `others`.
 bool is_made_of(std::string_view text, std::string_view others);

@@ -7,28 +7,15 @@
 #include <string_view>
 
 #include "contracts.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/schema/protobuf_fields.hpp"
 
 namespace jackdaw::registry {
 namespace {
 
-constexpr std::string_view blanks = " \t\r\n";
-
-std::string_view trimmed(std::string_view text) noexcept {
-  const auto first = text.find_first_not_of(blanks);
-  return first == std::string_view::npos ? std::string_view()
-                                         : text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
 std::set<std::string> reserved_names(const metadata::registered_schema& schema) {
-  std::set<std::string> names;
-  std::string_view list = property_of(schema.metadata, reserved_property);
-  while (!list.empty()) {
-    const auto comma = std::min(list.find(','), list.size());
-    if (const auto name = trimmed(list.substr(0, comma)); !name.empty()) names.emplace(name);
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return names;
+  const auto names = list_items(property_of(schema.metadata, reserved_property));
+  return {names.begin(), names.end()};
 }
 
 // "fields" of an Avro record, "properties" of a JSON schema.

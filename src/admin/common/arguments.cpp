@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <limits>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::admin {
 
 namespace {
@@ -151,15 +153,7 @@ result<std::pair<std::string, std::string>> parse_pair(std::string_view text) {
   return std::pair{std::string(text.substr(0, equals)), std::string(text.substr(equals + 1))};
 }
 
-std::vector<std::string> split_list(std::string_view list) {
-  std::vector<std::string> parts;
-  while (!list.empty()) {
-    const auto comma = std::min(list.find(','), list.size());
-    if (comma != 0) parts.emplace_back(list.substr(0, comma));
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return parts;
-}
+std::vector<std::string> split_list(std::string_view list) { return list_items(list, /*whitespace=*/""); }
 
 result<std::vector<partition_id>> parse_partitions(std::string_view text) {
   constexpr const char* wanted = "a list of partitions such as 0,3,5-7";

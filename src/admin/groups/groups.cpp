@@ -1,11 +1,11 @@
 #include "jackdaw/admin/groups.hpp"
 
 #include <algorithm>
-#include <boost/algorithm/string/case_conv.hpp>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
 
@@ -19,11 +19,9 @@ constexpr std::int16_t first_with_many_keys = 4;  // FindCoordinator (KIP-699)
 constexpr std::int16_t first_with_states = 4;     // ListGroups (KIP-518)
 constexpr std::int16_t first_with_types = 5;      // ListGroups (KIP-848)
 
-std::string lower(std::string_view text) { return boost::algorithm::to_lower_copy(std::string(text)); }
-
 bool is_wanted(std::string_view value, const std::vector<std::string>& filter) {
   return filter.empty() || value.empty() ||
-         std::any_of(filter.begin(), filter.end(), [&](const auto& f) { return lower(f) == lower(value); });
+         std::any_of(filter.begin(), filter.end(), [&](const auto& f) { return equal_ignoring_case(f, value); });
 }
 
 protocol::find_coordinator_request find_request(const std::vector<std::string>& groups, coordinators::coordinated what,
@@ -153,7 +151,7 @@ std::vector<group_listing> ask_brokers_for_groups(net::client& client, const std
       }
       for (const auto& g : answered.body.groups) {
         if (!is_wanted(g.group_state, states) || !is_wanted(g.group_type, type_names)) continue;
-        found[std::string(g.group_id)] = {std::string(g.group_id), lower(g.group_type), std::string(g.group_state),
+        found[std::string(g.group_id)] = {std::string(g.group_id), to_lower(g.group_type), std::string(g.group_state),
                                           std::string(g.protocol_type), broker};
       }
       break;

@@ -1,10 +1,10 @@
 // The file of `jackdaw group reset --from-file`, as Kafka's tools, people and spreadsheets write it.
 #include <algorithm>
-#include <boost/algorithm/string/case_conv.hpp>
 #include <charconv>
 #include <vector>
 
 #include "jackdaw/admin/offset_reset.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -55,7 +55,7 @@ std::optional<offset_columns> columns_named_in(std::string_view line) {
   for (const char separator : separators) {
     const auto names = fields_of(line, separator);
     const auto column = [&names](std::string_view wanted) -> std::optional<std::size_t> {
-      const auto is_it = [wanted](auto name) { return boost::to_lower_copy(std::string(name)) == wanted; };
+      const auto is_it = [wanted](auto name) { return to_lower(name) == wanted; };
       if (std::ranges::count_if(names, is_it) != 1) return std::nullopt;
       return static_cast<std::size_t>(std::ranges::find_if(names, is_it) - names.begin());
     };

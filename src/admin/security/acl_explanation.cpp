@@ -1,9 +1,8 @@
 #include "jackdaw/admin/acl_explanation.hpp"
 
-#include <boost/algorithm/string/case_conv.hpp>
-
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 
 namespace jackdaw::admin {
@@ -62,8 +61,8 @@ std::string ruling_text(const security::ruling& r, const std::string& principal)
 
 // "read orders", "read group billing", "write any topic"
 std::string permission_text(const security::needed_right& right) {
-  const auto type = boost::algorithm::to_lower_copy(std::string(security::word_of(right.on)));
-  const auto deed = boost::algorithm::to_lower_copy(std::string(security::word_of(right.what))) + ' ';
+  const auto type = to_lower(security::word_of(right.on));
+  const auto deed = to_lower(security::word_of(right.what)) + ' ';
   if (right.name.empty()) return deed + "any " + type + ", which this client also requires";
   return deed + (right.on == metadata::resource_type::topic ? right.name : type + ' ' + right.name);
 }

@@ -1,9 +1,9 @@
 #include "jackdaw/admin/acl_plans.hpp"
 
-#include <boost/algorithm/string/case_conv.hpp>
 #include <map>
 #include <set>
 
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 
 namespace jackdaw::admin {
@@ -14,7 +14,7 @@ using metadata::acl_operation;
 
 std::string acl_resource_text(const acl& entry) {
   if (entry.type == metadata::resource_type::cluster) return "the cluster";
-  const auto type = boost::algorithm::to_lower_copy(std::string(security::word_of(entry.type)));
+  const auto type = to_lower(security::word_of(entry.type));
   if (entry.pattern == metadata::pattern_type::prefixed) return type + "s with the prefix " + entry.name;
   return entry.name == metadata::any_name ? "all " + type + 's' : type + ' ' + entry.name;
 }

@@ -1,12 +1,12 @@
 #include "jackdaw/admin/transactions.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <tuple>
 
 #include "common/partial_results.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
@@ -26,16 +26,11 @@ constexpr std::int16_t first_with_pattern = 2;   // the same (KIP-1152)
 constexpr std::string_view transaction_states[] = {"Empty",        "Ongoing",        "PrepareCommit",
                                                    "PrepareAbort", "CompleteCommit", "CompleteAbort"};
 
-bool is_same_state(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
-}
-
 std::vector<std::string_view> exact_states(const std::vector<std::string>& wanted) {
   std::vector<std::string_view> out;
   for (const auto& text : wanted) {
     const auto* const known = std::find_if(std::begin(transaction_states), std::end(transaction_states),
-                                           [&](auto name) { return is_same_state(name, text); });
+                                           [&](auto name) { return equal_ignoring_case(name, text); });
     if (known == std::end(transaction_states)) {
       throw usage("'" + text +
                   "' is not a valid transaction state; expected empty, ongoing, preparecommit, prepareabort, "

@@ -220,7 +220,7 @@ std::string configuration_page() {
   for (const auto& section : docs_sections) {
     const std::string text = section_text(section, false);
     if (text.empty()) continue;
-    std::string anchor = config_text::to_lower(section.title);
+    std::string anchor = to_lower(section.title);
     std::ranges::replace(anchor, ' ', '-');
     contents.append("- [").append(section.title).append("](#").append(anchor).append(")\n");
     tables += text;

@@ -60,7 +60,7 @@ void replace_all(std::string& s, std::string_view from, std::string_view to) {
 
 // KAFKA_A_B is a.b, A__B is a_b, A___B is a-b.
 std::string key_of(std::string_view variable) {
-  std::string key = config_text::to_lower(variable.substr(std::string_view("KAFKA_").size()));
+  std::string key = to_lower(variable.substr(std::string_view("KAFKA_").size()));
   replace_all(key, "_", ".");
   replace_all(key, "...", "-");
   replace_all(key, "..", "_");
@@ -69,7 +69,7 @@ std::string key_of(std::string_view variable) {
 
 // Bitnami's KAFKA_CFG_A_B: every '_' is a dot, and two protocol names get their '_' back afterwards.
 std::string bitnami_key_of(std::string_view variable) {
-  std::string key = config_text::to_lower(variable.substr(std::string_view("KAFKA_CFG_").size()));
+  std::string key = to_lower(variable.substr(std::string_view("KAFKA_CFG_").size()));
   replace_all(key, "_", ".");
   replace_all(key, "sasl.ssl", "sasl_ssl");
   replace_all(key, "sasl.plaintext", "sasl_plaintext");

@@ -10,7 +10,7 @@ namespace {
 
 bool requires_security(std::string_view key, std::string_view value) {
   if (key == "authorizer.class.name") return !value.empty();
-  return key.ends_with("ssl.client.auth") && config_text::to_lower(value) == "required";
+  return key.ends_with("ssl.client.auth") && to_lower(value) == "required";
 }
 
 bool loses_quorum(const settings& applied, const given_settings& given) {

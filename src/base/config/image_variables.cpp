@@ -111,7 +111,7 @@ std::string variable_value(const variable_list& environment, std::string_view na
 }
 
 bool creates_scram_users(const variable_list& environment, bool has_bitnami_file) {
-  const auto value = config_text::to_lower(variable_value(environment, "KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
+  const auto value = to_lower(variable_value(environment, "KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
   return value.empty() ? !has_bitnami_file : value != "false" && value != "no";
 }
 

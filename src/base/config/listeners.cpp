@@ -23,9 +23,7 @@ const char* name_of(security_protocol protocol) noexcept {
   return "unknown";
 }
 
-std::string listener_prefix(std::string_view listener) {
-  return "listener.name." + config_text::to_lower(listener) + '.';
-}
+std::string listener_prefix(std::string_view listener) { return "listener.name." + to_lower(listener) + '.'; }
 
 namespace {
 
@@ -41,7 +39,7 @@ config_value value_of_listener(const broker_config& config, std::string_view lis
   const config_key& row = key_named(config_scope::broker, key);
   const std::string prefix = listener_prefix(listener);
   std::vector<std::string> names{prefix + std::string(key), std::string(key)};
-  if (!mechanism.empty()) names.insert(names.begin(), prefix + config_text::to_lower(mechanism) + '.' + names.back());
+  if (!mechanism.empty()) names.insert(names.begin(), prefix + to_lower(mechanism) + '.' + names.back());
   // KIP-684: the broker's value is for listeners on which a certificate is the login.
   if (key == "ssl.client.auth" && has_login(config, listener)) names.pop_back();
   for (const auto& name : names) {
@@ -93,7 +91,7 @@ protocol_map read_protocols(settings& from) {
 
 // The characters that Kafka allows in a host: letters, digits, "-%._:".
 bool is_host_sign(char c) {
-  const char l = config_text::lower(c);
+  const char l = to_lower(c);
   return (l >= 'a' && l <= 'z') || (c >= '0' && c <= '9') ||
          std::string_view("-%._:").find(c) != std::string_view::npos;
 }

@@ -35,7 +35,7 @@ std::string plugin_value(const plugin_settings& plugin, std::string_view name) {
 // server.
 std::optional<std::string> unsupported_plugin_setting(const plugin_settings& plugin) {
   for (const auto& [name, given] : plugin) {
-    const auto value = config_text::to_lower(config_text::trim(given.value));
+    const auto value = to_lower(config_text::trim(given.value));
     if (value.empty() || value == "false" || value == "none") continue;
     const bool is_server_side =
         name.starts_with("storage.") && std::ranges::any_of(config_text::split(name, '.'), [](auto part) {
@@ -64,7 +64,7 @@ void translate_plugin_settings(settings& from, plugin_settings& plugin) {
   }
   for (const auto& [name, key] : plugin_aliases) {
     auto value = plugin_value(plugin, name);
-    if (key == remote_path_style_key) value = config_text::to_lower(value);
+    if (key == remote_path_style_key) value = to_lower(value);
     if (value.empty() || from.has(key) || !parse(key_named(config_scope::broker, key), value)) continue;
     from.fill_in(key, std::move(value));
     plugin.erase(name);

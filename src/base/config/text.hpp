@@ -8,24 +8,18 @@
 #include <string_view>
 #include <vector>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::config_text {
 
-constexpr bool is_blank(char c) noexcept { return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f'; }
+// The whitespace of Java properties files, and line breaks.
+inline constexpr std::string_view blanks = " \t\n\r\f";
 
-constexpr std::string_view trim(std::string_view s) noexcept {
-  while (!s.empty() && is_blank(s.front())) s.remove_prefix(1);
-  while (!s.empty() && is_blank(s.back())) s.remove_suffix(1);
-  return s;
-}
+constexpr bool is_blank(char c) noexcept { return blanks.find(c) != std::string_view::npos; }
+constexpr std::string_view trim(std::string_view s) noexcept { return jackdaw::trim(s, blanks); }
 
-constexpr char lower(char c) noexcept { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 constexpr char upper(char c) noexcept { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 
-inline std::string to_lower(std::string_view s) {
-  std::string out(s);
-  for (char& c : out) c = lower(c);
-  return out;
-}
 inline std::string to_upper(std::string_view s) {
   std::string out(s);
   for (char& c : out) c = upper(c);
@@ -34,13 +28,9 @@ inline std::string to_upper(std::string_view s) {
 
 // Pieces between separators, trimmed; one empty piece for an empty text.
 inline std::vector<std::string_view> split(std::string_view s, char separator) {
-  std::vector<std::string_view> out;
-  for (;;) {
-    const auto at = s.find(separator);
-    out.push_back(trim(s.substr(0, at)));
-    if (at == std::string_view::npos) return out;
-    s.remove_prefix(at + 1);
-  }
+  auto parts = jackdaw::split(s, separator);
+  for (auto& part : parts) part = trim(part);
+  return parts;
 }
 
 // The whole of `s` as a number, a '+' allowed, as Java does.

@@ -9,7 +9,6 @@
 namespace jackdaw {
 namespace {
 
-using config_text::trim;
 using kind = config_check::kind;
 
 // Kafka's message, without the text of a password.
@@ -40,7 +39,7 @@ result<void> check_range(const config_key& key, double x, std::string_view shown
 }
 
 result<config_value> parse_integer(const config_key& key, std::string_view text) {
-  const auto number = config_text::to_number<std::int64_t>(trim(text));
+  const auto number = config_text::to_number<std::int64_t>(config_text::trim(text));
   const auto fits = [&](auto limits) {
     return number && *number >= decltype(limits)::min() && *number <= decltype(limits)::max();
   };
@@ -60,7 +59,7 @@ result<config_value> parse_integer(const config_key& key, std::string_view text)
 }
 
 result<config_value> parse_real(const config_key& key, std::string_view text) {
-  const std::string_view trimmed = trim(text);
+  const std::string_view trimmed = config_text::trim(text);
   auto number = config_text::to_number<double>(trimmed);
   if (trimmed == "NaN") number = std::numeric_limits<double>::quiet_NaN();
   if (!number) return invalid(key, text, "Not a number of type DOUBLE");
@@ -71,7 +70,7 @@ result<config_value> parse_real(const config_key& key, std::string_view text) {
 }
 
 result<config_value> parse_boolean(const config_key& key, std::string_view text) {
-  const std::string lower = config_text::to_lower(trim(text));
+  const std::string lower = to_lower(config_text::trim(text));
   if (lower == "true") return config_value{true};
   if (lower == "false") return config_value{false};
   return invalid(key, text, "Expected value to be either true or false");
@@ -79,7 +78,7 @@ result<config_value> parse_boolean(const config_key& key, std::string_view text)
 
 bool is_one_of(std::string_view value, std::string_view values, bool ignore_case) {
   for (const std::string_view v : config_text::split(values, ',')) {
-    if (v == value || (ignore_case && config_text::to_lower(v) == config_text::to_lower(value))) return true;
+    if (v == value || (ignore_case && equal_ignoring_case(v, value))) return true;
   }
   return false;
 }
@@ -115,7 +114,7 @@ bool is_positive_iso_duration(std::string_view s) {
 }
 
 result<config_value> parse_string(const config_key& key, std::string_view text) {
-  const std::string_view value = trim(text);
+  const std::string_view value = config_text::trim(text);
   switch (key.check.what) {
     case kind::one_of:
       if (!is_one_of(value, key.check.values, false))
@@ -190,7 +189,7 @@ result<void> check_list(const config_key& key, const config_list& items) {
 
 result<config_value> parse_list(const config_key& key, std::string_view text) {
   config_list items;
-  if (const std::string_view value = trim(text); !value.empty()) {
+  if (const std::string_view value = config_text::trim(text); !value.empty()) {
     for (const std::string_view item : config_text::split(value, ',')) items.emplace_back(item);
   }
   // Kafka's containers write a comma behind the last address now and then, and Kafka takes it.
@@ -247,14 +246,14 @@ config_value default_value(const config_key& key) {
 
 std::string canonical(const config_key& key, std::string_view text) {
   const auto value = parse(key, text);
-  if (!value) return std::string(trim(text));
+  if (!value) return std::string(config_text::trim(text));
   switch (key.type) {
     case config_type::boolean: return value->boolean() ? "true" : "false";
     case config_type::int16:
     case config_type::int32:
     case config_type::int64: return std::to_string(value->integer());
     case config_type::list: return config_text::join(value->list(), ",");
-    default: return std::string(trim(text));
+    default: return std::string(config_text::trim(text));
   }
 }
 

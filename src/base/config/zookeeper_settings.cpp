@@ -9,7 +9,7 @@ namespace {
 
 // Matches kafka2, broker-03 and kafka-2.example, but not generated names such as ip-10-0-0-2.
 bool is_additional_broker_host(std::string_view host) {
-  const std::string label = config_text::to_lower(host.substr(0, host.find('.')));
+  const std::string label = to_lower(host.substr(0, host.find('.')));
   if (label.empty() || label.back() < '2' || label.back() > '9') return false;
   auto stem = label.substr(0, label.size() - 1);
   stem.erase(stem.find_last_not_of("-_0") + 1);

@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <map>
+
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::console {
 namespace {
@@ -153,7 +154,7 @@ std::string openapi_document(const route_table& routes) {
   openapi_builder builder;
   for (const auto& entry : routes.all()) {
     auto& methods = paths.emplace(entry.path, boost::json::object()).first->value().as_object();
-    methods[boost::algorithm::to_lower_copy(std::string(entry.method))] = builder.operation(entry);
+    methods[to_lower(entry.method)] = builder.operation(entry);
   }
   document.at("components").as_object()["schemas"] = builder.components();
   return serialize(document);

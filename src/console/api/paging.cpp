@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "errors.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::console {
 namespace {
@@ -15,18 +16,12 @@ json_scalar cell_of(const json_field& column, const void* row) {
   return cell;
 }
 
-std::string fold_ascii_case(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
-}
-
 bool row_contains(const json_type& type, const void* row, const std::string& needle) {
   return std::ranges::any_of(type.fields, [&](const json_field& column) {
     if (!column.is_searchable || !column.type->is_scalar()) return false;
     auto cell = cell_of(column, row);
     auto* text = std::get_if<std::string>(&cell);
-    return text != nullptr && fold_ascii_case(std::move(*text)).find(needle) != std::string::npos;
+    return text != nullptr && to_lower(*text).find(needle) != std::string::npos;
   });
 }
 
@@ -60,7 +55,7 @@ std::vector<std::string_view> sortable_fields(const json_type& row) {
 
 page<std::size_t> select_page(const list_query& query, const json_type& list, const void* rows) {
   const auto* column = sort_column(*list.element, query.sort);
-  const auto needle = fold_ascii_case(query.q);
+  const auto needle = to_lower(query.q);
   std::vector<json_scalar> keys;
   std::vector<std::size_t> matches;
   list.for_each(rows, [&](std::string_view, const void* row) {

@@ -1,7 +1,7 @@
 // ACLs, and the explanation of authorization decisions.
-#include <boost/algorithm/string/case_conv.hpp>
 
 #include "jackdaw/admin/acl_plans.hpp"
+#include "jackdaw/base/text.hpp"
 #include "routes.hpp"
 
 namespace jackdaw::console {
@@ -204,7 +204,7 @@ acl_change plan_acl_change(api_call& call, std::vector<metadata::acl> acls, bool
 // CreateAcls is not atomic, so everything is validated first.
 std::vector<metadata::acl> validated_acls(admin::acl_grant grant) {
   admin::check_acl_host(grant.host);
-  for (auto& operation : grant.operations) boost::algorithm::to_lower(operation);
+  for (auto& operation : grant.operations) operation = to_lower(operation);
   for (const auto& r : grant.resources) {
     if (r.type == metadata::resource_type::cluster && r.name != metadata::cluster_resource)
       throw api_error(400, "Invalid resource_name for the cluster: expected kafka-cluster");
@@ -251,8 +251,8 @@ access_explanation get_access_explanation(api_call& call, const access_query& qu
   call.reserve(rules.acls.size() * indexed_acl_bytes);
   const auto principal = admin::principal_named(query.principal);
   access_explanation out;
-  out.decisions = admin::explain_access(call.client, rules, {principal, query.host},
-                                        boost::algorithm::to_lower_copy(query.operation), std::move(resources));
+  out.decisions = admin::explain_access(call.client, rules, {principal, query.host}, to_lower(query.operation),
+                                        std::move(resources));
   out.is_allowed = std::ranges::all_of(out.decisions, &admin::access_decision::is_allowed);
   out.depends_on_host = std::ranges::any_of(rules.acls, [&](const metadata::acl& entry) {
     return entry.host != metadata::any_name && (entry.principal == principal || entry.principal == "User:*");

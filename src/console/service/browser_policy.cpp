@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "api/errors.hpp"
 #include "assets.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::console {
 namespace {
@@ -41,8 +41,7 @@ void finish_response(http::response& response) {
 void require_json_body(const http::request& request) {
   if (request.body.empty()) return;
   const auto* header = request.header("content-type");
-  auto type = header == nullptr ? std::string() : header->substr(0, header->find_first_of("; \t"));
-  for (char& c : type) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto type = header == nullptr ? std::string() : to_lower(header->substr(0, header->find_first_of("; \t")));
   if (type != "application/json")
     throw api_error(415, fmt::format("Unsupported Content-Type {}: expected application/json", quoted_input(type)));
 }

@@ -7,6 +7,8 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <set>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::migration::checks {
 namespace {
 
@@ -43,11 +45,6 @@ constexpr plugin_rule plugin_rules[] = {
 
 bool mentions_any(std::string_view key, std::initializer_list<std::string_view> words) {
   return std::ranges::any_of(words, [key](auto word) { return key.find(word) != std::string_view::npos; });
-}
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
 }
 
 std::optional<finding> check_plugin(const broker_config& config, const std::string& key, std::string_view value) {
@@ -149,9 +146,9 @@ findings check_values(const broker_config& config, config_scope scope, const con
   std::set<std::string_view> ignored;
   for (const auto& [key, value] : values) {
     const auto* row = row_of(scope, key);
-    if (auto plugin = check_plugin(config, key, without_blanks(value))) {
+    if (auto plugin = check_plugin(config, key, trim(value))) {
       found.push_back(std::move(*plugin));
-    } else if (auto extension = check_extension(config, key, without_blanks(value))) {
+    } else if (auto extension = check_extension(config, key, trim(value))) {
       found.push_back(std::move(*extension));
     } else if (has_no_effect(row, key)) {
       ignored.insert(printable_key(key));
@@ -172,7 +169,7 @@ findings check_values(const broker_config& config, config_scope scope, const con
 
 findings check_unclean_election(const config_map& values) {
   const auto set = values.find("unclean.leader.election.enable");
-  if (set == values.end() || !boost::iequals(without_blanks(set->second), "true")) return {};
+  if (set == values.end() || !boost::iequals(trim(set->second), "true")) return {};
   return {
       {severity::warning, "unclean_election",
        "unclean.leader.election.enable is true, so the first broker to start can become the leader without all records",

@@ -1,23 +1,14 @@
 #include "jackdaw/net/tls_settings.hpp"
 
-#include <boost/algorithm/string/classification.hpp>
-#include <boost/algorithm/string/split.hpp>
-#include <boost/algorithm/string/trim.hpp>
-
 #include <fmt/format.h>
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/base/text_file.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 
 namespace jackdaw::net {
 namespace {
 
-std::vector<std::string> items_of(const std::string& text) {
-  std::vector<std::string> items;
-  boost::split(items, text, boost::is_any_of(","));
-  for (auto& item : items) boost::trim(item);
-  std::erase(items, std::string());
-  return items;
-}
+std::vector<std::string> items_of(const std::string& text) { return list_items(text, " \t\n\v\f\r"); }
 
 // A mounted Kubernetes TLS Secret has the key and the certificate chain in separate files.
 result<std::string> read_keystore(const std::string& path) {

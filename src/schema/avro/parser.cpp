@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <span>
 #include <unordered_set>
 #include <utility>
 
 #include "avro/links.hpp"
 #include "avro/text_place.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/schema/schema.hpp"
 #include "json_text.hpp"
 
@@ -244,8 +244,7 @@ result<void> schema_reader::read_field(json::object& node, const type& record, f
 
   into.doc = text_of(node, "doc");
   if (const json::value* order = node.if_contains("order")) {
-    std::string word = text_of(node, "order").value_or("");
-    for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    const std::string word = to_lower(text_of(node, "order").value_or(""));
     constexpr std::string_view orders[] = {"ascending", "descending", "ignore"};
     const auto* const found = std::find(std::begin(orders), std::end(orders), word);
     if (found == std::end(orders))

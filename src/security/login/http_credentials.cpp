@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "digests.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::security {
 namespace {
 
 // "Basic " in any case, with as many blanks as there are; takes it off.
-bool take_scheme(std::string_view& value, std::string_view lower_case_name) {
-  const bool is_it = value.size() > lower_case_name.size() && value[lower_case_name.size()] == ' ' &&
-                     std::equal(lower_case_name.begin(), lower_case_name.end(), value.begin(),
-                                [](char wanted, char c) { return (c >= 'A' && c <= 'Z' ? c | 0x20 : c) == wanted; });
+bool take_scheme(std::string_view& value, std::string_view scheme) {
+  const bool is_it = value.size() > scheme.size() && value[scheme.size()] == ' ' &&
+                     equal_ignoring_case(value.substr(0, scheme.size()), scheme);
   if (!is_it) return false;
-  value.remove_prefix(std::min(value.find_first_not_of(' ', lower_case_name.size()), value.size()));
+  value.remove_prefix(std::min(value.find_first_not_of(' ', scheme.size()), value.size()));
   return true;
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::security {
 namespace {
 
@@ -121,7 +123,7 @@ error bad_jaas(const jaas_reader& in, std::string_view what) {
 }
 
 bool is_control_flag(jaas_token word) {
-  for (char& c : word.text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
+  word.text = to_lower(word.text);
   return word.text == "required" || word.text == "requisite" || word.text == "sufficient" || word.text == "optional";
 }
 

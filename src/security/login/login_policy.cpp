@@ -2,19 +2,13 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/security/scram.hpp"
 
 namespace jackdaw::security {
 namespace {
 
 constexpr std::string_view served[] = {plain_mechanism, scram_256_mechanism, scram_512_mechanism, oauth_mechanism};
-
-std::string lower_case(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; });
-  return out;
-}
 
 error about(std::string_view setting, const listener_config& l, const std::string& what) {
   return fail(errc::invalid_argument, std::string(setting) + " for listener " + l.name + ": " + what);
@@ -143,7 +137,7 @@ std::optional<std::pair<std::string, std::string>> own_login(const jaas_modules&
 }
 
 std::string key_of_modules(const listener_config& l, std::string_view mechanism) {
-  return listener_prefix(l.name) + lower_case(mechanism) + ".sasl.jaas.config";
+  return listener_prefix(l.name) + to_lower(mechanism) + ".sasl.jaas.config";
 }
 
 result<jaas_modules> login_modules(const broker_config& config, const listener_config& l, std::string_view mechanism,
@@ -154,7 +148,7 @@ result<jaas_modules> login_modules(const broker_config& config, const listener_c
     if (!modules) return fail(modules.error().code, key + ": " + modules.error().detail);
     return modules;
   }
-  for (const auto& name : {lower_case(l.name) + ".KafkaServer", std::string("KafkaServer")}) {
+  for (const auto& name : {to_lower(l.name) + ".KafkaServer", std::string("KafkaServer")}) {
     if (const auto entry = jaas.find(name); entry != jaas.end()) return without_references(entry->second, name);
   }
   return jaas_modules{};
