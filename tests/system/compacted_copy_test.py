@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Replicas that copy a compacted partition while or after the leader removes tombstones and markers."""
 import subprocess
+import tempfile
 import time
 import unittest
 
 import kafka
+import preload
 from broker import BIN
 from link_retention_test import COMPACTED, EAGER, compact_away, put, reassign, set_config, table
 from links import Producer, ThreeNodes
@@ -47,8 +49,8 @@ class CompactedCopy(unittest.TestCase):
 class CopiedGaps(unittest.TestCase):
     """Broker 2 copies a gap from broker 1, and then leads broker 3, which was offline when the gap appeared."""
 
-    def start(self):
-        cluster = self.enterContext(ThreeNodes((*EAGER, 'min.insync.replicas=1', 'replica.lag.time.max.ms=2000')))
+    def start(self, *settings):
+        cluster = self.enterContext(ThreeNodes((*EAGER, 'min.insync.replicas=1', 'replica.lag.time.max.ms=2000', *settings)))
         configs = [(key.replace('_', '.'), str(value)) for key, value in COMPACTED.items()]
         with cluster.client(1) as client:
             client.create_topic('table', 1, [*configs, ('delete.retention.ms', '1')], nodes=[1, 3])
@@ -75,6 +77,28 @@ class CopiedGaps(unittest.TestCase):
         producer.end(True)
         compact_away(cluster, 2)
 
+    def end_compaction_before_an_upgrade(self, cluster, node):
+        set_config(cluster, 'cleanup.policy', 'delete')
+        cluster.stop(node)
+        [checkpoint] = cluster.brokers[node].data.glob('table-0/*-checkpoint.cleaned')
+        checkpoint.unlink()   # release 0.2.0 writes none
+        cluster.launch(node)
+
+    def test_slow_checkpoint_does_not_restart_a_new_replica(self):
+        cluster = self.start('replica.fetch.max.bytes=100')   # one batch per response
+        reassign(cluster, [1])
+        for key, value in (b'a', b'first'), (b'b', b'superseded'), (b'b', b'new'):
+            put(cluster, key, value)
+        compact_away(cluster, 1)
+        self.end_compaction_before_an_upgrade(cluster, 1)
+        cluster.stop(2)
+        cluster.brokers[2].environment = preload.build('slow_checkpoint.c', self.enterContext(tempfile.TemporaryDirectory()))
+        cluster.launch(2)
+        reassign(cluster, [2])
+        cluster.leaders('table', [2])
+        self.assertEqual(table(cluster), {b'a': b'first', b'b': b'new', b'roll': b''})
+        self.assertNotIn('Replica missed tombstones', cluster.server_log())
+
     def test_gap_from_a_leader_that_reports_no_removals_may_have_held_a_marker(self):
         cluster = self.start()
         self.remove_a_marker_that_broker_3_lacks(cluster)
@@ -88,11 +112,7 @@ class CopiedGaps(unittest.TestCase):
         cluster = self.start()
         self.remove_a_marker_that_broker_3_lacks(cluster)
         reassign(cluster, [1, 2, 3])
-        set_config(cluster, 'cleanup.policy', 'delete')
-        cluster.stop(2)
-        [checkpoint] = cluster.brokers[2].data.glob('table-0/*-checkpoint.cleaned')
-        checkpoint.unlink()   # release 0.2.0 writes none
-        cluster.launch(2)
+        self.end_compaction_before_an_upgrade(cluster, 2)
         self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
 
     def test_gap_without_removals_does_not_restart_a_replica(self):

@@ -73,6 +73,7 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
     if (is_unreported) log::note_unmarked_source(*p.log, f.leader, response.high_watermark, shard_.now.wall);
     return outcome::records;
   }
+  if (p.is_storing_removals) return outcome::failed;  // the log has no source until the write is complete
   if (step == log::copy_step::restart) {
     if (is_in_sync) return outcome::failed;  // the leader is about to remove it from the ISR
     shard_.log(log_level::warning,
@@ -81,7 +82,6 @@ replica::fetch_result::outcome follower_steps::check_removals(hosted_partition& 
                            log::directory_name(p.name), end.value(), mark.end.value(), f.leader.value()));
     return outcome::missed_removals;
   }
-  if (p.is_storing_removals) return outcome::failed;
   const auto id = static_cast<std::int64_t>(shard_.random.next() >> 1);
   const bool is_end_assumed = (step == log::copy_step::adopt ? mark : log::removals(*p.log).mark).id < 0;
   log::removal_checkpoint next{{end, is_end_assumed ? ~id : id}, {}, true};
