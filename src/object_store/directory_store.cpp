@@ -37,7 +37,8 @@ result<void> publish(const directory& root, const std::string& staged, const dir
   }
   const auto child = parent.ensure_child(name);
   auto done = child ? publish(root, staged, *child, path.subspan(1)) : child.error();
-  if (!done) ::unlinkat(parent.fd(), name.c_str(), AT_REMOVEDIR);
+  // Not before a retry: concurrent uploads would keep removing each other's new directories.
+  if (!done && done.error().code != errc::not_found) ::unlinkat(parent.fd(), name.c_str(), AT_REMOVEDIR);
   return done;
 }
 
