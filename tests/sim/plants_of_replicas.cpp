@@ -9,6 +9,7 @@
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
+#include "jackdaw/protocol/removal_mark.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
 #include "sim_node.hpp"
@@ -166,14 +167,18 @@ class short_time final : public mistake {
 
 constexpr std::string_view of_records = "retention.ms";
 
-// Leaders do not report that compaction has removed tombstones and markers.
+// Leaders report that compaction has removed no tombstone or marker. Without any mark, followers would assume removals.
 class hidden_removals final : public mistake {
  public:
   frame_ptr answered(sim_node&, const frame_ptr& request, frame_ptr frame) override {
     return changed_answer<protocol::fetch_request, protocol::fetch_response>(
         request, std::move(frame), [](const auto&, protocol::fetch_response& response) {
+          static const auto nothing_removed = protocol::removal_mark{offset{0}, 1}.encode();
           for (auto& topic : response.responses) {
-            for (auto& partition : topic.partitions) partition.unknown_tags = {};
+            for (auto& partition : topic.partitions) {
+              partition.unknown_tags = {};
+              partition.unknown_tags.add({protocol::removal_mark_tag, nothing_removed});
+            }
           }
         });
   }
