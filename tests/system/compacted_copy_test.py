@@ -117,6 +117,9 @@ class CopiedGaps(unittest.TestCase):
 
     def test_gap_without_removals_does_not_restart_a_replica(self):
         cluster = self.start()
+        cluster.stop(2)
+        cluster.brokers[2].arguments += ['--override', 'log.cleaner.backoff.ms=600000']   # it leads without a checkpoint
+        cluster.launch(2)
         put(cluster, b'a', b'old')
         cluster.stop(3)
         put(cluster, b'b', b'superseded')

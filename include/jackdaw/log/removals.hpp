@@ -51,6 +51,10 @@ void set_removals(partition_log& log, const removal_checkpoint& to) noexcept;
 result<void> prepare_removals(partition_log& log, timestamp_ms now);
 // A new leader writes its own records from `epoch_start` on, so what its source had removed there does not apply.
 void limit_removals(partition_log& log, offset epoch_start) noexcept;
+// True for a compacted log that was created since the start, until the cleaner's first pass. Followers would assume
+// removals in all its gaps, so a new leader must give the mark an ID.
+bool needs_mark_id(const partition_log& log) noexcept;
+void set_mark_id(partition_log& log, std::int64_t id) noexcept;
 
 // If the log is empty or still being copied, notes in memory that its records up to `end` will come from this leader,
 // which reports no mark.

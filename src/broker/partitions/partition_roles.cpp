@@ -140,6 +140,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   }
   p.epoch = state.leader_epoch;
   log::limit_removals(*p.log, start.log_end);
+  if (log::needs_mark_id(*p.log)) log::set_mark_id(*p.log, static_cast<std::int64_t>(shard_.random.next() >> 1));
   begin_epoch(p);
   p.log->high_watermark_moved(p.high_watermark());
   if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);

@@ -74,6 +74,15 @@ void limit_removals(partition_log& log, offset epoch_start) noexcept {
   if (mark.end > epoch_start) set_removals(log, {.mark = {epoch_start, mark.id}});
 }
 
+bool needs_mark_id(const partition_log& log) noexcept {
+  const auto own = removals(log);
+  return log.config().cleanup_compact && log.segment_count() != 0 && own.mark.id == 0 && !own.is_stored;
+}
+
+void set_mark_id(partition_log& log, std::int64_t id) noexcept {
+  if (auto* s = log_upkeep::state_of(log)) s->removals.mark.id = id;
+}
+
 void note_unmarked_source(partition_log& log, broker_id leader, offset end, timestamp_ms now) {
   // The append that follows reports a failure.
   if (!is_copying_unmarked(log, leader) && (depends_on_later_records(log) || !prepare_removals(log, now))) return;
