@@ -11,10 +11,12 @@ from broker import Broker, free_port
 
 
 def open_segments(broker):
+    """Without the metadata log, which is always open and is not part of the partitions' budget."""
     count = 0
     for descriptor in pathlib.Path(f'/proc/{broker.process.pid}/fd').iterdir():
         with contextlib.suppress(FileNotFoundError):
-            count += os.readlink(descriptor).endswith('.log')
+            path = pathlib.Path(os.readlink(descriptor))
+            count += path.suffix == '.log' and path.parent.name != '__cluster_metadata-0'
     return count
 
 
