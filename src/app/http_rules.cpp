@@ -78,7 +78,7 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
                            asked.certificate_subject);
     requester.name = *user;
     if (names != rules.certificates.end())
-      requester.legacy_name = names->second.legacy_user_of(asked.certificate_subject);
+      requester.legacy_name = names->second.legacy_user_of(asked.certificate_subject, *user);
     requester.proof = "a certificate";
     return requester;
   }

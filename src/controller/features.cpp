@@ -33,11 +33,6 @@ change_type type_of(const requested_feature& asked, std::int16_t version) {
   return static_cast<change_type>(asked.upgrade_type);
 }
 
-std::int16_t level_now(const metadata::image& image, std::string_view feature) {
-  const auto found = image.features().find(feature);
-  return found == image.features().end() ? std::int16_t{0} : found->second;
-}
-
 // Every broker knows the levels of these features: they are older than the feature lists in registrations.
 bool is_older_than_registrations(std::string_view feature, std::int16_t level) {
   if (feature == metadata_version_feature) return level <= stored_metadata_version_level;
@@ -66,7 +61,7 @@ std::optional<std::string> why_not(const metadata::image& image, const requested
   if (level < range->min || level > range->max) return range_text(*range);
   // An upgrade is measured by the stored level, so that scripts which ask for 4.3 go on working.
   const auto now =
-      type == change_type::upgrade ? level_now(image, asked.feature) : finalized_level(image, asked.feature);
+      type == change_type::upgrade ? stored_level(image, asked.feature) : finalized_level(image, asked.feature);
   if (const auto lacking = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
     return "broker " + std::to_string(lacking->value()) +
            " does not support it: upgrade the broker first, or unregister it if it was permanently removed";
@@ -122,8 +117,13 @@ std::optional<broker_id> broker_without_schemas(const metadata::image& image) {
   return broker_without(image, schemas_feature, schemas_level);
 }
 
+std::int16_t stored_level(const metadata::image& image, std::string_view feature) {
+  const auto found = image.features().find(feature);
+  return found == image.features().end() ? std::int16_t{0} : found->second;
+}
+
 std::int16_t finalized_level(const metadata::image& image, std::string_view feature) {
-  const auto stored = level_now(image, feature);
+  const auto stored = stored_level(image, feature);
   if (feature != metadata_version_feature || stored < stored_metadata_version_level || image.is_imported())
     return stored;
   auto level = metadata_version_level;
@@ -132,12 +132,12 @@ std::int16_t finalized_level(const metadata::image& image, std::string_view feat
 }
 
 bool keeps_eligible_replicas(const metadata::image& image) {
-  return level_now(image, eligible_replicas_feature) >= eligible_replicas_level;
+  return stored_level(image, eligible_replicas_feature) >= eligible_replicas_level;
 }
 
 bool serves_transactions(const metadata::image& image) {
   // Kafka supports transactions at level 0.
-  return level_now(image, transactions_feature) > 0 || image.is_imported();
+  return stored_level(image, transactions_feature) > 0 || image.is_imported();
 }
 
 std::span<const feature_range> supported_features() noexcept { return supported; }
@@ -173,7 +173,7 @@ decision<updated_features> update_features(const metadata::image& image,
   }
   if (request.validate_only) return out;
   for (const auto& [feature, level] : wanted) {
-    if (level_now(image, feature) == level) continue;
+    if (stored_level(image, feature) == level) continue;
     out.records.push_back(metadata::feature_level_set{std::string(feature), level});
     if (feature == eligible_replicas_feature && level > 0) settle_min_insync_replicas(image, config, out.records);
   }

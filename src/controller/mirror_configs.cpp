@@ -75,13 +75,12 @@ void set_followed_configs(const metadata::image& image, const std::string& topic
   const auto before = link::delete_retention_of(current);
   const auto after = link::delete_retention_of(configs);
   if (before == after) return;
-  const auto ms_of = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
   if (before)
     mirror.earlier_delete_retention_ms =
-        std::min(ms_of(*before), mirror.earlier_delete_retention_ms.value_or(INT64_MAX));
+        std::min(to_ms(*before), mirror.earlier_delete_retention_ms.value_or(INT64_MAX));
   if (!after) return;
   // An offline partition has no leader that would notice.
-  for (auto& c : mirror.checkpoints) c.delete_retention_ms = std::min(c.delete_retention_ms, ms_of(*after));
+  for (auto& c : mirror.checkpoints) c.delete_retention_ms = std::min(c.delete_retention_ms, to_ms(*after));
 }
 
 verdict set_checkpoints(const metadata::topic& topic, const mirror_update& u, metadata::mirror_topic& mirror) {

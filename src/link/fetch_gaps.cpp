@@ -26,8 +26,6 @@ std::optional<duration> lower_of(std::optional<duration> a, std::optional<durati
   return a && b ? std::min(a, b) : a ? a : b;
 }
 
-std::int64_t ms_of(duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); }
-
 bool has_checkpoint(const mirror_history& history, offset mirror_end) {
   return history.checkpoint.at >= timestamp_ms{0} && history.checkpoint.end <= mirror_end;
 }
@@ -47,7 +45,7 @@ bool is_checkpoint_due(const metadata::mirror_checkpoint& stored, const metadata
   return stored.at < timestamp_ms{0} || stored.end > current.end ||
          stored.delete_retention_ms != current.delete_retention_ms ||
          stored.has_passed_removals != current.has_passed_removals ||
-         std::abs(current.at.value - stored.at.value) > ms_of(interval);
+         std::abs(current.at.value - stored.at.value) > to_ms(interval);
 }
 
 protocol::fetch_request gap_check::probe(offset from, std::int32_t max_bytes) const {
@@ -122,22 +120,21 @@ void fetch_state::for_each_checkpoint(time_point now, timestamp_ms wall, const c
       if (!p.position || p.position->log_end == offset{0} || !p.lag.is_exact()) continue;
       const auto known = known_exposure(t, p, confirmed_lag(p), now);
       if (known.retention)
-        visit({id, index}, {p.position->log_end, add_ms(wall, -ms_of(known.lag)), ms_of(*known.retention),
+        visit({id, index}, {p.position->log_end, add_ms(wall, -to_ms(known.lag)), to_ms(*known.retention),
                             p.has_passed_removals == true});
     }
   }
 }
 
-bool fetch_state::may_lack_tombstones(const gap_check& gap, const partition& p, const mirror_history& history) const {
+bool fetch_state::may_lack_tombstones(const gap_check& gap, const partition& p, const exposure& exposed) {
   // A resume covers only what the mirror misses until it has caught up.
   if (gap.is_harmless || !gap.has_records || (p.was_resumed && !p.lag.is_exact())) return false;
-  return exposure_at(gap, p, history).is_too_long() &&
-         !p.copied.has_only_old_gaps(gap.write.from, gap.write.batches, gap.source_epoch);
+  return exposed.is_too_long() && !p.copied.has_only_old_gaps(gap.write.from, gap.write.batches, gap.source_epoch);
 }
 
 void fetch_state::plan_recount(gap_check& gap, const mirror_history& history) {
   auto* p = find(gap.key);
-  if (p != nullptr && may_lack_tombstones(gap, *p, history))
+  if (p != nullptr && may_lack_tombstones(gap, *p, exposure_at(gap, *p, history)))
     gap.recount = p->copied.begin_recount(gap.write.source_log_start, p->lag.source_end());
 }
 
@@ -157,10 +154,10 @@ void fetch_state::on_gap(const gap_check& gap, const mirror_history& history, co
     p->has_passed_removals = history.checkpoint.has_passed_removals ||
                              (!has_checkpoint(history, gap.write.from) && history.copy_began < timestamp_ms{0});
   auto stop = missed_removals(gap.key, *p, gap.write.from, gap.removed_end);
-  if (!stop && !is_intact && may_lack_tombstones(gap, *p, history)) {
+  if (!stop && !is_intact && may_lack_tombstones(gap, *p, exposed)) {
     stop = expired(gap.key, fmt::format("the link lagged by more than delete.retention.ms ({}), so the source may have "
                                         "removed tombstones after offset {}",
-                                        ms_of(*exposed.retention), gap.write.from.value() - 1));
+                                        to_ms(*exposed.retention), gap.write.from.value() - 1));
   }
   owner_call call{gap.key, gap.write};
   // An abort marker also undoes the transaction's own tombstones, if it was committed and they have expired. Where the

@@ -45,7 +45,6 @@ struct topic_config {
 
   bool remote_storage_enable = false;
   bool remote_log_copy_disable = false;
-  bool remote_log_delete_on_disable = false;
   bool remote_allow_missing_state = false;
   std::int64_t local_retention_bytes = -2;  // -2: the total retention
   std::int64_t local_retention_ms = -2;

@@ -24,6 +24,11 @@ struct steady_tag {
 using duration = steady_tag::duration;
 using time_point = steady_tag::time_point;
 
+// Rounds toward zero.
+constexpr std::int64_t to_ms(duration d) noexcept {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
+}
+
 // Both clocks, read once by a shell and handed to a core.
 struct now_t {
   time_point steady{};
@@ -37,7 +42,7 @@ inline constexpr duration longest_wait = duration::max() / 2;
 
 // Any number of milliseconds as a wait, at most longest_wait in either direction.
 constexpr duration duration_of_ms(std::int64_t ms) noexcept {
-  constexpr std::int64_t most_ms = std::chrono::duration_cast<std::chrono::milliseconds>(longest_wait).count();
+  constexpr std::int64_t most_ms = to_ms(longest_wait);
   if (ms > most_ms) return longest_wait;
   if (ms < -most_ms) return -longest_wait;
   return std::chrono::milliseconds(ms);

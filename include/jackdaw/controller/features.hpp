@@ -28,6 +28,8 @@ inline constexpr std::int16_t metadata_version_level = 33;
 // The level that a new cluster stores, 4.3-IV0: a higher one would keep out programs of release 99aace6, though the
 // levels above it change nothing in Jackdaw's records.
 inline constexpr std::int16_t stored_metadata_version_level = 30;
+// 0 if the feature is not finalized.
+std::int16_t stored_level(const metadata::image& image, std::string_view feature);
 // A feature's level as clients are told it. That is the stored level, except that metadata.version rises from
 // stored_metadata_version_level to the highest level that all registered brokers know. An imported cluster keeps
 // its level, so that the original Kafka release can start after an export.

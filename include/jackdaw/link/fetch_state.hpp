@@ -184,7 +184,7 @@ class fetch_state {
   void on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
   static std::optional<mirror_stop> missed_removals(const mirror_key& key, const partition& p, offset from,
                                                     offset removed_end);
-  bool may_lack_tombstones(const gap_check& gap, const partition& p, const mirror_history& history) const;
+  static bool may_lack_tombstones(const gap_check& gap, const partition& p, const exposure& exposed);
   static void update_source(topic& t, const mirror_source& source, time_point now);
   fetch_lag confirmed_lag(const partition& p) const;
   static exposure known_exposure(const topic& t, const partition& p, const fetch_lag& lag, time_point now);

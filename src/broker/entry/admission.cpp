@@ -24,11 +24,13 @@ void meet_client(const shard_state& shard, connection& c) {
     c.login = std::make_unique<client_login>(*policy);
   } else if (!c.info.certificate_subject.empty()) {
     const auto user = policy->certificates.user_of(c.info.certificate_subject);
-    if (user) c.from = shard.caller_on(c.info, {"User", *user}, "a certificate");
-    if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject); user && !legacy.empty())
-      c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
-    if (!user)
+    if (!user) {
       c.refusal = "authentication failed: no rule in ssl.principal.mapping.rules matches " + c.info.certificate_subject;
+      return;
+    }
+    c.from = shard.caller_on(c.info, {"User", *user}, "a certificate");
+    if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
+      c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
   }
 }
 

@@ -11,8 +11,6 @@ namespace {
 
 constexpr auto progress_timeout = std::chrono::seconds(3);
 
-std::int64_t whole_ms(duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }
-
 // A partition's fetcher knows the source's side, and its owner the local one.
 struct shard_progress {
   std::vector<std::pair<link::mirror_key, link::partition_progress>> fetched;
@@ -57,8 +55,8 @@ struct progress_call {
         p.error = s.error;
         if (s.source_end == no_offset) return;
         p.source_end = s.source_end;
-        p.lag_ms = whole_ms(s.lag);
-        p.idle_ms = whole_ms(s.idle_time);
+        p.lag_ms = to_ms(s.lag);
+        p.idle_ms = to_ms(s.idle_time);
       });
     }
     return out;

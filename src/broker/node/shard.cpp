@@ -157,11 +157,10 @@ void shard::report_long_batch() {
   state_->activity.busy.add(std::chrono::duration<double>(ended - state_->now.steady).count(), ended);
   const auto found = state_->work.batch_ended(ended);
   if (!found) return;
-  const auto ms = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
   state_->log(
       log_level::warning,
       fmt::format("Shard stalled, delaying elections and client requests (shard={} duration_ms={}): spent {} ms on {}",
-                  id().value(), ms(found->away), ms(found->longest_took), found->longest));
+                  id().value(), to_ms(found->away), to_ms(found->longest_took), found->longest));
 }
 
 void shard::on_wake(now_t now) {

@@ -27,7 +27,7 @@ partition_allocations::partition_allocations(shard_context& shard, partition_rol
 
 void partition_allocations::wait(const partition_key& key, opened_function then) {
   // During an outage, each retry would otherwise delay the other partitions on its connection.
-  const bool is_outage = !timeouts_logged_.is_empty() && !shard_.controller.is_known();
+  const bool is_outage = has_timed_out_ && !shard_.controller.is_known();
   if (is_outage && !contains(key)) return then(allocation_timed_out());
   auto& a = waiting_[key];
   a.appends.push_back(std::move(then));
@@ -46,6 +46,7 @@ bool partition_allocations::request(const partition_key& key, allocation& a) {
 }
 
 void partition_allocations::image_changed() {
+  has_timed_out_ = false;
   timeouts_logged_.clear();
   std::vector<partition_key> ready;
   for (auto& [key, a] : waiting_) {
@@ -74,6 +75,7 @@ std::vector<opened_function> partition_allocations::take(const partition_key& ke
 void partition_allocations::timed_out(const partition_key& key) {
   waiting_.at(key).timeout = {};
   const auto* topic = shard_.image->find_topic(key.topic_id);
+  if (topic != nullptr) has_timed_out_ = true;
   if (topic != nullptr && timeouts_logged_.should_say({}, shard_.now.steady)) {
     shard_.log(log_level::warning,
                fmt::format("Partition allocation timed out (partition={}-{}): the first write to this partition needs "

@@ -45,6 +45,7 @@ class partition_allocations {
   partition_roles& roles_;
   resume_function resume_;
   std::map<partition_key, allocation> waiting_;
+  bool has_timed_out_ = false;  // since the last metadata change
   say_once timeouts_logged_;
 };
 

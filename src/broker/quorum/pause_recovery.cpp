@@ -98,10 +98,9 @@ task<> pause_recovery::catch_up_to(raft_index committed) {
 void pause_recovery::end() {
   tasks_.cancel();
   is_over_ = true;
-  const auto ms = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
   shard_.log(
       log_level::warning,
-      fmt::format("{}; client requests were held for {} ms {}", why_, ms(shard_.now.steady - began_),
+      fmt::format("{}; client requests were held for {} ms {}", why_, to_ms(shard_.now.steady - began_),
                   was_in_vain_ ? "and are now served from the last known metadata, because no controller responds"
                                : "until the metadata was up to date"));
   for (auto& done : std::exchange(waiting_, {})) done();

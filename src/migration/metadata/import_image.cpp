@@ -50,7 +50,7 @@ constexpr problem schemas_topic{
     "port 8081. To replace it, run `jackdaw schema import --from-topic` after the migration."};
 
 void check_features(const metadata::image& image, finding_tally& found) {
-  const auto version = stored_level(image, controller::metadata_version_feature);
+  const auto version = controller::stored_level(image, controller::metadata_version_feature);
   if (version < since::oldest) old_metadata_version.report(found, fmt::format("metadata.version={}", version));
   const auto supported = controller::supported_features();
   for (const auto& [name, level] : image.features()) {
@@ -79,7 +79,7 @@ bool is_known(const metadata::acl& a) {
 void store(cluster_state& into, const metadata::record& r) { into.rest.apply(r).value(); }
 
 void import_acls(cluster_state& from, finding_tally& found) {
-  const auto version = stored_level(from.rest.current(), controller::metadata_version_feature);
+  const auto version = controller::stored_level(from.rest.current(), controller::metadata_version_feature);
   for (const auto& [id, entry] : from.acls) {
     if (is_unsupported_range(entry.host, version)) inactive_range.report(found, label_of(entry));
     if (is_noncanonical_ipv6(entry.host)) inactive_address.report(found, label_of(entry));

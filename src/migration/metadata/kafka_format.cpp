@@ -22,11 +22,6 @@ constexpr release releases[] = {{"3.3", 7},  {"3.4", 8},  {"3.5", 11}, {"3.6", 1
 
 }  // namespace
 
-std::int16_t stored_level(const metadata::image& image, std::string_view feature) {
-  const auto found = image.features().find(feature);
-  return found == image.features().end() ? std::int16_t{0} : found->second;
-}
-
 bool is_unsupported_range(std::string_view host, std::int16_t metadata_version) {
   return metadata_version < since::cidr_acls && host.find('/') != std::string_view::npos && security::is_host(host);
 }

@@ -64,9 +64,6 @@ inline constexpr uuid unassigned_directory{0, 1};
 inline constexpr uuid lost_directory{0, 2};
 inline bool is_reserved_directory(const uuid& id) noexcept { return id.high == 0 && id.low < 100; }
 
-// 0 if the feature is not finalized.
-std::int16_t stored_level(const metadata::image& image, std::string_view feature);
-
 // The ACL hosts that Jackdaw matches by address, and Kafka only as text.
 bool is_unsupported_range(std::string_view host, std::int16_t metadata_version);
 bool is_noncanonical_ipv6(std::string_view host);

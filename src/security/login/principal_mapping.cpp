@@ -122,9 +122,9 @@ std::optional<std::string> principal_mapping::user_of(const std::string& subject
   return apply(subject, false);
 }
 
-std::string principal_mapping::legacy_user_of(const std::string& subject) const {
+std::string principal_mapping::legacy_user_of(const std::string& subject, const std::string& user) const {
   auto legacy = apply(subject, true);
-  return legacy && legacy != user_of(subject) ? std::move(*legacy) : std::string();
+  return legacy && *legacy != user ? std::move(*legacy) : std::string();
 }
 
 std::optional<std::string> principal_mapping::apply(const std::string& subject, bool is_ascii_only) const {

@@ -30,9 +30,9 @@ TEST(principal_case, matches_java_with_the_english_locale) {
 
 TEST(principal_case, reports_a_legacy_name_only_if_it_differs) {
   const auto lower = principal_mapping::parse("RULE:^CN=(.*)$/$1/L").value();
-  EXPECT_EQ(lower.legacy_user_of("CN=ÉMILE"), "Émile");
-  EXPECT_EQ(lower.legacy_user_of("CN=René"), "");
-  EXPECT_EQ(lower.legacy_user_of("O=É"), "");
+  EXPECT_EQ(lower.legacy_user_of("CN=ÉMILE", "émile"), "Émile");
+  EXPECT_EQ(lower.legacy_user_of("CN=René", "rené"), "");
+  EXPECT_EQ(lower.legacy_user_of("O=É", "é"), "");
 }
 
 }  // namespace
