@@ -1,36 +1,15 @@
 #include "jackdaw/net/http_client.hpp"
 
 #include <boost/beast/core/string.hpp>
-#include <charconv>
-#include <optional>
 
 #include "http_connection.hpp"
 #include "jackdaw/net/tls.hpp"
+#include "jackdaw/net/url_text.hpp"
 #include "tcp_connect.hpp"
 
 namespace jackdaw::net {
-namespace {
 
-// Nothing: there is a '%' without two digits behind it.
-std::optional<std::string> without_escapes(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      plain += text[i];
-      continue;
-    }
-    const std::string_view digits = text.substr(i + 1, 2);
-    unsigned char byte = 0;
-    const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-    if (digits.size() != 2 || read.ptr != digits.data() + 2) return std::nullopt;
-    plain += static_cast<char>(byte);
-    i += 2;
-  }
-  return plain;
-}
-
-}  // namespace
-
+// Boost.URL would reject addresses that work: a raw '@' or '#' in a password, an IPv6 zone and a service name as port.
 result<web_address> parse_web_address(std::string_view url) {
   web_address out;
   out.is_secure = url.starts_with("https://");
@@ -41,7 +20,7 @@ result<web_address> parse_web_address(std::string_view url) {
   if (path != url.size()) out.path = (url[path] == '?' ? "/" : "") + std::string(url.substr(path));
   std::string_view place = url.substr(0, path);
   if (const auto at = place.rfind('@'); at != std::string_view::npos) {
-    auto login = without_escapes(place.substr(0, at));
+    auto login = percent_decode(place.substr(0, at));
     if (!login) return fail(errc::invalid_argument, "a % in the URL's user name or password must be encoded as %25");
     out.login = std::move(*login);
     place.remove_prefix(at + 1);

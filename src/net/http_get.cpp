@@ -1,6 +1,7 @@
 #include "jackdaw/net/http_get.hpp"
 
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/net/url_text.hpp"
 
 namespace jackdaw::net {
 
@@ -10,12 +11,16 @@ constexpr int redirections_max = 5;
 
 // Where a redirection leads. What was asked for by https is never fetched without it.
 result<web_address> redirected(web_address from, const std::string& location) {
-  if (location.find("://") == std::string::npos) {
-    const std::string folder = from.path.substr(0, from.path.rfind('/', from.path.find('?')) + 1);
-    from.path = location.starts_with('/') ? location : folder + location;
+  const auto scheme_end = location.find("://");
+  const bool has_scheme = scheme_end != std::string::npos && scheme_end == location.find_first_of(":/?#");
+  if (!has_scheme && !location.starts_with("//")) {
+    auto path = resolve_relative(from.path, location);
+    if (!path) return fail(errc::invalid_argument, from.host + " redirects to an invalid URL");
+    from.path = std::move(*path);
     return from;
   }
-  auto to = parse_web_address(location);
+  const std::string own_scheme = from.is_secure ? "https:" : "http:";
+  auto to = parse_web_address(has_scheme ? location : own_scheme + location);
   if (to && from.is_secure && !to->is_secure)
     return fail(errc::invalid_argument, from.host + " redirects to a non-HTTPS URL");
   return to;

@@ -107,6 +107,27 @@ TEST(http_client, a_file_by_url_is_what_the_server_has_there) {
   EXPECT_FALSE(net::http_get("ftp://host/file"));
 }
 
+TEST(http_client, resolves_every_form_of_relative_redirect) {
+  running_server server([&](const request& asked, responder respond) {
+    if (asked.query.empty() || asked.query[0].first != "to") return respond({.status = 200, .body = asked.path});
+    response away{.status = 302};
+    away.headers.emplace_back("Location", asked.query[0].second);
+    respond(std::move(away));
+  });
+  const std::string host = "//127.0.0.1:" + std::to_string(server.port);
+  const std::map<std::string, std::string> paths{{"?page=2", "/a/b/keys"},
+                                                 {"../c", "/a/c"},
+                                                 {"c%23fragment", "/a/b/c"},
+                                                 {"/c?from=https://idp", "/c"},
+                                                 {host + "/d", "/d"}};
+  const std::string url = "http:" + host + "/a/b/keys?to=";
+  for (const auto& [location, path] : paths) {
+    const auto found = net::http_get(url + location);
+    ASSERT_TRUE(found) << location << ": " << found.error().detail;
+    EXPECT_EQ(*found, path) << location;
+  }
+}
+
 TEST(http_client, a_file_that_has_moved_is_followed_but_not_in_circles) {
   const std::map<std::string, std::string> moved{{"/old/keys", "newer"}, {"/old/newer", "/keys"}, {"/loop", "/loop"}};
   std::atomic<int> questions = 0;
