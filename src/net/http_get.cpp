@@ -21,6 +21,7 @@ result<web_address> redirected(web_address from, const std::string& location) {
   }
   const std::string own_scheme = from.is_secure ? "https:" : "http:";
   auto to = parse_web_address(has_scheme ? location : own_scheme + location);
+  if (to) to->path = escape_invalid_bytes(to->path.substr(0, to->path.find('#')));
   if (to && from.is_secure && !to->is_secure)
     return fail(errc::invalid_argument, from.host + " redirects to a non-HTTPS URL");
   return to;

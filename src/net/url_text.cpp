@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/rfc/pchars.hpp>
 #include <boost/url/url.hpp>
@@ -28,13 +29,28 @@ std::optional<std::string> percent_decode(std::string_view text) {
 }
 
 std::optional<std::string> resolve_relative(std::string_view path_and_query, std::string_view reference) {
-  const auto base_text = "http://host" + escape_invalid_bytes(path_and_query);
-  const auto reference_text = escape_invalid_bytes(reference.substr(0, reference.find('#')));
+  // Boost 1.81 would decode reserved characters such as %2F, so the escapes are themselves escaped meanwhile.
+  const auto protect = [](std::string_view text) {
+    return boost::algorithm::replace_all_copy(escape_invalid_bytes(text), "%", "%25");
+  };
+  const auto base_text = "http://host" + protect(path_and_query);
+  auto reference_text = protect(reference.substr(0, reference.find('#')));
+  // A colon in the first segment would be read as the end of a scheme.
+  if (reference_text.find(':') < reference_text.find_first_of("/?")) reference_text.insert(0, "./");
   const auto base = boost::urls::parse_uri(base_text);
   const auto relative = boost::urls::parse_relative_ref(reference_text);
   boost::urls::url resolved;
   if (!base || !relative || !boost::urls::resolve(*base, *relative, resolved)) return std::nullopt;
-  return std::string(resolved.encoded_target());
+  return percent_decode(std::string(resolved.encoded_target()));
+}
+
+std::string redact_user_info(std::string url) {
+  const auto scheme_end = url.find("://");
+  if (scheme_end == std::string::npos) return url;
+  const auto authority = scheme_end + 3;
+  const auto at = url.rfind('@', url.find_first_of("/?", authority));
+  if (at != std::string::npos && at >= authority) url.replace(authority, at - authority, "***");
+  return url;
 }
 
 }  // namespace jackdaw::net

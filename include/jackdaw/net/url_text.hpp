@@ -13,7 +13,10 @@ std::string escape_invalid_bytes(std::string_view path_and_query);
 // Nothing if a '%' is not followed by two hexadecimal digits.
 std::optional<std::string> percent_decode(std::string_view text);
 
-// The path and query to which a relative reference without a host leads (RFC 3986, 5.2). Nothing if either is invalid.
+// The path and query to which a relative reference without a host leads (RFC 3986, 5.2).
 std::optional<std::string> resolve_relative(std::string_view path_and_query, std::string_view reference);
+
+// For logs: replaces "user:password" before the host with "***".
+std::string redact_user_info(std::string url);
 
 }  // namespace jackdaw::net

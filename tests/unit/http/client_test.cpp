@@ -4,6 +4,7 @@
 #include <atomic>
 
 #include "jackdaw/net/http_get.hpp"
+#include "jackdaw/net/url_text.hpp"
 #include "support.hpp"
 
 namespace jackdaw::http::testing {
@@ -119,13 +120,19 @@ TEST(http_client, resolves_every_form_of_relative_redirect) {
                                                  {"../c", "/a/c"},
                                                  {"c%23fragment", "/a/b/c"},
                                                  {"/c?from=https://idp", "/c"},
-                                                 {host + "/d", "/d"}};
+                                                 {host + "/d%20e%23fragment", "/d e"}};
   const std::string url = "http:" + host + "/a/b/keys?to=";
   for (const auto& [location, path] : paths) {
     const auto found = net::http_get(url + location);
     ASSERT_TRUE(found) << location << ": " << found.error().detail;
     EXPECT_EQ(*found, path) << location;
   }
+}
+
+TEST(http_client, relative_redirects_keep_their_escapes) {
+  EXPECT_EQ(net::resolve_relative("/a%2Fb/keys", "c%2Fd?e=%26"), "/a%2Fb/c%2Fd?e=%26");
+  EXPECT_EQ(net::resolve_relative("/a/keys", "/100%"), "/100%");
+  EXPECT_EQ(net::resolve_relative("/a/keys", "b:c"), "/a/b:c");
 }
 
 TEST(http_client, a_file_that_has_moved_is_followed_but_not_in_circles) {
