@@ -6,6 +6,7 @@
 #include "jackdaw/net/http_get.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/tls_settings.hpp"
+#include "jackdaw/net/url_text.hpp"
 
 namespace jackdaw::app {
 namespace {
@@ -87,10 +88,11 @@ void key_fetcher::fetch(issuer& of, clock::time_point now) {
     of.rules.source->put(std::move(*keys));
     if (std::exchange(of.is_known_bad, false))
       net::log_of(net::log_component::security)
-          .info("OAuth signing keys are available again (url={})", of.rules.keys_url);
+          .info("OAuth signing keys are available again (url={})", net::redact_user_info(of.rules.keys_url));
   } else if (!std::exchange(of.is_known_bad, true)) {
     net::log_of(net::log_component::security)
-        .warn("Failed to fetch OAuth signing keys (url={}): {}; {}", of.rules.keys_url, keys.error().detail,
+        .warn("Failed to fetch OAuth signing keys (url={}): {}; {}", net::redact_user_info(of.rules.keys_url),
+              keys.error().detail,
               source.keys() ? "the previous keys remain in use"
                             : "OAUTHBEARER token authentication fails until they are available");
   }

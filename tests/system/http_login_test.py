@@ -187,5 +187,18 @@ class HttpLogin(unittest.TestCase):
         self.assertEqual(self.get('/metrics', certificate='scraper.pem')[0], 200)
 
 
+class KeyFetch(unittest.TestCase):
+    def test_log_omits_the_password_in_the_jwks_url(self):
+        port, closed = free_port(), free_port()
+        settings = [f'listeners=PLAINTEXT://127.0.0.1:{port},SASL_PLAINTEXT://127.0.0.1:{free_port()}',
+                    'sasl.enabled.mechanisms=OAUTHBEARER', 'sasl.oauthbearer.expected.audience=kafka',
+                    'sasl.oauthbearer.expected.issuer=issuer',
+                    f'sasl.oauthbearer.jwks.endpoint.url=http://user:p@ssw0rd@127.0.0.1:{closed}/keys?a=@b']
+        with Broker(settings, port=port) as broker:
+            log = broker.said('Failed to fetch OAuth signing keys')
+        self.assertNotIn('ssw0rd', log)
+        self.assertIn(f'url=http://***@127.0.0.1:{closed}/keys?a=@b', log)
+
+
 if __name__ == '__main__':
     unittest.main()
