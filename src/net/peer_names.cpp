@@ -39,16 +39,18 @@ std::optional<ip_address> address_in(std::string host) {
 std::uint32_t socket_address_of(const ip_address& ip, std::uint16_t port, sockaddr_storage& out) noexcept {
   out = {};
   if (is_v4(ip)) {
-    auto& v4 = reinterpret_cast<sockaddr_in&>(out);
+    sockaddr_in v4{};
     v4.sin_family = AF_INET;
     v4.sin_port = htons(port);
     std::memcpy(&v4.sin_addr, ip.bytes.data() + v4_at, sizeof v4.sin_addr);
+    std::memcpy(&out, &v4, sizeof v4);
     return sizeof v4;
   }
-  auto& v6 = reinterpret_cast<sockaddr_in6&>(out);
+  sockaddr_in6 v6{};
   v6.sin6_family = AF_INET6;
   v6.sin6_port = htons(port);
   std::memcpy(&v6.sin6_addr, ip.bytes.data(), sizeof v6.sin6_addr);
+  std::memcpy(&out, &v6, sizeof v6);
   return sizeof v6;
 }
 

@@ -19,7 +19,7 @@ using registry::rest_decision;
 using change_function = std::function<void(registry_change)>;
 
 enum class slip : std::uint8_t { none, stale_rounds, unstored, revived };
-slip made = slip::none;           // of the one run that there is at a time in a process
+slip planted_slip = slip::none;   // of the one run that there is at a time in a process
 std::size_t replays_skipped = 0;  // the next ones, which who decides makes at once
 
 }  // namespace
@@ -38,8 +38,8 @@ bool seen_may_change(const registry::rest_call& call) asm("__wrap_" JACKDAW_REGI
 rest_decision seen_answer(registry::rest_interface* by, const registry_table& newest, const registry::rest_call& call,
                           timestamp_ms now, const registry::right_check& may) {
   auto decision = true_answer(by, newest, call, now, may);
-  if (made == slip::unstored) decision.changes.clear();
-  if (made == slip::stale_rounds) replays_skipped = decision.changes.size();
+  if (planted_slip == slip::unstored) decision.changes.clear();
+  if (planted_slip == slip::stale_rounds) replays_skipped = decision.changes.size();
   return decision;
 }
 
@@ -51,20 +51,22 @@ void seen_replay(registry_table* table, const registry_change& change) {
 void seen_records(const registry_table* table, const change_function& yield) {
   true_records(table, [&yield](registry_change change) {
     auto* version = std::get_if<metadata::subject_version_stored>(&change.what);
-    if (made == slip::revived && version != nullptr) version->is_deleted = false;
+    if (planted_slip == slip::revived && version != nullptr) version->is_deleted = false;
     yield(std::move(change));
   });
 }
 
-bool seen_may_change(const registry::rest_call& call) { return made != slip::unstored && true_may_change(call); }
+bool seen_may_change(const registry::rest_call& call) {
+  return planted_slip != slip::unstored && true_may_change(call);
+}
 
 namespace {
 
 template <slip What>
 class registry_slip final : public mistake {
  public:
-  registry_slip() { made = What; }
-  ~registry_slip() override { made = slip::none; }
+  registry_slip() { planted_slip = What; }
+  ~registry_slip() override { planted_slip = slip::none; }
 };
 
 template <slip What>

@@ -36,7 +36,7 @@ bool is_state_name(std::string_view name) noexcept {
 }
 
 struct transaction_filter::program {
-  explicit program(std::string_view pattern) : re(pattern, filter_options()) {}
+  explicit program(std::string_view pattern) : re(std::string(pattern), filter_options()) {}
   RE2 re;
 };
 

@@ -47,7 +47,7 @@ void file_printer::print(const pb::FileDescriptorProto& file) {
   scope_ = file.package();
   in_fields_ = find_inline(file.message_type(), {}, file.extension());
   if (is_proto3_ || (!file.syntax().empty() && !names_.is_normalized())) {
-    out_.add(fmt::format("syntax = {};\n", quoted(file.syntax())));
+    out_.add(fmt::format("syntax = {};\n", string_literal(file.syntax())));
   }
   if (!file.package().empty()) out_.add(fmt::format("package {};\n", file.package()));
   print_imports(file);
@@ -83,7 +83,7 @@ void file_printer::print_imports(const pb::FileDescriptorProto& file) {
       files->erase(std::unique(files->begin(), files->end()), files->end());
     }
     for (const std::string_view name : *files) {
-      out_.add(fmt::format("import {}{};\n", files == &imports ? "" : "public ", quoted(name)));
+      out_.add(fmt::format("import {}{};\n", files == &imports ? "" : "public ", string_literal(name)));
     }
   }
 }

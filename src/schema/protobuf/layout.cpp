@@ -42,7 +42,7 @@ void block::begin_part() {
   is_empty_ = false;
 }
 
-std::string quoted(std::string_view value) {
+std::string string_literal(std::string_view value) {
   static constexpr std::string_view special = "\a\b\f\n\r\t\v\\'\"", letters = "abfnrtv\\'\"";
   std::string text = "\"";
   for (const char c : value) {

@@ -61,6 +61,6 @@ void print_lines(layout& text, const Elements& elements, const Print& print_one)
 }
 
 // A string literal of the language.
-std::string quoted(std::string_view value);
+std::string string_literal(std::string_view value);
 
 }  // namespace jackdaw::schema::proto

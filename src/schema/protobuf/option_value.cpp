@@ -105,7 +105,7 @@ class option_value_parser {
     std::string text;
     while (tokens_.current().type == pb::io::Tokenizer::TYPE_STRING)
       pb::io::Tokenizer::ParseStringAppend(take(), &text);
-    read.text = quoted(text);
+    read.text = string_literal(text);
     return read;
   }
 

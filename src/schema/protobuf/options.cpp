@@ -168,7 +168,7 @@ std::string name_of(const pb::UninterpretedOption& option) {
 
 void print_value(layout& out, const pb::UninterpretedOption& option, bool sorted) {
   if (option.has_identifier_value()) return out.add(option.identifier_value());
-  if (option.has_string_value()) return out.add(quoted(option.string_value()));
+  if (option.has_string_value()) return out.add(string_literal(option.string_value()));
   if (option.has_positive_int_value()) return out.add(fmt::format("{}", option.positive_int_value()));
   if (option.has_negative_int_value()) return out.add(fmt::format("{}", option.negative_int_value()));
   if (option.has_aggregate_value()) return print(out, parse_option_value(option.aggregate_value()), sorted);

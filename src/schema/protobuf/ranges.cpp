@@ -27,7 +27,7 @@ void add_ranges(listed_elements& to, const Ranges& ranges, const spelling& names
 }
 
 void add_names(listed_elements& to, const pb::RepeatedPtrField<std::string>& reserved, const spelling& names) {
-  for (const std::string& name : reserved) to.push_back({quoted(name), after_numbers, names.continues(&name)});
+  for (const std::string& name : reserved) to.push_back({string_literal(name), after_numbers, names.continues(&name)});
 }
 
 // Normalized, each element has a statement of its own.
