@@ -14,6 +14,7 @@ enable_testing()
 
 include(cmake/toolbox.cmake)
 include(cmake/optimization.cmake)
+include(cmake/precompiled.cmake)
 
 # Binding the symbols of shared C++ libraries is a tenth of a node's start, and much of a call of the command line.
 if(NOT JACKDAW_SANITIZE)
@@ -36,7 +37,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
-if(NOT JACKDAW_SANITIZE)
+if(NOT JACKDAW_SANITIZE AND RE2_LIBRARIES STREQUAL "re2")  # newer versions need dozens of Abseil's libraries
   find_library(RE2_ARCHIVE libre2.a HINTS ${RE2_LIBRARY_DIRS} REQUIRED)
   set_target_properties(PkgConfig::RE2 PROPERTIES INTERFACE_LINK_LIBRARIES ${RE2_ARCHIVE})
 endif()
@@ -91,6 +92,11 @@ jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so t
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(object_store LINKS jackdaw_tier jackdaw_net jackdaw_disk OpenSSL::Crypto Boost::json ${PUGIXML_ARCHIVE})
 jackdaw_module(admin       LINKS jackdaw_link jackdaw_net jackdaw_placement jackdaw_events jackdaw_security jackdaw_schema Boost::json)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
+  # Debian 12's dtl has an invalid member function, which nothing calls.
+  set_source_files_properties(src/admin/schemas/schema_differences.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+    COMPILE_OPTIONS "-fdelayed-template-parsing;-Wno-delayed-template-parsing-in-cxx20")
+endif()
 jackdaw_module(console     LINKS jackdaw_admin jackdaw_http Boost::json)
 include(cmake/console.cmake)
 jackdaw_module(app         LINKS jackdaw_admin jackdaw_object_store jackdaw_console jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)

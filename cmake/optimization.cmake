@@ -1,4 +1,4 @@
-# Release builds compile cold code at -Og, which takes a third to a half of the time of -O2. The data path stays at -O2:
+# Release builds compile cold code at -O1, which takes less time than -O2. The data path stays at -O2:
 # produce, fetch, replication, offset commits, transactions, share fetch, heartbeats and record validation. So does work
 # that grows with the number of partitions: failover, log recovery and metrics scrapes.
 #
@@ -59,11 +59,12 @@ function(jackdaw_add_sources NAME ARCHIVE)
   list(REMOVE_ITEM hot ${cold})
   if(hot)
     target_sources(${target} PRIVATE ${hot})
-    set_property(TARGET ${ARCHIVE} APPEND PROPERTY JACKDAW_HOT_OBJECTS
-      $<FILTER:$<TARGET_OBJECTS:${target}>,EXCLUDE,[.]pb[.]cc>)  # Protobuf's code is compiled at -O1
+    set_property(TARGET ${ARCHIVE} APPEND PROPERTY JACKDAW_HOT_OBJECTS $<TARGET_OBJECTS:${target}>)
+    jackdaw_precompiled_library(${target} ${NAME} O2)
   else()
     target_sources(${target} PRIVATE ${cold})
-    target_compile_options(${target} PRIVATE -Og)
+    target_compile_options(${target} PRIVATE -O1)
+    jackdaw_precompiled_library(${target} ${NAME} O1)
   endif()
   jackdaw_units(${target})
   if(hot AND cold)
@@ -72,14 +73,15 @@ function(jackdaw_add_sources NAME ARCHIVE)
     get_target_property(links ${target} LINK_LIBRARIES)
     target_link_libraries(${target}_cold PRIVATE ${links})
     target_include_directories(${target}_cold PRIVATE $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
-    target_compile_options(${target}_cold PRIVATE -Og)
+    target_compile_options(${target}_cold PRIVATE -O1)
+    jackdaw_precompiled_library(${target}_cold ${NAME} O1)
     add_dependencies(${target}_cold jackdaw_generate)
     target_sources(${ARCHIVE} PRIVATE $<TARGET_OBJECTS:${target}_cold>)
   endif()
 endfunction()
 
-# jackdaw_link_hot_first(PROGRAM): links the -O2 objects of the program's libraries ahead of the archives. The linker keeps
-# the first copy of each inline function and template instance, and the data path must not get a copy compiled at -Og.
+# jackdaw_link_hot_first(PROGRAM): links the -O2 objects of the program's libraries before all others. The linker keeps the
+# first copy of each inline function and template instance, and the data path must not get one compiled at -O1 or -O0.
 function(jackdaw_link_hot_first PROGRAM)
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
     return()
@@ -92,7 +94,7 @@ function(jackdaw_link_hot_first PROGRAM)
       list(APPEND seen ${library})
       get_property(objects TARGET ${library} PROPERTY JACKDAW_HOT_OBJECTS)
       get_property(links TARGET ${library} PROPERTY INTERFACE_LINK_LIBRARIES)
-      target_sources(${PROGRAM} PRIVATE ${objects})
+      target_link_options(${PROGRAM} PRIVATE ${objects})
       list(APPEND pending ${links})
     endif()
   endwhile()

@@ -4,16 +4,23 @@
 
 add_library(jackdaw_options INTERFACE)
 target_compile_options(jackdaw_options INTERFACE
-  -Wall -Wextra -Werror -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
+  -Wall -Wextra -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
   -fno-omit-frame-pointer
   # No path of this clone gets into objects, by __FILE__ in assertions for one: so ccache's serve every clone.
   -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# A new warning of a compiler that CI does not use must not stop a user's build.
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang (16|22)[.]")
+  target_compile_options(jackdaw_options INTERFACE -Werror)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 wrongly reports std::optional and inlined moves as maybe uninitialized, and std::string's operator+ as
   # overlapping (its bugs 105562 and 105651).
   target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-restrict)
   # GCC collects garbage less often, which shortens large units and does not change the generated code.
   target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
+elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
+  # std::stable_sort of libstdc++ 12 calls a deprecated function.
+  target_compile_options(jackdaw_options INTERFACE -Wno-deprecated-declarations)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "aarch64")
   # The code is tested where char has a sign. GCC's notes on its calling conventions before version 10 concern no caller.
@@ -127,7 +134,7 @@ function(jackdaw_library NAME SOURCES PRIVATE)
       COMMAND protobuf::protoc --cpp_out=${out} -I${proto_dir} ${CMAKE_SOURCE_DIR}/src/${SOURCES}/${ARG_PROTO}
       DEPENDS ${CMAKE_SOURCE_DIR}/src/${SOURCES}/${ARG_PROTO})
     jackdaw_generate_early(jackdaw_${NAME} proto ${out}/${stem}.pb.cc)
-    set_source_files_properties(${out}/${stem}.pb.cc PROPERTIES COMPILE_OPTIONS "-w;$<$<CONFIG:Release>:-O1>")
+    set_source_files_properties(${out}/${stem}.pb.cc PROPERTIES COMPILE_OPTIONS -w)
     target_include_directories(jackdaw_${NAME} PRIVATE ${out})
   endif()
 endfunction()
@@ -235,19 +242,25 @@ function(jackdaw_test NAME)
   if(NAME MATCHES "^property_")
     target_compile_options(${NAME} PRIVATE -O1
       $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow>)  # GCC misreads strings there
+    jackdaw_precompiled_test(${NAME} O1)
   else()
     target_compile_options(${NAME} PRIVATE -O0)
+    jackdaw_precompiled_test(${NAME} O0)
   endif()
-  if(NOT CMAKE_UNITY_BUILD)  # of two or three units that are compiled, it would be another one
-    target_precompile_headers(${NAME} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <boost/system/result.hpp> <map> <memory>
-      <optional> <string> <unordered_map> <vector>)
-  endif()
+  jackdaw_link_hot_first(${NAME})
   add_test(NAME ${NAME} COMMAND ${NAME})
   set_tests_properties(${NAME} PROPERTIES TIMEOUT 1200)  # seconds; a sanitizer makes them five times as slow
   if(NAME MATCHES "^property_")
     # A fixed batch, as of the simulator: who changes nothing gets no other answer. Run the program itself for other ones.
     set_tests_properties(${NAME} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)
   endif()
+endfunction()
+
+# CTest gets two slots per core, and a test takes one by default: system tests mostly wait for timers and other processes.
+# This reserves a whole core for each test that the current directory has added so far.
+function(jackdaw_reserve_core_per_test)
+  get_directory_property(tests TESTS)
+  set_tests_properties(${tests} PROPERTIES PROCESSORS 2)
 endfunction()
 
 # jackdaw_divided_test(NAME COUNT): ctest runs the program in so many parts, named NAME, NAME-2 and so on, side by side.

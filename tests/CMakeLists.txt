@@ -17,7 +17,7 @@ add_custom_command(OUTPUT ${formats}/metadata_0.pb.cc ${formats}/metadata_0.pb.h
   DEPENDS support/formats/metadata_0.proto)
 add_library(jackdaw_older_formats STATIC support/formats/older_readers.cpp ${formats}/metadata_0.pb.cc)
 set_source_files_properties(${formats}/metadata_0.pb.cc PROPERTIES COMPILE_OPTIONS "-w")
-target_compile_options(jackdaw_older_formats PRIVATE $<$<CONFIG:Release>:-Og>)
+target_compile_options(jackdaw_older_formats PRIVATE -O0)
 target_include_directories(jackdaw_older_formats PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${formats})
 target_link_libraries(jackdaw_older_formats PUBLIC jackdaw_base PRIVATE protobuf::libprotobuf jackdaw_options)
 
@@ -45,15 +45,7 @@ target_link_libraries(unit_controller PRIVATE jackdaw_older_formats)
 target_link_libraries(unit_cli PRIVATE jackdaw_http jackdaw_registry)  # a registry to ask
 
 jackdaw_divided_test(unit_broker 3)
-if(NOT CMAKE_UNITY_BUILD)
-  # Nearly all of these begin with it. GCC knows a header of ours in there by its text, comments too; ccache leaves those
-  # out unless told, and gives back a precompiled header whose `#pragma once` no longer holds.
-  target_precompile_headers(unit_broker PRIVATE unit/broker/broker_fixture.hpp)
-  if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache")
-    set_target_properties(unit_broker PROPERTIES
-      CXX_COMPILER_LAUNCHER "${CMAKE_COMMAND};-E;env;CCACHE_COMMENTS=1;${CMAKE_CXX_COMPILER_LAUNCHER}")
-  endif()
-endif()
+jackdaw_reserve_core_per_test()
 
 # Only in this file: with the path in their flags, clones could not share the tests' objects through ccache.
 set_source_files_properties(support/source_path.cpp PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

@@ -28,3 +28,5 @@ foreach(source ${targets})
   add_test(NAME ${target} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ${target})
   set_tests_properties(${target} PROPERTIES TIMEOUT 900)
 endforeach()
+
+jackdaw_reserve_core_per_test()

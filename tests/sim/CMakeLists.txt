@@ -3,7 +3,8 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
 add_library(jackdaw_sim STATIC ${sources})
 jackdaw_units(jackdaw_sim)
-target_compile_options(jackdaw_sim PRIVATE $<$<CONFIG:Release>:-Og>)  # in CI it compiles for longer than it runs
+target_compile_options(jackdaw_sim PRIVATE $<$<CONFIG:Release>:-O1>)
+jackdaw_precompiled_library(jackdaw_sim sim O1)
 target_include_directories(jackdaw_sim PUBLIC ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src/broker)
 target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_test_support PRIVATE jackdaw_options fmt::fmt Boost::json)
 
@@ -93,3 +94,5 @@ add_test(NAME sim_recovery_markers COMMAND jackdaw-sim --once --as-found --seed 
 add_test(NAME sim_partial_commits COMMAND jackdaw-sim --once --as-found --seed 3 --scenario quorum-loss-partial-commits)
 # A reconnect that took a second SYN must not delay the next one.
 add_test(NAME sim_slow_reconnect COMMAND jackdaw-sim --once --as-found --seed 9102173 --scenario steady-hours --shape combined)
+
+jackdaw_reserve_core_per_test()

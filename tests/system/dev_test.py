@@ -70,18 +70,40 @@ class Dev(unittest.TestCase):
 
     def test_rejects_other_distributions_before_apt(self):
         self.stub('dpkg-query')
-        for version in '13.1', 'trixie/sid', 'bookworm/sid', '':
+        for version in '11.11', 'trixie/sid', 'bookworm/sid', '':
             self.set_debian_version(version)
             for command in 'run', 'test', 'package':
                 self.assertRegex(self.dev(command, status=1), '(?s)^dev: unsupported system.*docker run.*JACKDAW_ANY_SYSTEM=1')
         self.assertIn('Usage', self.dev('help'))
         self.assertNotRegex(self.calls(), '(?m)^(apt-get|sudo|cmake)')
 
-    def test_tries_another_distribution_on_request(self):
+    def test_installs_the_default_boost_on_debian_13(self):
         self.stub('dpkg-query')
         self.set_debian_version('13.1')
+        self.dev('build')
+        self.assertRegex(self.calls(), '(?s)apt-get .* clang-22 .* libboost-dev .*cmake --fresh --preset release\n')
+
+    def test_names_the_archive_that_has_the_compiler(self):
+        self.stub('dpkg-query')
+        self.stub('apt-get', 'case "$*" in *clang-22*) exit 100 ;; esac')
+        self.stub('apt-cache', 'exit 100')
+        self.assertRegex(self.dev('build', status=1), 'security archive.*JACKDAW_CXX=g')
+        self.dev('build', JACKDAW_CXX='g++')
+        self.assertIn('cmake --fresh --preset release -D CMAKE_CXX_COMPILER=g++\n', self.calls())
+
+    def test_configures_again_if_cmake_forgot_the_build_type(self):
+        write(self.root / 'build/release/build.ninja', '')
+        for build_type, configures in ('Release', False), ('', True):
+            write(self.root / 'build/release/CMakeCache.txt', f'CMAKE_BUILD_TYPE:STRING={build_type}\n')
+            self.dev('build')
+            self.assertEqual('cmake --fresh' in self.calls(), configures)
+
+    def test_tries_another_distribution_on_request(self):
+        self.stub('dpkg-query')
+        self.set_debian_version('trixie/sid')
         self.dev('build', JACKDAW_ANY_SYSTEM='1')
-        self.assertRegex(self.calls(), '(?s)apt-get .* libboost-dev libboost-json-dev .*ninja')
+        self.assertRegex(self.calls(), '(?s)apt-get .* libboost-dev libboost-json-dev .*CMAKE_CXX_COMPILER=c[+][+].*ninja')
+        self.assertNotIn('clang-22', self.calls())
 
     def test_rejects_macos_without_bash_features(self):
         self.stub('uname', 'echo Darwin')

@@ -54,7 +54,7 @@ endforeach()
 set(examples ${CMAKE_CURRENT_SOURCE_DIR}/examples)
 add_test(NAME tidy_selftest_header
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -include ${examples}/forgetful.hpp -xc++ ${examples}/undeclared.txt)
-set_tests_properties(tidy_selftest_header PROPERTIES PASS_REGULAR_EXPRESSION "error: .string. in namespace .std.")
+set_tests_properties(tidy_selftest_header PROPERTIES PASS_REGULAR_EXPRESSION "error: .*(.string. in namespace .std.|undeclared identifier .std.)")
 add_test(NAME tidy_selftest_link
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -o ${CMAKE_CURRENT_BINARY_DIR}/undeclared -xc++ ${examples}/undeclared.txt)
 set_tests_properties(tidy_selftest_link PROPERTIES PASS_REGULAR_EXPRESSION "undefined (reference|symbol)")

@@ -30,12 +30,12 @@ def for_clang(words):
     """The compiler's arguments without the launcher, precompiled headers and flags that only GCC knows."""
     words = words[1:] if os.path.basename(words[0]) == 'ccache' else words
     kept, skip = [], False
-    for position, word in enumerate(words):
+    for word in words:
         if skip:
             skip = False
-        elif word == '-include' and 'cmake_pch' in words[position + 1]:
+        elif word == '-include':
             skip = True
-        elif word not in GCC_ONLY and not word.startswith('--param='):
+        elif word not in GCC_ONLY and not word.startswith(('--param=', '-Xclang=')):
             kept.append(word)
     return kept
 
@@ -101,8 +101,6 @@ def lint(sources: list[str], command: list[str], lines: changes.Lines) -> str:
     line_filter = json.dumps([{'name': name, 'lines': ranges} for name in names if (ranges := lines.get(os.path.relpath(name, ROOT)))])
     if preprocessed.returncode != 0:
         return f'Preprocessing failed: {" ".join(sources)}\n{preprocessed.stderr}'
-    if any('/dtl/' in name for name in names):
-        flags.append('-fdelayed-template-parsing')   # dtl 1.20 has an invalid member function, which nothing calls
     inputs = '\0'.join([CLANG_TIDY, (ROOT / '.clang-tidy').read_text(), line_filter, preprocessed.stdout, *flags])
     record = PASSED / hashlib.sha256(inputs.replace(str(ROOT), '').encode()).hexdigest()
     if record.exists():
