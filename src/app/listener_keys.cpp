@@ -1,6 +1,5 @@
 #include "listener_keys.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <algorithm>
 #include <iterator>
@@ -37,8 +36,11 @@ std::string name_of(const keys_in_use& keys) {
   return (keys.is_for_peers ? "outgoing connections on listener " : "listener ") + keys.listener.name;
 }
 
+// Not with fmt/chrono.h, which Clang 22 cannot compile in Debian 13's version.
 std::string day_of(timestamp_ms at) {
-  return fmt::format("{:%Y-%m-%d}", fmt::gmtime(static_cast<std::time_t>(at.value / 1000)));
+  using namespace std::chrono;
+  const year_month_day date(floor<days>(sys_time<milliseconds>(milliseconds(at.value))));
+  return fmt::format("{:04}-{:02}-{:02}", int{date.year()}, unsigned{date.month()}, unsigned{date.day()});
 }
 
 result<std::shared_ptr<net::tls_context>> make(const keys_in_use& keys) {
