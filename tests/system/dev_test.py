@@ -137,19 +137,19 @@ class JobCount(unittest.TestCase):
             return runpy.run_path(str(ROOT / 'cmake/jobs'))['job_count'](root, cores)
 
     def test_is_limited_by_cores_and_available_memory(self):
-        self.assertEqual([self.jobs(4, 64), self.jobs(64, 8), self.jobs(4, 1)], [4, 2, 1])
+        self.assertEqual([self.jobs(4, 64), self.jobs(64, 7), self.jobs(4, 1)], [4, 3, 1])
 
     def test_uses_all_cores_if_the_limits_are_unreadable(self):
         self.assertEqual(runpy.run_path(str(ROOT / 'cmake/jobs'))['job_count'](pathlib.Path(os.devnull), 4), 4)
 
     def test_is_limited_by_cgroup_v2(self):
-        self.assertEqual(self.jobs(16, 64, '0::/a/b', {'a/b/memory.max': 'max', 'a/memory.max': 8 * GIB, 'a/cpu.max': 'max 100000'}), 2)
+        self.assertEqual(self.jobs(16, 64, '0::/a/b', {'a/b/memory.max': 'max', 'a/memory.max': 8 * GIB, 'a/cpu.max': 'max 100000'}), 4)
         self.assertEqual(self.jobs(16, 64, '0::/', {'cpu.max': '250000 100000'}), 3)
 
     def test_is_limited_by_cgroup_v1(self):
         cgroup = '4:memory:/docker/a\n1:cpu,cpuacct:/docker/a'   # a container sees its own cgroup at the mount point
         limits = {'memory/memory.limit_in_bytes': 12 * GIB, 'cpu,cpuacct/cpu.cfs_quota_us': -1, 'cpu,cpuacct/cpu.cfs_period_us': 100000}
-        self.assertEqual(self.jobs(16, 64, cgroup, limits), 4)
+        self.assertEqual(self.jobs(16, 64, cgroup, limits), 6)
         self.assertEqual(self.jobs(16, 64, cgroup, limits | {'cpu,cpuacct/cpu.cfs_quota_us': 200000}), 2)
 
 
