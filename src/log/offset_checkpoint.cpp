@@ -155,7 +155,8 @@ std::optional<offset_checkpoint::write_job> offset_checkpoint::prepare_write() {
   return job;
 }
 
-// The file of the topics comes second, and only when it says something new: see load().
+// The topic IDs are written second, so that they never claim an earlier topic's rows. Only in a new checkpoint do they
+// come first: rows without that file would apply to any later topic with the same name.
 result<void> offset_checkpoint::write_job::run(disk& d) {
   JD_ASSERT(table_ != nullptr && !written_, path_, changes_.size());
   for (const auto& [tp, c] : changes_) {
@@ -166,13 +167,19 @@ result<void> offset_checkpoint::write_job::run(disk& d) {
     }
   }
   auto topics = keep_one_topic_a_name(*table_, newest_);
+  const auto write_topics = [&]() -> result<void> {
+    if (topics_ == topics) return {};
+    const std::string ids = encode(topics);
+    auto done = replace_file(d, path_ + std::string(topics_suffix), as_bytes(ids), true);
+    if (done) topics_ = topics;
+    return done;
+  };
+  if (!topics_ && !d.exists(path_)) {
+    if (auto done = write_topics(); !done) return done;
+  }
   const std::string text = encode(*table_);
   if (auto done = replace_file(d, path_, as_bytes(text), true); !done) return done;
-  if (topics_ != topics) {
-    const std::string ids = encode(topics);
-    if (auto done = replace_file(d, path_ + std::string(topics_suffix), as_bytes(ids), true); !done) return done;
-    topics_ = std::move(topics);
-  }
+  if (auto done = write_topics(); !done) return done;
   written_ = true;
   return {};
 }

@@ -6,6 +6,7 @@ import tempfile
 import time
 import unittest
 
+import api
 from broker import Broker
 
 
@@ -26,6 +27,22 @@ class DataDirectory(unittest.TestCase):
             client.create_topic('kept', 1)
             client.produce('kept', 0, [b'one', b'two'])
         return broker
+
+    def test_log_start_offset_without_a_topic_id_does_not_outlive_its_topic(self):
+        self.assertEqual(self.filled().stop(), 0)
+        checkpoint = self.data / 'log-start-offset-checkpoint'
+        checkpoint.write_text('0\n1\nkept 0 1\n')   # as Kafka writes it
+        (self.data / 'log-start-offset-checkpoint-topics').unlink(missing_ok=True)
+        broker = self.broker().start()
+        with broker.client() as client, api.Connection(broker.port) as admin:
+            self.assertEqual(client.list_offset('kept', 0, -2), 1)
+            admin.ask('delete_topics', 5, timeout_ms=10_000, topic_names=['kept'])
+            client.create_topic('kept', 1)
+            client.produce('kept', 0, [b'new', b'newer'])
+        broker.kill()
+        with broker.start().client() as client:
+            self.assertEqual(client.list_offset('kept', 0, -2), 0)
+            self.assertEqual(list(client.read('kept', 0, 0, 2)), [(0, b'new'), (1, b'newer')])
 
     def kept(self, broker):
         with broker.client() as client:

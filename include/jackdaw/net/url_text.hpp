@@ -16,7 +16,7 @@ std::optional<std::string> percent_decode(std::string_view text);
 // The path and query to which a relative reference without a host leads (RFC 3986, 5.2).
 std::optional<std::string> resolve_relative(std::string_view path_and_query, std::string_view reference);
 
-// For logs: replaces "user:password" before the host with "***".
+// For logs: replaces everything between the scheme and the last '@' with "***".
 std::string redact_user_info(std::string url);
 
 }  // namespace jackdaw::net

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "checkpoint_topic_ids.hpp"
 #include "directory_notes.hpp"
 #include "directory_survey.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -195,6 +196,7 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     const auto known = checkpoints_of({o.name.topic, o.name.partition});
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
+  add_topic_ids_to_checkpoints(disk_, *directories_.back());
   return {};
 }
 

@@ -178,6 +178,24 @@ TEST_F(log_directory_test, a_checkpoint_without_topic_ids_is_believed_by_name) {
   EXPECT_EQ((*open())->log_starts().find(a)->of(topic), offset{5}) << "an earlier release wrote it";
 }
 
+TEST_F(log_directory_test, a_crash_in_the_first_checkpoint_write_leaves_no_offset_for_a_recreated_topic) {
+  for (const std::string_view failing : {"-checkpoint-topics.tmp", "-checkpoint.tmp"}) {
+    {
+      auto dir = open();
+      auto& starts = (*dir)->log_starts();
+      starts.set(a, topic, offset{5});
+      disk.set_fault_hook([&](testing::disk_operation, const std::string& file) -> std::optional<errc> {
+        return file.ends_with(failing) ? std::optional(errc::io) : std::nullopt;
+      });
+      auto job = starts.prepare_write();
+      EXPECT_FALSE(job->run(disk));
+      starts.write_done(std::move(*job));
+      disk.set_fault_hook(nullptr);
+    }
+    EXPECT_EQ((*open())->log_starts().find(a).value_or(checkpointed{}).of(uuid{7, 8}), offset{0}) << failing;
+  }
+}
+
 // The file of the topics is written second.
 TEST_F(log_directory_test, after_a_crash_between_its_two_files_a_checkpoint_says_nothing_of_new_names) {
   {

@@ -1,0 +1,13 @@
+// Checkpoint entries from Kafka have no topic ID, so they would also apply to a later topic with the same name.
+#pragma once
+
+#include "jackdaw/log/disk.hpp"
+#include "jackdaw/log/log_directory.hpp"
+
+namespace jackdaw::broker {
+
+// Gives such entries the ID in their log's partition.metadata, and writes the checkpoints. Must run at startup, before
+// any log is deleted or created. Reads and writes nothing if all entries have an ID.
+void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory);
+
+}  // namespace jackdaw::broker
