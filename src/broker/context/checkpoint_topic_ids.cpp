@@ -1,5 +1,8 @@
 #include "checkpoint_topic_ids.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -10,42 +13,35 @@
 namespace jackdaw::broker {
 namespace {
 
-struct logs_without_ids {
-  std::map<log::topic_partition, std::string> paths;  // empty: neither the log nor an orphan of it exists
-  std::map<std::string, std::set<uuid>> topic_ids;    // by name; zero: unknown
+bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
+  return std::ranges::any_of(checkpoint.written(), [](const auto& entry) {
+    return entry.second.topic.is_zero() && entry.first.topic != metadata_topic;
+  });
+}
 
-  void add(log::disk& disk, const log::log_directory& directory, const log::topic_partition& tp) {
-    if (tp.topic == metadata_topic || paths.contains(tp)) return;
-    auto& path = paths[tp] = directory.partition_path(tp);
-    if (!disk.exists(path)) path = orphan_path(directory, tp);
-    if (!path.empty()) topic_ids[tp.topic].insert(log::topic_id_of(disk, path).value_or(uuid{}));
+// The names of the segments usually decide, which saves reading the last one.
+bool reaches(log::disk& disk, const std::string& path, offset start) {
+  const auto name = fmt::format("{:020}.log", start.value());
+  const auto is_later = [&](const auto& file) { return file.name.ends_with(".log") && file.name >= name; };
+  const auto files = disk.list(path);
+  return (files && std::ranges::any_of(*files, is_later)) || log::extent_of(disk, path).second >= start;
+}
+
+// Zero where the logs of a name disagree or are unreadable, because a checkpoint has only one ID per name.
+std::map<std::string, uuid> topic_ids_of(log::disk& disk, log::log_directory& directory, const log_paths& logs) {
+  std::map<std::string, uuid> ids;
+  for (const auto& [tp, path] : logs) {
+    auto id = log::topic_id_of(disk, path).value_or(uuid{});
+    // After a crash, a start beyond the log's end can already be an earlier topic's. Opening the log decides.
+    const auto start = directory.log_starts().find(tp).value_or(log::checkpointed{});
+    const bool is_uncertain = !directory.was_clean() && start.topic.is_zero() && start.value > offset{0};
+    if (is_uncertain && !reaches(disk, path, start.value)) id = {};
+    if (auto& known = ids.try_emplace(tp.topic, id).first->second; known != id) known = {};
   }
+  return ids;
+}
 
-  // After a crash, such a log start offset can already be an earlier topic's. Opening the log decides.
-  void distrust_if_beyond_end(log::disk& disk, const log::topic_partition& tp, offset start) {
-    const auto path = paths.find(tp);
-    if (path == paths.end() || path->second.empty() || start == offset{0}) return;
-    if (start > log::extent_of(disk, path->second).second) topic_ids[tp.topic].insert(uuid{});
-  }
-
-  // Zero if the logs disagree, because a checkpoint has only one ID per name.
-  uuid id_of(const std::string& topic) const {
-    const auto found = topic_ids.find(topic);
-    return found != topic_ids.end() && found->second.size() == 1 ? *found->second.begin() : uuid{};
-  }
-
-  std::string orphan_path(const log::log_directory& directory, const log::topic_partition& tp) {
-    if (!orphans) orphans = directory.orphans();
-    if (!*orphans) return directory.partition_path(tp);  // unknown, so the entry stays
-    for (const auto& orphan : **orphans) {
-      if (orphan.name.topic == tp.topic && orphan.name.partition == tp.partition) return orphan.path;
-    }
-    return {};
-  }
-  std::optional<result<std::vector<log::log_directory::found_orphan>>> orphans;
-};
-
-// After a failure, such as a full disk, the changes remain for the periodic write.
+// After a failure, such as a full disk, the changes remain for the next write.
 void write_now(log::disk& disk, log::offset_checkpoint& checkpoint) {
   auto job = checkpoint.prepare_write();
   if (!job) return;
@@ -55,25 +51,23 @@ void write_now(log::disk& disk, log::offset_checkpoint& checkpoint) {
 
 }  // namespace
 
-void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory) {
-  logs_without_ids logs;
-  for (auto* checkpoint :
-       {&directory.log_starts(), &directory.recovery_points(), &directory.high_watermarks(), &directory.cleaned()}) {
-    const bool is_log_start = checkpoint == &directory.log_starts();
+void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory,
+                                  const std::function<log_paths()>& list_logs) {
+  const auto all = {&directory.log_starts(), &directory.recovery_points(), &directory.high_watermarks(),
+                    &directory.cleaned()};
+  if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); })) return;
+  const auto logs = list_logs();
+  const auto ids = topic_ids_of(disk, directory, logs);
+  for (auto* checkpoint : all) {
+    // The recovery point and high watermark of a missing log stay as the evidence that it was lost.
+    const bool keeps_missing = checkpoint == &directory.recovery_points() || checkpoint == &directory.high_watermarks();
     for (const auto& [tp, row] : checkpoint->written()) {
-      if (!row.topic.is_zero()) continue;
-      logs.add(disk, directory, tp);
-      if (is_log_start && !directory.was_clean()) logs.distrust_if_beyond_end(disk, tp, row.value);
-    }
-    for (const auto& [tp, row] : checkpoint->written()) {
-      const auto path = logs.paths.find(tp);
-      if (!row.topic.is_zero() || path == logs.paths.end()) continue;
-      if (path->second.empty()) {
-        // A recovery point or high watermark stays as the evidence of a lost log.
-        if (is_log_start || checkpoint == &directory.cleaned()) checkpoint->remove(tp, row.topic);
-        continue;
+      if (!row.topic.is_zero() || tp.topic == metadata_topic) continue;
+      if (!logs.contains(tp)) {
+        if (!keeps_missing) checkpoint->remove(tp, row.topic);
+      } else if (const uuid id = ids.at(tp.topic); !id.is_zero()) {
+        checkpoint->set(tp, id, row.value);
       }
-      if (const uuid id = logs.id_of(tp.topic); !id.is_zero()) checkpoint->set(tp, id, row.value);
     }
     write_now(disk, *checkpoint);
   }

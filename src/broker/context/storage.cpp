@@ -196,7 +196,15 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     const auto known = checkpoints_of({o.name.topic, o.name.partition});
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
-  add_topic_ids_to_checkpoints(disk_, *directories_.back());
+  add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
+    log_paths logs;
+    for (const auto& p : *partitions) logs.emplace(p.tp, p.path);
+    for (const auto& o : orphans_) {
+      if (o.log.directory + 1 == directories_.size())
+        logs.emplace(log::topic_partition{o.name.topic, o.name.partition}, o.path);
+    }
+    return logs;
+  });
   return {};
 }
 
