@@ -17,6 +17,7 @@ namespace {
 constexpr const char* meta_name = "/meta.properties";
 constexpr const char* lock_name = "/.lock";
 constexpr const char* marker_name = "/.kafka_cleanshutdown";
+constexpr const char* log_starts_name = "/log-start-offset-checkpoint";
 constexpr std::string_view deleted_suffix = "-delete";
 constexpr std::string_view future_suffix = "-future";
 constexpr std::size_t hex_digits = 32;
@@ -168,6 +169,17 @@ result<void> log_directory::check() const {
   return {};
 }
 
+result<void> log_directory::check_new_log(const topic_partition& tp) const {
+  if (auto there = check(); !there || !may_have_starts_without_id_) return there;
+  const auto on_disk = offset_checkpoint::load(disk_, path_ + log_starts_name, true);
+  if (!on_disk) return on_disk.error();
+  if (const auto start = on_disk->find(tp); !start || !start->topic.is_zero()) return {};
+  return fail(errc::no_space, path_ + log_starts_name +
+                                  " could not be written, and still has the log start offset of an earlier log with "
+                                  "this name. Free disk space; the broker retries every "
+                                  "log.flush.start.offset.checkpoint.interval.ms");
+}
+
 // Removes temporary files that a crash left while files were being replaced.
 result<void> log_directory::remove_leftovers() {
   auto entries = disk_.list(path_);
@@ -232,7 +244,7 @@ result<void> log_directory::load_checkpoints(bool was_clean) {
   auto points = offset_checkpoint::load(disk_, path_ + "/recovery-point-offset-checkpoint", was_clean);
   if (!points) return points.error();
   recovery_points_ = std::move(*points);
-  auto starts = offset_checkpoint::load(disk_, path_ + "/log-start-offset-checkpoint", was_clean);
+  auto starts = offset_checkpoint::load(disk_, path_ + log_starts_name, was_clean);
   if (!starts) return starts.error();
   log_starts_ = std::move(*starts);
   auto watermarks = offset_checkpoint::load(disk_, path_ + "/replication-offset-checkpoint", was_clean);
@@ -333,11 +345,7 @@ result<std::string> log_directory::mark_deleted(const topic_partition& tp, uuid 
 result<void> log_directory::close_clean(broker_epoch epoch) {
   JD_ASSERT(lock_ != nullptr, path_);
   for (auto* checkpoint : {&recovery_points_, &log_starts_, &high_watermarks_, &cleaned_}) {
-    auto job = checkpoint->prepare_write();
-    if (!job) continue;
-    auto written = job->run(disk_);
-    checkpoint->write_done(std::move(*job));
-    if (!written) return written;
+    if (auto written = checkpoint->write_now(disk_); !written) return written;
   }
   const std::string marker = encode_marker(epoch);
   if (auto written = replace_file(disk_, path_ + marker_name, as_bytes(marker), true); !written) return written;

@@ -142,9 +142,10 @@ const offset_checkpoint::table& offset_checkpoint::written() const {
   return *table_;
 }
 
-std::optional<offset_checkpoint::write_job> offset_checkpoint::prepare_write() {
-  if (changes_.empty() || !table_) return std::nullopt;
-  write_job job;
+offset_checkpoint::write_job* offset_checkpoint::prepare_write() {
+  if (changes_.empty() || !table_) return nullptr;
+  job_ = std::make_unique<write_job>();
+  auto& job = *job_;
   job.path_ = path_;
   job.table_ = std::move(table_);
   job.topics_ = std::move(topics_);
@@ -152,7 +153,7 @@ std::optional<offset_checkpoint::write_job> offset_checkpoint::prepare_write() {
   for (auto& [tp, value] : changes_) job.changes_.emplace_back(tp, value);
   changes_.clear();
   job.newest_ = std::exchange(newest_, {});
-  return job;
+  return &job;
 }
 
 // The topic IDs are written second, so that they never claim an earlier topic's rows. Only in a new checkpoint do they
@@ -184,13 +185,23 @@ result<void> offset_checkpoint::write_job::run(disk& d) {
   return {};
 }
 
-void offset_checkpoint::write_done(write_job job) {
-  JD_ASSERT(!table_ && job.table_ != nullptr, path_);
-  table_ = std::move(job.table_);
-  topics_ = std::move(job.topics_);
-  if (job.written_) return;
-  for (auto& [tp, value] : job.changes_) changes_.try_emplace(tp, value);
-  newest_.merge(job.newest_);
+void offset_checkpoint::write_done() {
+  JD_ASSERT(!table_ && job_ != nullptr, path_);
+  const auto job = std::move(job_);
+  table_ = std::move(job->table_);
+  topics_ = std::move(job->topics_);
+  if (job->written_) return;
+  for (auto& [tp, value] : job->changes_) changes_.try_emplace(tp, value);
+  newest_.merge(job->newest_);
+}
+
+result<void> offset_checkpoint::write_now(disk& d) {
+  if (job_) write_done();
+  auto* job = prepare_write();
+  if (job == nullptr) return {};
+  auto written = job->run(d);
+  write_done();
+  return written;
 }
 
 }  // namespace jackdaw::log

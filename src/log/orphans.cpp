@@ -1,5 +1,7 @@
 #include "jackdaw/log/orphans.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -92,6 +94,14 @@ std::pair<leader_epoch, offset> extent_of(disk& d, const std::string& partition_
     at += sizeof(std::int64_t) + sizeof(std::int32_t) + static_cast<std::uint64_t>(length);
   }
   return extent;
+}
+
+// The names of the segments usually decide, which saves reading the last one.
+bool reaches(disk& d, const std::string& partition_directory, offset position) {
+  const auto name = fmt::format("{:020}.log", position.value());
+  const auto is_later = [&](const auto& file) { return file.name.ends_with(".log") && file.name >= name; };
+  const auto files = d.list(partition_directory);
+  return (files && std::ranges::any_of(*files, is_later)) || extent_of(d, partition_directory).second >= position;
 }
 
 }  // namespace jackdaw::log

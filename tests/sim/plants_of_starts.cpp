@@ -111,7 +111,7 @@ class log_starts_of_names final : public mistake {
       most = std::max(most, file->find(log.name).value_or(log::checkpointed{}).value);
       if (most == offset{0}) return;
       file->set(log.name, log.topic_id, most);
-      if (auto job = file->prepare_write()) (void)job->run(disk);
+      static_cast<void>(file->write_now(disk));
     });
   }
 

@@ -7,6 +7,7 @@ import time
 import unittest
 
 import api
+import kafka
 from broker import Broker
 
 
@@ -28,21 +29,56 @@ class DataDirectory(unittest.TestCase):
             client.produce('kept', 0, [b'one', b'two'])
         return broker
 
-    def test_log_start_offset_without_a_topic_id_does_not_outlive_its_topic(self):
+    def import_log_start_offset(self):
         self.assertEqual(self.filled().stop(), 0)
-        checkpoint = self.data / 'log-start-offset-checkpoint'
-        checkpoint.write_text('0\n1\nkept 0 1\n')   # as Kafka writes it
+        (self.data / 'log-start-offset-checkpoint').write_text('0\n1\nkept 0 1\n')   # as Kafka writes it
         (self.data / 'log-start-offset-checkpoint-topics').unlink(missing_ok=True)
-        broker = self.broker().start()
+
+    def recreate_topic(self, broker):
         with broker.client() as client, api.Connection(broker.port) as admin:
             self.assertEqual(client.list_offset('kept', 0, -2), 1)
             admin.ask('delete_topics', 5, timeout_ms=10_000, topic_names=['kept'])
-            client.create_topic('kept', 1)
+            admin.ask('create_topics', 5, timeout_ms=10_000, topics=[{'name': 'kept', 'num_partitions': 1, 'replication_factor': 1}])
+
+    def assert_new_records_survive_a_crash(self, broker):
+        with broker.client() as client:
             client.produce('kept', 0, [b'new', b'newer'])
         broker.kill()
         with broker.start().client() as client:
             self.assertEqual(client.list_offset('kept', 0, -2), 0)
             self.assertEqual(list(client.read('kept', 0, 0, 2)), [(0, b'new'), (1, b'newer')])
+
+    def test_log_start_offset_without_a_topic_id_does_not_outlive_its_topic(self):
+        self.import_log_start_offset()
+        broker = self.broker().start()
+        self.recreate_topic(broker)
+        self.assert_new_records_survive_a_crash(broker)
+
+    def test_orphan_of_an_earlier_topic_does_not_keep_the_log_start_offset_without_an_id(self):
+        self.import_log_start_offset()
+        orphan = self.data / f'kept-0.unknown-topic.{int(time.time() * 1000)}-orphan'
+        shutil.copytree(self.data / 'kept-0', orphan)
+        (orphan / 'partition.metadata').write_text('version: 0\ntopic_id: 3Db5QLSqSZieL3rJBUUegA')
+        broker = self.broker().start()
+        self.recreate_topic(broker)
+        self.assert_new_records_survive_a_crash(broker)
+
+    def test_log_is_not_created_until_the_log_start_offset_without_an_id_is_replaced(self):
+        self.import_log_start_offset()
+        obstacle = self.data / 'log-start-offset-checkpoint.tmp'
+        obstacle.mkdir()
+        broker = self.broker('log.flush.start.offset.checkpoint.interval.ms=50', 'log.initial.task.delay.ms=0').start()
+        self.recreate_topic(broker)
+        with broker.client() as client:
+            client.send_produce('kept', 0, kafka.record_batch([b'early'], timestamp_ms=int(time.time() * 1000)))
+            self.assertNotEqual(client.produce_answer()[1], 0)
+        broker.said('still has the log start offset of an earlier log')
+        obstacle.rmdir()
+        deadline = time.monotonic() + 20
+        while not (self.data / 'log-start-offset-checkpoint-topics').exists():
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.02)
+        self.assert_new_records_survive_a_crash(broker)
 
     def kept(self, broker):
         with broker.client() as client:

@@ -153,6 +153,10 @@ class storage {
   // errc::io if the directory was removed or replaced since it was opened: a log that is made there now would be
   // hidden, or gone, once the disk is back. On a worker.
   result<void> check_place(std::size_t directory) const { return directories_[directory]->check(); }
+  // The same, and whether a log with this name can be created there.
+  result<void> check_new_log(std::size_t directory, const log::topic_partition& tp) const {
+    return directories_[directory]->check_new_log(tp);
+  }
 
   // ---- how many partitions each of log.dirs has: any thread, once reconcile() has run
   // Where a new partition goes, as in Apache Kafka: the directory with the fewest, of those that haven't failed. The

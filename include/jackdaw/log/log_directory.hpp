@@ -73,6 +73,11 @@ class log_directory {
   // lock or meta.properties was removed, or another directory has taken its place. A few system calls: on a worker,
   // every few seconds. From open() until close_clean() begins, on any thread.
   result<void> check() const;
+  // As check(), before a log is created here or moved here. Fails while a checkpoint entry without a topic ID is on
+  // disk for that name, because a crash would apply it to the new log.
+  result<void> check_new_log(const topic_partition& tp) const;
+  // At startup, if the log start offsets could not be written with their topic IDs.
+  void note_starts_without_id() noexcept { may_have_starts_without_id_ = true; }
   // Whether files in the directory can be written: errc::io if not. On a worker. A full disk is no error here.
   result<void> check_writes() const;
 
@@ -105,8 +110,8 @@ class log_directory {
   // How far each log is compacted.
   offset_checkpoint& cleaned() noexcept { return cleaned_; }
 
-  // After all logs have been closed: writes the checkpoints and the clean-shutdown marker, waits for the disk, and
-  // lets go of the lock.
+  // After all logs are closed and the workers have stopped: writes the checkpoints and the clean-shutdown marker, waits
+  // for the disk, and releases the lock.
   result<void> close_clean(broker_epoch epoch);
 
  private:
@@ -122,6 +127,7 @@ class log_directory {
   file_identity lock_identity_;  // while the lock is held no other file can have it
   meta_properties meta_;
   bool was_clean_ = false;
+  bool may_have_starts_without_id_ = false;
   broker_epoch previous_epoch_;
   offset_checkpoint recovery_points_;
   offset_checkpoint log_starts_;

@@ -45,7 +45,7 @@ class offset_checkpoint {
     std::optional<offset> value;
     uuid topic;
   };
-  // Runs on any thread; then write_done() gets it back.
+  // Runs on any thread, between prepare_write() and write_done().
   class write_job {
    public:
     result<void> run(disk& d);
@@ -76,14 +76,17 @@ class offset_checkpoint {
   bool is_dirty() const noexcept { return !changes_.empty(); }
   // The rows of the file, without later changes. Not to be called while a write is under way.
   const table& written() const;
-  // Nothing if there is nothing to write, or a write is under way.
-  std::optional<write_job> prepare_write();
-  // After a failed run the changes stay dirty.
-  void write_done(write_job job);
+  // Null if there is nothing to write, or a write is in flight. The job is valid until write_done().
+  write_job* prepare_write();
+  // Unless the job succeeded, the changes stay dirty.
+  void write_done();
+  // Writes on this thread. No worker may be running: a write that was in flight when the workers stopped is completed.
+  result<void> write_now(disk& d);
 
  private:
   std::string path_;
   std::unique_ptr<table> table_;  // null while a write has it
+  std::unique_ptr<write_job> job_;
   std::optional<topic_ids> topics_;
   std::map<topic_partition, change> changes_;
   topic_ids newest_;  // topic ids of the names in changes_ for which offsets were set

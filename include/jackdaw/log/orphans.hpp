@@ -50,5 +50,7 @@ std::uint64_t size_of(disk& d, const std::string& partition_directory);
 // The epoch of a log's last batch, and the offset behind it: of two copies the greater one has more. Reads the headers
 // of the last segment. {-1, 0} if there is none.
 std::pair<leader_epoch, offset> extent_of(disk& d, const std::string& partition_directory);
+// Whether the log ends at or after `position`.
+bool reaches(disk& d, const std::string& partition_directory, offset position);
 
 }  // namespace jackdaw::log

@@ -2,20 +2,17 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <string>
+#include <vector>
 
 #include "jackdaw/log/disk.hpp"
 #include "jackdaw/log/log_directory.hpp"
 
 namespace jackdaw::broker {
 
-// The directories of logs and orphans.
-using log_paths = std::multimap<log::topic_partition, std::string>;
-
-// Gives such entries the ID in their log's partition.metadata, and writes the checkpoints. Must run at startup, before
-// any log is deleted or created. Reads and writes nothing if all entries have an ID.
+// Gives each entry without a topic ID the ID in its log's partition.metadata, or removes it, and writes the
+// checkpoints. `list_logs` returns the directory's logs, then its orphans. Must run at startup, before any log is
+// deleted or created. Reads and writes nothing if all entries have an ID.
 void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory,
-                                  const std::function<log_paths()>& list_logs);
+                                  const std::function<std::vector<log::found_partition>()>& list_logs);
 
 }  // namespace jackdaw::broker

@@ -197,11 +197,9 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
   add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
-    log_paths logs;
-    for (const auto& p : *partitions) logs.emplace(p.tp, p.path);
+    auto logs = *partitions;
     for (const auto& o : orphans_) {
-      if (o.log.directory + 1 == directories_.size())
-        logs.emplace(log::topic_partition{o.name.topic, o.name.partition}, o.path);
+      if (o.log.directory + 1 == directories_.size()) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
     }
     return logs;
   });

@@ -31,11 +31,11 @@ using checkpoint_of = log::offset_checkpoint& (log::log_directory::*)();
 task<> write_checkpoint(shard_state& control_shard, std::size_t directory, checkpoint_of which,
                         void (*then)(shard_state&)) {
   auto& checkpoint = (control_shard.storage().directory(directory).*which)();
-  auto job = checkpoint.prepare_write();
-  if (!job) co_return;
+  auto* job = checkpoint.prepare_write();
+  if (job == nullptr) co_return;
   const bool is_written = co_await on_worker(
       control_shard, work_class::bulk, [&job, &disk = control_shard.disk()] { return job->run(disk).has_value(); });
-  checkpoint.write_done(std::move(*job));
+  checkpoint.write_done();
   if (is_written && then != nullptr) then(control_shard);
 }
 

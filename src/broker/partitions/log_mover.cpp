@@ -152,7 +152,7 @@ task<duration> log_mover::copy_piece(log_move* m) {
   const std::string source_directory = p.log->directory();
   const auto storage = shard_.server().storage;
   const auto outcome = co_await on_worker(shard_, work_class::bulk, [&] {
-    auto done = piece ? storage->check_place(m->to) : result<void>(piece.error());
+    auto done = piece ? storage->check_new_log(m->to, m->name) : result<void>(piece.error());
     if (done) done = m->copy->add(storage->disk(), std::move(*piece));
     if (done && handover) done = handover->put_into(storage->disk(), m->copy->directory());
     if (done && handover) done = m->copy->sync_and_rename(storage->disk(), source_directory);

@@ -28,7 +28,7 @@ void log_opening::sync(storage& s) {
 }
 
 void log_opening::open(storage& s) {
-  if (auto there = s.check_place(directory); !there) {
+  if (auto there = how.must_exist ? s.check_place(directory) : s.check_new_log(directory, name); !there) {
     log = there.error();
     return;
   }
@@ -41,6 +41,10 @@ void log_opening::open(storage& s) {
     static_cast<void>((*log)->move_log_start(uncertain_log_start));
   if (log || log.error().code != errc::invalid_argument) return;
   // The directory belongs to another topic of the same name, whose deletion this broker hasn't seen: it is put aside.
+  if (auto allowed = s.check_new_log(directory, name); !allowed) {
+    log = allowed.error();
+    return;
+  }
   const auto aside = log::orphan_directory_name(name, log::orphan_reason::unknown_topic, how.now);
   auto path = s.directory_path(directory) + '/' + aside;
   if (auto renamed = s.disk().rename(how.directory, path); !renamed) {

@@ -134,7 +134,8 @@ task<> partition_opener::make_logs(std::vector<made_log> logs, budget_lease slot
     std::vector<log_opening*> created;
     for (auto& m : logs) {
       // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
-      if (storage->disk().exists(m.opening.how.directory) || !storage->check_place(m.opening.directory)) {
+      if (storage->disk().exists(m.opening.how.directory) ||
+          !storage->check_new_log(m.opening.directory, m.opening.name)) {
         m.opening.run(*storage);
         continue;
       }

@@ -187,9 +187,9 @@ TEST_F(log_directory_test, a_crash_in_the_first_checkpoint_write_leaves_no_offse
       disk.set_fault_hook([&](testing::disk_operation, const std::string& file) -> std::optional<errc> {
         return file.ends_with(failing) ? std::optional(errc::io) : std::nullopt;
       });
-      auto job = starts.prepare_write();
+      auto* job = starts.prepare_write();
       EXPECT_FALSE(job->run(disk));
-      starts.write_done(std::move(*job));
+      starts.write_done();
       disk.set_fault_hook(nullptr);
     }
     EXPECT_EQ((*open())->log_starts().find(a).value_or(checkpointed{}).of(uuid{7, 8}), offset{0}) << failing;
@@ -202,16 +202,16 @@ TEST_F(log_directory_test, after_a_crash_between_its_two_files_a_checkpoint_says
     auto dir = open();
     auto& starts = (*dir)->log_starts();
     starts.set(a, topic, offset{5});
-    auto job = starts.prepare_write();
+    auto* job = starts.prepare_write();
     ASSERT_TRUE(job->run(disk));
-    starts.write_done(std::move(*job));
+    starts.write_done();
     starts.set(b, topic, offset{6});
     disk.set_fault_hook([](testing::disk_operation, const std::string& file) -> std::optional<errc> {
       return file.find("-topics") != std::string::npos ? std::optional(errc::io) : std::nullopt;
     });
     job = starts.prepare_write();
     EXPECT_FALSE(job->run(disk));
-    starts.write_done(std::move(*job));
+    starts.write_done();
     disk.set_fault_hook(nullptr);
   }
   EXPECT_EQ(text("/log-start-offset-checkpoint"), "0\n2\na 0 5\nb-with-dash 12 6\n");
@@ -258,28 +258,45 @@ TEST_F(log_directory_test, checkpoints_survive) {
   EXPECT_EQ((*dir)->log_starts().find(a), std::nullopt);
 }
 
+TEST_F(log_directory_test, graceful_shutdown_completes_a_checkpoint_write_in_flight) {
+  for (const bool has_run : {false, true}) {
+    const offset start{has_run ? 7 : 5};
+    {
+      auto dir = open();
+      (*dir)->log_starts().set(a, topic, start);
+      auto* job = (*dir)->log_starts().prepare_write();
+      if (has_run) ASSERT_TRUE(job->run(disk));
+      (*dir)->log_starts().set(b, topic, start + 1);
+      ASSERT_TRUE((*dir)->close_clean(broker_epoch{}));
+    }
+    auto dir = open();
+    EXPECT_EQ((*dir)->log_starts().find(a), (checkpointed{start, topic}));
+    EXPECT_EQ((*dir)->log_starts().find(b), (checkpointed{start + 1, topic}));
+  }
+}
+
 TEST_F(log_directory_test, a_checkpoint_takes_changes_while_it_is_written) {
   auto dir = open();
   auto& points = (*dir)->recovery_points();
   points.set(a, topic, offset{1});
-  auto job = points.prepare_write();
+  auto* job = points.prepare_write();
   ASSERT_TRUE(job);
   points.set(a, topic, offset{2});
   points.set(b, topic, offset{9});
   EXPECT_FALSE(points.prepare_write()) << "one at a time";
   ASSERT_TRUE(job->run(disk));
-  points.write_done(std::move(*job));
+  points.write_done();
   EXPECT_EQ(text("/recovery-point-offset-checkpoint"), "0\n1\na 0 1\n");
   EXPECT_EQ(points.find(a), (checkpointed{offset{2}, topic}));
   job = points.prepare_write();
   ASSERT_TRUE(job->run(disk));
-  points.write_done(std::move(*job));
+  points.write_done();
   EXPECT_FALSE(points.is_dirty());
   points.remove(a);
   EXPECT_EQ(points.find(a), std::nullopt);
   job = points.prepare_write();
   ASSERT_TRUE(job->run(disk));
-  points.write_done(std::move(*job));
+  points.write_done();
   EXPECT_EQ(text("/recovery-point-offset-checkpoint"), "0\n1\nb-with-dash 12 9\n");
   EXPECT_EQ(points.find(a), std::nullopt);
 }
@@ -289,10 +306,10 @@ TEST_F(log_directory_test, a_checkpoint_that_cannot_be_written_stays_dirty) {
   auto& points = (*dir)->recovery_points();
   points.set(a, topic, offset{1});
   disk.set_writes_fail(true);
-  auto job = points.prepare_write();
+  auto* job = points.prepare_write();
   EXPECT_FALSE(job->run(disk));
   points.set(a, topic, offset{3});
-  points.write_done(std::move(*job));
+  points.write_done();
   EXPECT_TRUE(points.is_dirty());
   EXPECT_EQ(points.find(a), (checkpointed{offset{3}, topic}));
 }
