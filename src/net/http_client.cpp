@@ -29,6 +29,10 @@ result<web_address> parse_web_address(std::string_view url) {
   const bool has_port = colon != std::string_view::npos && place.find(']', colon) == std::string_view::npos;
   out.host = place.substr(0, has_port ? colon : place.size());
   out.port = has_port ? std::string(place.substr(colon + 1)) : out.is_secure ? "443" : "80";
+  // Otherwise connection errors would log the start of the password as the port.
+  const bool is_port_a_number = !out.port.empty() && out.port.find_first_not_of("0123456789") == std::string::npos;
+  if (!is_port_a_number && url.find('@', path) != std::string_view::npos)
+    return fail(errc::invalid_argument, "a / or ? in the URL's password must be encoded as %2F or %3F");
   if (out.host.size() > 1 && out.host.front() == '[') out.host = out.host.substr(1, out.host.size() - 2);
   if (out.host.empty()) return fail(errc::invalid_argument, "the URL has no host");
   return out;

@@ -188,16 +188,24 @@ class HttpLogin(unittest.TestCase):
 
 
 class KeyFetch(unittest.TestCase):
-    def test_log_omits_the_password_in_the_jwks_url(self):
-        port, closed = free_port(), free_port()
+    def log_of_failed_fetch(self, url):
+        port = free_port()
         settings = [f'listeners=PLAINTEXT://127.0.0.1:{port},SASL_PLAINTEXT://127.0.0.1:{free_port()}',
                     'sasl.enabled.mechanisms=OAUTHBEARER', 'sasl.oauthbearer.expected.audience=kafka',
-                    'sasl.oauthbearer.expected.issuer=issuer',
-                    f'sasl.oauthbearer.jwks.endpoint.url=http://user:p@ssw0rd@127.0.0.1:{closed}/keys']
+                    'sasl.oauthbearer.expected.issuer=issuer', f'sasl.oauthbearer.jwks.endpoint.url={url}']
         with Broker(settings, port=port) as broker:
-            log = broker.said('Failed to fetch OAuth signing keys')
+            return broker.said('Failed to fetch OAuth signing keys')
+
+    def test_log_omits_the_password_in_the_jwks_url(self):
+        closed = free_port()
+        log = self.log_of_failed_fetch(f'http://user:p@ssw0rd@127.0.0.1:{closed}/keys')
         self.assertNotIn('ssw0rd', log)
         self.assertIn(f'url=http://***@127.0.0.1:{closed}/keys', log)
+
+    def test_log_omits_a_password_with_an_unencoded_slash(self):
+        log = self.log_of_failed_fetch(f'http://127.0.0.1:pa55/w0rd@127.0.0.1:{free_port()}/keys')
+        self.assertNotIn('pa55', log)
+        self.assertIn('must be encoded as %2F', log)
 
 
 if __name__ == '__main__':
