@@ -50,5 +50,5 @@ install(DIRECTORY ${CMAKE_BINARY_DIR}/manuals/ DESTINATION ${CMAKE_INSTALL_DATAD
 
 # The tarball's bin/jackdawd and bin/jackdaw.
 add_executable(launcher packaging/launcher.cpp)
-target_compile_options(launcher PRIVATE -Wall -Wextra)
+target_compile_options(launcher PRIVATE -Wall -Wextra ${JACKDAW_WERROR})
 target_link_options(launcher PRIVATE -static -Wl,--gc-sections)

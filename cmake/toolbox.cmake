@@ -10,6 +10,7 @@ target_compile_options(jackdaw_options INTERFACE
   -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # A new warning of a compiler that CI does not use must not stop a user's build.
 if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang (16|22)[.]")
+  set(JACKDAW_WERROR -Werror)
   target_compile_options(jackdaw_options INTERFACE -Werror)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -18,9 +19,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-restrict)
   # GCC collects garbage less often, which shortens large units and does not change the generated code.
   target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
-elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
-  # std::stable_sort of libstdc++ 12 calls a deprecated function.
-  target_compile_options(jackdaw_options INTERFACE -Wno-deprecated-declarations)
+elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 20)
+  # std::stable_sort of libstdc++ 12 calls a deprecated function. The path is relative, because ccache hashes the option.
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/suppressed-warnings CONTENT "[deprecated-declarations]\nsrc:*/include/c++/*\n")
+  target_compile_options(jackdaw_options INTERFACE --warning-suppression-mappings=suppressed-warnings)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "aarch64")
   # The code is tested where char has a sign. GCC's notes on its calling conventions before version 10 concern no caller.

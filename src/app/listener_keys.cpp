@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/certificate_end.hpp"
 #include "jackdaw/net/log.hpp"
@@ -38,9 +39,8 @@ std::string name_of(const keys_in_use& keys) {
 
 // Not with fmt/chrono.h, which Clang 22 cannot compile in Debian 13's version.
 std::string day_of(timestamp_ms at) {
-  using namespace std::chrono;
-  const year_month_day date(floor<days>(sys_time<milliseconds>(milliseconds(at.value))));
-  return fmt::format("{:04}-{:02}-{:02}", int{date.year()}, unsigned{date.month()}, unsigned{date.day()});
+  const auto time = admin::format_time(at.value);
+  return time.substr(0, time.find('T'));
 }
 
 result<std::shared_ptr<net::tls_context>> make(const keys_in_use& keys) {

@@ -36,7 +36,7 @@ def for_clang(words):
         elif word == '-include':
             skip = True
         elif word not in GCC_ONLY and not word.startswith(('--param=', '-Xclang=')):
-            kept.append(word)
+            kept.append(word.replace('-mappings=suppressed', f'-mappings={BUILD}/suppressed'))   # relative to the build
     return kept
 
 
