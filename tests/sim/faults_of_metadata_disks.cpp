@@ -9,7 +9,7 @@
 
 #include "entry/shard_state.hpp"
 #include "fault.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {

@@ -8,8 +8,8 @@
 #include "entry/shard_state.hpp"
 #include "files_of_logs.hpp"
 #include "jackdaw/base/crc32c.hpp"
+#include "member/cluster_member.hpp"
 #include "numbered_records.hpp"
-#include "quorum/cluster_member.hpp"
 #include "store_audit.hpp"
 #include "world.hpp"
 

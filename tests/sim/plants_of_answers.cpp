@@ -7,9 +7,9 @@
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "jackdaw/protocol/messages/offset_fetch.hpp"
+#include "member/cluster_member.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
-#include "quorum/cluster_member.hpp"
 #include "sim_node.hpp"
 
 namespace jackdaw::sim {

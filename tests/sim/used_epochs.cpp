@@ -1,7 +1,7 @@
 #include "used_epochs.hpp"
 
+#include "coordinator/active_coordinator.hpp"
 #include "entry/shard_state.hpp"
-#include "quorum/active_coordinator.hpp"
 
 namespace jackdaw::sim {
 namespace {

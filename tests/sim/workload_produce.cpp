@@ -12,9 +12,9 @@
 #include "final_look.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
+#include "member/cluster_member.hpp"
 #include "numbered_records.hpp"
 #include "overtaken_batches.hpp"
-#include "quorum/cluster_member.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "entry/shard_state.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "registry_client.hpp"
 #include "workload.hpp"
 

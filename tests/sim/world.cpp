@@ -7,7 +7,7 @@
 #include "entry/shard_state.hpp"
 #include "final_look.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "sim_store.hpp"
 #include "store_audit.hpp"
 

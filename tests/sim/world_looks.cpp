@@ -5,7 +5,7 @@
 
 #include "entry/shard_state.hpp"
 #include "final_look.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "store_audit.hpp"
 #include "world.hpp"
 

@@ -40,7 +40,8 @@ foreach(module base metrics protocol events log raft replica schema metadata lin
 endforeach()
 
 foreach(library base metrics protocol events log raft replica schema metadata tier migration registry controller coordinator security broker_context broker_partitions
-    broker_clients broker_events broker_quorum broker_tiering broker_entry broker_handlers broker_metrics broker_node disk net net_client http
+    broker_clients broker_events broker_quorum broker_state broker_liveness broker_controller broker_coordinator broker_member
+    broker_tiering broker_entry broker_handlers broker_metrics broker_node disk net net_client http
     object_store admin console app cli)
   get_target_property(kind jackdaw_${library} TYPE)
   if(kind STREQUAL "STATIC_LIBRARY")

@@ -5,7 +5,7 @@ import re
 # Files that run at the coordinator. A handler's file counts if the coordinator answers its API.
 AT_THE_COORDINATOR = re.compile(r"""
     src/coordinator/ | include/jackdaw/coordinator/ |
-    src/broker/quorum/active_coordinator |
+    src/broker/coordinator/active_coordinator |
     src/broker/handlers/(consumer_groups|group_admin|group_commits|group_membership|init_producer_id|offset_fetch|
                          share_members|share_offsets|share_state|streams_describe|streams_groups|transaction_admin|
                          transactions)\.""", re.VERBOSE)

@@ -10,9 +10,16 @@ struct source_row {
 
 // The first row whose part a path contains counts, so single files stand before their folder.
 constexpr source_row sources[] = {
-    {"/quorum/active_coordinator", log_component::groups},
-    {"/quorum/broker_", log_component::nodes},  // which brokers are there, and which ask to serve
+    {"/coordinator/active_coordinator", log_component::groups},
+    {"/controller/broker_", log_component::nodes},
+    {"/member/broker_", log_component::nodes},
+    {"/quorum/broker_", log_component::nodes},
     {"/quorum/", log_component::quorum},
+    {"/broker/state/", log_component::quorum},
+    {"/broker/liveness/", log_component::quorum},
+    {"/broker/controller/", log_component::quorum},
+    {"/broker/coordinator/", log_component::quorum},
+    {"/broker/member/", log_component::quorum},
     {"/partitions/log_cleaner", log_component::compaction},
     {"/partitions/follower_", log_component::replication},
     {"/partitions/partition_roles", log_component::replication},

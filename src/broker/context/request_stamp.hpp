@@ -1,5 +1,5 @@
 // What a broker records about a request that it forwards, so that the active controller can tell whether the client has
-// moved on since (quorum/request_fence.hpp).
+// moved on since (controller/request_fence.hpp).
 #pragma once
 
 #include <chrono>

@@ -52,7 +52,7 @@ class shard_monitor {
   }
   now_t last_serving() const noexcept { return {serving_steady_.load(), timestamp_ms{serving_wall_ms_.load()}}; }
 
-  // Since when this broker is fenced although its image does not show it (quorum/self_fencing.hpp).
+  // Since when this broker is fenced although its image does not show it (liveness/self_fencing.hpp).
   void set_self_fenced_since(std::optional<time_point> since) noexcept {
     self_fenced_since_.store(since.value_or(time_point::max()));
   }

@@ -52,7 +52,7 @@ struct api_entry {
   // The right for what Jackdaw adds to the answer in `addition_tag`; nothing: it adds nothing.
   std::optional<access> addition = {};
 
-  // Whether a late request could undo a later one (quorum/request_fence.hpp).
+  // Whether a late request could undo a later one (controller/request_fence.hpp).
   constexpr bool is_fenced() const noexcept {
     return !is_repeatable || key == protocol::api_key::share_group_heartbeat;
   }

@@ -1,8 +1,8 @@
 #include "broker_calls.hpp"
 
 #include "api_entry.hpp"
+#include "member/cluster_member.hpp"
 #include "own_requests.hpp"
-#include "quorum/cluster_member.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {

@@ -26,7 +26,7 @@ std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const pr
 // (docs/development/formats/forwarding.md).
 inline constexpr std::uint32_t only_newcomers_tag = 10000;
 
-// The request was not executed, because its client may have sent a later one (quorum/request_fence.hpp).
+// The request was not executed, because its client may have sent a later one (controller/request_fence.hpp).
 inline constexpr auto outdated_request_error = protocol::error_code::request_timed_out;
 
 struct enveloped_answer {

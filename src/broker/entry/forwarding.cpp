@@ -16,7 +16,7 @@
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/leave_group.hpp"
 #include "jackdaw/protocol/registry_inquiry.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {

@@ -1,5 +1,5 @@
-// The broker's part in fencing outdated requests (quorum/request_fence.hpp): it stamps each request, and rechecks those
-// that the active controller rejects.
+// The broker's part in fencing outdated requests (controller/request_fence.hpp): it stamps each request, and rechecks
+// those that the active controller rejects.
 #include <algorithm>
 #include <chrono>
 #include <utility>

@@ -1,6 +1,6 @@
 // Requests of clients that came while this node didn't know what the cluster holds: before it was ready for the first
 // time, when an answer without brokers or topics would make some clients give up for good, and after the process stood
-// still (quorum/pause_recovery.hpp).
+// still (liveness/pause_recovery.hpp).
 #pragma once
 
 #include <memory>

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "request_checks.hpp"
 #include "shard_state.hpp"
 

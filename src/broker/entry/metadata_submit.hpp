@@ -1,10 +1,10 @@
 // From any shard to the controller: decide on the newest state, replicate, and come back when every shard here knows.
 #pragma once
 
+#include "controller/decide_function.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/events/event.hpp"
-#include "quorum/decide_function.hpp"
 
 namespace jackdaw::broker {
 

@@ -5,7 +5,7 @@
 #include "forwarding.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "quorum/peer_calls.hpp"
 #include "shard_calls.hpp"
 

@@ -11,6 +11,7 @@
 #include "clients/client_quotas.hpp"
 #include "clients/connection.hpp"
 #include "clients/request_times.hpp"
+#include "controller/request_fence.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/ids.hpp"
@@ -20,7 +21,6 @@
 #include "jackdaw/protocol/error_fields.hpp"
 #include "jackdaw/protocol/headers.hpp"
 #include "jackdaw/protocol/wire.hpp"
-#include "quorum/request_fence.hpp"
 #include "rights.hpp"
 
 namespace jackdaw::broker {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "api_entry.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {

@@ -1,5 +1,5 @@
 // The two checks of a request on the active controller: it must not be outdated when it is executed
-// (quorum/request_fence.hpp), and its response needs confirmed leadership (quorum/leadership_checks.hpp).
+// (controller/request_fence.hpp), and its response needs confirmed leadership (controller/leadership_checks.hpp).
 #pragma once
 
 #include <cstdint>

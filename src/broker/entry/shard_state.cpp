@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "coordinator/active_coordinator.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

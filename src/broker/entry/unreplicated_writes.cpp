@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "forwarding.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {

@@ -1,5 +1,5 @@
 // Admits acks=0 and acks=1 writes to replicated topics. Replacing a leader that still accepts such writes would lose
-// them, so a topic's first write waits until the topic is excluded from fast failover (quorum/fast_failover.hpp).
+// them, so a topic's first write waits until the topic is excluded from fast failover (liveness/fast_failover.hpp).
 //
 //   unknown --first write--> pending --the exclusion is committed--> admitted --no writes for minutes--> unknown
 #pragma once

@@ -1,9 +1,9 @@
 #include "activity.hpp"
 
 #include "api_table.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
-#include "quorum/active_coordinator.hpp"
 #include "tiering/upload_status.hpp"
 
 namespace jackdaw::broker {

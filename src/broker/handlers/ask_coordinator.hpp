@@ -9,7 +9,7 @@
 #include "entry/request_checks.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "entry/shard_calls.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -13,7 +13,7 @@
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/decision.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

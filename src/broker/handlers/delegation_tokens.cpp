@@ -14,7 +14,7 @@
 #include "jackdaw/protocol/messages/expire_delegation_token.hpp"
 #include "jackdaw/protocol/messages/renew_delegation_token.hpp"
 #include "jackdaw/security/token.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

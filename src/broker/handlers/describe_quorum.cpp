@@ -8,7 +8,7 @@
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/stale_metadata.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

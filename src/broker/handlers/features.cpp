@@ -5,7 +5,7 @@
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/protocol/messages/unregister_broker.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

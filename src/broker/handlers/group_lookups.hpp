@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "quorum/active_coordinator.hpp"
+#include "coordinator/active_coordinator.hpp"
 
 namespace jackdaw::broker {
 

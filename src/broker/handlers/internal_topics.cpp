@@ -11,8 +11,8 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/registry/topic_view.hpp"
+#include "member/cluster_member.hpp"
 #include "partitions/topic_settings.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

@@ -4,10 +4,10 @@
 #include <cstddef>
 #include <vector>
 
+#include "coordinator/active_coordinator.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
-#include "quorum/active_coordinator.hpp"
 
 namespace jackdaw::broker {
 

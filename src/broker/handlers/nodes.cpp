@@ -4,7 +4,7 @@
 #include "entry/isr_changes.hpp"
 #include "handlers.hpp"
 #include "jackdaw/controller/partitions.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

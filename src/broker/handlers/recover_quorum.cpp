@@ -6,8 +6,8 @@
 #include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
-#include "quorum/cluster_member.hpp"
-#include "quorum/quorum_recovery.hpp"
+#include "member/cluster_member.hpp"
+#include "member/quorum_recovery.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -14,8 +14,8 @@
 #include "jackdaw/protocol/messages/get_replica_log_info.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
+#include "member/cluster_member.hpp"
 #include "partition_answers.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

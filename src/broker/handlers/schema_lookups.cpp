@@ -8,8 +8,8 @@
 #include "handler_waits.hpp"
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
+#include "member/cluster_member.hpp"
 #include "partitions/topic_settings.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -10,7 +10,7 @@
 #include "jackdaw/protocol/registry_inquiry.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
 #include "jackdaw/security/access.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

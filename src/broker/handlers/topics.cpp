@@ -7,8 +7,8 @@
 #include "handler_waits.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "member/cluster_member.hpp"
 #include "partitions/topic_settings.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

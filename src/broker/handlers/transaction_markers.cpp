@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "coordinator/active_coordinator.hpp"
 #include "entry/broker_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -13,11 +14,10 @@
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "marker_tag.hpp"
 #include "marker_timestamps.hpp"
+#include "member/cluster_member.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
 #include "partitions/marker_ranges.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

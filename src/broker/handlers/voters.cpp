@@ -10,7 +10,7 @@
 #include "jackdaw/protocol/messages/remove_raft_voter.hpp"
 #include "jackdaw/protocol/messages/unregister_controller.hpp"
 #include "jackdaw/protocol/messages/update_raft_voter.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

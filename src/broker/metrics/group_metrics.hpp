@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "chosen_samples.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "jackdaw/coordinator/group_table.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/metrics/consumer_rates.hpp"
 #include "partition_lag.hpp"
-#include "quorum/active_coordinator.hpp"
 
 namespace jackdaw::broker {
 

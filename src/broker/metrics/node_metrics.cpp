@@ -7,9 +7,9 @@
 
 #include "entry/shard_calls.hpp"
 #include "group_metrics.hpp"
+#include "member/cluster_member.hpp"
 #include "metrics_walk.hpp"
 #include "pushed_metrics.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

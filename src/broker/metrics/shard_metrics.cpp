@@ -4,10 +4,10 @@
 #include <string>
 
 #include "context/node_pools.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "jackdaw/protocol/apis.hpp"
 #include "jackdaw/security/acl_words.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

@@ -5,6 +5,7 @@
 
 #include "cleaner_turns.hpp"
 #include "context/waits.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
 #include "disk_eviction.hpp"
 #include "entry/peer_messages.hpp"
@@ -15,9 +16,8 @@
 #include "handlers/replica_logs.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/time.hpp"
+#include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
 #include "remote_snapshots.hpp"
 #include "stall_watch.hpp"
 #include "statistics/history.hpp"

@@ -5,8 +5,8 @@
 #include "handlers/fetch_operation.hpp"
 #include "handlers/share_groups.hpp"
 #include "housekeeping.hpp"
+#include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "entry/shard_calls.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -15,7 +15,7 @@ duration time_between(now_t before, now_t now) {
   return std::max(now.steady - before.steady, duration_of_ms(now.wall.value - before.wall.value));
 }
 
-// The cluster can't have taken this broker's host for gone sooner (quorum/peer_silence.hpp). A quiet node's shard 0
+// The cluster can't have taken this broker's host for gone sooner (liveness/peer_silence.hpp). A quiet node's shard 0
 // hears from the others several times as often.
 constexpr duration harmless_pause = std::chrono::milliseconds(450);
 

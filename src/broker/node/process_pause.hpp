@@ -1,5 +1,5 @@
 // Notices that the process stood still (SIGSTOP, a paused container, a suspended machine), and has clients wait until
-// this node knows what the cluster decided meanwhile (quorum/pause_recovery.hpp).
+// this node knows what the cluster decided meanwhile (liveness/pause_recovery.hpp).
 #pragma once
 
 #include "entry/shard_state.hpp"

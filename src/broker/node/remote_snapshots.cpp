@@ -9,8 +9,8 @@
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/restore/snapshots.hpp"
+#include "member/cluster_member.hpp"
 #include "partitions/tiering_activity.hpp"
-#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {

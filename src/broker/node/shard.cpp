@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "coordinator/active_coordinator.hpp"
 #include "entry/admission.hpp"
 #include "entry/dispatch.hpp"
 #include "entry/forwarding.hpp"
@@ -23,10 +24,9 @@
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/broker/import_mode.hpp"
 #include "links/cluster_links.hpp"
+#include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
 #include "process_pause.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
 #include "request_hold.hpp"
 #include "tiering/tiering.hpp"
 

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include "context/node_pools.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
 #include "entry/forwarding.hpp"
@@ -20,10 +21,9 @@
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "links/cluster_links.hpp"
+#include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
-#include "quorum/active_coordinator.hpp"
-#include "quorum/cluster_member.hpp"
 #include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {

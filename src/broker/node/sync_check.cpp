@@ -2,7 +2,7 @@
 
 #include "entry/shard_state.hpp"
 #include "jackdaw/controller/catch_up.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

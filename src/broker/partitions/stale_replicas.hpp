@@ -1,4 +1,4 @@
-// Which partitions a broker must not serve while its metadata is stale (quorum/self_fencing.hpp).
+// Which partitions a broker must not serve while its metadata is stale (liveness/self_fencing.hpp).
 #pragma once
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 
 #include "entry/shard_calls.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "usage.hpp"
 
 namespace jackdaw::broker {

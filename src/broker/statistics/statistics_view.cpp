@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 

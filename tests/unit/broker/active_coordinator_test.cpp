@@ -1,5 +1,5 @@
 // The coordinator comes and goes with leadership, over a log that the test holds.
-#include "quorum/active_coordinator.hpp"
+#include "coordinator/active_coordinator.hpp"
 
 #include <deque>
 
@@ -11,7 +11,7 @@
 #include "jackdaw/protocol/messages/describe_groups.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
 #include "jackdaw/protocol/messages/offset_delete.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::testing {
 namespace {

@@ -1,5 +1,5 @@
 // What time it is for what expires, when nodes' clocks differ.
-#include "quorum/cluster_clock.hpp"
+#include "state/cluster_clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The committed state on its way to the shards.
-#include "quorum/cluster_state.hpp"
+#include "state/cluster_state.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // A proposal above the limit for an entry is rejected, and the quorum continues.
 #include "quorum/entry_limit.hpp"
 
-#include "quorum/active_coordinator.hpp"
+#include "coordinator/active_coordinator.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {

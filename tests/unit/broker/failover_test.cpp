@@ -4,7 +4,7 @@
 #include "entry/shard_state.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/topics.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "test_cluster.hpp"
 
 namespace jackdaw::testing {

@@ -1,5 +1,5 @@
 // Network partitions shorter than the broker session timeout must not lose acks=0 or acks=1 records.
-#include "quorum/failover_exclusions.hpp"
+#include "liveness/failover_exclusions.hpp"
 #include "quorum/retry_backoff.hpp"
 #include "replication_fixture.hpp"
 

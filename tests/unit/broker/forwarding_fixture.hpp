@@ -11,7 +11,7 @@
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "jackdaw/protocol/messages/offset_fetch.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::testing {
 

@@ -1,5 +1,5 @@
 // When commits wait a moment for others, and when they don't.
-#include "quorum/group_commit_delay.hpp"
+#include "coordinator/group_commit_delay.hpp"
 
 #include <gtest/gtest.h>
 

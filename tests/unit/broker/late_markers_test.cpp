@@ -5,9 +5,9 @@
 #include "handlers/marker_queue.hpp"
 #include "handlers/marker_tag.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
+#include "member/cluster_member.hpp"
 #include "partitions/marker_batch.hpp"
 #include "partitions/verification_queue.hpp"
-#include "quorum/cluster_member.hpp"
 #include "transaction_fixture.hpp"
 
 namespace jackdaw::testing {

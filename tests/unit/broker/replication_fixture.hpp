@@ -15,7 +15,7 @@
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::testing {
 

@@ -1,5 +1,5 @@
 // The rules by which the active controller rejects outdated requests.
-#include "quorum/request_fence.hpp"
+#include "controller/request_fence.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 // only.
 #include "broker_fixture.hpp"
 #include "entry/shard_state.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "registry_calls.hpp"
 
 namespace jackdaw::testing {

@@ -7,7 +7,7 @@
 #include "entry/metadata_submit.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/controller/configs.hpp"
-#include "quorum/cluster_member.hpp"
+#include "member/cluster_member.hpp"
 #include "test_cluster.hpp"
 
 namespace jackdaw::testing {

@@ -1,7 +1,7 @@
 // What a producer is told while the markers of its last transaction aren't written: to come again.
+#include "coordinator/active_coordinator.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/protocol/messages/txn_offset_commit.hpp"
-#include "quorum/active_coordinator.hpp"
 #include "transaction_fixture.hpp"
 
 namespace jackdaw::testing {

@@ -1,5 +1,5 @@
 // Places of those who wait for the coordinator: each is answered once, and a place is used again.
-#include "quorum/waiting_answers.hpp"
+#include "coordinator/waiting_answers.hpp"
 
 #include <gtest/gtest.h>
 

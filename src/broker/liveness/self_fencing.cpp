@@ -4,8 +4,8 @@
 
 #include <chrono>
 
-#include "broker_requests.hpp"
-#include "peer_calls.hpp"
+#include "quorum/broker_requests.hpp"
+#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -25,7 +25,7 @@
 #include "context/shard_context.hpp"
 #include "context/waits.hpp"
 #include "host_probes.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

@@ -1,7 +1,7 @@
 #include "event_outbox.hpp"
 
-#include "entry_limit.hpp"
 #include "jackdaw/events/codec.hpp"
+#include "quorum/entry_limit.hpp"
 
 namespace jackdaw::broker {
 namespace {

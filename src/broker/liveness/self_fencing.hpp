@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "context/shard_context.hpp"
-#include "quorum.hpp"
-#include "retry_backoff.hpp"
+#include "quorum/quorum.hpp"
+#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 

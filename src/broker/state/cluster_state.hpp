@@ -13,7 +13,7 @@
 #include "jackdaw/coordinator/views/changed_names.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/raft/types.hpp"
-#include "state_parts.hpp"
+#include "quorum/state_parts.hpp"
 
 namespace jackdaw::broker {
 

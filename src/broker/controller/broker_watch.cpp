@@ -10,7 +10,7 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
-#include "unreachable_timeout.hpp"
+#include "liveness/unreachable_timeout.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "event_outbox.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
-#include "peer_calls.hpp"
+#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "retry_backoff.hpp"
+#include "quorum/retry_backoff.hpp"
 #include "unreachable_timeout.hpp"
 
 namespace jackdaw::broker {

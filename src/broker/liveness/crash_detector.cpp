@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -9,7 +9,7 @@
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/raft/log_retention.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "jackdaw/events/event.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

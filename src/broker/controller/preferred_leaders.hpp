@@ -3,9 +3,9 @@
 #pragma once
 
 #include "active_controller.hpp"
-#include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/controller/catch_up.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 

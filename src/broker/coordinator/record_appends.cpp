@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "entry_limit.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "quorum/entry_limit.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
 #include "jackdaw/security/session.hpp"
-#include "peer_calls.hpp"
+#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "active_coordinator.hpp"
-#include "event_outbox.hpp"
-#include "quorum.hpp"
+#include "controller/event_outbox.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
-#include "quorum.hpp"
-#include "retry_backoff.hpp"
+#include "quorum/quorum.hpp"
+#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 

@@ -6,9 +6,9 @@
 #include <source_location>
 #include <string>
 
-#include "cluster_clock.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "state/cluster_clock.hpp"
 
 namespace jackdaw::broker {
 

@@ -12,11 +12,11 @@
 
 #include <optional>
 
-#include "broker_requests.hpp"
 #include "context/waits.hpp"
-#include "fast_failover.hpp"
 #include "jackdaw/base/say_once.hpp"
-#include "retry_backoff.hpp"
+#include "liveness/fast_failover.hpp"
+#include "quorum/broker_requests.hpp"
+#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 

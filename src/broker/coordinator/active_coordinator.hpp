@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "cluster_state.hpp"
 #include "coordinator_host.hpp"
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/timer_queue.hpp"
@@ -19,6 +18,7 @@
 #include "jackdaw/coordinator/group_coordinator.hpp"
 #include "proposer.hpp"
 #include "session_reporter.hpp"
+#include "state/cluster_state.hpp"
 #include "waiting_answers.hpp"
 
 namespace jackdaw::broker {

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "broker_requests.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "quorum/broker_requests.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
 #include "proposer.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 

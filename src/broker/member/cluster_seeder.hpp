@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "cluster_state.hpp"
 #include "context/waits.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
-#include "event_outbox.hpp"
+#include "controller/event_outbox.hpp"
+#include "controller/leadership_checks.hpp"
 #include "group_commit_delay.hpp"
 #include "jackdaw/metadata/records.hpp"
-#include "leadership_checks.hpp"
 #include "proposer.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
 

@@ -17,14 +17,14 @@
 #include <vector>
 
 #include "active_controller.hpp"
-#include "broker_requests.hpp"
-#include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/stale_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
 #include "preferred_leaders.hpp"
-#include "quorum.hpp"
+#include "quorum/broker_requests.hpp"
+#include "quorum/quorum.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 

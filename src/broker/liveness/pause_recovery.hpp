@@ -14,8 +14,8 @@
 
 #include "context/shard_context.hpp"
 #include "jackdaw/base/result.hpp"
-#include "quorum.hpp"
-#include "retry_backoff.hpp"
+#include "quorum/quorum.hpp"
+#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 

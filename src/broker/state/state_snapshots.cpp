@@ -8,7 +8,7 @@
 #include "context/waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
-#include "raft_snapshot.hpp"
+#include "quorum/raft_snapshot.hpp"
 
 namespace jackdaw::broker {
 

@@ -12,12 +12,12 @@
 #include <deque>
 #include <memory>
 
-#include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "decide_function.hpp"
 #include "event_outbox.hpp"
 #include "events/derive.hpp"
-#include "quorum.hpp"
+#include "quorum/quorum.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 
