@@ -38,12 +38,6 @@ broker_epoch decode_marker(std::string_view text) {
   return broker_epoch{parse_number(rest.substr(0, end)).value_or(-1)};
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\r' || text.back() == '\t')) text.remove_suffix(1);
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  return text;
-}
-
 // A directory above the data directory may be unreadable for the broker, or on a file system that syncs no directories.
 // New names in it then depend on the data directory's own sync: journals keep a new directory and its name together.
 result<void> sync_ancestor(disk& d, const std::string& path) {
@@ -86,36 +80,6 @@ std::optional<topic_partition> parse_future_directory_name(std::string_view name
   if (!is_future_directory_name(name) || name.size() <= tail || name[name.size() - tail] != '.') return std::nullopt;
   if (name.size() == directory_name_max) return std::nullopt;  // it may have been cut
   return parse_directory_name(name.substr(0, name.size() - tail));
-}
-
-std::string meta_properties::encode() const {
-  auto text = "version=1\nnode.id=" + std::to_string(node.value()) + "\ncluster.id=" + cluster_id +
-              "\ndirectory.id=" + to_string(directory_id) + '\n';
-  if (!metadata_directory.is_zero()) text += "jackdaw.metadata.directory.id=" + to_string(metadata_directory) + '\n';
-  return text;
-}
-
-result<meta_properties> meta_properties::decode(std::string_view text) {
-  meta_properties out;
-  bool has_version = false;
-  for (text_lines lines(text); !lines.at_end();) {
-    const std::string_view line = trimmed(lines.next());
-    const auto equals = line.find('=');
-    if (line.starts_with('#') || equals == std::string_view::npos) continue;
-    const std::string_view key = trimmed(line.substr(0, equals));
-    const std::string_view value = trimmed(line.substr(equals + 1));
-    if (key == "version") has_version = value == "0" || value == "1";
-    if (key == "cluster.id") out.cluster_id = std::string(value);
-    if (key == "node.id" || key == "broker.id") {
-      out.node = broker_id{static_cast<std::int32_t>(parse_number(value).value_or(-1))};
-    }
-    if (key == "directory.id") out.directory_id = parse_uuid(value).value_or(uuid{});
-    if (key == "jackdaw.metadata.directory.id") out.metadata_directory = parse_uuid(value).value_or(uuid{});
-  }
-  if (!has_version || out.cluster_id.empty() || out.node.value() < 0) {
-    return fail(errc::corrupt, "meta.properties lacks a known version, cluster.id or node.id");
-  }
-  return out;
 }
 
 result<std::unique_ptr<log_directory>> log_directory::open(disk& d, std::string path, meta_properties expected,

@@ -1,0 +1,46 @@
+// The meta.properties file of a data directory.
+#include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/log/text_lines.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+std::string_view trimmed(std::string_view text) {
+  while (!text.empty() && (text.back() == ' ' || text.back() == '\r' || text.back() == '\t')) text.remove_suffix(1);
+  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
+  return text;
+}
+
+}  // namespace
+
+std::string meta_properties::encode() const {
+  auto text = "version=1\nnode.id=" + std::to_string(node.value()) + "\ncluster.id=" + cluster_id +
+              "\ndirectory.id=" + to_string(directory_id) + '\n';
+  if (!metadata_directory.is_zero()) text += "jackdaw.metadata.directory.id=" + to_string(metadata_directory) + '\n';
+  return text;
+}
+
+result<meta_properties> meta_properties::decode(std::string_view text) {
+  meta_properties out;
+  bool has_version = false;
+  for (text_lines lines(text); !lines.at_end();) {
+    const std::string_view line = trimmed(lines.next());
+    const auto equals = line.find('=');
+    if (line.starts_with('#') || equals == std::string_view::npos) continue;
+    const std::string_view key = trimmed(line.substr(0, equals));
+    const std::string_view value = trimmed(line.substr(equals + 1));
+    if (key == "version") has_version = value == "0" || value == "1";
+    if (key == "cluster.id") out.cluster_id = std::string(value);
+    if (key == "node.id" || key == "broker.id") {
+      out.node = broker_id{static_cast<std::int32_t>(parse_number(value).value_or(-1))};
+    }
+    if (key == "directory.id") out.directory_id = parse_uuid(value).value_or(uuid{});
+    if (key == "jackdaw.metadata.directory.id") out.metadata_directory = parse_uuid(value).value_or(uuid{});
+  }
+  if (!has_version || out.cluster_id.empty() || out.node.value() < 0) {
+    return fail(errc::corrupt, "meta.properties lacks a known version, cluster.id or node.id");
+  }
+  return out;
+}
+
+}  // namespace jackdaw::log
