@@ -6,7 +6,6 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
-#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 
 namespace jackdaw::controller {
@@ -16,7 +15,7 @@ using protocol::error_code;
 
 constexpr feature_range supported[] = {{eligible_replicas_feature, 0, eligible_replicas_level},
                                        {groups_feature, 0, groups_level},
-                                       {metadata::format_feature, 0, metadata::cluster_links_level},
+                                       {metadata::format_feature, 0, metadata::format_level_max},
                                        {voters_feature, 0, voters_level},
                                        {metadata_version_feature, 7, metadata_version_level},
                                        {share_groups_feature, 0, dead_letters_level},
@@ -180,8 +179,13 @@ decision<updated_features> update_features(const metadata::image& image,
   return out;
 }
 
+bool may_enable_compact_offsets(const metadata::image& image) {
+  return !metadata::has_compact_offsets(image) && image.automatic_format_level() >= metadata::compact_offsets_level &&
+         !broker_without(image, metadata::format_feature, metadata::compact_offsets_level);
+}
+
 std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config) {
-  std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id), metadata::cluster_links_level}};
+  std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id), metadata::format_level_max}};
   for (const auto& f : supported) {
     if (f.name == metadata::format_feature) continue;  // raised when it is first needed
     const auto level = f.name == metadata_version_feature ? stored_metadata_version_level : f.max;

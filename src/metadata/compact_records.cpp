@@ -9,6 +9,15 @@ bool has_compact_partitions(const image& cluster) {
   return level != cluster.features().end() && level->second >= compact_partitions_level;
 }
 
+bool has_compact_offsets(const image& cluster) {
+  const auto level = cluster.features().find(format_feature);
+  return level != cluster.features().end() && level->second >= compact_offsets_level;
+}
+
+offset_encoding offset_encoding_of(const image& cluster) {
+  return has_compact_offsets(cluster) ? offset_encoding::packed : offset_encoding::plain;
+}
+
 void partitions_writer::add(const uuid& topic_id, partition_id p, const partition_state& state) {
   auto& [states, topics] = record_;
   const auto [index, is_new] = index_by_hash_.try_emplace(hash_state(state));

@@ -10,6 +10,7 @@
 #include "jackdaw/metadata/group_changes.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "metadata.pb.h"
+#include "packed_offsets.hpp"
 #include "wire_checks.hpp"
 #include "wire_conversion.hpp"
 
@@ -18,33 +19,23 @@ namespace {
 
 constexpr std::uint8_t events_tag = 2 << 3 | 2;  // field 2 of Payload, length-delimited
 
-void add(wire::Payload& payload, std::span<const record> records) {
-  for (const record& r : records) record_to_wire(r, *payload.add_records());
-}
+}  // namespace
 
-template <class Fill>
-std::vector<std::byte> encode_payload(const Fill& fill) {
+std::vector<std::byte> encode(std::span<const record> records) { return encode(records, offset_encoding::plain); }
+
+std::vector<std::byte> encode(std::span<const record> records, offset_encoding offsets) {
   google::protobuf::Arena arena;
   auto* payload = google::protobuf::Arena::CreateMessage<wire::Payload>(&arena);
-  fill(*payload);
+  for (const record& r : records) {
+    auto& message = *payload->add_records();
+    if (offsets == offset_encoding::plain || !pack_offsets(r, message)) record_to_wire(r, message);
+  }
   std::vector<std::byte> out(payload->ByteSizeLong());
   JD_ASSERT(out.size() <= static_cast<std::size_t>(std::numeric_limits<int>::max()), out.size());
   auto* const start = reinterpret_cast<std::uint8_t*>(out.data());
   const std::uint8_t* end = payload->SerializeWithCachedSizesToArray(start);
   JD_ASSERT(end == start + out.size(), end - start, out.size());
   return out;
-}
-
-}  // namespace
-
-std::vector<std::byte> encode(std::span<const record> records) {
-  return encode_payload([&](wire::Payload& payload) { add(payload, records); });
-}
-
-std::vector<std::byte> encode_batches(std::span<const record_batch> batches) {
-  return encode_payload([&](wire::Payload& payload) {
-    for (const auto& b : batches) add(payload, *b);
-  });
 }
 
 void attach_events(std::vector<std::byte>& payload, bytes_view events) {
@@ -78,7 +69,13 @@ result<std::vector<record>> decode(bytes_view bytes) {
   out.reserve(static_cast<std::size_t>(payload->records_size()));
   for (const wire::Record& r : payload->records()) {
     if (auto checked = check_record(r); !checked) return checked.error();
-    record_from_wire(r, out.emplace_back());
+    if (!r.has_packed_offsets()) {
+      record_from_wire(r, out.emplace_back());
+      continue;
+    }
+    auto unpacked = unpack_offsets(r.packed_offsets());
+    if (!unpacked) return unpacked.error();
+    out.push_back(std::move(*unpacked));
   }
   return out;
 }

@@ -146,6 +146,7 @@ result<void> check_record(const wire::Record& message) {
   }
   switch (message.kind_case()) {
     case wire::Record::KIND_NOT_SET:
+      if (message.has_packed_offsets()) return {};
       return fail(errc::unsupported, "this version does not support the metadata record type");
     case wire::Record::kConfigChanged: return check(message.config_changed());
     case wire::Record::kBrokerRegistered: return check(message.broker_registered());

@@ -40,6 +40,11 @@ void raft_node::on(const message& m, const append_request& request) {
     send(m.from, append_response{false, {}, request.previous.index, hint});
     return;
   }
+  if (request.copy == copy_request::become_partial && config_.accepts_partial_copy && !incoming_ &&
+      !voters().contains(config_.self))
+    writes_.set_partial(hard_state_, true);
+  // The leader has yet to learn that this copy is full again.
+  if (request.copy == copy_request::partial && !is_partial()) return acknowledge();
   if (!accept_entries(request)) return;
   set_commit(std::max(commit_, std::min(request.commit, follow_.matched)));
   // New entries are acknowledged when they are durable; a heartbeat is answered at once.

@@ -25,6 +25,7 @@ log_position raft_node::append_own(entry_kind kind, payload_ptr payload, const v
   JD_ASSERT(is_leader() && payload != nullptr, name_of(role_));
   const entry e{log_.last_index() + 1, hard_state_.term, kind, std::move(payload)};
   append(e, voters);
+  if (!lead_.followers.empty()) lead_.copies.on_appended(e, config_);
   sends_due_ = true;
   return e.position();
 }
@@ -32,10 +33,11 @@ log_position raft_node::append_own(entry_kind kind, payload_ptr payload, const v
 void raft_node::send_appends() {
   const bool wants_echoes = std::exchange(lead_.wants_echoes, false);
   for (auto& [id, p] : lead_.followers) {
+    if (p.awaits_upgrade()) continue;
     if (p.state == progress::mode::probe && !p.probe_sent) {
       if (send_entries(id, p, probe_bytes_max)) p.probe_sent = true;
     }
-    if (p.state != progress::mode::replicate) continue;
+    if (p.state != progress::mode::replicate || !lead_.copies.has_news_for(p)) continue;
     while (p.state == progress::mode::replicate && p.next <= log_.last_index() &&
            p.in_flight.size() < config_.appends_in_flight_max) {
       if (!send_entries(id, p, config_.append_bytes_max)) break;
@@ -72,6 +74,7 @@ bool raft_node::send_entries(broker_id to, progress& p, std::size_t bytes_max) {
     p.in_flight.push_back(p.next - 1);
   }
   p.commit_sent = commit_;
+  fit_to_copy(request, p, config_);
   send(to, std::move(request));
   return true;
 }
@@ -85,6 +88,7 @@ void raft_node::send_empty(broker_id to, progress& p) {
   p.commit_sent = commit_;
   append_request request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index()};
   if (p.state == progress::mode::probe) identify_probe(request, voters(), to);
+  fit_to_copy(request, p, config_);
   send(to, std::move(request));
 }
 
@@ -126,6 +130,10 @@ void raft_node::heartbeat() {
   std::erase_if(lead_.followers, [this](const auto& f) {
     return !f.second.voter && !voters().contains(f.first) && f.second.is_gone(now_, config_.election_timeout);
   });
+  const copy_planner::leader_state own{voters(), membership_.since() <= commit_, commit_, times_.leader_heard, now_};
+  // A node installs only a snapshot that is ahead of its log. The new entry makes sure that there can be one.
+  if (auto* p = lead_.copies.plan(lead_.followers, own, config_); p != nullptr && !lead_.transfer)
+    begin_upgrade(*p, append_own(entry_kind::data, make_payload(bytes_view{})).index, config_, now_);
   for (auto& [id, p] : lead_.followers) {
     switch (p.state) {
       case progress::mode::probe:
@@ -136,8 +144,10 @@ void raft_node::heartbeat() {
         sends_due_ = true;
         break;
       case progress::mode::replicate:
-        // The follower refuses it if earlier entries got lost, so that they are sent again.
-        send_empty(id, p);
+        // The follower refuses it if earlier entries got lost, so that they are sent again. Held entries do the same.
+        if (lead_.copies.has_news_for(p) || p.next > log_.last_index() || !p.in_flight.empty() || p.awaits_upgrade())
+          send_empty(id, p);
+        sends_due_ = sends_due_ || p.next <= log_.last_index();
         break;
       case progress::mode::snapshot:
         // Only says that the leader lives: the snapshot's position is accepted once it is installed.
@@ -147,6 +157,7 @@ void raft_node::heartbeat() {
         break;
     }
   }
+  lead_.copies.on_heartbeat(log_.last_index());
 }
 
 void raft_node::on(const message& m, const append_response& response) {
@@ -154,6 +165,7 @@ void raft_node::on(const message& m, const append_response& response) {
   if (!is_leader() || found == lead_.followers.end()) return;
   progress& p = found->second;
   p.heard = now_;
+  p.copy = response.copy;
   if (m.leader_time) p.echoed = std::max(p.echoed, *m.leader_time);
   if (response.accepted) {
     p.lacks_echo = !m.leader_time;

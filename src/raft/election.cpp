@@ -113,8 +113,8 @@ bool raft_node::may_be_needed() const noexcept {
 
 void raft_node::start_election(bool pre_vote, bool transfer) {
   JD_ASSERT((is_voter() || may_be_needed()) && !is_leader(), name_of(role_));
-  if (incoming_ && incoming_->complete) {
-    // The state machine is being replaced; there is nothing to lead yet.
+  if ((incoming_ && incoming_->complete) || hard_state_.is_partial) {
+    // The state machine is being replaced, or lacks records; there is nothing to lead yet.
     restart_election_timer();
     return;
   }

@@ -22,6 +22,10 @@ result<void> check_caught_up(const voter& v, const progress* p, raft_index last,
     return fail(errc::busy, name + " replicates the metadata log with directory ID " + to_string(p->directory) +
                                 ", not " + to_string(v.directory));
   }
+  if (is_partial(p->copy) || p->is_surplus)
+    return fail(errc::busy, name +
+                                " has a partial copy of the metadata log; add controller to its process.roles, "
+                                "restart it, and retry when it has caught up");
   const std::int64_t behind = last - p->match;
   if (behind <= config.voter_lag_max) return {};
   return fail(errc::busy, name + " is " + std::to_string(behind) + " entries behind; retry when it has caught up");

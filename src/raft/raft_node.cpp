@@ -12,6 +12,9 @@ namespace {
 
 leadership leadership_of(const raft_node& n) noexcept { return {n.role(), n.term(), n.leader()}; }
 
+// While a snapshot is being installed, the state machine gets no entries.
+bool is_installing(const std::optional<incoming_snapshot>& incoming) noexcept { return incoming && incoming->complete; }
+
 }  // namespace
 
 raft_node::raft_node(const raft_config& config, restored_state state, log_reader& reader, random_source random,
@@ -30,7 +33,8 @@ raft_node::raft_node(const raft_config& config, restored_state state, log_reader
             commit_.value(), log_.last_index().value());
   // Entries of a term may have reached the disk before the term itself, and before what else was to be remembered then.
   if (log_.last_term() > hard_state_.term)
-    hard_state_ = {log_.last_term(), broker_id{}, hard_state_.is_replaced || is_blank(), hard_state_.log};
+    hard_state_ = {log_.last_term(), broker_id{}, hard_state_.is_replaced || is_blank(), hard_state_.log,
+                   hard_state_.is_partial};
   if (!state.is_synced) {
     durable_ = commit_;
     writes_.vote_id = writes_.hard_state_id = ++writes_.last_id;
@@ -197,7 +201,7 @@ bool raft_node::has_ready() const {
   const bool has_left_nothing_open = is_leaving() && handed_out_ == log_.last_index();
   return writes_.hard_state_id > writes_.last_id || out_.reset_log || out_.truncate_from || !out_.append.empty() ||
          !out_.messages.empty() || !out_.snapshot_sends.empty() || !out_.snapshot_pieces.empty() || out_.drop_before ||
-         out_.stranger || sends_due_ || may_hand_out() || has_left_nothing_open ||
+         out_.stranger || sends_due_ || (handed_out_ < commit_ && !is_installing(incoming_)) || has_left_nothing_open ||
          leadership_of(*this) != told_leadership_;
 }
 
@@ -212,13 +216,8 @@ ready raft_node::take() {
   return std::exchange(out_, ready{});
 }
 
-// While a snapshot is being installed, the state machine gets no entries.
-bool raft_node::may_hand_out() const noexcept {
-  return handed_out_ < commit_ && !failed_ && !(incoming_ && incoming_->complete);
-}
-
 void raft_node::take_committed() {
-  if (!may_hand_out()) return;
+  if (handed_out_ >= commit_ || failed_ || is_installing(incoming_)) return;
   auto entries = log_.entries(handed_out_ + 1, commit_, config_.committed_bytes_max);
   if (!entries) {
     failed_ = true;
@@ -273,6 +272,7 @@ void raft_node::send(broker_id to, raft_term term, message_body body) {
   const bool is_about_log = std::holds_alternative<append_response>(body) ||
                             std::holds_alternative<observe_request>(body) ||
                             std::holds_alternative<observe_response>(body);
+  if (auto* response = std::get_if<append_response>(&body)) response->copy = copy_state_of(is_partial(), config_);
   message m{config_.self, to, term, std::move(body), config_.directory};
   if (is_leader()) m = with_history(std::move(m), *this);
   if (std::holds_alternative<append_request>(m.body)) m.leader_time = lead_.time = std::max(lead_.time, now_);
@@ -292,7 +292,8 @@ void raft_node::set_hard_state(const raft::hard_state& state) {
   const bool is_first_vote = hard_state_.voted_for == broker_id{} || hard_state_.voted_for == state.voted_for;
   JD_ASSERT(state.term > hard_state_.term || is_first_vote, state.term.value(), state.voted_for.value(),
             hard_state_.voted_for.value());
-  hard_state_ = {state.term, state.voted_for, hard_state_.is_replaced || state.is_replaced, hard_state_.log};
+  hard_state_ = {state.term, state.voted_for, hard_state_.is_replaced || state.is_replaced, hard_state_.log,
+                 hard_state_.is_partial};
   writes_.vote_id = writes_.hard_state_id = writes_.last_id + 1;
 }
 

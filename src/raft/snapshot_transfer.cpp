@@ -29,6 +29,7 @@ void raft_node::snapshot_taken(raft_index index, raft_index first_retainable, ti
   // Without the entries that follow its snapshot, a receiver would need the next snapshot immediately.
   for (auto& [id, p] : lead_.followers) {
     const bool is_gone = p.is_gone(now_, config_.election_timeout);
+    if (p.awaits_upgrade() && p.upgrade_from <= index) start_snapshot(id, p);
     if (p.state == progress::mode::snapshot) {
       if (is_gone) start_snapshot(id, p);
       if (should_restart(p, first_retainable) && p.snapshot.position != snapshot_.position)
@@ -49,6 +50,7 @@ void raft_node::snapshot_taken(raft_index index, raft_index first_retainable, ti
 
 void raft_node::start_snapshot(broker_id to, progress& p) {
   p.state = progress::mode::snapshot;
+  p.upgrade_from = {};
   p.snapshot = snapshot_;
   p.snapshot_byte = 0;
   p.snapshot_backoff = 1;
@@ -75,6 +77,7 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   // would otherwise wait for a retry, and appear to make no progress.
   if (response.installed && (is_current || response.position.index > p.received)) {
     p.snapshot_failures = 0;
+    p.copy = copy_state::unknown;
     p.received = std::max(p.received, response.position.index);
     p.become_probe(std::max(p.match, response.position.index) + 1);
     p.next = std::min(p.next, log_.last_index() + 1);
@@ -152,6 +155,7 @@ void raft_node::snapshot_installed(const snapshot_info& snapshot, time_point now
     out_.reset_log = snapshot.position;
     for (write_in_flight& w : writes_.in_flight) w.last = std::min(w.last, index);
     durable_ = index;
+    writes_.set_partial(hard_state_, false);
   }
   durable_ = std::max(durable_, index);
   JD_ASSERT(index <= log_.last_index() && durable_ <= log_.last_index(), index.value(), log_.last_index().value());

@@ -71,6 +71,7 @@ void put(wire::Message* to, const append_request& m) {
   request->set_commit(m.commit.value());
   if (!m.voter_directory.is_zero()) put(request->mutable_voter_directory(), m.voter_directory);
   request->set_last(m.last.value());
+  request->set_copy(static_cast<std::uint32_t>(m.copy));
   if (!m.log.is_zero()) put(request->mutable_log(), m.log);
   for (const entry& e : m.entries) {
     wire::Entry* one = request->add_entries();
@@ -88,6 +89,7 @@ void put(wire::Message* to, const append_response& m) {
   response->set_refused(m.refused.value());
   put(response->mutable_hint(), m.hint);
   response->set_received(m.received.value());
+  response->set_copy(static_cast<std::uint32_t>(m.copy));
 }
 
 void put(wire::Message* to, const snapshot_request& m) {
@@ -162,6 +164,9 @@ result<voter_set> get(const wire::VoterSet& from) {
 result<message_body> get(const wire::AppendRequest& from) {
   append_request m{get(from.previous()),        raft_index{from.commit()}, {},
                    get(from.voter_directory()), raft_index{from.last()},   get(from.log())};
+  if (from.copy() > static_cast<std::uint32_t>(copy_request::partial))
+    return fail(errc::unsupported, "unknown kind of log copy " + std::to_string(from.copy()));
+  m.copy = static_cast<copy_request>(from.copy());
   m.entries.reserve(static_cast<std::size_t>(from.entries_size()));
   for (const wire::Entry& e : from.entries()) {
     if (e.kind() > static_cast<std::uint32_t>(entry_kind::voters)) {
@@ -199,8 +204,9 @@ result<message_body> get_body(const wire::Message& from) {
     case wire::Message::kAppendRequest: return get(from.append_request());
     case wire::Message::kAppendResponse: {
       const auto& r = from.append_response();
+      const auto copy = std::min(r.copy(), static_cast<std::uint32_t>(copy_state::partial_needs_full));
       return message_body(append_response{r.accepted(), raft_index{r.match()}, raft_index{r.refused()}, get(r.hint()),
-                                          raft_index{r.received()}});
+                                          raft_index{r.received()}, static_cast<copy_state>(copy)});
     }
     case wire::Message::kSnapshotRequest: return get(from.snapshot_request());
     case wire::Message::kSnapshotResponse: {

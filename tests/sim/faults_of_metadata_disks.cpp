@@ -57,7 +57,7 @@ snapshot_files list_snapshot_files(sim_node& n) {
 std::uint64_t retained_bytes(const raft::raft_node& raft) {
   std::uint64_t bytes = 0;
   const raft_index last = raft.snapshot().position.index;
-  for (raft_index next = raft.first_index(); next <= last;) {
+  for (raft_index next = raft.log().first_index(); next <= last;) {
     const auto entries = raft.log().entries(next, last, std::size_t{1} << 20);
     if (!entries) break;
     for (const auto& e : *entries) bytes += e.size_bytes();

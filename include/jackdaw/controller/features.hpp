@@ -102,4 +102,7 @@ decision<updated_features> update_features(const metadata::image& image,
 // stored_metadata_version_level), and the min.insync.replicas of `config` for all brokers.
 std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config);
 
+// Whether the controller may raise jackdaw.metadata.version to level 4 on its own, if the voters support it.
+bool may_enable_compact_offsets(const metadata::image& image);
+
 }  // namespace jackdaw::controller

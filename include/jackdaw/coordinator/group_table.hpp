@@ -163,6 +163,12 @@ class group_table {
   // Whether some share group has had progress in a partition, at whatever time.
   bool has_shared() const noexcept { return has_shared_; }
 
+  // Whether the table lacks all offsets and transactions, because its node has a partial copy of the metadata log. It
+  // then ignores their records.
+  bool is_partial() const noexcept { return is_partial_; }
+  // Takes time for each group, but not for each offset.
+  group_table partial_copy() const;
+
   // About the memory that the table takes.
   std::size_t bytes() const noexcept { return bytes_ + transactions_.bytes(); }
 
@@ -201,6 +207,7 @@ class group_table {
   std::size_t bytes_ = 0;
   std::uint64_t replays_ = 0;
   bool has_shared_ = false;
+  bool is_partial_ = false;
   std::vector<broken_part> broken_;
   metadata::edit_id edit_ = metadata::edit_id::fresh();
 };

@@ -15,6 +15,12 @@ inline constexpr std::string_view format_feature = "jackdaw.metadata.version";
 inline constexpr std::int16_t compact_partitions_level = 1;
 bool has_compact_partitions(const image& cluster);
 
+// Level 4 adds packed offsets and partial copies of the metadata log. Release 0.2.0 supports neither.
+inline constexpr std::int16_t compact_offsets_level = 4;
+inline constexpr std::int16_t format_level_max = compact_offsets_level;
+bool has_compact_offsets(const image& cluster);
+offset_encoding offset_encoding_of(const image& cluster);
+
 class partitions_writer {
  public:
   // The record is smallest if each topic's partitions are added together and in ascending order.

@@ -56,6 +56,8 @@ struct committed_offset {
   timestamp_ms committed_at;
   timestamp_ms expires_at{-1};  // -1: by the group's retention
   bool is_mirrored = false;     // copied by a cluster link, which may replace it
+  // The stored value stays, and only its two times are set. Written by coordinator::merge_commits().
+  bool is_unchanged = false;
   bool operator==(const committed_offset&) const = default;
 };
 

@@ -298,14 +298,22 @@ using record =
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;
 
+// `packed` requires has_compact_offsets() (compact_records.hpp).
+enum class offset_encoding : bool { plain, packed };
+
 // The payload of one raft entry, or of one piece of a snapshot (docs/development/formats/metadata.md).
 std::vector<std::byte> encode(std::span<const record> records);
-std::vector<std::byte> encode_batches(std::span<const record_batch> batches);
+std::vector<std::byte> encode(std::span<const record> records, offset_encoding offsets);
 
 // Adds encoded cluster events to a payload. They change no state, and earlier releases skip them.
 void attach_events(std::vector<std::byte>& payload, bytes_view events);
 // A view into the payload; empty if it has no events. Takes constant time.
 bytes_view events_in(bytes_view payload);
+
+// Whether the record is about committed offsets or transactions. A partial copy of the metadata log lacks these.
+bool is_omitted_from_partial_copy(const record& r) noexcept;
+// The payload without those records. Nothing if it has none. Does not parse the records.
+std::optional<std::vector<std::byte>> partial_copy_of(bytes_view payload);
 
 // About the bytes that a record takes in a payload, to keep payloads small.
 std::size_t roughly_bytes(const record& r) noexcept;

@@ -30,6 +30,25 @@ struct vote_response {
   bool operator==(const vote_response&) const noexcept = default;
 };
 
+// How the leader replicates to a node (partial_copies.hpp).
+enum class copy_request : std::uint8_t {
+  full,
+  become_partial,  // the entries are still whole
+  partial,         // the entries may lack records
+};
+
+// What a node has, and what it accepts.
+enum class copy_state : std::uint8_t {
+  unknown,        // it has not responded yet, or runs 0.2.0 or earlier
+  full,           // and must stay so
+  optional_full,  // it would also accept a partial copy
+  partial,
+  partial_needs_full,
+};
+constexpr bool is_partial(copy_state s) noexcept {
+  return s == copy_state::partial || s == copy_state::partial_needs_full;
+}
+
 // With no entries it is a heartbeat.
 struct append_request {
   log_position previous;  // of the entry before the first one here
@@ -39,6 +58,7 @@ struct append_request {
   uuid voter_directory{};
   raft_index last{};  // the leader's last entry; 0: it doesn't say
   uuid log{};         // voter_set::log at the leader, with the same requests as voter_directory
+  copy_request copy = copy_request::full;
 };
 
 struct append_response {
@@ -52,6 +72,7 @@ struct append_response {
   // Accepted: the sender has all entries up to here, durable or not. So the leader can tell a node with a full disk
   // what is committed.
   raft_index received{};
+  copy_state copy = copy_state::unknown;
   bool operator==(const append_response&) const noexcept = default;
 };
 

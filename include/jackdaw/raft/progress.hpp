@@ -9,7 +9,7 @@
 #include <deque>
 
 #include "jackdaw/base/time.hpp"
-#include "jackdaw/raft/types.hpp"
+#include "jackdaw/raft/messages.hpp"
 
 namespace jackdaw::raft {
 
@@ -36,6 +36,12 @@ struct progress {
   time_point echoed = time_point::min();  // the latest message::leader_time in its responses
   bool lacks_echo = false;                // it runs a release that does not return that time
 
+  copy_state copy = copy_state::unknown;  // from its latest response
+  bool is_surplus = false;                // enough other observers have a full copy
+  // Until `upgrade_until`, the node gets no entries, because it waits for a snapshot that includes this entry.
+  raft_index upgrade_from{};
+  time_point upgrade_until{};
+
   // In mode snapshot: the one that is sent. The shell keeps it until the transfer completes or is restarted, because
   // sending a large snapshot can take longer than the interval between snapshots.
   snapshot_info snapshot;
@@ -47,6 +53,7 @@ struct progress {
 
   static constexpr int snapshot_backoff_max = 8;
 
+  bool awaits_upgrade() const noexcept { return upgrade_from > raft_index{0}; }
   // A node that answers nothing for so many election timeouts is gone: nothing is kept for it.
   bool is_gone(time_point now, duration election_timeout) const noexcept {
     constexpr int timeouts = 10;

@@ -25,41 +25,24 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/raft/config.hpp"
 #include "jackdaw/raft/log_reader.hpp"
 #include "jackdaw/raft/log_view.hpp"
 #include "jackdaw/raft/membership.hpp"
 #include "jackdaw/raft/messages.hpp"
+#include "jackdaw/raft/partial_copies.hpp"
 #include "jackdaw/raft/progress.hpp"
 #include "jackdaw/raft/ready.hpp"
 #include "jackdaw/raft/types.hpp"
 #include "jackdaw/raft/vote_tally.hpp"
 
 namespace jackdaw::raft {
-
-struct raft_config {
-  broker_id self;
-  uuid directory;
-  // A follower that hears nothing from a leader waits this long, and up to twice as long by chance.
-  duration election_timeout = std::chrono::milliseconds(1000);
-  // A candidate waits this long for votes, and up to twice as long by chance. It knows that there is no leader, so
-  // after a split vote it tries again sooner.
-  duration candidate_timeout = std::chrono::milliseconds(250);
-  duration heartbeat_interval = std::chrono::milliseconds(100);
-  std::size_t append_bytes_max = 1 << 20;     // entries in one append_request
-  std::size_t appends_in_flight_max = 32;     // to one follower without an answer
-  std::size_t committed_bytes_max = 1 << 20;  // entries in one ready
-  std::size_t cache_bytes_max = 8 << 20;      // recent entries kept in memory once they are durable and applied
-  // The most bytes of entries in memory that a follower's failing disk doesn't take: with more, the leader sends it no
-  // others.
-  std::size_t unwritten_bytes_max = 64 << 20;
-  std::int64_t entries_behind_snapshot = 10000;  // kept for followers that are a little late
-  std::int64_t voter_lag_max = 1000;             // a node becomes a voter only when at most so many entries behind
-};
 
 // What a node finds on its disk. With an empty disk: `snapshot.voters` is the first set of voters, the same at all
 // voters; the first leader writes it into the log. An observer needn't know the voters: its set may be empty.
@@ -99,6 +82,24 @@ struct write_in_flight {
 struct held_message {
   std::uint64_t after = 0;
   message m;
+};
+
+struct pending_writes {
+  std::deque<write_in_flight> in_flight;
+  std::uint64_t last_id = 0;
+  std::uint64_t durable_id = 0;
+  std::uint64_t hard_state_id = 0;  // the one with the newest hard state; the next one if it isn't taken yet
+  std::uint64_t vote_id = 0;        // the same, ignoring changes of the log ID, on which no message depends
+  std::uint64_t partial_id = 0;     // the one that sets hard_state::is_partial
+  duration latency{};               // of the last write
+  std::deque<held_message> held;
+
+  void set_partial(hard_state& state, bool is_partial) noexcept {
+    if (std::exchange(state.is_partial, is_partial) != is_partial) partial_id = hard_state_id = last_id + 1;
+  }
+  bool is_vote_durable() const noexcept { return vote_id <= durable_id; }
+  // A follower may have to finish one sync before it can start the one with the last entries.
+  duration catch_up_time() const noexcept { return 2 * latency; }
 };
 
 class raft_node {
@@ -145,6 +146,9 @@ class raft_node {
   // newest one instead.
   void snapshot_refused(const log_position& position, time_point now);
 
+  // Call it once all nodes support partial copies.
+  void allow_partial_copies() noexcept { config_.allows_partial_copies = true; }
+
   // ---- effects
   bool has_ready() const;
   ready take();
@@ -160,7 +164,6 @@ class raft_node {
   raft_index commit_index() const noexcept { return commit_; }
   raft_index last_index() const noexcept { return log_.last_index(); }
   raft_index durable_index() const noexcept { return durable_; }
-  raft_index first_index() const noexcept { return log_.first_index(); }
   const log_view& log() const noexcept { return log_; }
   const snapshot_info& snapshot() const noexcept { return snapshot_; }
   // voter_set::log of the log that this node follows; zero: not known.
@@ -177,6 +180,8 @@ class raft_node {
   bool has_caught_up() const noexcept { return leader_ != broker_id{} && commit_ >= follow_.leader_commit; }
   // What each other voter said last, while this node knew no leader.
   const std::map<broker_id, voter_word>& words() const noexcept { return words_; }
+  // Whether this node has a partial copy. Entries that lack records are handed out only while this is true.
+  bool is_partial() const noexcept { return hard_state_.is_partial && writes_.partial_id <= writes_.durable_id; }
   bool is_transferring() const noexcept { return lead_.transfer.has_value(); }
   // The leader isn't in the committed set of voters any more. It still takes proposals, and leads until all entries are
   // committed and were taken, so that whoever waits for one hears of it here; an election timeout at most.
@@ -251,7 +256,6 @@ class raft_node {
     return self->directory.is_zero() ? !hard_state_.is_replaced && !is_blank()
                                      : voters().names(config_.self, config_.directory);
   }
-  bool may_hand_out() const noexcept;
   void take_committed();
   void take_writes();
 
@@ -303,6 +307,7 @@ class raft_node {
     raft_index term_start;  // the first entry of the own term
     time_point time{};      // for message::leader_time; never decreases
     bool wants_echoes = false;
+    copy_planner copies;
   } lead_;
 
   std::optional<incoming_snapshot> incoming_;
@@ -312,19 +317,7 @@ class raft_node {
   bool sends_due_ = false;
   raft::leadership told_leadership_;
 
-  struct {
-    std::deque<write_in_flight> in_flight;
-    std::uint64_t last_id = 0;
-    std::uint64_t durable_id = 0;
-    std::uint64_t hard_state_id = 0;  // the one with the newest hard state; the next one if it isn't taken yet
-    std::uint64_t vote_id = 0;        // the same, ignoring changes of the log ID, on which no message depends
-    duration latency{};               // of the last write
-    std::deque<held_message> held;
-
-    bool is_vote_durable() const noexcept { return vote_id <= durable_id; }
-    // A follower may have to finish one sync before it can start the one with the last entries.
-    duration catch_up_time() const noexcept { return 2 * latency; }
-  } writes_;
+  pending_writes writes_;
 };
 
 // Whether the node leads, and a majority of the voters has acknowledged that since mark_time() returned `mark`.

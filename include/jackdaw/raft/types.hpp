@@ -51,6 +51,8 @@ struct hard_state {
   bool is_replaced = false;
   // voter_set::log of the newest set that is committed.
   uuid log{};
+  // Entries and snapshots may lack records that the leader's have (partial_copies.hpp).
+  bool is_partial = false;
   bool operator==(const hard_state&) const noexcept = default;
 };
 

@@ -4,6 +4,8 @@
 #include <cstdint>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/coordinator/offsets/merged_commits.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "quorum/entry_limit.hpp"
 
 namespace jackdaw::broker {
@@ -26,9 +28,7 @@ std::size_t bytes_to_end_transactions(const std::vector<metadata::record>& recor
 
 }  // namespace
 
-record_appends::~record_appends() {
-  if (is_gathering_) shard_.timers.cancel(gathering_end_);
-}
+record_appends::~record_appends() { shard_.timers.cancel(gathering_end_); }
 
 std::optional<error> record_appends::refusal() const {
   if (is_abandoned_) return fail(errc::not_leader, "this node is not the active controller");
@@ -59,19 +59,43 @@ void record_appends::append(metadata::record_batch records, events::event_list d
   JD_ASSERT(records && !records->empty());
   if (const auto refused = refusal()) return done(*refused);
   if (const auto& trouble = quorum_.disk_trouble()) return done(error(*trouble));
-  // Rejected now, before later decisions can build on these records.
-  const auto encoded = metadata::encode_batches({&records, 1});
-  const auto fits = check_entry_size(shard_, *quorum_.raft(), encoded.size() + bytes_to_end_transactions(*records));
-  if (!fits) return done(fits);
-  auto& last = next_entry(encoded.size());
-  last.encoded.insert(last.encoded.end(), encoded.begin(), encoded.end());
-  last.bytes += encoded.size();
+  const auto encoding = metadata::offset_encoding_of(*state_.committed());
+  const auto* commit = records->size() == 1 ? std::get_if<metadata::offsets_committed>(&records->front()) : nullptr;
+  auto bytes = commit != nullptr ? commit->group.size() + metadata::roughly_bytes(records->front()) : 0;
+  const bool is_merged = commit != nullptr && encoding == metadata::offset_encoding::packed && bytes <= entry_bytes;
+  std::vector<std::byte> encoded;
+  if (!is_merged) {
+    encoded = metadata::encode(*records, encoding);
+    bytes = encoded.size();
+    // Rejected now, before later decisions can build on these records.
+    const auto fits = check_entry_size(shard_, *quorum_.raft(), bytes + bytes_to_end_transactions(*records));
+    if (!fits) return done(fits);
+  }
+  auto& last = next_entry(bytes);
+  if (is_merged) {
+    last.commits.push_back(commit);
+  } else {
+    encode_commits(last, waiting_.size() == 1);
+    last.encoded.insert(last.encoded.end(), encoded.begin(), encoded.end());
+  }
+  last.bytes += bytes;
+  has_only_commits_ = has_only_commits_ && commit != nullptr;
   for (auto& e : derived) {
     last.bytes += e.bytes();
     last.derived.push_back(std::move(e));
   }
   last.records.push_back(std::move(records));
   last.done.push_back(std::move(done));
+}
+
+// `is_next`: no waiting entry precedes this one.
+void record_appends::encode_commits(entry& e, bool is_next) {
+  if (e.commits.empty()) return;
+  const bool follows_committed_state = is_next && in_flight_.empty() && e.encoded.empty();
+  const auto merged = coordinator::merge_commits(e.commits, follows_committed_state ? &state_.groups() : nullptr);
+  const auto encoded = metadata::encode(merged, metadata::offset_encoding::packed);
+  e.encoded.insert(e.encoded.end(), encoded.begin(), encoded.end());
+  e.commits.clear();
 }
 
 std::size_t record_appends::waiting() const noexcept {
@@ -84,13 +108,19 @@ bool record_appends::must_wait() {
   // This node was removed from the voters, and leads only until the log has what is decided.
   if (quorum_.raft() != nullptr && quorum_.raft()->is_leaving()) return false;
   if (quorum_.is_syncing()) return true;
-  if (!group_commit_delay_.is_on(quorum_.is_open() ? waiting() : SIZE_MAX, shard_.now.steady)) return false;
-  if (!std::exchange(is_gathering_, true)) {
-    gathering_end_ = shard_.timers.schedule(group_commit_delay_.until(), [this] {
-      is_gathering_ = false;
-      quorum_.pump();
-    });
-  }
+  const auto now = shard_.now.steady;
+  // Transactions and rebalances take several entries in a row, so they are never paced.
+  const bool is_paced = has_only_commits_ && waiting_.size() == 1 && quorum_.is_open() && now < pacing_.not_before();
+  if (!is_paced && !group_commit_delay_.is_on(quorum_.is_open() ? waiting() : SIZE_MAX, now)) return false;
+  const auto until = is_paced ? pacing_.not_before() : group_commit_delay_.until();
+  if (gathering_until_ && *gathering_until_ <= until) return true;
+  gathering_until_ = until;
+  shard_.timers.cancel(gathering_end_);
+  gathering_end_ = shard_.timers.schedule(until, [this] {
+    gathering_until_.reset();
+    gathering_end_ = {};
+    quorum_.pump();
+  });
   return true;
 }
 
@@ -99,7 +129,10 @@ void record_appends::before_work() {
 }
 
 void record_appends::propose_waiting() {
+  if (std::exchange(has_only_commits_, true) && !waiting_.empty())
+    pacing_.on_entry(waiting_.front().records.size(), shard_.now.steady);
   for (auto& e : std::exchange(waiting_, {})) {
+    encode_commits(e, true);
     JD_ASSERT(!e.done.empty() && e.records.size() <= e.done.size(), e.records.size(), e.done.size());
     auto proposed = outbox_.propose(std::move(e.encoded), std::move(e.derived));
     if (!proposed) {

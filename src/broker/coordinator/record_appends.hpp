@@ -1,11 +1,12 @@
 // Records of groups on their way into the log while this node leads. They are decided already and touch no cluster
 // state, so many of them share one entry, one write and one sync: those that come while the disk works on earlier ones,
-// and for a moment after a sync that answered many (group_commit_delay.hpp).
+// for a moment after a sync that answered many (group_commit_delay.hpp), and under load (commit_pacing.hpp).
 #pragma once
 
 #include <deque>
 #include <vector>
 
+#include "commit_pacing.hpp"
 #include "context/shard_context.hpp"
 #include "controller/event_outbox.hpp"
 #include "controller/leadership_checks.hpp"
@@ -13,14 +14,16 @@
 #include "jackdaw/metadata/records.hpp"
 #include "proposer.hpp"
 #include "quorum/quorum.hpp"
+#include "state/cluster_state.hpp"
 
 namespace jackdaw::broker {
 
 // Shard 0's thread only. Made and destroyed with the leadership.
 class record_appends final : public proposer {
  public:
-  record_appends(shard_context& control_shard, quorum& q, event_outbox& outbox, leadership_checks& checks)
-      : shard_(control_shard), quorum_(q), outbox_(outbox), checks_(checks) {}
+  record_appends(shard_context& control_shard, quorum& q, cluster_state& state, event_outbox& outbox,
+                 leadership_checks& checks)
+      : shard_(control_shard), quorum_(q), state_(state), outbox_(outbox), checks_(checks) {}
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader
@@ -53,23 +56,28 @@ class record_appends final : public proposer {
     std::vector<metadata::record_batch> records;
     std::vector<unique_function<void(result<void>)>> done;
     events::event_list derived;
-    std::vector<std::byte> encoded;  // concatenated payloads are a payload
-    std::size_t bytes = 0;           // including the events
+    std::vector<std::byte> encoded;                           // concatenated payloads are a payload
+    std::vector<const metadata::offsets_committed*> commits;  // the last of `records`, not yet in `encoded`
+    std::size_t bytes = 0;                                    // including the events
   };
 
   std::optional<error> refusal() const;
   entry& next_entry(std::size_t bytes = 0);
   std::size_t waiting() const noexcept;
   bool must_wait();
+  void encode_commits(entry& e, bool is_next);
 
   shard_context& shard_;
   quorum& quorum_;
+  cluster_state& state_;
   event_outbox& outbox_;
   leadership_checks& checks_;
   std::deque<entry> waiting_;    // the next entries
   std::deque<entry> in_flight_;  // positions ascend
   group_commit_delay group_commit_delay_;
-  bool is_gathering_ = false;  // until gathering_end_
+  commit_pacing pacing_;
+  bool has_only_commits_ = true;  // in `waiting_`
+  std::optional<time_point> gathering_until_;
   timer_queue::handle gathering_end_{};
   bool is_abandoned_ = false;
 };

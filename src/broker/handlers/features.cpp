@@ -16,7 +16,7 @@ struct feature_change : change<protocol::update_features_request, controller::up
   void prepare(shard_state& control_shard) {
     for (const auto& f : asked.feature_updates) {
       if (f.feature == metadata::format_feature && f.max_version_level > 0)
-        older_voter = control_shard.metadata->voter_blocking_format();
+        older_voter = control_shard.metadata->voter_blocking_format(f.max_version_level);
     }
   }
 };

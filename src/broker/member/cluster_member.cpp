@@ -5,6 +5,8 @@
 #include "cluster_seeder.hpp"
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/features.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "quorum_recovery.hpp"
 
 namespace jackdaw::broker {
@@ -45,6 +47,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   if (is_broker) lifecycle_.start(std::exchange(ready, nullptr));
   state_.restore(std::move(restored->image), std::move(restored->parts));
   report_broken_records();
+  drop_omitted_state();
   recorder_.start({quorum_.raft()->last_index(), quorum_.raft()->term()});
   // Without a quorum no entry may follow the snapshot, but its users and ACLs are needed to recover one.
   if (const auto index = committed()->position().index; index > raft_index{0} && index == raft()->commit_index())
@@ -106,6 +109,7 @@ void cluster_member::take_up_roles() {
   roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, stopping_, markers_);
   roles_->coordinator->report_sessions(quorum_, roles_->outbox, sessions_.inherit(shard_.now.steady));
   quorum_recovery(*this).skip_lost_ids();
+  enable_compact_offsets();
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
@@ -171,6 +175,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
   JD_ASSERT(!entries.empty());
   JD_ASSERT(entries.front().index == state_.committed()->position().index + 1, entries.front().index.value(),
             state_.committed()->position().index.value());
+  drop_omitted_state();
   std::vector<cluster_state::committed_entry> committed;
   committed.reserve(entries.size());
   for (const auto& e : entries) {
@@ -193,6 +198,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     roles_->watch.applied();
     roles_->balancer.applied();
     roles_->appends.committed(last.index);
+    enable_compact_offsets();
     if (coordinator() != nullptr && coordinator()->sessions().committed(last.index))
       sessions_.leader_seen(last.term, shard_.now.steady);
   }
@@ -211,6 +217,35 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
   snapshots_.found(snapshot.size_bytes);
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
   report_broken_records();
+  drop_omitted_state();
+}
+
+// Offsets and transactions are no longer updated in a partial copy, and must not be mistaken for current ones.
+void cluster_member::drop_omitted_state() {
+  if (!raft()->is_partial() || state_.groups().is_partial()) return;
+  auto rest = state_.groups().partial_copy();
+  shard_.env.run_on_worker(
+      work_class::removal, [full = std::exchange(state_.groups(), std::move(rest))]() mutable { full = {}; }, [] {});
+}
+
+// A new cluster raises the level with its first group or transaction, so that older nodes can join until then.
+void cluster_member::enable_compact_offsets() {
+  if (!roles_) return;
+  if (metadata::has_compact_offsets(*committed())) return quorum_.allow_partial_copies();
+  const auto& table = state_.groups();
+  if ((table.groups().empty() && table.transactions().all().empty()) || shard_.now.steady < roles_->next_format_check)
+    return;
+  roles_->next_format_check = shard_.now.steady + std::chrono::seconds(1);
+  if (!controller::may_enable_compact_offsets(*committed()) || voter_blocking_format(metadata::compact_offsets_level))
+    return;
+  const auto decide = [](const metadata::image& image, random_source&) {
+    std::vector<metadata::record> records;
+    if (controller::may_enable_compact_offsets(image))
+      records.emplace_back(
+          metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level});
+    return records;
+  };
+  submit(decide, [](const result<void>&) {});
 }
 
 void cluster_member::report_broken_records() {

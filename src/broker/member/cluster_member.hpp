@@ -157,8 +157,9 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // As in quorum.
   std::optional<peer_address> address_of(broker_id id) const { return quorum_.address_of(id); }
   quorum& peers() noexcept { return quorum_; }
-  // A voter that might stop if jackdaw.metadata.version were raised now. Dedicated controllers register no features.
-  std::optional<broker_id> voter_blocking_format();
+  // A controller that might stop if jackdaw.metadata.version were raised to that level, or to any below 4. Dedicated
+  // controllers register no features.
+  std::optional<broker_id> voter_blocking_format(std::int16_t level = 1);
   reverse_calls& broker_calls() noexcept { return broker_calls_; }
   // The voters, and where they listen for messages of the quorum; an empty host: unknown.
   std::vector<raft::voter> controllers() const { return voter_registration_.everybody(); }
@@ -189,7 +190,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
           controller(control_shard, q, state, outbox, stopping),
           watch(control_shard, q, state, controller, down),
           balancer(control_shard, state, controller, outbox),
-          appends(control_shard, q, outbox, checks),
+          appends(control_shard, q, state, outbox, checks),
           schemas(control_shard, state, &appends),
           coordinator(std::make_unique<active_coordinator>(
               coordinator_host(control_shard, clock, coordinator::limits_of_node(control_shard.config())),
@@ -198,6 +199,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     ~roles() { coordinator.reset(); }
     raft_term term;
     bool has_written_session_key = false;
+    time_point next_format_check{};
     event_outbox outbox;
     leadership_checks checks;
     request_fence fence;
@@ -213,6 +215,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void before_handover() override;
   void on_leadership(const raft::leadership& now) override;
   result<void> on_committed(const std::vector<raft::entry>& entries) override;
+  void drop_omitted_state();
+  void enable_compact_offsets();
   void report_broken_records();
   void report_invalid_records();
   // Whether that broker can read the schema registry's records, or there are none.

@@ -97,7 +97,13 @@ void cluster_member::cut_off(bool is_cut_off) {
   neighbours_.hold_requests();
 }
 
-std::optional<broker_id> cluster_member::voter_blocking_format() {
+std::optional<broker_id> cluster_member::voter_blocking_format(std::int16_t level) {
+  if (raft() != nullptr && level >= metadata::compact_offsets_level && !metadata::has_compact_offsets(*committed())) {
+    for (const auto& [id, p] : raft()->followers()) {
+      const bool is_controller = raft()->voters().contains(id) || committed()->find_broker(id) == nullptr;
+      if (is_controller && p.copy == raft::copy_state::unknown) return id;
+    }
+  }
   if (raft() == nullptr || metadata::has_compact_partitions(*state_.committed())) return std::nullopt;
   for (const auto& v : raft()->voters().voters) {
     if (v.id != shard_.node_id() && !quorum_.routes().is_upgraded(v.id)) return v.id;

@@ -30,6 +30,11 @@ void follow_leadership(leader_clock& clock, const raft::leadership& now) {
   if (now.role == raft::node_role::leader) clock.on_message(now.term, {}, {});
 }
 
+raft::payload_ptr reduce_to_partial_copy(const raft::payload_ptr& payload) {
+  auto rest = metadata::partial_copy_of(*payload);
+  return rest ? raft::make_payload(std::move(*rest)) : payload;
+}
+
 }  // namespace
 
 // ---- start and end
@@ -39,6 +44,8 @@ raft::raft_config quorum::settings() const {
   c.self = shard_.node_id();
   c.directory = log_->directory_id();
   const auto& config = shard_.config();
+  c.reduce = reduce_to_partial_copy;
+  c.accepts_partial_copy = !config.is_controller;
   const auto at_least = [](std::int32_t ms, std::int32_t least_ms) { return duration_of_ms(std::max(ms, least_ms)); };
   if (config.controller_quorum_fetch_timeout_ms) {
     c.election_timeout = at_least(*config.controller_quorum_fetch_timeout_ms, election_timeout_ms_min);

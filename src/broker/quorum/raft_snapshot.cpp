@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <vector>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
@@ -56,8 +59,11 @@ result<std::vector<snapshot_name>> list_snapshots(log::disk& d, const std::strin
   return found;
 }
 
+// Writes each batch as it fills up, so that a snapshot is never in memory as a whole.
 class snapshot_writer {
  public:
+  explicit snapshot_writer(log::file& file) : file_(file) {}
+
   void add(std::byte key, bytes_view value) {
     protocol::new_record record;
     record.timestamp = timestamp_ms{0};
@@ -71,15 +77,19 @@ class snapshot_writer {
     if (builder_.empty()) return;
     const auto batch = builder_.finish();
     JD_ASSERT(batch);  // nothing is compressed, so nothing can fail
-    bytes.insert(bytes.end(), batch->bytes().begin(), batch->bytes().end());
+    const bytes_view parts[] = {batch->bytes()};
+    if (outcome) outcome = file_.write_at(parts, size_bytes);
+    size_bytes += batch->bytes().size();
     protocol::batch_options how;
     how.base_offset = offset{next_};
     builder_.reset(how);
   }
 
-  std::vector<std::byte> bytes;
+  std::uint64_t size_bytes = 0;
+  result<void> outcome;
 
  private:
+  log::file& file_;
   protocol::batch_builder builder_;
   std::int64_t next_ = 0;
 };
@@ -121,6 +131,26 @@ result<void> read_records(bytes_view bytes, loaded_snapshot& s, std::vector<meta
   return {};
 }
 
+// Returns the size of the file.
+result<std::uint64_t> read_batches(log::file& file, loaded_snapshot& s, std::vector<metadata::record>& records) {
+  const auto size = file.size();
+  if (!size) return size;
+  std::array<std::byte, sizeof(std::int64_t) + sizeof(std::int32_t)> head{};
+  std::vector<std::byte> batch;
+  for (std::uint64_t at = 0; at < *size; at += batch.size()) {
+    if (const auto got = file.read_at(head, at); !got) return got.error();
+    const auto length = load_be<std::int32_t>(head.data() + sizeof(std::int64_t));
+    if (length < 0 || head.size() + static_cast<std::uint64_t>(length) > *size - at)
+      return fail(errc::corrupt, "the last batch is truncated");
+    batch.resize(head.size() + static_cast<std::size_t>(length));
+    const auto got = file.read_at(batch, at);
+    if (!got) return got.error();
+    if (*got != batch.size()) return fail(errc::io, "short read");
+    if (auto read = read_records(batch, s, records); !read) return read.error();
+  }
+  return size;
+}
+
 }  // namespace
 
 result<std::uint64_t> write_snapshot(log::disk& d, const std::string& directory, const metadata::image& image,
@@ -129,12 +159,17 @@ result<std::uint64_t> write_snapshot(log::disk& d, const std::string& directory,
   JD_ASSERT(!info.voters.voters.empty(), info.position.index.value());
   JD_ASSERT(image.position().index == info.position.index && image.position().term == info.position.term,
             image.position().index.value(), info.position.index.value());
-  snapshot_writer out;
+  const auto path = directory + '/' + name_of(info.position);
+  const auto temporary = path + ".tmp";
+  auto file = d.open(temporary, log::open_mode::truncate);
+  if (!file) return file.error();
+  snapshot_writer out(**file);
+  const auto offsets = metadata::offset_encoding_of(image);
   out.add(voters_key, raft::encode_snapshot_header(info));
   std::vector<metadata::record> piece;
   std::size_t piece_bytes = 0;
   const auto flush = [&] {
-    if (!piece.empty()) out.add(state_key, metadata::encode(piece));
+    if (!piece.empty() && out.outcome) out.add(state_key, metadata::encode(piece, offsets));
     piece.clear();
     piece_bytes = 0;
   };
@@ -147,21 +182,25 @@ result<std::uint64_t> write_snapshot(log::disk& d, const std::string& directory,
   parts.for_each_record(add);
   flush();
   out.end_batch();
-  auto written = log::replace_file(d, directory + '/' + name_of(info.position), out.bytes, true);
-  if (!written) return written.error();
-  return std::uint64_t{out.bytes.size()};
+  auto written = out.outcome ? (*file)->sync() : out.outcome;
+  if (written) written = d.rename(temporary, path);
+  if (written) written = d.sync_directory(directory);
+  if (written) return out.size_bytes;
+  static_cast<void>(d.remove(temporary));
+  return written.error();
 }
 
 namespace {
 
 result<loaded_snapshot> load_snapshot(log::disk& d, const std::string& path, const raft::log_position& position) {
-  auto bytes = log::read_whole(d, path, std::uint64_t{4} << 30);
-  if (!bytes) return bytes.error();
+  auto file = d.open(path, log::open_mode::read_existing);
+  if (!file) return file.error();
   loaded_snapshot s;
   s.info.position = position;
-  s.size_bytes = bytes->size();
   std::vector<metadata::record> records;
-  if (auto ok = read_records(*bytes, s, records); !ok) return fail(ok.error().code, path + ": " + ok.error().detail);
+  const auto size = read_batches(**file, s, records);
+  if (!size) return fail(size.error().code, path + ": " + size.error().detail);
+  s.size_bytes = *size;
   if (s.info.voters.voters.empty()) return fail(errc::corrupt, path + ": the snapshot lists no voters");
   auto image = metadata::image_from_snapshot({position.index, position.term}, records);
   if (!image) return fail(image.error().code, path + ": " + image.error().detail);

@@ -29,6 +29,7 @@ std::string encode_vote(const stored_vote& v) {
   auto text = fmt::format("version=0\nterm={}\nvoted.for={}\n", v.state.term.value(), v.state.voted_for.value());
   if (!v.own_directory.is_zero()) text += fmt::format("directory.id={}\n", to_string(v.own_directory));
   if (!v.state.log.is_zero()) text += fmt::format("log.id={}\n", to_string(v.state.log));
+  if (v.state.is_partial) text += "partial=1\n";
   return text;
 }
 
@@ -41,6 +42,7 @@ std::optional<stored_vote> decode_vote(std::string_view text) {
   if (!is_new && (!term || !voted_for)) return std::nullopt;
   stored_vote v{{raft_term{term.value_or(0)}, broker_id{static_cast<std::int32_t>(voted_for.value_or(-1))}}};
   if (const auto log = value_of(text, "log.id=")) v.state.log = parse_uuid(*log).value_or(uuid{});
+  v.state.is_partial = value_of(text, "partial=").has_value();
   if (!directory) return v;
   const auto id = parse_uuid(*directory);
   if (!id) return std::nullopt;

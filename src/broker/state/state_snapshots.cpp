@@ -29,7 +29,9 @@ void state_snapshots::applied(const std::vector<raft::entry>& entries) {
 }
 
 void state_snapshots::schedule() {
-  if (quorum_.bytes_since_snapshot() >= interval_bytes_) return tasks_.spawn(take_snapshot());
+  const auto wanted = quorum_.is_open() ? raft::snapshot_wanted(quorum_.raft()->followers()) : raft_index{};
+  const bool is_wanted = attempted_ < wanted && wanted <= state_.committed()->position().index;
+  if (is_wanted || quorum_.bytes_since_snapshot() >= interval_bytes_) return tasks_.spawn(take_snapshot());
   const auto interval_ms = shard_.config().metadata_log_max_snapshot_interval_ms;
   if (interval_ms == 0 || is_due_) return;
   is_due_ = true;
@@ -49,7 +51,7 @@ task<> state_snapshots::take_snapshot() {
   if (std::exchange(is_due_, false)) shard_.timers.cancel(timer_);
   const auto image = state_.committed();
   const auto parts = state_.parts().share();
-  const auto last = image->position().index;
+  const auto last = attempted_ = image->position().index;
   JD_ASSERT(last <= quorum_.raft()->commit_index(), last.value());
   raft::snapshot_info info;
   info.position = {last, image->position().term};

@@ -37,6 +37,7 @@ class state_snapshots {
   cluster_state& state_;
   std::uint64_t interval_bytes_ = 0;
   raft::log_retention retention_;
+  raft_index attempted_;  // the last entry of the latest snapshot that was started
   bool is_running_ = false;
   bool is_due_ = false;  // when timer_ says
   timer_queue::handle timer_{};

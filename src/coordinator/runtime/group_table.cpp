@@ -92,6 +92,7 @@ void stamp(const group_entry* entry, std::vector<metadata::committed_offset>& of
 }
 
 bool group_table::replay(const metadata::record& r) {
+  if (is_partial_ && metadata::is_omitted_from_partial_copy(r)) return true;
   const bool is_ours = std::visit([this](const auto& alternative) { return on(alternative); }, r);
   replays_ += is_ours ? 1 : 0;
   return is_ours;
@@ -233,7 +234,16 @@ void group_table::set_offset(group_entry& entry, const offset_key_view& key, sto
 
 bool group_table::on(const metadata::offsets_committed& r) {
   auto& entry = change(r.group);
-  for (const auto& o : r.offsets) set_offset(entry, {o.topic, o.partition}, stored_of(o));
+  for (const auto& o : r.offsets) {
+    if (!o.is_unchanged) {
+      set_offset(entry, {o.topic, o.partition}, stored_of(o));
+      continue;
+    }
+    auto* stored = entry.offsets_.mutate(edit_, offset_key_view{o.topic, o.partition});
+    JD_ASSERT(stored != nullptr, o.topic, o.partition.value());
+    stored->committed_at = o.committed_at;
+    stored->expires_at = o.expires_at;
+  }
   return true;
 }
 

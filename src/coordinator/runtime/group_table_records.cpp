@@ -52,4 +52,16 @@ void group_table::for_each_record(const std::function<void(metadata::record)>& y
   for (const auto& [id, transaction] : transactions_.all()) yield(*transaction);
 }
 
+group_table group_table::partial_copy() const {
+  group_table copy;
+  copy.is_partial_ = true;
+  copy.has_shared_ = has_shared_;
+  for (const auto& [name, entry] : groups_) {
+    if (entry->stored()) copy.on(*entry->stored());
+    if (entry->kind())
+      coordinator::for_each_record(name, *entry->kind(), [&copy](const metadata::record& r) { copy.replay(r); });
+  }
+  return copy;
+}
+
 }  // namespace jackdaw::coordinator

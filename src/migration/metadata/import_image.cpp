@@ -166,7 +166,7 @@ result<metadata::image_ptr> import_image(cluster_state& from, const std::string&
     import_index = std::max(import_index, broker.registration.epoch.value());
     import_broker(from, broker, found);
   }
-  store(from, metadata::cluster_created{cluster_id, metadata::cluster_links_level, {}, import_index});
+  store(from, metadata::cluster_created{cluster_id, metadata::format_level_max, {}, import_index});
   for (auto& [id, topic] : from.topics) {
     if (auto imported = import_topic(from.rest, id, topic); !imported) return imported.error();
     if (topic.name == registry::schemas_topic) schemas_topic.report(found, topic.name);

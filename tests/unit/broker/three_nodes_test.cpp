@@ -85,7 +85,7 @@ class three_nodes : public ::testing::TestWithParam<std::uint64_t> {
     const auto have_dropped = [this] {
       const auto ids = cluster.ids();
       return std::all_of(ids.begin(), ids.end(), [this](broker_id id) {
-        return !cluster.is_up(id) || cluster.state(id).metadata->raft()->first_index() > raft_index{1};
+        return !cluster.is_up(id) || cluster.state(id).metadata->raft()->log().first_index() > raft_index{1};
       });
     };
     for (int i = 0; i < 30'000 && !have_dropped(); ++i) {
@@ -139,7 +139,7 @@ TEST_P(three_nodes, elect_replicate_lose_the_leader_install_a_snapshot_and_end_e
   // By now its next entry is gone everywhere, so it gets a snapshot.
   cluster.start(first);
   ASSERT_TRUE(cluster.run_until([&] { return all_ready() && are_equal(); }));
-  EXPECT_GT(cluster.state(first).metadata->raft()->first_index(), raft_index{1});
+  EXPECT_GT(cluster.state(first).metadata->raft()->log().first_index(), raft_index{1});
   expect_all_kept();
 }
 

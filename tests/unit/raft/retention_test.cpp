@@ -86,7 +86,7 @@ TEST_F(snapshot_receiver, retains_no_entry_beyond_the_limit) {
     commit(10);
     const raft_index limit = c.raft(leader).commit_index() - 35;
     c.take_snapshot(leader, limit);
-    EXPECT_GE(c.raft(leader).first_index(), limit);
+    EXPECT_GE(c.raft(leader).log().first_index(), limit);
     EXPECT_EQ(c.node(leader).disk->saved_at(limit - 5), nullptr);
   }
   expect_recovery();
@@ -98,7 +98,7 @@ TEST_F(snapshot_receiver, that_stores_nothing_retains_no_old_snapshot) {
   commit(10);
   c.take_snapshot(leader);
   EXPECT_EQ(c.node(leader).disk->saved_at(first), nullptr);
-  EXPECT_EQ(c.raft(leader).first_index(), newest() + 1);
+  EXPECT_EQ(c.raft(leader).log().first_index(), newest() + 1);
   expect_recovery();
   EXPECT_EQ(installed, std::vector{newest()});
 }
@@ -148,7 +148,7 @@ TEST_F(snapshot_receiver, finds_the_entries_after_its_snapshot) {
   commit(10);
   c.settle();
   c.take_snapshot(leader);
-  EXPECT_EQ(c.raft(leader).first_index(), newest() + 1);
+  EXPECT_EQ(c.raft(leader).log().first_index(), newest() + 1);
 }
 
 TEST(log_retention, a_follower_needs_no_snapshot_for_entries_that_it_has_only_in_memory) {

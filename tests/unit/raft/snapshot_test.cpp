@@ -34,7 +34,7 @@ struct late_follower : ::testing::Test {
 };
 
 TEST_F(late_follower, gets_the_snapshot_in_pieces_and_then_the_log_5) {
-  EXPECT_EQ(c.raft(leader).first_index(), raft_index{22});
+  EXPECT_EQ(c.raft(leader).log().first_index(), raft_index{22});
   int installed = 0;
   c.on_install = [&](const snapshot_info& s, auto&) {
     ++installed;
@@ -45,7 +45,7 @@ TEST_F(late_follower, gets_the_snapshot_in_pieces_and_then_the_log_5) {
   c.advance(milliseconds(500));
   EXPECT_EQ(installed, 1);
   EXPECT_EQ(c.node(late).applied, c.node(leader).applied);
-  EXPECT_EQ(c.raft(late).first_index(), raft_index{22});
+  EXPECT_EQ(c.raft(late).log().first_index(), raft_index{22});
   EXPECT_EQ(c.raft(late).snapshot(), c.raft(leader).snapshot());
   ASSERT_TRUE(c.propose(leader, "more"));
   c.settle();
@@ -126,7 +126,7 @@ TEST_F(late_follower, that_is_gone_while_it_is_sent_a_snapshot_keeps_nothing_bac
     c.take_snapshot(leader);
     const bool is_kept = silence == 1;
     EXPECT_EQ(c.node(leader).disk->saved_at(raft_index{21}) != nullptr, is_kept) << silence;
-    EXPECT_EQ(c.raft(leader).first_index() == raft_index{22}, is_kept) << silence;
+    EXPECT_EQ(c.raft(leader).log().first_index() == raft_index{22}, is_kept) << silence;
   }
   c.start(late);
   c.advance(std::chrono::seconds(2));
@@ -168,8 +168,8 @@ TEST(snapshot, a_node_restarts_from_its_snapshot_and_the_rest_of_the_log_5) {
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(c.propose(1, std::to_string(i)));
   c.settle();
   c.take_snapshot(1);
-  EXPECT_EQ(c.raft(1).first_index(), c.raft(1).commit_index() - 3 + 1);
-  EXPECT_EQ(c.node(1).disk->log().front().index, c.raft(1).first_index());
+  EXPECT_EQ(c.raft(1).log().first_index(), c.raft(1).commit_index() - 3 + 1);
+  EXPECT_EQ(c.node(1).disk->log().front().index, c.raft(1).log().first_index());
   ASSERT_TRUE(c.propose(1, "last"));
   c.settle();
   const auto before = c.node(1).applied;

@@ -1,0 +1,88 @@
+// Limits the rate of metadata log entries, and so of fsyncs, that plain offset commits cause. Pure.
+//
+// Pacing is free for clients that commit asynchronously or on a timer, but slows those that wait for each commit. A
+// request does not show which it is, so pacing starts as a trial, and continues while the commit rate holds up.
+//
+//   measuring --entries are too frequent--> pacing --the rate drops, or the measurement is old--> measuring
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <cstddef>
+
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::broker {
+
+class commit_pacing {
+ public:
+  static constexpr duration interval = std::chrono::milliseconds(6);
+
+  time_point not_before() const noexcept { return mode_ == mode::measuring ? time_point::min() : last_ + interval; }
+
+  // An entry with that many commits was proposed.
+  void on_entry(std::size_t commits, time_point now) noexcept {
+    last_ = now;
+    window_.commits += static_cast<double>(commits);
+    ++window_.entries;
+    mode_ == mode::measuring ? measure(now) : check(now);
+  }
+
+ private:
+  enum class mode { measuring, trial, pacing };
+  struct window {
+    time_point start{};
+    double commits = 0;
+    int entries = 0;
+  };
+
+  static constexpr int window_entries = 16;
+  static constexpr duration measurement_min = std::chrono::milliseconds(30);
+  static constexpr duration measurement_lifetime = std::chrono::seconds(4);
+  static constexpr double trial_commits = 12;
+  // A failed trial delays a synchronous committer, so trials become rare.
+  static constexpr duration trial_backoff_min = std::chrono::milliseconds(100);
+  static constexpr duration trial_backoff_max = std::chrono::milliseconds(3200);
+
+  void measure(time_point now) noexcept {
+    const auto elapsed = now - window_.start;
+    if (window_.entries < window_entries || elapsed < measurement_min) return;
+    if (elapsed < window_.entries * interval && now >= next_trial_) {
+      mode_ = mode::trial;
+      unpaced_commits_ = window_.commits;
+      unpaced_time_ = elapsed;
+      measured_at_ = now;
+    }
+    window_ = {now};
+  }
+
+  void check(time_point now) noexcept {
+    const double expected = unpaced_commits_ * static_cast<double>((now - window_.start).count()) /
+                            static_cast<double>(unpaced_time_.count());
+    if (mode_ == mode::trial ? expected < trial_commits : window_.entries < window_entries) return;
+    // Small counts vary by chance.
+    const double tolerance = std::clamp(3 / std::sqrt(std::min(expected, unpaced_commits_)), 0.2, 0.5);
+    if (window_.commits > window_.entries && window_.commits >= (1 - tolerance) * expected) {
+      backoff_ = {};
+      mode_ = now < measured_at_ + measurement_lifetime ? mode::pacing : mode::measuring;
+    } else {
+      // A rate that drops later is more likely a change of the load.
+      if (mode_ == mode::trial) backoff_ = std::clamp(2 * backoff_, trial_backoff_min, trial_backoff_max);
+      next_trial_ = now + backoff_;
+      mode_ = mode::measuring;
+    }
+    window_ = {now};
+  }
+
+  mode mode_ = mode::measuring;
+  window window_;
+  time_point last_{};
+  double unpaced_commits_ = 0;
+  duration unpaced_time_{};
+  time_point measured_at_{};
+  time_point next_trial_{};
+  duration backoff_{};
+};
+
+}  // namespace jackdaw::broker
