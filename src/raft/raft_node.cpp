@@ -73,6 +73,16 @@ void note_disk(progress& p, const message& m, const voter_set& voters, raft_inde
   p.voter = voters.names(m.from, directory);
 }
 
+// A node with an old term learns the new one from any response.
+std::optional<message_body> refusal_of(const message_body& request, bool is_new, const log_position& last) {
+  if (const auto* vote = std::get_if<vote_request>(&request)) return vote_response{vote->pre_vote, false, is_new};
+  if (const auto* append = std::get_if<append_request>(&request))
+    return append_response{false, {}, append->previous.index, last};
+  if (const auto* snapshot = std::get_if<snapshot_request>(&request))
+    return snapshot_response{snapshot->snapshot.position, 0, false};
+  return std::nullopt;
+}
+
 }  // namespace
 
 void raft_node::step(const message& m, time_point now) {
@@ -101,7 +111,7 @@ bool raft_node::admit(const message& m) {
       std::holds_alternative<observe_request>(m.body) || std::holds_alternative<observe_response>(m.body);
   if (asks_for_log || m.term == hard_state_.term) return true;
   if (m.term < hard_state_.term) {
-    answer_old_term(m);
+    if (auto refusal = refusal_of(m.body, is_new(), log_.last())) send(m.from, std::move(*refusal));
     return false;
   }
   const auto* request = std::get_if<vote_request>(&m.body);
@@ -121,17 +131,6 @@ bool raft_node::admit(const message& m) {
   }
   become_follower(m.term, from_leader ? m.from : broker_id{});
   return true;
-}
-
-// A node with an old term learns the new one from any answer.
-void raft_node::answer_old_term(const message& m) {
-  if (const auto* request = std::get_if<vote_request>(&m.body)) {
-    send(m.from, vote_response{request->pre_vote, false, is_new()});
-  } else if (const auto* append = std::get_if<append_request>(&m.body)) {
-    send(m.from, append_response{false, {}, append->previous.index, log_.last()});
-  } else if (const auto* snapshot = std::get_if<snapshot_request>(&m.body)) {
-    send(m.from, snapshot_response{snapshot->snapshot.position, 0, false});
-  }
 }
 
 void raft_node::tick(time_point now) {

@@ -245,7 +245,6 @@ class raft_node {
   bool admit_across_forks(const message& m);
   // raft_node.cpp
   bool admit(const message& m);
-  void answer_old_term(const message& m);
   void send(broker_id to, raft_term term, message_body body);
   void send(broker_id to, message_body body) { send(to, hard_state_.term, std::move(body)); }
   void set_hard_state(const raft::hard_state& state);
