@@ -2,6 +2,7 @@
 #include "broker_epochs.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "partition_change.hpp"
 #include "partition_visits.hpp"
 
@@ -94,12 +95,13 @@ decision<verdict> fence_broker(const metadata::image& image, broker_id id, broke
   return out;
 }
 
-decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, broker_epoch epoch) {
+decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, broker_epoch epoch, bool has_full_copy) {
   decision<verdict> out;
   const auto* broker = image.find_broker(id);
   out.reply = check_epoch(broker, id, epoch);
   if (out.reply.ok() && (!broker->shutting_down || broker->unreachable))
-    out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true});
+    out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true, false,
+                                                   has_full_copy && metadata::has_compact_offsets(image)});
   return out;
 }
 

@@ -81,6 +81,12 @@ raft_index snapshot_wanted(const std::map<broker_id, progress>& followers) noexc
   return wanted;
 }
 
+bool keeps_full_copy(const std::map<broker_id, progress>& followers, broker_id id) noexcept {
+  const auto p = followers.find(id);
+  return p != followers.end() && p->second.copy != copy_state::unknown && !is_partial(p->second.copy) &&
+         !p->second.is_surplus;
+}
+
 void fit_to_copy(append_request& request, const progress& p, const raft_config& config) {
   if (p.voter || !config.allows_partial_copies) return;
   if (p.copy == copy_state::optional_full && p.is_surplus) request.copy = copy_request::become_partial;

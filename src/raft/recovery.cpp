@@ -1,12 +1,14 @@
 // Recovery from quorum loss. The node with the most recent log appoints itself leader and appends a new voter set.
 // That bypasses the old majority, so the log gets a new ID and records where it forked from the old one.
+#include "jackdaw/raft/recovery.hpp"
+
 #include <algorithm>
 #include <limits>
 #include <tuple>
 
 #include "another_log.hpp"
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
-#include "jackdaw/raft/raft_node.hpp"
 #include "jackdaw/raft/wire.hpp"
 
 namespace jackdaw::raft {
@@ -24,6 +26,20 @@ bool is_valid_voter_list(const std::vector<voter>& voters) {
     previous = v.id;
   }
   return !voters.empty();
+}
+
+// Validates a recovery, and returns its term.
+result<raft_term> recovery_term(const raft_node& n, const raft_config& config, const voter_set& next,
+                                raft_term highest_term) {
+  const std::int64_t generation = recovery_generation(std::max(highest_term, n.term())) + 1;
+  // Terms are stored as 32-bit leader epochs.
+  if (generation >= std::numeric_limits<std::int32_t>::max() / recovery_epoch_step)
+    return fail(errc::invalid_argument, "the term is out of range");
+  const bool has_wrong_disk = next.contains(config.self) && !next.names(config.self, config.directory);
+  if (!is_valid_voter_list(next.voters) || has_wrong_disk || next.log.is_zero() || next.log == latest_log_id(n))
+    return fail(errc::invalid_argument, "expected a new log ID and sorted voters with directory IDs and addresses");
+  if (n.last_index() == raft_index{0}) return fail(errc::invalid_argument, "this node has no metadata log");
+  return raft_term{generation * recovery_epoch_step};
 }
 
 // Whether the sender's recovered log contains everything that this node may have seen committed.
@@ -54,26 +70,43 @@ bool is_beyond_a_fork(const log_position& last, const voter_set& voters) {
   });
 }
 
+result<snapshot_info> recovery_snapshot(const raft_node& n, const raft_config& config, const voter_set& next,
+                                        raft_term highest_term, const uuid& log) {
+  if (n.leader() != broker_id{}) return fail(errc::already_exists, "the metadata quorum has a leader");
+  const auto term = recovery_term(n, config, next, highest_term);
+  if (!term) return term.error();
+  if (const auto following = recovery_term(n, config, next, *term); !following) return following.error();
+  // The old voters stay, so that the new ones cannot elect a leader before they have the recovery's own entry.
+  snapshot_info snapshot{{n.last_index() + 1, *term}, n.voters()};
+  snapshot.voters.forks.push_back({latest_log_id(n), n.log().last()});
+  snapshot.voters.log = log;
+  term_history history = n.log().history();
+  history.append({snapshot.position, crc32c(as_bytes(to_string(log)))});
+  snapshot.terms = history.up_to(snapshot.position.index);
+  return snapshot;
+}
+
 result<void> raft_node::recover(voter_set next, raft_term highest_term, time_point now) {
   now_ = now;
   if (failed_ || hears_leader()) return fail(errc::already_exists, "the metadata quorum has a leader");
   if (incoming_ && incoming_->complete) return fail(errc::busy, "a snapshot is being installed");
-  const std::int64_t generation = recovery_generation(std::max(highest_term, term())) + 1;
-  // Terms are stored as 32-bit leader epochs.
-  if (generation >= std::numeric_limits<std::int32_t>::max() / recovery_epoch_step)
-    return fail(errc::invalid_argument, "the term is out of range");
-  const bool has_wrong_disk = next.contains(config_.self) && !next.names(config_.self, config_.directory);
-  if (!is_valid_voter_list(next.voters) || has_wrong_disk || next.log.is_zero() || next.log == latest_log_id(*this))
-    return fail(errc::invalid_argument, "expected a new log ID and sorted voters with directory IDs and addresses");
-  if (last_index() == raft_index{0}) return fail(errc::invalid_argument, "this node has no metadata log");
+  if (is_partial()) {
+    return fail(errc::invalid_argument,
+                "this node has a partial copy of the metadata log, without committed offsets and transactions; repeat "
+                "the command with a CLI of this node's version");
+  }
+  const auto next_term = recovery_term(*this, config_, next, highest_term);
+  if (!next_term) return next_term.error();
 
+  // The flag may be on its way to the disk. No record has been omitted yet, and a leader must not drop any.
+  writes_.set_partial(hard_state_, false);
   next.forks = voters().forks;
   next.forks.push_back({latest_log_id(*this), log_.last()});
   next.vacant = voters().vacant;
   for (const voter& v : voters().voters) next.vacant.push_back(v.id);
   std::erase_if(next.vacant, [&](broker_id id) { return next.contains(id); });
 
-  become_follower(raft_term{generation * recovery_epoch_step}, config_.self);
+  become_follower(*next_term, config_.self);
   set_hard_state({term(), config_.self});
   role_ = node_role::leader;
   lead_.heartbeat_due = now_ + config_.heartbeat_interval;

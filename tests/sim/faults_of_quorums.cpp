@@ -8,6 +8,7 @@
 
 #include "entry/shard_state.hpp"
 #include "fault.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/protocol/messages/recover_quorum.hpp"
 #include "member/cluster_member.hpp"
 #include "world.hpp"
@@ -30,7 +31,16 @@ class recovery_operator {
  private:
   using request = protocol::recover_quorum_request;
   using response = protocol::recover_quorum_response;
-  static constexpr std::int8_t recover_action = 2;
+
+  static auto rank(const response& s) { return std::tuple(s.last_term, s.last_index, !s.is_partial); }
+  static request request_for(recovery_action action, const response& node) {
+    request r;
+    r.action = static_cast<std::int8_t>(action);
+    r.directory_id = node.directory_id;
+    r.last_index = node.last_index;
+    r.last_term = node.last_term;
+    return r;
+  }
 
   void call(broker_id to, const request& r, unique_function<void(const response*)> done) {
     auto& through = world_.node(to).roles().is_controller ? controllers_ : brokers_;
@@ -50,24 +60,32 @@ class recovery_operator {
   void decide() {
     const bool ignores_brokers = world_.planted() != nullptr && world_.planted()->recovers_from_voter();
     const response* source = nullptr;
+    const response* full = nullptr;
     bool has_leader = false;
     for (const auto& [id, s] : states_) {
       is_finished_ = is_finished_ || (has_recovered_ && s.is_active_controller);
       if (!s.has_metadata || (ignores_brokers && !s.is_controller)) continue;
       has_leader = has_leader || s.leader_id != broker_id{};
-      if (source == nullptr || std::tie(s.last_term, s.last_index) > std::tie(source->last_term, source->last_index))
-        source = &s;
+      if (source == nullptr || rank(s) > rank(*source)) source = &s;
+      if (!s.is_partial && (full == nullptr || rank(s) > rank(*full))) full = &s;
     }
     if (is_finished_) return;
     // An accepted recovery must succeed without a second one.
-    source == nullptr || has_leader || has_recovered_ ? describe_later(std::chrono::seconds(1)) : recover_from(*source);
+    if (full == nullptr || has_leader || has_recovered_) return describe_later(std::chrono::seconds(1));
+    if (!source->is_partial) return recover_from(*source, {});
+    auto read = request_for(recovery_action::read_offsets, *full);
+    read.offsets_index = full->last_index;
+    for (const auto& t : source->terms) {
+      if (t.term > full->last_term) read.offsets_index = std::min(read.offsets_index, t.first_index - 1);
+    }
+    call(full->node_id, read, [this, source](const response* r) {
+      if (r == nullptr || r->error_code != protocol::error_code::none) return describe_later(std::chrono::seconds(1));
+      recover_from(*source, r->offsets);
+    });
   }
-  void recover_from(const response& source) {
-    request r;
-    r.action = recover_action;
-    r.directory_id = source.directory_id;
-    r.last_index = source.last_index;
-    r.last_term = source.last_term;
+  void recover_from(const response& source, bytes_view offsets) {
+    auto r = request_for(source.is_partial ? recovery_action::recover_with_offsets : recovery_action::recover, source);
+    r.offsets = offsets;
     r.new_log_id = random_uuid(random_);
     std::map<broker_id, std::string> hosts;
     for (const auto& [id, s] : states_) {
@@ -169,7 +187,7 @@ class quorum_loss final : public fault {
       if (loses_metadata_ && member == nullptr) return false;
       if (member == nullptr) continue;
       committed = std::max(committed, member->raft()->commit_index());
-      if (n->id() == survivor_ || !n->roles().is_controller)
+      if (n->id() == survivor_ || (!n->roles().is_controller && !member->raft()->is_partial()))
         surviving = std::max(surviving, member->raft()->last_index());
     }
     return loses_metadata_ || surviving >= committed;

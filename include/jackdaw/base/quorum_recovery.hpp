@@ -7,7 +7,13 @@
 namespace jackdaw {
 
 // The action field of a RecoverQuorum request.
-enum class recovery_action : std::int8_t { describe = 0, quarantine_unused_log = 1, recover = 2 };
+enum class recovery_action : std::int8_t {
+  describe = 0,
+  quarantine_unused_log = 1,
+  recover = 2,
+  read_offsets = 3,          // from a full copy of the metadata log; includes transactions
+  recover_with_offsets = 4,  // on a partial copy
+};
 
 // A client with this ID can authenticate before the node is ready, and can then send only RecoverQuorum.
 inline constexpr std::string_view recovery_client_id = "jackdaw-quorum-recover";

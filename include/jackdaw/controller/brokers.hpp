@@ -59,8 +59,10 @@ decision<verdict> unfence_broker(const metadata::image& image, const broker_conf
 decision<verdict> fence_broker(const metadata::image& image, broker_id id, broker_epoch epoch);
 
 // The broker wants to stop (controlled shutdown): other brokers get its partitions by the walk, and may_shut_down
-// (walks.hpp) says when it may stop. It can't be unfenced before it registers again.
-decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, broker_epoch epoch);
+// (walks.hpp) says when it may stop. It can't be unfenced before it registers again. `has_full_copy` is for
+// metadata::broker_changed.
+decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, broker_epoch epoch,
+                                 bool has_full_copy = false);
 
 // Forgets a broker that is gone for good (UnregisterBroker): it leaves the ISR of all partitions, except where it alone
 // has all records. For an active broker the request is refused with INVALID_REQUEST, since the broker would go on

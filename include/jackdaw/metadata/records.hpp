@@ -193,6 +193,8 @@ struct broker_changed {
   bool fenced = false;
   bool shutting_down = false;
   bool unreachable = false;
+  // At the start of a controlled shutdown, with has_compact_offsets(): its copy of the metadata log is not partial.
+  bool has_full_copy = false;
   bool operator==(const broker_changed&) const = default;
 };
 

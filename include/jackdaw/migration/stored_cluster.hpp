@@ -15,7 +15,7 @@ namespace jackdaw::migration {
 // The replicated state at image->position().
 struct cluster_copy {
   metadata::image_ptr image = metadata::image::empty();
-  coordinator::group_table groups;
+  coordinator::group_table groups;  // is_partial() if the node has a partial copy of the log
   bool has_schemas = false;
   std::vector<initial_controller> voters;  // in ID order; a directory ID is zero if it is unknown
   uuid log_id;
@@ -27,8 +27,11 @@ struct stored_cluster {
   bool is_voter = false;
   bool has_kept_writes = false;  // at most the process crashed, so the page cache has preserved unsynced records
   raft_index committed;          // a lower bound
-  // The brokers whose controlled shutdown follows the last change to the contents or placement of the internal topics.
+  // The brokers that had a full copy of the log at their controlled shutdown, if that follows the last change to the
+  // contents or placement of the internal topics.
   std::vector<broker_id> settled_brokers;
+  // The brokers whose last controlled shutdown is in this log, and does not make them settled on any controller.
+  std::vector<broker_id> ineligible_brokers;
 };
 
 // Such a broker has no leaderships to hand over, so it skips the controlled shutdown.

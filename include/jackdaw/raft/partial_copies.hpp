@@ -43,6 +43,9 @@ void begin_upgrade(progress& p, raft_index entry, const raft_config& config, tim
 // The entry that the next snapshot must include for that purpose; 0 if no node waits.
 raft_index snapshot_wanted(const std::map<broker_id, progress>& followers) noexcept;
 
+// Whether the node is known to have a full copy, and is not being asked to give it up.
+bool keeps_full_copy(const std::map<broker_id, progress>& followers, broker_id id) noexcept;
+
 void fit_to_copy(append_request& request, const progress& p, const raft_config& config);
 
 }  // namespace jackdaw::raft

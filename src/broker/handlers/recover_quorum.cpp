@@ -17,22 +17,34 @@ struct recovery_reply {
   protocol::recover_quorum_response response;
   metadata::image_ptr image;
   raft::voter_set voters;
+  std::vector<std::byte> offsets;
 };
 
-result<void> perform_recovery_action(cluster_member& member, const protocol::recover_quorum_request& body) {
+result<void> perform_recovery_action(cluster_member& member, const protocol::recover_quorum_request& body,
+                                     recovery_reply& out) {
   const auto action = static_cast<recovery_action>(body.action);
   if (action == recovery_action::describe) return {};
   quorum_recovery recovery(member);
   if (body.directory_id != recovery.directory_id())
     return fail(errc::invalid_argument, "the request is for a node with another directory ID");
   if (action == recovery_action::quarantine_unused_log) return recovery.quarantine_unused_log(body.new_log_id);
-  if (action != recovery_action::recover) return fail(errc::invalid_argument, "unknown action");
+  if (action < recovery_action::recover || action > recovery_action::recover_with_offsets)
+    return fail(errc::invalid_argument, "unknown action");
   if (member.raft()->log().last() != raft::log_position{raft_index{body.last_index}, raft_term{body.last_term}})
     return fail(errc::invalid_argument, "the metadata log changed after the logs were compared");
+  if (action == recovery_action::read_offsets) {
+    auto read = recovery.read_offsets(raft_index{body.offsets_index});
+    if (!read) return read.error();
+    out.offsets = std::move(*read);
+    out.response.offsets = bytes_view(out.offsets);
+    return {};
+  }
   raft::voter_set voters;
   voters.log = body.new_log_id;
   for (const auto& v : body.voters) voters.voters.push_back({v.node_id, v.directory_id, std::string(v.host), v.port});
-  return recovery.recover(std::move(voters), raft_term{body.highest_term}, body.running_incarnations);
+  std::optional<bytes_view> offsets;
+  if (action == recovery_action::recover_with_offsets) offsets.emplace(body.offsets.data(), body.offsets.size());
+  return recovery.recover(std::move(voters), raft_term{body.highest_term}, body.running_incarnations, offsets);
 }
 
 void describe_metadata_log(const raft::raft_node& node, recovery_reply& out) {
@@ -46,6 +58,9 @@ void describe_metadata_log(const raft::raft_node& node, recovery_reply& out) {
   r.last_index = node.last_index().value();
   r.last_term = node.log().last_term().value();
   r.commit_index = node.commit_index().value();
+  r.is_partial = node.is_partial();
+  for (const auto& t : node.log().history().up_to(node.last_index()))
+    r.terms.push_back({t.first.term.value(), t.first.index.value(), {}});
   for (const auto& f : out.voters.forks) r.forks.push_back({f.log, f.last.index.value(), f.last.term.value(), {}});
   for (const auto& v : out.voters.voters) r.voters.push_back({v.id, v.directory, v.host, v.port, {}});
 }
@@ -70,7 +85,7 @@ result<void> serve_recovery_request(shard_state& shard, const protocol::recover_
                                     const std::string& listener, recovery_reply& out) {
   if (!shard.metadata || shard.metadata->raft() == nullptr) return fail(errc::busy, "the metadata log is not open");
   auto& member = *shard.metadata;
-  if (auto done = perform_recovery_action(member, body); !done) return done;
+  if (auto done = perform_recovery_action(member, body, out); !done) return done;
   const quorum_recovery recovery(member);
   auto image = recovery.latest_image();
   if (!image) return image.error();
@@ -84,6 +99,7 @@ result<void> serve_recovery_request(shard_state& shard, const protocol::recover_
   r.port = shard.server().quorum_endpoint.port;
   r.is_controller = shard.config().is_controller;
   r.is_active_controller = member.is_active_controller();
+  r.request_bytes_max = shard.config().socket_request_max_bytes;
   r.has_metadata = !out.image->cluster_id().empty();
   describe_metadata_log(*member.raft(), out);
   list_known_nodes(shard.config(), listener, out);

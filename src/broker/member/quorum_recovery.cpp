@@ -9,6 +9,7 @@
 #include "jackdaw/log/orphans.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
+#include "jackdaw/raft/recovery.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -57,26 +58,69 @@ result<void> apply_to_image(const raft::entry& e, state_parts& parts, metadata::
   return {};
 }
 
+// Concatenated payloads are one payload, so only a few records are in memory at a time.
+std::vector<std::byte> encode_omitted_records(const coordinator::group_table& full) {
+  std::vector<std::byte> payload;
+  full.for_each_record([&payload](const metadata::record& r) {
+    if (!metadata::is_omitted_from_partial_copy(r)) return;
+    const auto bytes = metadata::encode(std::span(&r, 1), metadata::offset_encoding::packed);
+    payload.insert(payload.end(), bytes.begin(), bytes.end());
+  });
+  return payload;
+}
+
+result<coordinator::group_table> with_omitted_records(const coordinator::group_table& partial, bytes_view payload) {
+  const auto records = metadata::decode(payload);
+  if (!records) return fail(errc::invalid_argument, "invalid offsets: " + records.error().detail);
+  coordinator::group_table full;
+  partial.for_each_record([&full](const metadata::record& r) {
+    if (!metadata::is_omitted_from_partial_copy(r)) full.replay_committed(r);
+  });
+  for (const auto& r : *records) {
+    if (!metadata::is_omitted_from_partial_copy(r))
+      return fail(errc::invalid_argument, fmt::format("invalid offsets: unexpected {} record", metadata::name_of(r)));
+    full.replay_committed(r);
+  }
+  if (const auto broken = full.take_broken(); !broken.empty())
+    return fail(errc::invalid_argument, "invalid offsets: " + broken.front().why);
+  return full;
+}
+
 }  // namespace
 
 const uuid& quorum_recovery::directory_id() const { return member_.quorum_.directory_id(); }
 
-result<metadata::image_ptr> quorum_recovery::latest_image() const {
-  const auto& raft_entries = member_.raft()->log();
-  const auto last = raft_entries.last();
-  auto next = member_.committed()->position().index + 1;
-  if (next > last.index) return member_.committed();
-  metadata::image_builder builder(member_.committed());
-  auto parts = member_.state_.parts().share();
-  while (next <= last.index) {
-    const auto entries = raft_entries.entries(next, last.index, 1 << 20);
+result<loaded_snapshot> quorum_recovery::state_after(raft_index last) const {
+  loaded_snapshot state{{}, member_.committed(), member_.state_.parts().share()};
+  auto position = state.image->position();
+  if (position.index >= last) return state;
+  metadata::image_builder builder(state.image);
+  while (position.index < last) {
+    const auto entries = member_.raft()->log().entries(position.index + 1, last, 1 << 20);
     if (!entries) return entries.error();
     for (const auto& e : *entries) {
-      if (auto applied = apply_to_image(e, parts, builder); !applied) return applied.error();
+      if (auto applied = apply_to_image(e, state.parts, builder); !applied) return applied.error();
     }
-    next = entries->back().index + 1;
+    position = {entries->back().index, entries->back().term};
   }
-  return builder.finish({last.index, last.term}).after;
+  state.image = builder.finish(position).after;
+  return state;
+}
+
+result<metadata::image_ptr> quorum_recovery::latest_image() const {
+  const auto state = state_after(member_.raft()->last_index());
+  if (!state) return state.error();
+  return state->image;
+}
+
+result<std::vector<std::byte>> quorum_recovery::read_offsets(raft_index last) const {
+  const auto& node = *member_.raft();
+  if (node.is_partial()) return fail(errc::invalid_argument, "this node has a partial copy of the metadata log");
+  if (last < node.commit_index() || last > node.last_index())
+    return fail(errc::invalid_argument, "expected an index between the commit index and the end of the metadata log");
+  const auto state = state_after(last);
+  if (!state) return state.error();
+  return encode_omitted_records(state->parts.groups);
 }
 
 result<void> quorum_recovery::quarantine_unused_log(const uuid& new_log) {
@@ -126,8 +170,40 @@ result<void> quorum_recovery::replace_log(const uuid& new_log) {
   return {};
 }
 
-result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_term,
-                                      const std::vector<uuid>& running) {
+// Blocks shard 0 while it writes the snapshot, so that no leader can append to the log in the meantime.
+//
+// The snapshot is then installed like a received one. A crash before it is durable changes nothing. After that, the
+// next start discards the partial log, which ends before the snapshot. The partial flag is cleared last; a node that
+// still has it needs the offsets again.
+result<void> quorum_recovery::replace_partial_copy(const raft::voter_set& voters, raft_term highest_term,
+                                                   bytes_view offsets) {
+  auto& q = member_.quorum_;
+  auto& shard = member_.shard_;
+  if (!q.raft_->is_partial()) return fail(errc::invalid_argument, "this node has a full copy of the metadata log");
+  if (q.transfer_.is_busy()) return fail(errc::busy, "a snapshot is being received");
+  const auto info = raft::recovery_snapshot(*q.raft_, q.settings(), voters, highest_term, random_uuid(shard.random));
+  if (!info) return info.error();
+  auto state = state_after(q.raft_->last_index());
+  if (!state) return state.error();
+  auto groups = with_omitted_records(state->parts.groups, offsets);
+  if (!groups) return groups.error();
+  state->info = *info;
+  state->image = metadata::image_builder(state->image).finish({info->position.index, info->position.term}).after;
+  state->parts.groups = std::move(*groups);
+  const auto size = write_snapshot(shard.disk(), q.directory(), *state->image, state->parts, *info);
+  if (!size) return size.error();
+  state->size_bytes = *size;
+  shard.log(log_level::warning,
+            fmt::format("Partial metadata log replaced for a quorum recovery (groups={} transactional_ids={})",
+                        state->parts.groups.groups().size(), state->parts.groups.transactions().all().size()));
+  q.raft_->snapshot_installed(*info, shard.now.steady);
+  member_.on_installed(std::move(*state));
+  q.transfer_.remove_old();
+  return {};
+}
+
+result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_term, const std::vector<uuid>& running,
+                                      std::optional<bytes_view> offsets) {
   auto& q = member_.quorum_;
   if (!q.is_open()) return fail(errc::closed, "the node is shutting down");
   if (q.disk_trouble_) return *q.disk_trouble_;
@@ -141,6 +217,10 @@ result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_
   for (const auto& [id, mirror] : (*image)->mirrors()) {
     const auto generation = recovery_generation((*image)->find_partition(id, partition_id{0})->leader_epoch);
     highest_term = std::max(highest_term, raft_term{generation * recovery_epoch_step});
+  }
+  if (offsets) {
+    if (auto replaced = replace_partial_copy(voters, highest_term, *offsets); !replaced) return replaced;
+    highest_term = q.raft_->snapshot().position.term;
   }
   std::vector<std::int32_t> ids;
   for (const auto& v : voters.voters) ids.push_back(v.id.value());

@@ -9,6 +9,7 @@
 #include "context/directory_note.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/migration/log_scan.hpp"
 #include "jackdaw/raft/wire.hpp"
@@ -65,6 +66,7 @@ class offline_replay {
     out.copy.log_id = info_.voters.log;
     for (const auto& v : info_.voters.voters) out.copy.voters.push_back({v.id, {v.host, v.port}, v.directory});
     out.settled_brokers.assign(settled_.begin(), settled_.end());
+    out.ineligible_brokers.assign(ineligible_.begin(), ineligible_.end());
     return out;
   }
 
@@ -90,10 +92,12 @@ class offline_replay {
       const auto* before = image.find_broker(change->id);
       if (!change->shutting_down || change->unreachable) {
         settled_.erase(change->id);
-      } else if (before != nullptr && (!before->shutting_down || before->unreachable) &&
-                 !migration::is_last_active_broker(image, change->id)) {
+      } else if (before != nullptr && (!before->shutting_down || before->unreachable)) {
         // The last broker's own export succeeds without this record, so it proves nothing about that broker.
-        settled_.insert(change->id);
+        const bool is_eligible = (change->has_full_copy || !metadata::has_compact_offsets(image)) &&
+                                 !migration::is_last_active_broker(image, change->id);
+        (is_eligible ? settled_ : ineligible_).insert(change->id);
+        (is_eligible ? ineligible_ : settled_).erase(change->id);
       }
     } else if (!std::holds_alternative<metadata::partition_changed>(r) &&
                !std::holds_alternative<metadata::partitions_stored>(r) &&
@@ -120,12 +124,15 @@ class offline_replay {
   raft_index end_;
   bool is_replaced_ = false;
   std::set<broker_id> settled_;
+  std::set<broker_id> ineligible_;
 };
 
-result<migration::stored_cluster> replay_offline(log::disk& d, const std::string& directory, raft_index limit) {
+result<migration::stored_cluster> replay_offline(log::disk& d, const std::string& directory, raft_index limit,
+                                                 bool is_partial) {
   auto snapshot = load_newest_snapshot(d, directory);
   if (!snapshot) return snapshot.error();
   if (!*snapshot) snapshot->emplace().image = metadata::image::empty();
+  if (is_partial) (*snapshot)->parts.groups = (*snapshot)->parts.groups.partial_copy();
   const auto first = (*snapshot)->info.position.index;
   offline_replay replay(std::move(**snapshot), limit);
   const auto scanned = migration::scan_log(
@@ -141,19 +148,24 @@ result<migration::stored_cluster> replay_offline(log::disk& d, const std::string
   return out;
 }
 
+result<stored_vote> read_quorum_state(log::disk& d, const std::string& directory) {
+  const auto path = directory + "/quorum-state";
+  if (!d.exists(path)) return stored_vote{};
+  const auto text = log::read_whole(d, path);
+  if (!text) return text.error();
+  const auto vote = decode_vote(as_text(*text));
+  if (!vote) return fail(errc::corrupt, path + " is corrupt");
+  return *vote;
+}
+
 // A node with a replaced disk has a voter's ID, but not the entries that the voter acknowledged.
-result<bool> holds_voter_log(log::disk& d, const broker_config& config, const std::string& directory,
+result<bool> holds_voter_log(log::disk& d, const broker_config& config, const result<stored_vote>& vote,
                              const std::vector<initial_controller>& voters) {
   const auto self = std::ranges::find(voters, config.node_id, &initial_controller::id);
   if (self == voters.end()) return false;
   if (voters.size() == 1) return true;
-  if (const auto path = directory + "/quorum-state"; d.exists(path)) {
-    const auto text = log::read_whole(d, path);
-    if (!text) return text.error();
-    const auto vote = decode_vote(as_text(*text));
-    if (!vote) return fail(errc::corrupt, path + " is corrupt");
-    if (!vote->own_directory.is_zero()) return vote->own_directory == self->directory;
-  }
+  if (!vote) return vote.error();
+  if (!vote->own_directory.is_zero()) return vote->own_directory == self->directory;
   const auto text = log::read_whole(d, config.metadata_log_dir + "/meta.properties");
   if (!text) return text.error();
   const auto meta = log::meta_properties::decode(as_text(*text));
@@ -167,14 +179,19 @@ result<migration::stored_cluster> read_stored_cluster(log::disk& d, const broker
                                                       const std::string& log_directory) {
   const auto committed = commit_mark(d, log_directory).load(whole_log);
   if (!committed) return committed.error();
-  auto stored = replay_offline(d, log_directory, config.is_controller ? whole_log : *committed);
-  if (stored && config.is_controller) {
-    const auto is_voter = holds_voter_log(d, config, log_directory, stored->copy.voters);
+  const auto vote = read_quorum_state(d, log_directory);
+  const bool is_partial = vote && vote->state.is_partial;
+  const bool may_be_voter = config.is_controller && !is_partial;
+  auto stored = replay_offline(d, log_directory, may_be_voter ? whole_log : *committed, is_partial);
+  if (stored && may_be_voter) {
+    const auto is_voter = holds_voter_log(d, config, vote, stored->copy.voters);
     if (!is_voter) return is_voter.error();
     stored->is_voter = *is_voter;
-    if (!*is_voter) stored = replay_offline(d, log_directory, *committed);
+    if (!*is_voter) stored = replay_offline(d, log_directory, *committed, is_partial);
   }
   if (!stored) return stored;
+  // Without the file, only a sole voter is known to have a full copy.
+  if (!vote && !stored->is_voter) return vote.error();
   stored->committed = std::max(stored->committed, *committed);
   stored->has_kept_writes = std::ranges::all_of(config.log_dirs, [&d](const std::string& path) {
     const auto note = read_note(d, path);

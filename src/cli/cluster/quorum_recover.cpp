@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <optional>
 #include <thread>
+#include <utility>
 
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
@@ -19,6 +21,7 @@ struct recover_options {
   std::string controllers;
   std::string controller_config;
   bool execute = false;
+  bool allow_offset_loss = false;
 };
 
 recovery_survey survey_cluster(context& ctx, const recover_options& o) {
@@ -50,12 +53,34 @@ std::string metadata_log_status(const node_log& node, const node_logs& logs, con
 }
 
 table metadata_log_table(const recovery_survey& survey, const recovery_plan& plan) {
-  table rows({{"id"}, {"address"}, {"controller"}, {"epoch"}, {"end"}, {"committed"}, {"log"}});
+  table rows({{"id"}, {"address"}, {"controller"}, {"epoch"}, {"end"}, {"committed"}, {"log"}, {"copy"}});
   for (const auto& [id, node] : survey.logs()) {
+    const cell copy = node.has_metadata ? cell(std::string(node.is_partial ? "partial" : "full")) : cell();
     rows.add({std::int64_t{id.value()}, survey.address_of(id), node.is_controller, node.last_term, node.last_index,
-              node.commit_index, metadata_log_status(node, survey.logs(), plan)});
+              node.commit_index, metadata_log_status(node, survey.logs(), plan), copy});
   }
   return rows;
+}
+
+void add_partial_copy_warnings(const node_log& source, const recovery_plan& plan, std::vector<std::string>& lines) {
+  if (plan.offsets_source == broker_id{}) {
+    lines.push_back(fmt::format(
+        "All committed offsets and transactions will be lost: node {} has a partial copy of the metadata log, and no "
+        "node with a full copy is reachable. Consumers will restart from auto.offset.reset. Start a controller or a "
+        "broker with a full copy if its disk exists.",
+        plan.source.value()));
+  } else if (source.is_partial) {
+    lines.push_back(fmt::format(
+        "Committed offsets and transactions from offset {} on will be lost: node {} has a partial copy of the metadata "
+        "log up to offset {}, and the best full copy, on node {}, is behind. Consumers will reprocess records, and "
+        "later transactions will be completed from their markers, without their offsets.",
+        plan.offsets_index, plan.source.value(), source.last_index, plan.offsets_source.value()));
+  }
+  if (!plan.partial_controllers.empty())
+    lines.push_back(
+        fmt::format("Controllers ({}) have a partial copy of the metadata log and will not be voters. Add them "
+                    "afterward with `jackdaw quorum add-voter`.",
+                    to_text(node_id_list(plan.partial_controllers))));
 }
 
 std::vector<std::string> recovery_warnings(const recovery_survey& survey, const recovery_plan& plan) {
@@ -75,6 +100,7 @@ std::vector<std::string> recovery_warnings(const recovery_survey& survey, const 
                     "With tiered storage, the bucket may be newer: compare with `jackdaw storage restore` first.",
                     survey.logs().at(plan.source).last_index));
   }
+  add_partial_copy_warnings(survey.logs().at(plan.source), plan, lines);
   if (!plan.unreachable.empty()) {
     lines.push_back(
         fmt::format("Unreachable nodes ({}) may have newer metadata and acknowledged records. Start them first if "
@@ -95,10 +121,12 @@ void print_recovery_json(const recovery_survey& survey, const recovery_plan& pla
     out.key(key);
     print(out, value);
   };
+  const auto node_id = [](broker_id id) { return id == broker_id{} ? cell() : cell(std::int64_t{id.value()}); };
   out.begin_object();
   out.key("nodes");
   metadata_log_table(survey, plan).print(out);
-  field("source", plan.source == broker_id{} ? cell() : cell(std::int64_t{plan.source.value()}));
+  field("source", node_id(plan.source));
+  field("offsets_source", node_id(plan.offsets_source));
   field("voters", node_id_list(plan.voters));
   field("unreachable", node_id_list(plan.unreachable));
   field("may_lose_metadata", plan.may_lose_metadata);
@@ -123,26 +151,47 @@ void print_recovery_plan(const context& ctx, const recovery_survey& survey, cons
   for (const auto& line : recovery_warnings(survey, plan)) context::print("Warning: " + line + '\n');
 }
 
+// The node rejects the request if its disk or its log has changed since the survey.
+protocol::recover_quorum_request recovery_request(recovery_action action, const node_log& node, const uuid& new_log) {
+  protocol::recover_quorum_request request;
+  request.action = static_cast<std::int8_t>(action);
+  request.directory_id = node.directory_id;
+  request.last_index = node.last_index;
+  request.last_term = node.last_term;
+  request.new_log_id = new_log;
+  return request;
+}
+
+void check_recovery_request_size(const protocol::recover_quorum_request& request, const node_log& source) {
+  constexpr std::size_t header_bytes_max = 1024;
+  const std::size_t size = request.encoded_size(0) + header_bytes_max;
+  if (std::cmp_less_equal(size, source.request_bytes_max)) return;
+  throw failure{exit_status::failed,
+                fmt::format("cannot recover: the committed offsets and transactions do not fit in a request; restart "
+                            "node {} with socket.request.max.bytes={} or more",
+                            source.node_id.value(), size)};
+}
+
 void start_recovery(recovery_survey& survey, const recovery_plan& plan, const uuid& new_log) {
   const node_logs& logs = survey.logs();
-  protocol::recover_quorum_request request;
-  request.new_log_id = new_log;
-  request.action = static_cast<std::int8_t>(recovery_action::quarantine_unused_log);
-  for (const broker_id id : plan.unused_logs) {
-    request.directory_id = logs.at(id).directory_id;
-    survey.call(id, request);
-  }
   const node_log& source = logs.at(plan.source);
-  request.action = static_cast<std::int8_t>(recovery_action::recover);
-  request.directory_id = source.directory_id;
-  request.last_index = source.last_index;
-  request.last_term = source.last_term;
+  const auto action = source.is_partial ? recovery_action::recover_with_offsets : recovery_action::recover;
+  auto request = recovery_request(action, source, new_log);
   for (const auto& [id, node] : logs) {
     request.highest_term = std::max(request.highest_term, node.term);
     if (std::ranges::count(plan.diverged, id) == 0) request.running_incarnations.push_back(node.incarnation);
     if (std::ranges::count(plan.voters, id) != 0)
       request.voters.push_back({id, node.directory_id, node.host, node.port, {}});
   }
+  std::optional<net::answer<node_log>> full_copy;  // owns request.offsets
+  if (source.is_partial && plan.offsets_source != broker_id{}) {
+    auto read = recovery_request(recovery_action::read_offsets, logs.at(plan.offsets_source), new_log);
+    read.offsets_index = plan.offsets_index;
+    request.offsets = full_copy.emplace(survey.call(plan.offsets_source, read)).body.offsets;
+    check_recovery_request_size(request, source);
+  }
+  for (const broker_id id : plan.unused_logs)
+    survey.call(id, recovery_request(recovery_action::quarantine_unused_log, logs.at(id), new_log));
   survey.call(plan.source, request);
 }
 
@@ -172,6 +221,11 @@ void recover_metadata_quorum(context& ctx, const recover_options& o) {
   std::fflush(stdout);
   if (!plan.obstacle.empty()) throw failure{exit_status::failed, "cannot recover: " + plan.obstacle};
   if (!o.execute) return ctx.note("Nothing was changed. Add --execute to recover the quorum.");
+  if (plan.offsets_source == broker_id{} && !o.allow_offset_loss) {
+    throw failure{exit_status::failed,
+                  "cannot recover: all committed offsets and transactions would be lost; start a node with a full copy "
+                  "of the metadata log, or add --allow-offset-loss"};
+  }
   auto random = seeded_random();
   const uuid new_log = random_uuid(random);
   start_recovery(survey, plan, new_log);
@@ -192,6 +246,8 @@ void add_quorum_recover(command noun, context& ctx) {
                         "Client properties for controller listeners (default: those of --config)")
             .existing_file();
         verb.add_flag("--execute", o.execute, "Recover the quorum (default: only print the plan)");
+        verb.add_flag("--allow-offset-loss", o.allow_offset_loss,
+                      "Recover even if no reachable node has the committed offsets and transactions");
         verb.footer(
             "Compares the metadata logs of all reachable brokers and controllers, and continues from the most recent "
             "one.\n"

@@ -19,6 +19,12 @@ struct recovery_plan {
   std::vector<broker_id> unused_logs;  // nodes that bootstrapped a log in which no broker registered
   std::vector<broker_id> diverged;     // nodes with entries that an earlier recovery abandoned
   std::vector<broker_id> unreachable;  // voters and brokers
+  // Controllers with a partial copy of the log, except the source. They cannot be elected, so they are not voters.
+  std::vector<broker_id> partial_controllers;
+  // The node that provides the committed offsets and transactions, as of the entry `offsets_index`: the source, unless
+  // its copy is partial. -1: no full copy is reachable.
+  broker_id offsets_source;
+  std::int64_t offsets_index = 0;
   bool may_lose_metadata = true;
 };
 

@@ -148,6 +148,7 @@ class export_job {
     add(check_controller_access(image_, from_.config));
     add(check_unsynced_records(from_, options_.allow_unclean_shutdown));
     add(check_schemas(from_.copy()));
+    add(check_partial_copy(from_.copy()));
     add(check_replication_factors(*plan_.image, from_.config));
     add(plan_.found);
     add(users->found);

@@ -181,6 +181,14 @@ std::optional<finding> check_schemas(const cluster_copy& copy) {
       "While Jackdaw is running, copy them with `jackdaw schema import --from JACKDAW_URL --registry EXTERNAL_URL`"};
 }
 
+std::optional<finding> check_partial_copy(const cluster_copy& copy) {
+  if (!copy.groups.is_partial()) return std::nullopt;
+  return finding{severity::warning, "partial_copy",
+                 "This node has a partial copy of the metadata log, so its counts omit transactional IDs and groups "
+                 "that have only offsets. Kafka will replicate the internal topics from another broker",
+                 "No action is needed if all nodes are ready"};
+}
+
 std::optional<finding> check_mirrors(const metadata::image& image) {
   std::size_t count = 0;
   std::string example;

@@ -25,6 +25,8 @@ std::optional<finding> check_controller_access(const metadata::image& image, con
 
 std::optional<finding> check_schemas(const cluster_copy& copy);
 
+std::optional<finding> check_partial_copy(const cluster_copy& copy);
+
 // Kafka would accept writes to a mirror, and would never complete the transactions that are open in it.
 std::optional<finding> check_mirrors(const metadata::image& image);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "missing_topics.hpp"
 
@@ -88,15 +89,21 @@ class export_planner {
     if (highest_id_ > max_broker_id) obstacle_ = "a broker ID is above 2^30";
     if (const auto rank = voter_rank()) return plan_voter(*rank);
     plan_.markers.clear();
-    if (from_.config.is_broker && !is_broker_copy_safe())
+    if (!from_.config.is_broker || !has_dedicated_controller()) return;
+    if (!is_broker_copy_safe()) {
       obstacle_ = "this broker has no record of a controlled shutdown, so it may lack offsets and transactions";
+    } else if (copy_.groups.is_partial() && may_be_selected()) {
+      obstacle_ = "this broker has a partial copy of the metadata log, but a controller may rely on it for offsets";
+    }
   }
 
   void plan_voter(std::int64_t rank) {
     const bool is_sole_voter = copy_.voters.size() == 1;
     const auto uncommitted = copy_.image->position().index.value() - from_.stored.committed.value();
     plan_.metadata_epoch = as_epoch(is_sole_voter ? ordered_epochs - 1 : ordered_epoch(rank) % ordered_epochs);
-    if (!from_.stored.is_voter) {
+    if (copy_.groups.is_partial()) {
+      obstacle_ = "this controller has a partial copy of the metadata log, without offsets and transactions";
+    } else if (!from_.stored.is_voter) {
       obstacle_ = "this controller's disk was replaced, and it has not rejoined the quorum";
     } else if (!plan_.markers.empty() && !(is_sole_voter && has_own_copy() && copy_.image->brokers().size() == 1)) {
       obstacle_ = "transactions were being completed when the cluster stopped";
@@ -109,12 +116,25 @@ class export_planner {
     }
   }
 
+  bool has_dedicated_controller() const {
+    return std::ranges::any_of(copy_.voters, [&](const auto& v) { return copy_.image->find_broker(v.id) == nullptr; });
+  }
+
+  // A copy can become partial after its controlled shutdown is logged, and a snapshot does not keep what was logged.
+  bool may_be_selected() const {
+    const auto* self = copy_.image->find_broker(self_);
+    return self != nullptr && self->shutting_down && !self->unreachable &&
+           std::ranges::count(from_.stored.ineligible_brokers, self_) == 0;
+  }
+
+  // With partial copies, an internal partition may have no replica with a full one. Brokers of earlier releases write
+  // only their own replicas, and never have that feature level.
+  bool may_add_replicas() const { return metadata::has_compact_offsets(*copy_.image); }
+
   // A dedicated controller relies on a broker whose controlled shutdown it has logged. That broker must then have the
   // record too, and so everything before it.
   bool is_broker_copy_safe() const {
     const auto& image = *copy_.image;
-    if (std::ranges::all_of(copy_.voters, [&](const auto& v) { return image.find_broker(v.id) != nullptr; }))
-      return true;
     const auto* self = image.find_broker(self_);
     return from_.was_clean_shutdown && self != nullptr &&
            ((self->shutting_down && !self->unreachable) || is_last_active_broker(image, self_));
@@ -125,9 +145,11 @@ class export_planner {
   // Another voter's copy does not qualify: it may include entries that this log lacks.
   std::optional<broker_id> complete_replica(const metadata::partition_state& state) const {
     if (has_own_copy()) return self_;
-    for (const auto id : state.replicas) {
-      if (std::ranges::count(from_.stored.settled_brokers, id) != 0 &&
-          std::ranges::count(copy_.voters, id, &initial_controller::id) == 0)
+    const auto& settled = from_.stored.settled_brokers;
+    std::vector<broker_id> candidates(state.replicas.begin(), state.replicas.end());
+    if (may_add_replicas()) candidates.insert(candidates.end(), settled.begin(), settled.end());
+    for (const auto id : candidates) {
+      if (std::ranges::count(settled, id) != 0 && std::ranges::count(copy_.voters, id, &initial_controller::id) == 0)
         return id;
     }
     return std::nullopt;
@@ -159,6 +181,10 @@ class export_planner {
     const auto used =
         std::max(first_broker_epoch + std::min(highest_id_, max_broker_id), copy_.image->position().term.value());
     state.leader_epoch = std::max(state.leader_epoch, as_epoch(used)) + 1;
+    // A broker does not know for which partitions the controller selects it, so it writes all of them.
+    if (!voter_rank() && from_.shared == nullptr && has_dedicated_controller() && may_add_replicas() &&
+        may_be_selected())
+      restrict_to(self_, state);
     if (!voter_rank() || (from_.shared != nullptr && !has_own_copy())) return state;
     if (const auto leader = complete_replica(state)) {
       restrict_to(*leader, state);

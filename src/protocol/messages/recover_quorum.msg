@@ -17,6 +17,8 @@ request
     host: string
     port: uint16
   running_incarnations: [uuid]
+  offsets_index: int64 tag 0
+  offsets: bytes tag 1
 
 response
   throttle_time_ms: int32
@@ -50,3 +52,9 @@ response
     port: uint16
   configured_controllers: [known_node]
   brokers: [known_node]
+  is_partial: boolean tag 0
+  request_bytes_max: int32 tag 1
+  offsets: bytes tag 2
+  terms: [term_start] tag 3
+    term: int64
+    first_index: int64

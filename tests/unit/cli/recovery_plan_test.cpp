@@ -50,5 +50,38 @@ TEST_F(plan_recovery_test, never_chooses_between_two_clusters) {
   EXPECT_EQ(plan_recovery(nodes).unused_logs, std::vector{broker_id{1}});
 }
 
+TEST_F(plan_recovery_test, prefers_a_full_copy_only_among_equal_logs) {
+  add(1, 2, 10);
+  add(4, 2, 90).is_partial = true;
+  add(5, 2, 90);
+  EXPECT_EQ(plan_recovery(nodes).source, broker_id{5});
+  add(4, 2, 91);
+  const auto plan = plan_recovery(nodes);
+  EXPECT_EQ(plan.source, broker_id{4});
+  EXPECT_EQ(plan.offsets_source, broker_id{5});
+  EXPECT_EQ(plan.offsets_index, 90);
+}
+
+TEST_F(plan_recovery_test, takes_no_offsets_from_entries_that_the_source_lacks) {
+  add(1, 2, 90).commit_index = 70;
+  auto& source = add(4, 3, 95);
+  source.is_partial = true;
+  EXPECT_EQ(plan_recovery(nodes).offsets_index, 70);
+  source.terms = {{2, 1, {}}, {3, 81, {}}};
+  EXPECT_EQ(plan_recovery(nodes).offsets_index, 80);
+}
+
+TEST_F(plan_recovery_test, a_partial_controller_is_a_voter_only_as_the_source) {
+  add(1, 2, 90).is_partial = true;
+  add(2, 2, 80).is_partial = true;
+  auto plan = plan_recovery(nodes);
+  EXPECT_EQ(plan.obstacle, "") << "they are not an intact majority";
+  EXPECT_EQ(plan.voters, std::vector{broker_id{1}});
+  EXPECT_EQ(plan.partial_controllers, std::vector{broker_id{2}});
+  EXPECT_EQ(plan.offsets_source, broker_id{});
+  add(4, 2, 90);
+  EXPECT_TRUE(plan_recovery(nodes).obstacle.starts_with("every reachable controller"));
+}
+
 }  // namespace
 }  // namespace jackdaw::cli

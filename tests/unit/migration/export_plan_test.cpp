@@ -4,6 +4,7 @@
 #include "export/export_checks.hpp"
 #include "export/saved_copy.hpp"
 #include "export_fixture.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 
 namespace jackdaw::migration::exporting {
 namespace {
@@ -99,6 +100,38 @@ TEST(export_plan, a_broker_of_a_dedicated_controller_needs_its_shutdown_record) 
   EXPECT_EQ(blocker_codes(plan_of(3, stored).found), "");
   EXPECT_EQ(blocker_codes(plan_of(1, stored, nullptr, false).found), "needs_shared_metadata");
   EXPECT_FALSE(plan_of(1, stored).metadata_epoch);
+}
+
+// Brokers 1 and 3 have shut down, at the feature level that has partial copies.
+stored_cluster cluster_with_partial_copies() {
+  auto stored = stopped_cluster({10});
+  apply_at(stored, 3, 5001,
+           {metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level},
+            metadata::broker_changed{b1, broker_epoch{1}, false, true},
+            metadata::broker_changed{b3, broker_epoch{1}, false, true}});
+  return stored;
+}
+
+TEST(export_plan, a_broker_with_a_full_copy_leads_partitions_of_which_it_is_no_replica) {
+  auto stored = cluster_with_partial_copies();
+  EXPECT_EQ(blocker_codes(plan_of(10, stored).found), "needs_shared_metadata");
+  stored.settled_brokers = {b3};
+  const auto controller = plan_of(10, stored);
+  EXPECT_EQ(blocker_codes(controller.found), "");
+  EXPECT_THAT(offsets_state(controller).isr.all(), ::testing::ElementsAre(b3));
+  EXPECT_THAT(offsets_state(controller).removing_replicas.all(), ::testing::ElementsAre(b3));
+  EXPECT_TRUE(offsets_state(plan_of(3, stored)).replicas.contains(b3)) << "the broker must write the partition";
+}
+
+TEST(export_plan, a_partial_copy_requires_shared_metadata_if_it_may_be_selected) {
+  const auto full = cluster_with_partial_copies();
+  auto stored = cluster_with_partial_copies();
+  stored.copy.groups = stored.copy.groups.partial_copy();
+  EXPECT_EQ(blocker_codes(plan_of(1, stored).found), "needs_shared_metadata");
+  EXPECT_EQ(blocker_codes(plan_of(10, stored).found), "needs_shared_metadata");
+  EXPECT_EQ(blocker_codes(plan_of(1, stored, &full.copy).found), "");
+  stored.ineligible_brokers = {b1};
+  EXPECT_EQ(blocker_codes(plan_of(1, stored).found), "");
 }
 
 TEST(export_plan, all_nodes_create_the_same_missing_topics_and_markers) {

@@ -1,4 +1,6 @@
 // Recovery from the permanent loss of most voters.
+#include "jackdaw/raft/recovery.hpp"
+
 #include <gtest/gtest.h>
 
 #include "unit/raft/cluster.hpp"
@@ -101,6 +103,56 @@ TEST_F(lost_quorum, returning_voters_that_reach_the_new_leader_elect_no_other) {
   for (const int id : {1, 2}) c.start(id);
   run();
   for (const int id : {1, 2}) EXPECT_FALSE(c.raft(id).is_leader());
+}
+
+// Voters 1 to 3 and observer 4, which the leader will ask to keep a partial copy.
+class partial_source : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    c.node(4).is_broker = true;
+    c.config.full_observers = 0;
+    for (const int id : {1, 2, 3, 4}) c.restart(id);
+    ASSERT_NE(c.elect(), 0);
+    ASSERT_TRUE(c.propose(c.leader(), "offsets"));
+    run();
+    next.log = {1, 1};
+    next.voters = {{broker_id{3}, c.node(3).directory, "host", 1}};
+  }
+  void run() { c.advance(std::chrono::seconds(5)); }
+  void omit_records_and_lose_quorum() {
+    c.raft(c.leader()).allow_partial_copies();
+    run();
+    for (const int id : {1, 2}) c.crash(id);
+    run();
+  }
+
+  testing::cluster c{3, 1, 1};
+  voter_set next;
+};
+
+TEST_F(partial_source, replaces_the_state_of_a_node_with_the_same_last_entry) {
+  omit_records_and_lose_quorum();
+  ASSERT_EQ(c.raft(3).log().last(), c.raft(4).log().last());
+  EXPECT_FALSE(c.raft(4).recover(next, raft_term{0}, c.now));
+  EXPECT_FALSE(recovery_snapshot(c.raft(4), c.config, {}, raft_term{0}, {2, 2}));
+  const auto snapshot = recovery_snapshot(c.raft(4), c.config, next, raft_term{0}, {2, 2}).value();
+  c.node(4).applied.emplace_back("merged");
+  c.node(4).disk->save(snapshot, c.node(4).applied);
+  c.raft(4).snapshot_installed(snapshot, c.now);
+  ASSERT_TRUE(c.raft(4).recover(next, snapshot.position.term, c.now));
+  run();
+  EXPECT_EQ(c.leader(), 3);
+  EXPECT_EQ(c.node(3).applied.at(static_cast<std::size_t>(snapshot.position.index.value()) - 1), "merged");
+}
+
+TEST_F(partial_source, stays_full_if_the_flag_is_not_yet_durable) {
+  c.full_disks.insert(broker_id{4});
+  omit_records_and_lose_quorum();
+  ASSERT_TRUE(c.raft(4).recover(next, raft_term{0}, c.now));
+  c.full_disks.clear();
+  run();
+  EXPECT_EQ(c.leader(), 3);
+  EXPECT_FALSE(c.raft(4).is_partial());
 }
 
 TEST_F(lost_quorum, rejects_invalid_requests) {
