@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/net/unique_fd.hpp"
@@ -34,6 +35,7 @@ struct refused_certificate {
   std::string subject;    // written as RFC 2253 has it; empty: the peer showed no certificate
   std::string why;        // and how an operator can mend it
   std::string problem{};  // `why` without the advice, which names this node's settings
+  long fault = 0;         // one of OpenSSL's X509_V_ numbers
 };
 
 // Nothing here blocks. Nothing waits, either, until wait() says for what: each wait ends once.
@@ -42,7 +44,9 @@ class byte_stream {
   virtual ~byte_stream() = default;
 
   // The peer was refused, and only has yet to read why: trouble() says it, too.
-  virtual bool has_refused() const noexcept { return false; }
+  bool has_refused() const noexcept { return !tls_error().empty(); }
+  // Why TLS failed, without advice; empty if it has not.
+  virtual std::string_view tls_error() const noexcept { return {}; }
   // Nothing if the peer's certificate, or the lack of one, isn't what broke the handshake.
   virtual std::optional<refused_certificate> certificate_refusal() const { return std::nullopt; }
   // The peer sent a TLS alert about this side's certificate, or the lack of one.

@@ -36,9 +36,9 @@ void peer_knock::try_once() {
   failures_ = 0;
   for (const auto& ip : addresses_) {
     int error = 0;
-    auto made = peer_connection::open(table_.sockets(), table_.reading(), *this,
-                                      {ip, port_, nullptr, &nothing_to_show_}, error);
-    if (!made) on_end(error, {});
+    auto made =
+        outbound_connection::open(table_.sockets(), {ip, port_}, {table_.scratch()}, *this, no_requests_, error);
+    if (!made) on_error(error);
     if (!done_) return;
     if (made) tries_.push_back(std::move(made));
   }
@@ -53,7 +53,7 @@ void peer_knock::wait(duration how_long) {
   });
 }
 
-void peer_knock::on_end(int error, const std::string&) {
+void peer_knock::on_error(int error) {
   if (is_no_answer(error)) return;
   const bool is_refusal = error == ECONNREFUSED || error == ECONNRESET;
   was_refused_ = was_refused_ || is_refusal;

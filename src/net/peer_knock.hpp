@@ -11,13 +11,13 @@
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/net/ip_address.hpp"
-#include "peer_connection.hpp"
+#include "outbound_connection.hpp"
 
 namespace jackdaw::net {
 
 class peer_links;
 
-class peer_knock final : peer_connection::user {
+class peer_knock final : outbound_connection::user {
  public:
   using done_function = unique_function<void(broker::host_state)>;
 
@@ -32,14 +32,10 @@ class peer_knock final : peer_connection::user {
   void begin(const result<std::vector<ip_address>>& at);
 
  private:
-  // peer_connection::user
-  void on_reached() override {}
   void on_connected() override { end(broker::host_state::accepts); }
-  void on_answer(std::shared_ptr<buffer>) override {}
-  void on_writable() override {}
-  void on_more_to_read() override {}
-  void on_end(int error, const std::string& why) override;
+  void on_failure(const connection_failure& failure) override { on_error(failure.error); }
 
+  void on_error(int error);
   void try_once();
   void wait(duration how_long);
   void end(broker::host_state state);
@@ -50,8 +46,8 @@ class peer_knock final : peer_connection::user {
   duration timeout_;
   done_function done_;
   std::vector<ip_address> addresses_;
-  peer_security nothing_to_show_;
-  std::vector<std::unique_ptr<peer_connection>> tries_;
+  request_queue no_requests_;
+  std::vector<std::unique_ptr<outbound_connection>> tries_;
   int tries_left_ = 0;
   std::size_t failures_ = 0;  // since the last try
   bool was_refused_ = false;

@@ -1,8 +1,7 @@
 #include "peer_link.hpp"
 
 #include <fmt/format.h>
-#include <algorithm>
-#include <array>
+
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -18,10 +17,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Of a request's frame, its size in front.
-constexpr std::size_t correlation_id_at = 8;
-constexpr std::size_t frames_in_a_write = 64;
-
 // Something to send is worth another attempt after this.
 constexpr duration soonest_again = milliseconds(50);
 
@@ -34,24 +29,19 @@ peer_link::peer_link(peer_links& table, broker::peer_address to, broker::peer_la
 
 bool peer_link::may_queue(std::size_t bytes) const noexcept {
   if (stage_ == stage::idle && table_.now() < failed_at_ + soonest_again) return false;
-  return queue_.empty() || queued_bytes_ + bytes <= table_.options().queue_bytes_max;
-}
-
-void peer_link::queue(std::vector<std::byte> frame, bool is_call) {
-  queued_bytes_ += frame.size();
-  queue_.push_back({std::move(frame), is_call});
-  if (!is_blocked_) table_.flush_later(*this);
+  return !requests_.has_frames() || requests_.frame_bytes() + bytes <= table_.options().queue_bytes_max;
 }
 
 void peer_link::send(const broker::peer_address& to, std::vector<std::byte> frame) {
   use_address(to);
   used_at_ = table_.now();
-  if (may_queue(frame.size())) queue(std::move(frame), false);
+  if (!may_queue(frame.size())) return;
+  requests_.send(std::move(frame));
+  table_.flush_later(*this);
 }
 
 void peer_link::call(const broker::peer_address& to, std::vector<std::byte> frame,
                      broker::environment::answer_function done) {
-  JD_ASSERT(frame.size() >= correlation_id_at + sizeof last_correlation_id_, frame.size());
   use_address(to);
   used_at_ = table_.now();
   if (!may_queue(frame.size())) {
@@ -60,10 +50,8 @@ void peer_link::call(const broker::peer_address& to, std::vector<std::byte> fram
         fail(errc::unreachable, fmt::format("node {} at {}:{} is unreachable, or its request queue is full",
                                             to_.id.value(), to_.host, to_.port)));
   }
-  last_correlation_id_ = last_correlation_id_ == INT32_MAX ? 1 : last_correlation_id_ + 1;
-  store_be(frame.data() + correlation_id_at, last_correlation_id_);
-  calls_.push_back({last_correlation_id_, std::move(done)});
-  queue(std::move(frame), true);
+  requests_.call(std::move(frame), std::move(done));
+  table_.flush_later(*this);
 }
 
 bool peer_link::connect(const broker::peer_address& to) {
@@ -86,6 +74,8 @@ void peer_link::use_address(const broker::peer_address& to) {
   addresses_.clear();
   presence_ = presence::unknown;
   failures_ = short_lives_ = 0;
+  failure_backoff_.reset();
+  short_life_backoff_.reset();
   failed_at_ = time_point::min();
 }
 
@@ -96,89 +86,36 @@ void peer_link::renew() {
 }
 
 void peer_link::flush() {
-  if (stage_ == stage::idle && !queue_.empty()) begin_attempt();
-  if (stage_ == stage::up) write();
-}
-
-void peer_link::write() {
-  while (!queue_.empty() && !is_blocked_ && failed_write_ == 0 && !renews_login()) {
-    if (rejects_front_call()) continue;
-    std::array<iovec, frames_in_a_write> parts;
-    std::size_t count = 0;
-    std::size_t skip = front_written_;
-    for (auto it = queue_.begin(); it != queue_.end() && count < parts.size(); ++it, skip = 0) {
-      if (it->is_call && !connection_->versions().supports(it->frame)) break;
-      parts[count++] = {it->frame.data() + skip, it->frame.size() - skip};
-    }
-    const auto outcome = connection_->write({parts.data(), count});
-    if (outcome.what == io_result::state::some) written(outcome.bytes);
-    is_blocked_ = outcome.what == io_result::state::full;
-    if (outcome.what != io_result::state::failed) continue;
-    failed_write_ = outcome.error;
+  if (stage_ == stage::idle && requests_.has_frames()) begin_attempt();
+  if (stage_ != stage::up) return;
+  if (const auto failure = connection_->flush()) {
+    failed_write_ = failure->error != 0 ? failure->error : EPIPE;
     table_.take_turn_later(*this);
   }
 }
 
-// The peer would close the connection, which would fail the other calls too.
-bool peer_link::rejects_front_call() {
-  const auto& front = queue_.front();
-  if (!front.is_call || connection_->versions().supports(front.frame)) return false;
-  const auto rejected = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
-  table_.fail_later(
-      std::move(rejected->done),
-      fail(errc::unreachable,
-           fmt::format("node {} does not support the request's API version; upgrade it", to_.id.value())));
-  calls_.erase(rejected);
-  queued_bytes_ -= front.frame.size();
-  queue_.pop_front();
-  return true;
+void peer_link::on_unsupported(request_queue::done_function done) {
+  table_.fail_later(std::move(done), fail(errc::unreachable,
+                                          fmt::format("node {} does not support the request's API version; upgrade it",
+                                                      to_.id.value())));
 }
 
-// A login that has ended may be renewed, too, so a link that sends nothing needs no timer.
-bool peer_link::renews_login() {
-  const auto lasts = connection_->login_lasts();
-  if (lasts <= duration::zero() || front_written_ != 0 || table_.now() < logged_in_at_ + lasts / 4 * 3) return false;
-  logged_in_at_ = table_.now();
-  connection_->renew_login();
-  return is_blocked_ = true;
-}
-
-void peer_link::written(std::size_t bytes) {
-  while (bytes != 0) {
-    auto& front = queue_.front();
-    if (front_written_ == 0 && front.is_call) ++calls_given_;
-    const std::size_t step = std::min(bytes, front.frame.size() - front_written_);
-    bytes -= step;
-    front_written_ += step;
-    if (front_written_ < front.frame.size()) return;
-    queued_bytes_ -= front.frame.size();
-    front_written_ = 0;
-    queue_.pop_front();
-  }
-}
-
-void peer_link::on_writable() {
-  is_blocked_ = false;
-  table_.flush_later(*this);
-}
+void peer_link::on_writable() { table_.flush_later(*this); }
 
 // ---- what comes back
 
-void peer_link::on_answer(std::shared_ptr<buffer> frame) {
-  const auto id = frame->size() < sizeof last_correlation_id_ ? 0 : load_be<std::int32_t>(frame->data());
+// Besides responses, a node sends quorum messages, and the reason why it rejects this node.
+bool peer_link::admit(std::shared_ptr<buffer>& frame) {
+  if (stage_ != stage::up || frame->size() < sizeof(std::int32_t)) return true;
+  const auto id = load_be<std::int32_t>(frame->data());
   static const auto message_key = protocol::peer_message{}.api_key;
   if (is_quorum() && id >> 16 == message_key) {
     connection_->allow_any_size();
-    return table_.deliver(to_, std::move(frame));
+    table_.deliver(to_, std::move(frame));
+    return false;
   }
-  const auto given_end = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
-  const auto found = std::find_if(calls_.begin(), given_end, [id](const auto& c) { return c.correlation_id == id; });
-  if (id == broker::reply::refusal_id) return on_end(EACCES, refusal_in(*frame));
-  if (found == given_end) return on_end(0, fmt::format("received a response with unexpected correlation ID {}", id));
-  auto done = std::move(found->done);
-  calls_.erase(found);
-  --calls_given_;
-  done(std::move(frame));
+  if (id == broker::reply::refusal_id) on_end(EACCES, refusal_in(*frame));
+  return id != broker::reply::refusal_id;
 }
 
 void peer_link::on_more_to_read() {
@@ -200,19 +137,16 @@ void peer_link::take_turn() {
 
 void peer_link::drop_all(const std::string& why) {
   const auto text = fmt::format("node {} at {}:{}: {}", to_.id.value(), to_.host, to_.port, why);
-  for (auto& c : calls_) {
-    const auto code = calls_given_ != 0 ? errc::closed : errc::unreachable;
-    if (calls_given_ != 0) --calls_given_;
-    table_.fail_later(std::move(c.done), fail(code, text));
+  requests_.drop_frames();
+  while (requests_.call_count() != 0) {
+    const auto code = requests_.has_sent_calls() ? errc::closed : errc::unreachable;
+    table_.fail_later(requests_.take_oldest_call(), fail(code, text));
   }
-  calls_.clear();
-  queue_.clear();
-  queued_bytes_ = front_written_ = 0;
 }
 
 void peer_link::drop_connection() noexcept {
   stage_ = stage::idle;
-  is_blocked_ = has_more_to_read_ = false;
+  has_more_to_read_ = false;
   failed_write_ = failed_connect_ = 0;
   if (!connection_) return;
   connection_->close();

@@ -4,14 +4,14 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
-#include "peer_connection.hpp"
+#include "outbound_connection.hpp"
 #include "peer_status_log.hpp"
 
 namespace jackdaw::net {
@@ -28,7 +28,7 @@ class peer_links;
 //
 // While there is no connection (quorum's lane only) a node is down if all that can be heard at its address is a
 // refusal, and silent if nobody answers there. That ends when there is a connection again.
-class peer_link final : peer_connection::user {
+class peer_link final : outbound_connection::user {
  public:
   peer_link(peer_links& table, broker::peer_address to, broker::peer_lane lane);
 
@@ -44,34 +44,32 @@ class peer_link final : peer_connection::user {
   void take_turn();
   // The connection ends, and what is queued goes; whoever waits is told why.
   void close(const std::string& why);
-  std::size_t held_bytes() const noexcept { return queued_bytes_ + (connection_ ? connection_->held_bytes() : 0); }
+  std::size_t held_bytes() const noexcept {
+    return requests_.frame_bytes() + (connection_ ? connection_->held_bytes() : 0);
+  }
 
  private:
   friend class peer_links;
   enum class stage : std::uint8_t { idle, looking_up, connecting, up };
   enum class presence : std::uint8_t { unknown, up, silent, down };
-  struct queued {
-    std::vector<std::byte> frame;
-    bool is_call = false;
-  };
-  struct waiting_call {
-    std::int32_t correlation_id = 0;
-    broker::environment::answer_function done;
-  };
 
-  // peer_connection::user
-  void on_reached() override;
+  // outbound_connection::user
+  void on_progress() override;
+  result<void> verify_peer(bytes_view response) override;
+  std::shared_ptr<sasl_login> make_login() override;
+  bool needs_reauthentication() override;
   void on_connected() override;
-  void on_answer(std::shared_ptr<buffer> frame) override;
+  void on_unsupported(request_queue::done_function done) override;
+  bool admit(std::shared_ptr<buffer>& frame) override;
   void on_writable() override;
   void on_more_to_read() override;
-  void on_end(int error, const std::string& why) override;
+  void on_failure(const connection_failure& failure) override;
+  void on_sasl_failure(const login_refusal& refusal) override;
 
   bool is_quorum() const noexcept { return lane_ == broker::peer_lane::quorum; }
   // Whether the link reconnects by itself and reports if the node is up. A bootstrap address is no node.
   bool monitors_peer() const noexcept { return is_quorum() && to_.id != broker_id{}; }
   bool may_queue(std::size_t bytes) const noexcept;
-  void queue(std::vector<std::byte> frame, bool is_call);
   void use_address(const broker::peer_address& to);
   // connecting
   void begin_attempt();
@@ -87,11 +85,8 @@ class peer_link final : peer_connection::user {
   void retry_after(duration pause);
   void tell_up();
   void report_peer_down(const std::string& why, bool is_refused);
-  // sending
-  void write();
-  bool renews_login();
-  bool rejects_front_call();
-  void written(std::size_t bytes);
+  // `error` is an errno, or 0 if the peer closed the connection or violated the protocol.
+  void on_end(int error, const std::string& why);
   // Whoever waits is told; what is queued is dropped.
   void drop_all(const std::string& why);
   void drop_connection() noexcept;
@@ -101,16 +96,11 @@ class peer_link final : peer_connection::user {
   broker::peer_lane lane_;
   stage stage_ = stage::idle;
   presence presence_ = presence::unknown;
-  peer_security security_;                       // of the last attempt
-  bool is_login_old_ = false;                    // to_ has changed since
-  bool was_refused_ = false;                     // changes with each attempt that reached the node in vain
-  std::unique_ptr<peer_connection> connection_;  // while connecting and up
-  std::deque<queued> queue_;
-  std::size_t queued_bytes_ = 0;
-  std::size_t front_written_ = 0;   // of the first frame in queue_
-  std::deque<waiting_call> calls_;  // in the order sent
-  std::size_t calls_given_ = 0;     // the first so many: bytes of them are with the kernel
-  std::int32_t last_correlation_id_ = 0;
+  peer_security security_;                           // of the last attempt
+  bool is_login_old_ = false;                        // to_ has changed since
+  bool was_refused_ = false;                         // changes with each attempt that reached the node in vain
+  std::unique_ptr<outbound_connection> connection_;  // while connecting and up
+  request_queue requests_;
   std::vector<ip_address> addresses_;  // of to_.host, the one that worked last first
   std::size_t next_address_ = 0;
   std::uint64_t attempt_ = 0;    // a look-up that was for an earlier one is late
@@ -119,6 +109,8 @@ class peer_link final : peer_connection::user {
   timer_queue::handle timer_{};  // the attempt's, or the next one's
   std::uint32_t failures_ = 0;   // attempts in a row
   std::uint32_t short_lives_ = 0;
+  backoff failure_backoff_{std::chrono::milliseconds(20), std::chrono::milliseconds(1280)};
+  backoff short_life_backoff_ = failure_backoff_;
   peer_status_log status_log_;    // on other lanes only of refused logins
   time_point connect_started_{};  // zero once TCP has connected
   duration round_trip_{};         // of the last TCP handshake
@@ -126,7 +118,6 @@ class peer_link final : peer_connection::user {
   time_point logged_in_at_{};
   time_point failed_at_ = time_point::min();
   time_point used_at_{};
-  bool is_blocked_ = false;  // the socket takes no more for now, or the login is being renewed
   bool has_more_to_read_ = false;
   int failed_write_ = 0;  // the errno
   int failed_connect_ = 0;

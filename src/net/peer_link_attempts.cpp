@@ -23,17 +23,13 @@ constexpr duration syn_retransmission = milliseconds(1000);
 constexpr duration handshake_step_timeout = std::chrono::seconds(10);
 // A timer that comes so late says that this process stood still, not that the other node is silent.
 constexpr duration late_wake = milliseconds(100);
-constexpr duration first_pause = milliseconds(20);
-constexpr std::uint32_t doublings = 6;  // up to 1280 ms
 // A connection that ended sooner than this after it began isn't made again at once: the node may refuse this one.
 constexpr duration short_life = milliseconds(1000);
 constexpr duration wanted_for = std::chrono::minutes(1);
 // Attempts in a row, a few seconds together, after which a node that was never there is missed: some start late.
 constexpr std::uint32_t failures_until_missed = 8;
-
-duration pause_after(std::uint32_t failures) noexcept {
-  return first_pause * (1U << std::min(failures > 0 ? failures - 1 : 0, doublings));
-}
+// Covers the default replica.fetch.response.max.bytes.
+constexpr std::uint32_t trusted_response_bytes = 12 * 1024 * 1024;
 
 // Nobody is there, as far as the network can say. Others are troubles of this node.
 bool means_dead(int error) noexcept {
@@ -71,11 +67,14 @@ void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
 void peer_link::connect_to_next() {
   const auto& ip = addresses_[next_address_++];
   int error = 0;
+  outbound_options how{table_.scratch(), table_.options().answer_bytes_max, trusted_response_bytes, "node"};
+  how.is_in_order = false;
   // The ID of a bootstrap server is unknown. It checks the cluster ID in each message instead.
-  const auto expected = to_.id == broker_id{} ? peer_identity{} : peer_identity{table_.cluster_id(), to_.id};
+  if (to_.id != broker_id{} && !table_.cluster_id().empty())
+    how.versions = identity_request({table_.cluster_id(), to_.id});
   connect_started_ = table_.now();
-  connection_ = peer_connection::open(table_.sockets(), table_.reading(), *this,
-                                      {ip, to_.port, &to_.host, &security_, expected}, error);
+  connection_ = outbound_connection::open(table_.sockets(), {ip, to_.port, &to_.host, security_.tls}, how, *this,
+                                          requests_, error);
   if (connection_) return watch_attempt(local_response_timeout + 2 * round_trip_, &peer_link::on_no_response);
   failed_connect_ = error;
   table_.take_turn_later(*this);
@@ -105,7 +104,8 @@ void peer_link::attempt_failed(const std::string& why, bool is_refused) {
   drop_all(why);
   // The listener of a dying process may still have accepted the first attempt.
   const bool may_be_dying = failures_ == 1 && presence_ == presence::up;
-  if (monitors_peer()) retry_after(may_be_dying ? duration::zero() : pause_after(failures_));
+  const duration pause = failure_backoff_.next();
+  if (monitors_peer()) retry_after(may_be_dying ? duration::zero() : pause);
 }
 
 void peer_link::watch_attempt(duration timeout, void (peer_link::*expired)()) {
@@ -132,7 +132,7 @@ void peer_link::retry_after(duration pause) {
   });
 }
 
-void peer_link::on_reached() {
+void peer_link::on_progress() {
   is_known_dead_ = false;
   table_.timers().cancel(timer_);
   // A connect that needed a second SYN shows the length of an outage, not the round trip time. Counting it would extend
@@ -147,6 +147,7 @@ void peer_link::on_connected() {
   stage_ = stage::up;
   connected_at_ = logged_in_at_ = table_.now();
   failures_ = 0;
+  failure_backoff_.reset();
   was_rejected_ = false;
   std::swap(addresses_.front(), addresses_[next_address_ - 1]);
   tell_up();
@@ -160,6 +161,7 @@ void peer_link::on_end(int error, const std::string& why) {
       .debug("Connection to node closed (node={} address={}:{}): {}", to_.id.value(), to_.host, to_.port, why);
   const bool lasted = table_.now() - connected_at_ >= short_life;
   short_lives_ = lasted ? 0 : short_lives_ + 1;
+  if (lasted) short_life_backoff_.reset();
   if (lasted) status_log_.reset_refusals();
   if (!lasted && error != 0 && is_quorum()) status_log_.add_refusal(error, why, true, table_.now());
   drop_connection();
@@ -167,7 +169,7 @@ void peer_link::on_end(int error, const std::string& why) {
   if (!monitors_peer()) return;
   if (short_lives_ > 1) {
     failed_at_ = table_.now();
-    return retry_after(pause_after(short_lives_ - 1));
+    return retry_after(short_life_backoff_.next());
   }
   if (is_login_old_) return begin_attempt();
   // Where it just was: whether its name still leads there can wait.

@@ -74,7 +74,7 @@ class peer_links {
   peer_names& names() noexcept { return names_; }
   peer_names& source_names() noexcept { return source_setup_ != nullptr ? source_names_ : names_; }
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
-  peer_reading reading() noexcept { return {options_.answer_bytes_max, scratch_.span()}; }
+  mutable_bytes scratch() noexcept { return scratch_.span(); }
   // Takes a copy of the address, which the handler may change.
   void deliver(broker::peer_address link, std::shared_ptr<buffer> frame) {
     handler_.on_peer_frame(link, std::move(frame), now_);
@@ -88,7 +88,7 @@ class peer_links {
   // Forgets it, and runs `then` in the next batch.
   void knock_ended(const peer_knock& it, unique_function<void()> then);
   void forget_source(const source_link& link);
-  void bury_later(std::unique_ptr<peer_connection> closed) { closed_.push_back(std::move(closed)); }
+  void bury_later(std::unique_ptr<outbound_connection> closed) { closed_.push_back(std::move(closed)); }
 
  private:
   struct link_key {
@@ -116,7 +116,7 @@ class peer_links {
   std::vector<peer_link*> flushes_;
   std::vector<peer_link*> turns_;
   std::vector<unique_function<void()>> notifications_;
-  std::vector<std::unique_ptr<peer_connection>> closed_;  // until the batch ends
+  std::vector<std::unique_ptr<outbound_connection>> closed_;  // until the batch ends
   bool is_closed_ = false;
 };
 

@@ -8,7 +8,6 @@
 #include <cstring>
 #include <utility>
 
-#include "peer_connection.hpp"
 #include "peer_names.hpp"
 
 namespace jackdaw::net {
@@ -21,10 +20,11 @@ constexpr int keepalive_probes = 5;  // one each second
 
 void set_peer_option(int fd, int level, int name, int value) { ::setsockopt(fd, level, name, &value, sizeof value); }
 
-unique_fd peer_socket(int family) {
+unique_fd peer_socket(int family, bool has_timeouts) {
   unique_fd fd(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd) return fd;
   set_peer_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+  if (!has_timeouts) return fd;
   set_peer_option(fd.get(), IPPROTO_TCP, TCP_USER_TIMEOUT, silent_cut_ms);
   set_peer_option(fd.get(), SOL_SOCKET, SO_KEEPALIVE, 1);
   set_peer_option(fd.get(), IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
@@ -38,15 +38,15 @@ unique_fd peer_socket(int family) {
 std::unique_ptr<byte_stream> open_peer_socket(socket_set& sockets, const peer_place& place, int& socket, int& error) {
   sockaddr_storage to{};
   const socklen_t size = socket_address_of(place.ip, place.port, to);
-  unique_fd fd = peer_socket(to.ss_family);
+  if (to.ss_family == AF_INET6) reinterpret_cast<sockaddr_in6&>(to).sin6_scope_id = place.scope_id;
+  unique_fd fd = peer_socket(to.ss_family, place.has_tcp_timeouts);
   if (!fd || (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&to), size) != 0 && errno != EINPROGRESS)) {
     error = errno;
     return nullptr;
   }
   socket = fd.get();
-  const auto& tls = place.security->tls;
-  return tls ? make_tls_stream_to(sockets, std::move(fd), tls, *place.host, error)
-             : make_plain_stream(sockets, std::move(fd), error);
+  return place.tls ? make_tls_stream_to(sockets, std::move(fd), place.tls, *place.host, error)
+                   : make_plain_stream(sockets, std::move(fd), error);
 }
 
 int connect_outcome(int fd) {

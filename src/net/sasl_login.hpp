@@ -1,5 +1,5 @@
-// The client's side of a login (KIP-152): SaslHandshake, then SaslAuthenticate until the mechanism is done. Clients and
-// nodes send these requests by their own connections, and word a refusal for their own settings.
+// The client's side of a login (KIP-152): SaslHandshake, then SaslAuthenticate until the mechanism is done. It does no
+// I/O: outbound_connection sends the requests.
 #pragma once
 
 #include <cstddef>

@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "jackdaw/base/utf8.hpp"
-#include "peer_connection.hpp"
+#include "outbound_connection.hpp"
 #include "source_setup.hpp"
 
 namespace jackdaw::net {

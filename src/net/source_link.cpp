@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/endian.hpp"
 #include "peer_links.hpp"
 #include "source_errors.hpp"
 
@@ -16,8 +14,6 @@ namespace {
 constexpr duration source_step_timeout = std::chrono::seconds(10);
 // While the host has more addresses: one that drops packets should not use up the caller's request timeout.
 constexpr duration source_fallback_timeout = std::chrono::seconds(3);
-constexpr std::size_t source_correlation_id_at = 8;  // in a request frame with its size
-constexpr std::int32_t sasl_correlation_id = 0;      // no call has it
 constexpr std::size_t sasl_response_bytes_max = 64 * 1024;
 constexpr std::uint64_t sasl_responses_max = 8;  // SCRAM needs 3
 
@@ -44,8 +40,7 @@ void source_link::start(peer_links& table) {
 }
 
 void source_link::resolve_host(const prepared_security& prepared) {
-  transport_.tls = prepared.tls;
-  token_ = prepared.token;
+  prepared_ = prepared;
   stage_ = stage::resolving;
   arm_timeout(source_step_timeout);
   table_->source_names().find(to_.at.host, table_->now(), [self = shared_from_this()](const peer_names::found& found) {
@@ -58,13 +53,13 @@ void source_link::resolve_host(const prepared_security& prepared) {
 void source_link::connect_to_next(std::string last_failure) {
   stage_ = stage::connecting;
   // admit_response() checks each size before the buffer is allocated, so a response is received in place.
-  const peer_reading reading{INT32_MAX, table_->reading().scratch, INT32_MAX};
+  const outbound_options how{.scratch = table_->scratch(), .client_id = "jackdaw-link"};
   while (!untried_.empty()) {
     disconnect();
-    const peer_place place{untried_.front(), to_.at.port, &to_.at.host, &transport_};
+    const peer_place place{untried_.front(), to_.at.port, &to_.at.host, prepared_.tls};
     untried_.pop_front();
     int code = 0;
-    connection_ = peer_connection::open(table_->sockets(), reading, *this, place, code);
+    connection_ = outbound_connection::open(table_->sockets(), place, how, *this, requests_, code);
     if (connection_) return arm_timeout(untried_.empty() ? source_step_timeout : source_fallback_timeout);
     last_failure = std::strerror(code);
   }
@@ -86,55 +81,42 @@ void source_link::on_timeout() {
   close(fail(errc::timed_out, fmt::format("timed out {}", step)));
 }
 
-void source_link::on_reached() {
-  stage_ = stage::tls_handshake;
+void source_link::on_progress() {
+  if (stage_ == stage::connecting) stage_ = stage::tls_handshake;
   arm_timeout(source_step_timeout);
+}
+
+std::shared_ptr<sasl_login> source_link::make_login() {
+  const auto& security = *to_.security;
+  if (security.mechanism.empty()) return nullptr;
+  stage_ = stage::authenticating;
+  arm_timeout(source_step_timeout);
+  const auto& secret = prepared_.token.empty() ? security.password : prepared_.token;
+  return std::make_shared<sasl_login>(security.mechanism, security.mechanism,
+                                      security::sasl_identity{security.user, secret, security.is_delegation_token});
+}
+
+bool source_link::defer_sasl_step(const std::shared_ptr<sasl_login>& login, const std::shared_ptr<buffer>& response) {
+  if (setup_ == nullptr) return false;
+  auto refusal = std::make_shared<std::optional<login_refusal>>();
+  setup_->run_sasl_step([login, response, refusal] { *refusal = login->on_response(response->view()); },
+                        [self = shared_from_this(), refusal] {
+                          if (*refusal) return self->on_sasl_failure(**refusal);
+                          if (self->connection_) self->connection_->continue_sasl();
+                        });
+  return true;
+}
+
+void source_link::on_sasl_failure(const login_refusal& refusal) {
+  if (refusal.what == login_refusal::cause::credentials && !prepared_.token.empty() && table_ != nullptr)
+    setup_->reject_token(to_.security);
+  close(source_sasl_error(*to_.security, prepared_.token, refusal));
 }
 
 void source_link::on_connected() {
-  const auto& security = *to_.security;
-  if (security.mechanism.empty()) return become_up();
-  stage_ = stage::authenticating;
-  login_ =
-      std::make_shared<sasl_login>(security.mechanism, security.mechanism,
-                                   security::sasl_identity{security.user, token_.empty() ? security.password : token_,
-                                                           security.is_delegation_token});
-  send_sasl_request();
-}
-
-void source_link::send_sasl_request() {
-  if (responses_ >= sasl_responses_max) return close(fail(errc::corrupt, "the SASL exchange has too many steps"));
-  const auto frame = login_->next_frame(correlation_id{sasl_correlation_id}, "jackdaw-link");
-  if (!frame) return close(frame.error());
-  output_.insert(output_.end(), frame->begin(), frame->end());
-  awaits_sasl_response_ = true;
-  arm_timeout(source_step_timeout);
-  write();
-}
-
-void source_link::on_sasl_response(std::shared_ptr<buffer> frame) {
-  awaits_sasl_response_ = false;
-  if (setup_ == nullptr) return after_sasl_step(login_->on_response(frame->view()));
-  auto refusal = std::make_shared<std::optional<login_refusal>>();
-  setup_->run_sasl_step(
-      [login = login_, frame = std::move(frame), refusal] { *refusal = login->on_response(frame->view()); },
-      [self = shared_from_this(), refusal] { self->after_sasl_step(*refusal); });
-}
-
-void source_link::after_sasl_step(const std::optional<login_refusal>& refusal) {
-  if (refusal && refusal->what == login_refusal::cause::credentials && !token_.empty() && table_ != nullptr)
-    setup_->reject_token(to_.security);
-  if (refusal) return close(source_sasl_error(*to_.security, token_, *refusal));
-  if (stage_ != stage::authenticating) return;
-  if (!login_->is_over()) return send_sasl_request();
   // The source closes the connection at the first request after the session has expired (KIP-368).
-  const duration lifetime = std::min<duration>(login_->lasts(), std::chrono::hours(24 * 365));
+  const duration lifetime = std::min<duration>(connection_->session_lifetime(), std::chrono::hours(24 * 365));
   if (lifetime > duration::zero()) usable_until_ = table_->now() + lifetime / 100 * 85;
-  login_.reset();
-  become_up();
-}
-
-void source_link::become_up() {
   table_->timers().cancel(timer_);
   stage_ = stage::up;
   write();
@@ -147,29 +129,14 @@ bool source_link::is_usable() const {
 }
 
 void source_link::call(std::vector<std::byte> frame, answer_function done) {
-  JD_ASSERT(frame.size() >= source_correlation_id_at + sizeof last_correlation_id_, frame.size());
   if (table_ == nullptr) return;
-  last_correlation_id_ = last_correlation_id_ == INT32_MAX ? 1 : last_correlation_id_ + 1;
-  store_be(frame.data() + source_correlation_id_at, last_correlation_id_);
-  calls_.push_back({last_correlation_id_, std::move(frame), std::move(done)});
+  requests_.call(std::move(frame), std::move(done));
   if (stage_ == stage::closed) fail_calls_later();
   if (stage_ == stage::up) write();
 }
 
 void source_link::write() {
-  while (connection_) {
-    if (output_written_ == output_.size()) {
-      output_.clear();
-      output_written_ = 0;
-      if (stage_ != stage::up || calls_sent_ == calls_.size()) return;
-      output_ = std::move(calls_[calls_sent_++].frame);
-    }
-    const iovec part{output_.data() + output_written_, output_.size() - output_written_};
-    const auto outcome = connection_->write({&part, 1});
-    if (outcome.what == io_result::state::full) return;
-    if (outcome.what != io_result::state::some) return on_end(outcome.error, connection_->stream().trouble(outcome));
-    output_written_ += outcome.bytes;
-  }
+  if (const auto failure = connection_->flush()) on_failure(*failure);
 }
 
 // ---- responses
@@ -182,9 +149,11 @@ bool source_link::admit_response(std::size_t size) {
   const auto other_protocol = responses_ == 0 ? source_protocol_error(static_cast<std::int32_t>(size)) : std::nullopt;
   if (other_protocol) {
     close(*other_protocol);
-  } else if (is_sasl ? !awaits_sasl_response_ : calls_sent_ == 0) {
+  } else if (!connection_->expects_response()) {
     close(fail(errc::corrupt, "received a response without a request"));
-  } else if (size < sizeof last_correlation_id_ || (is_sasl && size > limit)) {
+  } else if (is_sasl && responses_ >= sasl_responses_max) {
+    close(fail(errc::corrupt, "the SASL exchange has too many steps"));
+  } else if (size < sizeof(std::int32_t) || (is_sasl && size > limit)) {
     close(fail(errc::corrupt, fmt::format("invalid response size of {} bytes", size)));
   } else if (size > limit) {
     close(fail(errc::too_large, fmt::format("a response of {} bytes exceeds the link's memory limit of {} bytes; "
@@ -196,22 +165,14 @@ bool source_link::admit_response(std::size_t size) {
   return stage_ != stage::closed;
 }
 
-void source_link::on_partial_response(std::int32_t size) { admit_response(static_cast<std::size_t>(size)); }
-
-void source_link::on_answer(std::shared_ptr<buffer> frame) {
-  if (!admit_response(frame->size())) return;
-  const bool is_sasl = stage_ == stage::authenticating;
-  const auto expected = is_sasl ? sasl_correlation_id : calls_.front().correlation_id;
-  if (const auto id = load_be<std::int32_t>(frame->data()); id != expected)
-    return close(fail(errc::corrupt, fmt::format("unexpected correlation ID {}; expected {}", id, expected)));
+bool source_link::admit(std::shared_ptr<buffer>& frame) {
+  if (!admit_response(frame->size())) return false;
   ++responses_;
-  if (is_sasl) return on_sasl_response(std::move(frame));
+  if (stage_ == stage::authenticating) return true;
   const auto response =
       std::make_shared<leased_response>(leased_response{to_.memory, std::move(lease_), std::move(*frame)});
-  auto done = std::move(calls_.front().done);
-  calls_.pop_front();
-  --calls_sent_;
-  done(std::shared_ptr<buffer>(response, &response->bytes));  // may destroy this
+  frame = std::shared_ptr<buffer>(response, &response->bytes);
+  return true;
 }
 
 void source_link::on_more_to_read() {
@@ -222,12 +183,15 @@ void source_link::on_more_to_read() {
 
 // ---- closing
 
-void source_link::on_end(int /*error*/, const std::string& why) {
-  if (stage_ == stage::connecting) return connect_to_next(why);
+void source_link::on_failure(const connection_failure& failure) {
+  if (stage_ == stage::connecting) return connect_to_next(failure.why);
+  if (failure.what == connection_failure::cause::unexpected_id)
+    return close(fail(errc::corrupt, fmt::format("unexpected correlation ID {}; expected {}", failure.value,
+                                                 stage_ == stage::up ? requests_.oldest_call_id() : 0)));
   // With TLS 1.3, the client learns only after its handshake that its certificate was rejected.
   const auto& stream = connection_->stream();
   const bool is_tls = stage_ == stage::tls_handshake || stream.is_own_certificate_rejected();
-  close(is_tls ? source_tls_error(stream) : source_closed_error(*to_.security, responses_, why));
+  close(is_tls ? source_tls_error(stream) : source_closed_error(*to_.security, responses_, failure.why));
 }
 
 void source_link::disconnect() {
@@ -247,14 +211,13 @@ void source_link::close(const error& why) {
 }
 
 void source_link::fail_calls_later() {
-  if (calls_.empty()) return;
+  requests_.drop_frames();
+  if (requests_.call_count() == 0) return;
   table_->tell_later([self = shared_from_this()] {
     // A callback may abandon the link, which drops the other calls. Calls that it adds wait for the next batch.
-    for (auto left = self->calls_.size(); left != 0 && !self->calls_.empty(); --left) {
-      auto done = std::move(self->calls_.front().done);
-      self->calls_.pop_front();
-      done(self->failure_);
-    }
+    auto& requests = self->requests_;
+    for (auto left = requests.call_count(); left != 0 && requests.call_count() != 0; --left)
+      requests.take_oldest_call()(self->failure_);
   });
 }
 
@@ -265,7 +228,7 @@ void source_link::detach() {
 }
 
 void source_link::abandon() {
-  const auto dropped = std::exchange(calls_, {});
+  const auto dropped = std::exchange(requests_, {});
   stage_ = stage::closed;
   if (table_ == nullptr) return;
   disconnect();

@@ -4,23 +4,21 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/source_connection.hpp"
-#include "peer_connection.hpp"
+#include "outbound_connection.hpp"
 #include "source_setup.hpp"
 
 namespace jackdaw::net {
 
 class peer_links;
 
-// peer_connection does TCP, TLS and framing. SASL is done here, because its steps run on a worker.
 // Pending work shares the ownership, so the user holds a source_handle.
-class source_link final : public std::enable_shared_from_this<source_link>, peer_connection::user {
+class source_link final : public std::enable_shared_from_this<source_link>, outbound_connection::user {
  public:
   using answer_function = broker::environment::answer_function;
 
@@ -39,28 +37,22 @@ class source_link final : public std::enable_shared_from_this<source_link>, peer
 
  private:
   enum class stage : std::uint8_t { preparing, resolving, connecting, tls_handshake, authenticating, up, closed };
-  struct pending_call {
-    std::int32_t correlation_id = 0;
-    std::vector<std::byte> frame;  // until it moves to output_
-    answer_function done;
-  };
 
-  void on_reached() override;
+  void on_progress() override;
+  std::shared_ptr<sasl_login> make_login() override;
+  bool defer_sasl_step(const std::shared_ptr<sasl_login>& login, const std::shared_ptr<buffer>& response) override;
   void on_connected() override;
-  void on_partial_response(std::int32_t size) override;
-  void on_answer(std::shared_ptr<buffer> frame) override;
+  void on_partial_frame(std::int32_t size) override { admit_response(static_cast<std::size_t>(size)); }
+  bool admit(std::shared_ptr<buffer>& frame) override;
   void on_writable() override { write(); }
   void on_more_to_read() override;
-  void on_end(int error, const std::string& why) override;
+  void on_failure(const connection_failure& failure) override;
+  void on_sasl_failure(const login_refusal& refusal) override;
 
   void resolve_host(const prepared_security& prepared);
   void connect_to_next(std::string last_failure);
   void arm_timeout(duration timeout);
   void on_timeout();
-  void send_sasl_request();
-  void on_sasl_response(std::shared_ptr<buffer> frame);
-  void after_sasl_step(const std::optional<login_refusal>& refusal);
-  void become_up();
   void write();
   bool admit_response(std::size_t size);
   void disconnect();
@@ -74,19 +66,12 @@ class source_link final : public std::enable_shared_from_this<source_link>, peer
   timer_queue::handle timer_{};
   error failure_;  // once closed
 
-  peer_security transport_;  // only TLS
-  std::string token_;
+  prepared_security prepared_;
   std::deque<ip_address> untried_;
-  std::unique_ptr<peer_connection> connection_;
-  std::shared_ptr<sasl_login> login_;  // shared with the worker during a step
-  bool awaits_sasl_response_ = false;
+  std::unique_ptr<outbound_connection> connection_;
   time_point usable_until_ = time_point::max();
 
-  std::deque<pending_call> calls_;
-  std::size_t calls_sent_ = 0;  // the first ones of calls_
-  std::int32_t last_correlation_id_ = 0;
-  std::vector<std::byte> output_;
-  std::size_t output_written_ = 0;
+  request_queue requests_;
   budget_lease lease_;  // for the response that is arriving
   std::uint64_t responses_ = 0;
   std::uint64_t received_at_close_ = 0;

@@ -13,7 +13,7 @@ set(net ${CMAKE_SOURCE_DIR}/src/net)
 file(GLOB transport CONFIGURE_DEPENDS ${net}/peer_*.cpp transport/*.cpp)
 list(REMOVE_ITEM transport ${net}/peer_socket.cpp)
 list(APPEND transport ${net}/frame_reader.cpp ${net}/ip_address.cpp ${net}/sasl_login.cpp
-  ${net}/source_link.cpp ${net}/source_errors.cpp)
+  ${net}/outbound_connection.cpp ${net}/request_queue.cpp ${net}/source_link.cpp ${net}/source_errors.cpp)
 target_sources(jackdaw_sim PRIVATE ${transport})
 set_source_files_properties(${transport} PROPERTIES UNITY_GROUP transport)
 target_include_directories(jackdaw_sim PRIVATE ${CMAKE_SOURCE_DIR}/src)
@@ -53,6 +53,7 @@ jackdaw_wrap(PROMOTION_VERDICT _ZN7jackdaw4link17promotion_verdictESt4spanIKNS0_
 jackdaw_wrap(CAPPED_OFFSET _ZN7jackdaw4link13capped_offsetENS_8protocol22mirror_offsets_request13source_offsetENS_14strong_ordinalINS_10offset_tagElLl0EEE)
 jackdaw_wrap(FORK_POINT_OF _ZN7jackdaw4link13fork_point_ofERKNS_8metadata10fork_pointERKNS0_14source_offsetsE)
 jackdaw_wrap(HAS_LED_SINCE _ZN7jackdaw4raft13has_led_sinceERKNS0_9raft_nodeENSt6chrono10time_pointINS_10steady_tagENS4_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
+jackdaw_wrap(MERGE_COMMITS _ZN7jackdaw11coordinator13merge_commitsESt4spanIKPKNS_8metadata17offsets_committedELm18446744073709551615EEPKNS0_11group_tableE)
 # Only called, not wrapped.
 string(APPEND wrapped_symbols "#define JACKDAW_ISR_REFUSED \"_ZN7jackdaw7replica16partition_leader11isr_refusedEmNSt6chrono10time_pointINS_10steady_tagENS2_8durationIlSt5ratioILl1ELl1000000000EEEEEE\"\n")
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/sim/wrapped_symbols.hpp CONTENT "#pragma once\n${wrapped_symbols}")

@@ -18,10 +18,17 @@ bool has_input(int fd) {
 
 }  // namespace
 
+bool client_loop::run_ready() {
+  bool was_ready = false;
+  for (; context_.poll() != 0; was_ready = true) sockets_.notify_watchers();
+  return was_ready;
+}
+
 void client_loop::run_until(client::clock::time_point until) {
-  if (context_.poll() != 0) return;
+  if (run_ready()) return;
   context_.run_one_until(until);
-  context_.poll();
+  sockets_.notify_watchers();
+  run_ready();
 }
 
 bool client_loop::run_until(client::clock::time_point until, int fd) {
@@ -31,10 +38,11 @@ bool client_loop::run_until(client::clock::time_point until, int fd) {
   epoll_event input{};
   input.events = EPOLLIN;
   if (has_input(fd) || !inner || ::epoll_ctl(inner.get(), EPOLL_CTL_ADD, fd, &input) != 0) {
-    context_.poll();
+    run_ready();
     return has_input(fd);
   }
-  boost::asio::posix::basic_stream_descriptor<asio_context::executor_type> watched(context_, inner.release());
+  boost::asio::posix::basic_stream_descriptor<boost::asio::io_context::executor_type> watched(context_,
+                                                                                              inner.release());
   watched.async_wait(watched.wait_read, [](const boost::system::error_code&) {});
   run_until(until);
   return has_input(fd);

@@ -1,7 +1,7 @@
 // The transport of the CLI and the tools: one TCP connection per broker and lane.
 #include <algorithm>
 
-#include "connection.hpp"
+#include "client_link.hpp"
 #include "jackdaw/net/client.hpp"
 #include "loop.hpp"
 
@@ -27,8 +27,8 @@ class network_transport final : public client_transport {
  private:
   using clock = client::clock;
 
-  client_connection* connection_to(broker_id id, client_lane lane);
-  client_connection* open(const endpoint& at, client_lane lane);
+  client_link* connection_to(broker_id id, client_lane lane);
+  client_link* open(const endpoint& at, client_lane lane);
   // The address for the next connection to any broker.
   const endpoint& next_entry() const noexcept;
   // Also advances next_entry() past a failed address.
@@ -37,20 +37,20 @@ class network_transport final : public client_transport {
   const client_options& options_;
   const cluster_metadata& metadata_;
   client_loop loop_;
-  std::vector<std::shared_ptr<client_connection>> connections_;
+  std::vector<std::shared_ptr<client_link>> connections_;
   std::size_t bootstrap_next_ = 0;
 };
 
-client_connection* network_transport::open(const endpoint& at, client_lane lane) {
+client_link* network_transport::open(const endpoint& at, client_lane lane) {
   for (auto& c : connections_) {
     if (c->at() == at && c->lane() == lane && !c->is_failed()) return c.get();
   }
-  connections_.push_back(std::make_shared<client_connection>(loop_.context(), at, lane, options_, clock::now()));
+  connections_.push_back(std::make_shared<client_link>(loop_, at, lane, options_, clock::now()));
   connections_.back()->start();
   return connections_.back().get();
 }
 
-client_connection* network_transport::connection_to(broker_id id, client_lane lane) {
+client_link* network_transport::connection_to(broker_id id, client_lane lane) {
   if (id != client::any_broker) {
     const broker_metadata* broker = metadata_.broker(id);
     return broker != nullptr ? open(broker->at, lane) : nullptr;
@@ -75,7 +75,7 @@ std::size_t network_transport::attempts_for_any_broker() const noexcept {
 }
 
 void network_transport::send(raw_request request, broker_id to) {
-  client_connection* on = connection_to(to, request.lane);
+  client_link* on = connection_to(to, request.lane);
   if (on == nullptr) {
     return request.done(
         fail(errc::closed, "broker " + std::to_string(to.value()) + " is not in the current cluster metadata"));
@@ -100,7 +100,7 @@ bool network_transport::poll(milliseconds wait, int also_fd) {
   auto until = now + wait;
   // Callbacks may open connections: those come in the next round.
   for (std::size_t i = 0, n = connections_.size(); i < n; ++i) {
-    client_connection& c = *connections_[i];
+    client_link& c = *connections_[i];
     c.on_time(now);
     c.flush();
     if (!c.is_failed()) until = std::min(until, c.next_deadline());

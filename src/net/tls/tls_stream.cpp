@@ -55,14 +55,14 @@ class tls_stream final : public byte_stream {
     return is_plain_ ? write_plain(socket_.fd(), parts, more_follows) : session_->write(parts, more_follows);
   }
   std::size_t held_bytes() const noexcept override { return session_->held_bytes(); }
-  bool has_refused() const noexcept override { return !session_->reason().empty(); }
+  std::string_view tls_error() const noexcept override { return session_->reason(); }
   std::optional<refused_certificate> certificate_refusal() const override {
     if (session_->is_certificate_missing())
       return refused_certificate{{}, "the peer presented no certificate; set ssl.keystore.location on the peer"};
     const auto fault = session_->fault_of_certificate();
     if (fault == X509_V_OK) return std::nullopt;
     const std::string problem = X509_verify_cert_error_string(fault);
-    return refused_certificate{session_->refused_subject(), problem + "; " + way_out_of(fault), problem};
+    return refused_certificate{session_->refused_subject(), problem + "; " + way_out_of(fault), problem, fault};
   }
   bool is_own_certificate_rejected() const noexcept override { return session_->is_own_certificate_refused(); }
   bool sends_files() const noexcept override { return session_->sends_files(); }

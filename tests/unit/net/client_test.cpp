@@ -1,10 +1,12 @@
-// The command line's client where one side doesn't accept the other's certificate.
+// The CLI's client over real sockets: rejected certificates, version negotiation and the order of responses.
 #include "jackdaw/net/client.hpp"
+
+#include <thread>
 
 #include "certificates.hpp"
 #include "jackdaw/net/tls.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
-#include "support.hpp"
+#include "peer_support.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -53,6 +55,58 @@ TEST(client, says_what_mends_a_certificate_that_is_not_accepted) {
 TEST(client, says_that_the_server_wants_another_certificate_of_it) {
   const certified_server server(client_certificates::required);
   expect_lasting(server.refusal("127.0.0.1", server.root.certificate_pem()), "ssl.keystore.location");
+}
+
+// The broker supports only version 0 of ApiVersions. It passes the IDs of two calls to `respond`, and sends the result.
+// Returns the outcomes of a one-way request and of these calls.
+std::vector<std::string> outcomes_from_old_broker(const std::function<std::string(int, int)>& respond) {
+  testing::other_node node;
+  std::thread old_broker([&] {
+    auto peer = node.accept();
+    const auto next_id = [&] {
+      return testing::receive_request(peer).value_or(testing::peer_request{}).correlation_id;
+    };
+    peer.send(testing::answer_to(next_id(), std::string("\0\x23\0\0\0\0", 6)));               // UNSUPPORTED_VERSION
+    peer.send(testing::answer_to(next_id(), std::string("\0\0\0\0\0\1\0\0\0\0\0\x09", 12)));  // Produce 0 to 9
+    next_id();
+    const int first = next_id();
+    peer.send(respond(first, next_id()));
+    peer.at_end();
+  });
+  std::vector<std::string> outcomes;
+  {
+    client_options options;
+    options.bootstrap = {{"localhost", node.port()}};
+    net::client sender(std::move(options));
+    for (const bool has_reply : {false, true, true}) {
+      raw_request request;
+      request.key = protocol::api_key::produce;
+      request.has_reply = has_reply;
+      request.encode = [](std::int16_t version, correlation_id) -> result<std::vector<std::byte>> {
+        EXPECT_EQ(version, 9);
+        return testing::linked_shard::frame_of("request");
+      };
+      request.done = [&outcomes](result<raw_reply> reply) {
+        outcomes.push_back(reply ? std::to_string(reply->frame.size()) : std::string(name_of(reply.error().code)));
+      };
+      sender.send(std::move(request), net::client::any_broker);
+    }
+    while (outcomes.size() < 3) sender.poll(std::chrono::milliseconds(100));
+  }
+  old_broker.join();
+  return outcomes;
+}
+
+TEST(client, negotiates_with_an_old_broker_and_receives_a_response_larger_than_one_time_slice) {
+  const auto outcomes = outcomes_from_old_broker([](int first, int second) {
+    return testing::answer_to(first, std::string(5'000'000, 'x')) + testing::answer_to(second, "y");
+  });
+  EXPECT_EQ(outcomes, (std::vector<std::string>{"0", "5000004", "5"}));
+}
+
+TEST(client, rejects_a_response_out_of_order) {
+  const auto outcomes = outcomes_from_old_broker([](int, int second) { return testing::answer_to(second, "y"); });
+  EXPECT_EQ(outcomes, (std::vector<std::string>{"0", "closed", "closed"}));
 }
 
 }  // namespace

@@ -18,7 +18,11 @@ result<peer_versions> verify_response(protocol::error_code code, std::int16_t ve
   api.api_key = static_cast<std::int16_t>(protocol::api_key::api_versions);
   api.max_version = version_max;
   // The size takes the place of the correlation ID.
-  return verify_identity(expected_peer, protocol::encode_sized(response, 5));
+  const auto frame = protocol::encode_sized(response, 5);
+  if (const auto verified = verify_identity(expected_peer, frame); !verified) return verified.error();
+  peer_versions versions;
+  EXPECT_EQ(versions.read(frame, 5), code);
+  return versions;
 }
 
 TEST(peer_verification, rejects_another_node) {
@@ -27,7 +31,7 @@ TEST(peer_verification, rejects_another_node) {
 }
 
 TEST(peer_verification, checks_requests_against_the_advertised_versions) {
-  const auto version_5 = *identity_request(expected_peer);
+  const auto version_5 = *identity_request(expected_peer).encode("node");
   EXPECT_TRUE(verify_response(protocol::error_code::none, 5)->supports(version_5));
   EXPECT_FALSE(verify_response(protocol::error_code::none, 4)->supports(version_5));
 }

@@ -9,7 +9,9 @@
 namespace jackdaw::net {
 namespace {
 
-std::string node_handshake() { return std::string(as_text(*identity_request({"cluster", broker_id{1}}))); }
+std::string node_handshake() {
+  return std::string(as_text(*identity_request({"cluster", broker_id{1}}).encode("node")));
+}
 
 class shared_listener : public ::testing::Test {
  protected:
