@@ -76,7 +76,7 @@ class replicas_are_equal final : public checker {
     violated(
         fmt::format("the batch at offset {} of {} is another on node {} (to {}, epoch {}) than on node {} (to {}, "
                     "epoch {})",
-                    f.base.value(), f.log == metadata_log ? "the metadata log" : fmt::format("log {}", f.log),
+                    f.base.value(), f.log >= partial_metadata_log ? "the metadata log" : fmt::format("log {}", f.log),
                     other.node, other.last.value(), other.epoch.value(), f.node, f.last.value(), f.epoch.value()));
   }
 

@@ -15,6 +15,7 @@ namespace jackdaw::sim {
 
 using log_number = std::uint32_t;  // of a partition
 inline constexpr log_number metadata_log = UINT32_MAX;
+inline constexpr log_number partial_metadata_log = UINT32_MAX - 1;  // without the records that a partial copy lacks
 
 // The log is compacted: only the newest record of each key must stay (numbered_records.hpp says which key it has).
 struct log_compacted {

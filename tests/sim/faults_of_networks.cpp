@@ -83,7 +83,10 @@ class link_cut final : public fault {
   option_values options_;
 };
 
-constexpr option_rule vanish_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "200ms-8s"}};
+constexpr option_rule vanish_options[] = {fault_every,
+                                          fault_odds,
+                                          {"lasts", option_type::wait, "200ms-8s"},
+                                          {"node", option_type::word, "any", "any full_observer"}};
 
 // A machine without its cable: its process goes on, alone.
 class vanish final : public fault {
@@ -93,6 +96,7 @@ class vanish final : public fault {
     auto& n = *w.nodes()[random.below(w.nodes().size())];
     const auto id = n.id().value();
     if (w.net().is_away(id) || !n.is_serving() || !w.can_be_spared(n)) return false;
+    if (options_.word("node") == "full_observer" && !is_replaceable_full_observer(w, n)) return false;
     w.net().take_away(id);
     w.told().say(0, w.time().now(), "node " + std::to_string(id) + " vanishes");
     w.time().after(options_.wait("lasts", random), [&w, id] {

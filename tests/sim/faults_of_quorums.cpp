@@ -135,6 +135,7 @@ constexpr option_rule quorum_loss_options[] = {fault_every,
                                                fault_odds,
                                                {"lasts", option_type::wait, "500ms-8s"},
                                                {"loses_metadata", option_type::percent, "0%"},
+                                               {"keeps_partial", option_type::word, "no", "yes no"},
                                                {"interrupts", option_type::percent, "0%"},
                                                {"times", option_type::count, "1"}};
 
@@ -203,7 +204,8 @@ class quorum_loss final : public fault {
       if (n->roles().is_controller) {
         n->crash(testing::crash_kind::process, false);
         for (const auto& disk : n->disks().all()) n->replace_disk(disk, true);
-      } else if (loses_metadata_) {
+      } else if (loses_metadata_ &&
+                 (options_.word("keeps_partial") == "no" || !open_member(*n)->raft()->is_partial())) {
         remove_metadata_log(*n);
       } else {
         continue;

@@ -17,12 +17,15 @@ namespace jackdaw::sim {
 namespace {
 
 // Of entries: each node writes them with its own clock's time, so that batches differ.
-std::uint32_t checksum_of_values(const protocol::batch_view& batch, protocol::record_reader& reader) {
+std::uint32_t checksum_of_values(const protocol::batch_view& batch, protocol::record_reader& reader, bool reduces) {
   std::uint32_t sum = 0;
   if (!reader.open(batch)) return sum;
   protocol::record_view record;
   for (auto more = reader.next(record); more && *more; more = reader.next(record)) {
-    if (record.value) sum = sum * 31 + crc32c(*record.value);
+    const bool is_data = record.key && !record.key->empty() &&
+                         static_cast<raft::entry_kind>(record.key->front()) == raft::entry_kind::data;
+    const auto reduced = reduces && is_data && record.value ? metadata::partial_copy_of(*record.value) : std::nullopt;
+    if (record.value) sum = sum * 31 + crc32c(reduced ? bytes_view(*reduced) : *record.value);
     if (record.key) sum = sum * 31 + crc32c(*record.key);
   }
   return sum;
@@ -40,7 +43,8 @@ void add_batches(world& w, sim_node& n, log_number log, bytes_view bytes, offset
                                            " of log " + std::to_string(log) + " is damaged on node " +
                                            std::to_string(n.id().value()));
     }
-    const auto crc = log == metadata_log ? checksum_of_values(**batch, reader) : (*batch)->crc();
+    const auto crc = log >= partial_metadata_log ? checksum_of_values(**batch, reader, log == partial_metadata_log)
+                                                 : (*batch)->crc();
     w.facts().add(batch_kept{n.id().value(), log, (*batch)->base_offset(), (*batch)->last_offset(),
                              (*batch)->leader_epoch(), crc});
   }
@@ -50,7 +54,14 @@ void look_at_metadata(world& w, sim_node& n) {
   const auto* raft = n.state(0).metadata->raft();
   if (raft == nullptr) return;
   const auto bytes = bytes_of_log(n.disk(), n.state(0).storage().metadata_directory() + "/__cluster_metadata-0");
-  add_batches(w, n, metadata_log, bytes, offset{0}, offset{raft->commit_index().value()});
+  const offset end{raft->commit_index().value()};
+  const bool has_observers = w.layout().shape != cluster_shape::combined;
+  if (has_observers) add_batches(w, n, partial_metadata_log, bytes, offset{0}, end);
+  if (raft->is_partial()) return;
+  // The segments of an earlier partial copy are deleted only after its replacement by a snapshot.
+  const bool may_have_been_partial = has_observers && n.id().value() <= w.layout().brokers;
+  const offset begin{may_have_been_partial ? raft->log().first_index().value() - 1 : 0};
+  add_batches(w, n, metadata_log, bytes, begin, end);
 }
 
 // A partition, who leads it, and how far it is committed.

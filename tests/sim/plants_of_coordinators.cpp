@@ -5,6 +5,7 @@
 
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "jackdaw/coordinator/offsets/merged_commits.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "plant_frames.hpp"
 #include "plants.hpp"
@@ -17,8 +18,10 @@ namespace {
 // Of the one run that there is at a time in a process.
 bool are_settings_left_out = false;
 bool are_ids_left_out = false;
+bool are_all_offsets_unchanged = false;
 
 using id_decision = controller::decision<controller::producer_ids>;
+using commit_span = std::span<const metadata::offsets_committed* const>;
 
 }  // namespace
 
@@ -26,6 +29,10 @@ config_map true_settings_of_brokers(const metadata::image& image) asm("__real_" 
 config_map seen_settings_of_brokers(const metadata::image& image) asm("__wrap_" JACKDAW_SETTINGS_OF_BROKERS);
 id_decision true_coordinator_ids(const metadata::image& image) asm("__real_" JACKDAW_COORDINATOR_IDS);
 id_decision seen_coordinator_ids(const metadata::image& image) asm("__wrap_" JACKDAW_COORDINATOR_IDS);
+std::vector<metadata::record> real_merge_commits(commit_span commits, const coordinator::group_table* before) asm(
+    "__real_" JACKDAW_MERGE_COMMITS);
+std::vector<metadata::record> wrapped_merge_commits(commit_span commits, const coordinator::group_table* before) asm(
+    "__wrap_" JACKDAW_MERGE_COMMITS);
 
 config_map seen_settings_of_brokers(const metadata::image& image) {
   return are_settings_left_out ? config_map() : true_settings_of_brokers(image);
@@ -37,7 +44,26 @@ id_decision seen_coordinator_ids(const metadata::image& image) {
   return given;
 }
 
+std::vector<metadata::record> wrapped_merge_commits(commit_span commits, const coordinator::group_table* before) {
+  auto records = real_merge_commits(commits, before);
+  if (!are_all_offsets_unchanged || before == nullptr) return records;
+  for (auto& r : records) {
+    auto& commit = std::get<metadata::offsets_committed>(r);
+    const auto* group = before->find(commit.group);
+    if (group == nullptr) continue;
+    for (auto& o : commit.offsets)
+      o.is_unchanged = group->offsets().find(coordinator::offset_key_view{o.topic, o.partition}) != nullptr;
+  }
+  return records;
+}
+
 namespace {
+
+class unchanged_offsets final : public mistake {
+ public:
+  unchanged_offsets() { are_all_offsets_unchanged = true; }
+  ~unchanged_offsets() override { are_all_offsets_unchanged = false; }
+};
 
 class ignored_settings final : public mistake {
  public:
@@ -86,6 +112,8 @@ constexpr plant coordinator_plants[] = {
      coordinator_mistake<ignored_settings>},
     {"forget-coordinators-ids", "producer ids that a coordinator took are given again by the next one", "transactions",
      coordinator_mistake<unstored_ids>},
+    {"unchanged-offsets", "a new offset is replicated as unchanged, so only the active controller has it", "five",
+     coordinator_mistake<unchanged_offsets>},
 };
 
 }  // namespace

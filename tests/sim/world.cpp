@@ -293,6 +293,7 @@ run_outcome world::run() {
 }
 
 void world::check_at_end() {
+  if (violations_.empty()) compare_group_tables(*this);
   if (violations_.empty()) look_at_disks(*this);
   if (violations_.empty()) history_->end();
 }

@@ -17,6 +17,7 @@
 #include "client.hpp"
 #include "cluster_layout.hpp"
 #include "fault.hpp"
+#include "group_state_check.hpp"
 #include "history.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "needless_moves.hpp"
@@ -226,6 +227,7 @@ class world {
   log_number next_made_log_ = 0;
   metadata::image_ptr newest_image_;  // that anybody had as committed
   std::optional<duration> quorum_lost_at_;
+  group_state_check group_state_;
   needless_moves moves_;
   std::int64_t moves_seen_ = 0;
   duration next_replica_look_{};

@@ -148,6 +148,7 @@ void world::watch() {
   if (audit_) audit_->refresh();
   watch_replicas();
   watch_leaders();
+  group_state_.sample(*this);
   time_.after(look_every, [this] { watch(); });
 }
 

@@ -3,6 +3,8 @@
 // lost or changed (both in testing::cluster), logs that agree where terms agree; and when the faults end, all catch up.
 #include <gtest/gtest.h>
 
+#include <tuple>
+
 #include "unit/raft/replaced_disks.hpp"
 
 namespace jackdaw::raft {
@@ -12,6 +14,33 @@ using std::chrono::milliseconds;
 using testing::cluster;
 using testing::node_name;
 using testing::test_node;
+
+// A node that reports a full copy has every record, whether it came from an entry or from a snapshot.
+void check_applied(const cluster& c) {
+  for (const auto& [id, n] : c.nodes) {
+    if (!n.raft) continue;
+    for (std::int64_t index = 1; const std::string& line : n.applied) {
+      const std::string whole = std::to_string(index) + ":" + c.committed.at(raft_index{index}).second;
+      JD_ASSERT(line == whole || (n.raft->is_partial() && line == testing::reduced_text(whole)), id.value(), line);
+      ++index;
+    }
+  }
+}
+
+void expect_two_full_observers(cluster& c) {
+  const voter_set& voters = c.raft(c.leader()).voters();
+  int observers = 0;
+  int full = 0;
+  for (const auto& [id, n] : c.nodes) {
+    if (n.is_broker && !voters.contains(id)) {
+      ++observers;
+      full += n.raft->is_partial() ? 0 : 1;
+    } else {
+      EXPECT_FALSE(n.raft->is_partial()) << "node " << id.value();
+    }
+  }
+  EXPECT_EQ(full, std::min(observers, 2));
+}
 
 class storm {
  public:
@@ -34,6 +63,15 @@ class storm {
     if (replaces_disks_) learn_disks();
   }
 
+  void use_partial_copies() {
+    c_.config.allows_partial_copies = true;
+    c_.config.full_observer_timeout = std::chrono::seconds(2);
+    for (int i = 1; i <= size_; ++i) {
+      c_.node(i).is_broker = !c_.first_voters.contains(node_name(i));
+      c_.restart(i);
+    }
+  }
+
   void run(int steps) {
     for (int i = 0; i < steps; ++i) {
       step();
@@ -53,6 +91,12 @@ class storm {
     if (random().one_in(trouble_)) trouble();
     if (random().one_in(60)) change_something();
     if (replaces_disks_ && random().one_in(20)) mind_disks();
+    if (c_.config.allows_partial_copies && random().one_in(500)) change_role(any());
+  }
+
+  void change_role(int i) {
+    c_.node(i).is_broker = !c_.node(i).is_broker;
+    c_.restart(i);
   }
 
   // All know the set that tells whose disk is which.
@@ -92,7 +136,9 @@ class storm {
   void propose() {
     const int i = any();
     if (!c_.node(i).raft || !c_.raft(i).is_leader()) return;
-    c_.propose(i, "p" + std::to_string(++proposed_));
+    const std::string text = "p" + std::to_string(++proposed_);
+    const std::string mixed[] = {text, text + "+offsets", "+" + text};
+    c_.propose(i, c_.config.allows_partial_copies ? mixed[random().below(3)] : text);
   }
 
   // Also of a majority, as long as one node has the last entry that was committed: no log may begin beside its own.
@@ -160,17 +206,19 @@ class storm {
 
   // Log matching (3.5): equal index and term mean equal entries up to there; and what is committed is on a majority.
   void check_logs() {
-    std::map<log_position, std::string, decltype([](const log_position& a, const log_position& b) {
-               return std::pair(a.index, a.term) < std::pair(b.index, b.term);
-             })>
-        seen;
+    std::map<std::tuple<raft_index, raft_term, bool>, std::string> seen;  // true: reduced
     for (const auto& [id, n] : c_.nodes) {
       for (const entry& e : n.disk->log()) {
-        const std::string text(as_text(e.bytes()));
-        const auto [at, is_new] = seen.try_emplace(e.position(), text);
-        JD_ASSERT(at->second == text, "logs differ at", e.index.value(), e.term.value());
+        const auto compare = [&](bool is_reduced, const std::string& text) {
+          const auto at = seen.try_emplace({e.index, e.term, is_reduced}, text).first;
+          JD_ASSERT(at->second == text, "logs differ at", e.index.value(), e.term.value());
+        };
+        const std::string whole(as_text(e.bytes()));
+        compare(true, e.kind == entry_kind::data ? testing::reduced_text(whole) : whole);
+        if (!n.disk->is_partial()) compare(false, whole);
       }
     }
+    if (c_.config.allows_partial_copies) check_applied(c_);
   }
 
   // Without faults everything that was committed reaches everybody, and new proposals are committed.
@@ -179,7 +227,7 @@ class storm {
     for (int i = 1; i <= size_; ++i) {
       if (!c_.node(i).raft) c_.start(i);
     }
-    c_.advance(std::chrono::seconds(20));
+    c_.advance(std::chrono::seconds(c_.config.allows_partial_copies ? 40 : 20));
     const int leader = c_.leader();
     ASSERT_NE(leader, 0);
     ASSERT_TRUE(c_.propose(leader, "the end"));
@@ -189,8 +237,10 @@ class storm {
     const auto expected = c_.committed.rbegin()->first.value();
     for (const auto& [id, n] : c_.nodes) {
       EXPECT_EQ(static_cast<std::int64_t>(n.applied.size()), expected) << "node " << id.value();
-      EXPECT_EQ(n.applied, c_.node(leader).applied) << "node " << id.value();
+      EXPECT_TRUE(n.raft->is_partial() || n.applied == c_.node(leader).applied) << "node " << id.value();
     }
+    check_applied(c_);
+    expect_two_full_observers(c_);
     std::int64_t next = 1;
     for (const auto& [index, what] : c_.committed) EXPECT_EQ(index.value(), next++) << "an entry was skipped";
   }
@@ -225,6 +275,15 @@ TEST_P(random_faults, lose_nothing_that_was_committed) {
   s.calm();
   std::cerr << ": " << s.committed() << " entries committed, " << s.terms() << " leaders, " << s.replaced()
             << " disks replaced\n";
+}
+
+TEST_P(random_faults, partial_copies_are_never_taken_for_full_ones) {
+  const std::uint64_t seed = GetParam();
+  SCOPED_TRACE("seed " + std::to_string(seed));
+  storm s(3, 4, seed, storm::disks::stay);
+  s.use_partial_copies();
+  s.run(4000);
+  s.calm();
 }
 
 // Until a majority is lost, which ends all work.

@@ -94,7 +94,7 @@ TEST_F(admin, only_features_that_are_there_are_offered) {
       for (const auto i : {0U, 1U, 2U, 3U}) {
         EXPECT_EQ(got.supported_features[i].name, names[i]);
         EXPECT_EQ(got.supported_features[i].min_version, 0);
-        EXPECT_EQ(got.supported_features[i].max_version, names[i] == "jackdaw.metadata.version" ? 3 : 1);
+        EXPECT_EQ(got.supported_features[i].max_version, names[i] == "jackdaw.metadata.version" ? 4 : 1);
       }
     }
     const auto& metadata_version = got.supported_features[v < 4 ? 0 : 4];

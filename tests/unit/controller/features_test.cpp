@@ -167,6 +167,37 @@ TEST_F(features, metadata_version_is_4_4_once_all_brokers_know_it) {
   EXPECT_EQ(level(), 33);
 }
 
+TEST_F(features, a_new_cluster_enables_compact_offsets_once_all_brokers_support_them) {
+  cluster fresh;
+  fresh.apply(records_of_new_cluster("abc", broker_config{})).brokers(2);
+  auto older = *fresh.image().find_broker(broker_id{2});
+  older.fenced = true;
+  for (auto& f : older.features) {
+    if (f.name == metadata::format_feature) f.max = 3;
+  }
+  EXPECT_FALSE(may_enable_compact_offsets(fresh.apply({older}).image()));
+  EXPECT_TRUE(may_enable_compact_offsets(fresh.broker(2).image()));
+  fresh.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level}});
+  EXPECT_FALSE(may_enable_compact_offsets(fresh.image()));
+
+  registration who;
+  who.id = broker_id{3};
+  who.features = older.features;
+  EXPECT_EQ(register_broker(fresh.image(), who, broker_epoch{5}, false).reply.outcome.code,
+            error_code::unsupported_version);
+}
+
+TEST_F(features, a_cluster_of_0_2_0_enables_compact_offsets_only_on_request_and_permanently) {
+  c_.apply({metadata::cluster_created{"abc", 3}}).brokers(2);
+  EXPECT_FALSE(may_enable_compact_offsets(c_.image()));
+  EXPECT_EQ(metadata::offset_encoding_of(c_.image()), metadata::offset_encoding::plain);
+  EXPECT_EQ(update(metadata::format_feature, 5).code, error_code::invalid_update_version);
+  ASSERT_TRUE(update(metadata::format_feature, 4).ok());
+  EXPECT_EQ(metadata::offset_encoding_of(c_.image()), metadata::offset_encoding::packed);
+  for (const std::int8_t type : {1, 2, 3})
+    EXPECT_EQ(update(metadata::format_feature, 3, type).code, error_code::invalid_update_version);
+}
+
 TEST_F(features, transactions_stay_once_they_are_there) {
   constexpr std::string_view feature = "transaction.version";
   ASSERT_TRUE(update(feature, 2).ok());

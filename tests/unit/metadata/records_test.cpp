@@ -224,6 +224,22 @@ TEST(records, every_kind_survives_encoding) {
   EXPECT_EQ(*decoded, records);
 }
 
+TEST(records, a_partial_copy_keeps_events_and_other_records_in_order) {
+  const auto records = one_of_each();
+  auto kept = records;
+  std::erase_if(kept, is_omitted_from_partial_copy);
+  for (const auto encoding : {offset_encoding::plain, offset_encoding::packed}) {
+    auto payload = encode(records, encoding);
+    attach_events(payload, as_bytes("events"));
+    EXPECT_EQ(decode(payload).value(), records);
+    const auto partial = partial_copy_of(payload);
+    ASSERT_TRUE(partial);
+    EXPECT_EQ(decode(*partial).value(), kept);
+    EXPECT_EQ(as_text(events_in(*partial)), "events");
+    EXPECT_FALSE(partial_copy_of(*partial));
+  }
+}
+
 TEST(records, no_records_are_no_bytes) {
   EXPECT_TRUE(encode({}).empty());
   EXPECT_TRUE(decode({})->empty());

@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "jackdaw/base/assert.hpp"
@@ -19,6 +20,32 @@ namespace jackdaw::raft::testing {
 
 inline broker_id node_name(int i) { return broker_id{i}; }
 
+// In a payload, a partial copy lacks everything from the first '+'.
+inline std::string reduced_text(std::string_view text) { return std::string(text.substr(0, text.find('+'))); }
+inline payload_ptr reduced_payload(const payload_ptr& payload) {
+  return make_payload(as_bytes(reduced_text(as_text(*payload))));
+}
+
+// A snapshot has one line for each applied entry.
+inline std::vector<std::byte> join_lines(const std::vector<std::string>& state) {
+  std::string all;
+  for (const std::string& s : state) all += s + '\n';
+  const bytes_view bytes = as_bytes(all);
+  return {bytes.begin(), bytes.end()};
+}
+inline std::vector<std::string> split_lines(bytes_view snapshot) {
+  std::vector<std::string> state;
+  std::string line;
+  for (const char c : as_text(snapshot)) {
+    if (c == '\n') {
+      state.push_back(std::exchange(line, {}));
+    } else {
+      line += c;
+    }
+  }
+  return state;
+}
+
 // The state machine: all payloads, in order, with their places.
 struct test_node {
   std::unique_ptr<test_disk> disk;
@@ -26,6 +53,7 @@ struct test_node {
   std::unique_ptr<raft_node> raft;  // null while crashed
   std::vector<std::string> applied;
   raft::leadership seen;
+  bool is_broker = false;  // it accepts a partial copy, from its next start
 };
 
 class cluster {
@@ -33,6 +61,7 @@ class cluster {
   explicit cluster(int voters, std::uint64_t seed = 1, int observers = 0) : random(seed) {
     config.election_timeout = std::chrono::milliseconds(1000);
     config.heartbeat_interval = std::chrono::milliseconds(100);
+    config.reduce = reduced_payload;
     for (int i = 1; i <= voters; ++i) first_voters.voters.push_back({node_name(i), {}, "host", 1});
     for (int i = 1; i <= voters + observers; ++i) add(i);
   }
@@ -45,6 +74,7 @@ class cluster {
     test_node& n = nodes.at(node_name(i));
     raft_config c = config;
     c.self = node_name(i);
+    c.accepts_partial_copy = n.is_broker;
     c.directory = n.directory = n.directory.is_zero() ? uuid{7, random.next()} : n.directory;
     n.applied = n.disk->state();
     n.raft = std::make_unique<raft_node>(c, n.disk->restore(), *n.disk, random_source(random.next()), now);
@@ -72,6 +102,10 @@ class cluster {
     if (n.raft && n.raft->is_leader()) {
       const auto [at, is_new] = leaders.try_emplace(n.raft->term(), id);
       JD_ASSERT(at->second == id, "two leaders of term", n.raft->term().value());
+      JD_ASSERT(!n.raft->is_partial(), "a leader has a partial copy", id.value());
+      const raft_index wanted = snapshot_wanted(n.raft->followers());
+      const bool can_provide = wanted > n.raft->snapshot().position.index && wanted.value() <= std::ssize(n.applied);
+      if (takes_wanted_snapshots && can_provide) take_snapshot(id.value());
     }
   }
 
@@ -174,6 +208,7 @@ class cluster {
   std::map<raft_index, std::pair<raft_term, std::string>> committed;
   // Answers are much faster than timeouts.
   bool settles_between_ticks = true;
+  bool takes_wanted_snapshots = true;
   // Snapshot pieces are cut this small.
   std::size_t piece_bytes = 20;
   std::function<void(const snapshot_info&, test_node&)> on_install = [](const auto&, auto&) {};
@@ -195,16 +230,11 @@ class cluster {
     if (e.kind == entry_kind::no_op) text = "no-op";
     if (e.kind == entry_kind::voters) text = e.index == raft_index{1} ? "voters" : "other voters";
     const auto [at, is_new] = committed.try_emplace(e.index, e.term, text);
-    JD_ASSERT(at->second == std::make_pair(e.term, text), "a committed entry changed", e.index.value());
+    const bool is_reduced = n.raft->is_partial() && !is_new && text == reduced_text(at->second.second);
+    JD_ASSERT(at->second.first == e.term && (is_reduced || at->second.second == text), "a committed entry changed",
+              e.index.value());
     n.applied.push_back(std::to_string(e.index.value()) + ":" + text);
     JD_ASSERT(static_cast<std::int64_t>(n.applied.size()) == e.index.value(), "applied out of order", e.index.value());
-  }
-
-  static std::vector<std::byte> join(const std::vector<std::string>& state) {
-    std::string all;
-    for (const std::string& s : state) all += s + '\n';
-    const bytes_view bytes = as_bytes(all);
-    return {bytes.begin(), bytes.end()};
   }
 
  public:
@@ -222,7 +252,7 @@ class cluster {
   void send_piece(test_node& n, const ready::snapshot_send& send) {
     const auto* state = n.disk->saved_at(send.snapshot.position.index);
     if (state == nullptr) return n.raft->snapshot_refused(send.snapshot.position, now);
-    const auto all = join(*state);
+    const auto all = join_lines(*state);
     const std::size_t from = std::min<std::size_t>(send.at_byte, all.size());
     const std::size_t size = std::min(piece_bytes, all.size() - from);
     std::vector<std::byte> bytes(all.begin() + static_cast<std::ptrdiff_t>(from),
@@ -235,17 +265,8 @@ class cluster {
     n.disk->incoming.insert(n.disk->incoming.end(), piece.bytes.begin(), piece.bytes.end());
     n.raft->snapshot_piece_written(piece.snapshot.position, n.disk->incoming.size(), now);
     if (!piece.last) return;
-    std::vector<std::string> state;
-    std::string line;
-    for (const char c : as_text(n.disk->incoming)) {
-      if (c == '\n') {
-        state.push_back(std::exchange(line, {}));
-      } else {
-        line += c;
-      }
-    }
-    n.applied = state;
-    n.disk->save(piece.snapshot, std::move(state));
+    n.applied = split_lines(n.disk->incoming);
+    n.disk->save(piece.snapshot, n.applied);
     on_install(piece.snapshot, n);
     n.raft->snapshot_installed(piece.snapshot, now);
   }

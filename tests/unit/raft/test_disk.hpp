@@ -108,6 +108,7 @@ class test_disk : public log_reader {
   const std::vector<std::string>& state() const { return state_; }
   const snapshot_info& snapshot() const { return snapshot_; }
   const std::deque<entry>& log() const { return log_; }
+  bool is_partial() const { return hard_state_.is_partial; }
 
   std::vector<std::byte> incoming;  // pieces of a snapshot on their way
   int reads = 0;

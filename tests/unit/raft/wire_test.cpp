@@ -54,6 +54,24 @@ TEST(wire, entries_survive) {
   }
 }
 
+TEST(wire, kinds_of_log_copies_survive) {
+  append_request request{somewhere, {}, {}};
+  for (const auto copy : {copy_request::full, copy_request::become_partial, copy_request::partial}) {
+    request.copy = copy;
+    EXPECT_EQ(again(request).copy, copy);
+  }
+  request.copy = static_cast<copy_request>(3);
+  EXPECT_EQ(decode_message(encode(with(request))).error().code, errc::unsupported);
+  append_response response;
+  for (const auto copy : {copy_state::unknown, copy_state::full, copy_state::optional_full, copy_state::partial,
+                          copy_state::partial_needs_full}) {
+    response.copy = copy;
+    EXPECT_EQ(again(response), response);
+  }
+  response.copy = static_cast<copy_state>(9);
+  EXPECT_TRUE(is_partial(again(response).copy)) << "a kind of a later version must not count as a full copy";
+}
+
 TEST(wire, snapshot_pieces_survive) {
   const bytes_view text = as_bytes("some bytes");
   const snapshot_request got = again(snapshot_request{{somewhere, voters}, 12, {text.begin(), text.end()}, true});
