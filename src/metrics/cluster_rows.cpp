@@ -66,6 +66,9 @@ constexpr metric_row cluster_table[] = {
      called(own("jackdaw_quorum_elections_total"))},
     {metric::quorum_sync_time, summary, apart, "ms", "", "Duration of an fsync of the metadata log.",
      called(own("jackdaw_quorum_sync_ms"))},
+    {metric::quorum_partial_copy, gauge, apart, "1", "",
+     "1 if this node's copy of the metadata log omits committed offsets and transactions; 0 if it is a full copy.",
+     called(own("jackdaw_quorum_partial_copy"))},
 };
 
 constexpr metric_row process_table[] = {

@@ -129,6 +129,11 @@ class group_entry : public boost::intrusive_ref_counter<group_entry> {
 void stamp(const group_entry* entry, std::vector<metadata::committed_offset>& offsets, bool with_transaction,
            timestamp_ms now);
 
+metadata::committed_offset committed_of(const offset_key& key, const stored_offset& o);
+// The records that create this group in a table that lacks it.
+void for_each_record(const std::string& name, const group_entry& entry,
+                     const std::function<void(metadata::record)>& yield);
+
 // A group or a transactional id whose state makes no sense, and why: a broken invariant.
 struct broken_part {
   std::string name;
@@ -168,6 +173,8 @@ class group_table {
   bool is_partial() const noexcept { return is_partial_; }
   // Takes time for each group, but not for each offset.
   group_table partial_copy() const;
+  // A share() that is not partial. The caller replays the offsets that it needs.
+  group_table share_for_offsets();
 
   // About the memory that the table takes.
   std::size_t bytes() const noexcept { return bytes_ + transactions_.bytes(); }

@@ -79,9 +79,7 @@ class persistent_map {
     const Key& key() const noexcept { return top()->key; }
     const Value& value() const noexcept { return top()->value; }
     iterator& operator++() noexcept {
-      const node* n = top();
-      --depth_;
-      descend(n->right.get());
+      descend(path_[--depth_]->right.get());
       return *this;
     }
     void operator++(int) noexcept { ++*this; }
@@ -91,6 +89,8 @@ class persistent_map {
 
    private:
     friend class persistent_map;
+    template <class K, class V, class F>
+    friend void for_each_changed_key(const persistent_map<K, V>&, const persistent_map<K, V>&, const F&);
     const node* top() const noexcept { return path_[depth_ - 1]; }
     void push(const node* n) noexcept { path_[depth_++] = n; }
     void descend(const node* n) noexcept {
@@ -289,5 +289,25 @@ class persistent_map {
   pointer root_;
   std::size_t size_ = 0;
 };
+
+// Calls `f(key)` for each key that only one map has, or whose values differ. It skips the subtrees that the maps share,
+// so for two versions of one map the time grows with the number of changes.
+template <class K, class V, class F>
+void for_each_changed_key(const persistent_map<K, V>& before, const persistent_map<K, V>& after, const F& f) {
+  auto a = before.begin();
+  auto b = after.begin();
+  while (a.depth_ != 0 && b.depth_ != 0) {
+    if (a.top() == b.top()) {
+      --a.depth_;
+      --b.depth_;
+      continue;
+    }
+    const auto order = a.key() <=> b.key();
+    if (!std::is_eq(order) || a.value() != b.value()) f(std::is_lt(order) ? a.key() : b.key());
+    if (std::is_lteq(order)) ++a;
+    if (std::is_gteq(order)) ++b;
+  }
+  for (auto& rest = a.depth_ != 0 ? a : b; rest.depth_ != 0; ++rest) f(rest.key());
+}
 
 }  // namespace jackdaw::metadata

@@ -181,6 +181,7 @@ enum class metric : std::uint16_t {
   quorum_responses,
   quorum_elections,
   quorum_sync_time,
+  quorum_partial_copy,
   // The process
   broker_state,
   disk_read_bytes,

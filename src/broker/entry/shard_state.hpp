@@ -46,7 +46,9 @@ class tiering;
 class transaction_markers;
 class unreplicated_writes;
 struct api_entry;
+struct group_state_sessions;
 struct node_statistics;
+struct remote_group_cache;
 
 // Producer ids that the controller gave to this shard and that no producer has yet: next to end - 1.
 struct producer_id_block {
@@ -126,7 +128,9 @@ class shard_state final : public shard_context, private partition_events {
   // Created on first use.
   std::shared_ptr<end_gaps> gaps;
   std::shared_ptr<cluster_links> links;
-  std::shared_ptr<node_statistics> statistics;  // on shard 0
+  std::shared_ptr<node_statistics> statistics;           // on shard 0
+  std::shared_ptr<remote_group_cache> group_cache;       // on shard 0
+  std::shared_ptr<group_state_sessions> group_sessions;  // on shard 0
   // On shard 0: the raft node and the controller's decisions. Null elsewhere.
   std::unique_ptr<cluster_member> metadata;
 

@@ -231,6 +231,8 @@ constexpr api_entry api_rows[] = {
              by_controller(row(api_key::update_cluster_link, 0, 0, handle_update_cluster_link, {{alter, cluster}}))),
     only_for(audience::parts,
              by_coordinator(row(api_key::mirror_offsets, 0, 0, handle_mirror_offsets, {{alter, cluster}}))),
+    only_for(audience::parts,
+             repeatable(by_coordinator(node_row(api_key::fetch_group_state, 0, 0, spawned<handle_fetch_group_state>)))),
 };
 
 }  // namespace rows

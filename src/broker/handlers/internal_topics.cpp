@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "entry/remote_groups.hpp"
 #include "handler_waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
@@ -27,12 +28,36 @@ task<state_report> internal_topics::next_report() {
     state_report report;
     report.changed = state.take_changed(to);
     report.image = state.committed();
+    report.position = report.image->position().index;
+    report.is_partial = state.groups().is_partial();
     if (report.changed.are_any())
       report.state = std::make_shared<const coordinator::group_table>(state.groups().share());
     if (report.changed.are_all || !report.changed.schemas.empty())
       report.schemas = std::make_shared<const registry::registry_table>(state.schemas().share());
     return report;
   });
+}
+
+static_assert(2 * internal_topic_writer::idle_fetch_interval < group_state_session_timeout);
+
+task<std::optional<state_report>> internal_topics::fetch_report(state_report previous, coordinator::state_filter filter,
+                                                                bool is_awaited) {
+  const group_state_query query{std::move(filter), is_awaited, true, previous.session};
+  const auto fetched = co_await fetch_group_state(shard_, query);
+  if (!fetched || (fetched->is_incremental && previous.state == nullptr)) co_return std::nullopt;
+  // A worker may still be comparing the previous table, and share() keeps that unchanged.
+  auto table = fetched->is_incremental ? coordinator::group_table(*previous.state).share() : coordinator::group_table();
+  state_report report;
+  if (!fetched->pages.empty()) {
+    auto changed = co_await on_worker(shard_, group_state_workers, [&] { return replay_state(fetched->pages, table); });
+    if (!changed) co_return std::nullopt;
+    if (fetched->is_incremental) report.changed = std::move(*changed);
+  }
+  report.changed.are_all = !fetched->is_incremental;
+  report.state = std::make_shared<const coordinator::group_table>(std::move(table));
+  report.position = fetched->position.index;
+  report.session = fetched->session;
+  co_return report;
 }
 
 void internal_topics::leave() {
@@ -43,7 +68,6 @@ void internal_topics::leave() {
 
 namespace {
 
-constexpr std::int16_t create_internal_version = 7;
 // A request waits no longer for a topic to be created: there may be no active controller.
 constexpr duration made_within = std::chrono::seconds(1);
 
@@ -99,7 +123,7 @@ task<> create_state_topic(shard_state& shard, std::string name) {
     min_isr = std::to_string(std::min(replicas, number_of_broker(shard, settings.prefix + "min.isr")));
     t.configs.push_back({"min.insync.replicas", min_isr, {}});
   }
-  co_await ask_as_broker(shard, create_internal_version, std::move(message));
+  co_await call(shard, to_this_node(), message);
 }
 
 // One topic after the other: for very many new logs the whole file system is synced, which may take long.
@@ -107,18 +131,22 @@ task<> create_state_topics(shard_state& shard, std::vector<std::string> names) {
   for (; !names.empty(); names.pop_back()) co_await create_state_topic(shard, names.back());
 }
 
-bool would_have_records(shard_state& control_shard, std::string_view name) {
-  if (!control_shard.metadata) return false;
-  auto& state = control_shard.metadata->state();
-  const auto topic = coordinator::find_state_topic(name);
-  return topic ? coordinator::has_records(*topic, state.groups()) : registry::has_records(state.schemas());
+task<std::vector<std::string>> topics_with_records(shard_state& control_shard, std::vector<std::string> names) {
+  std::vector<std::string> found;
+  if (!control_shard.metadata) co_return found;
+  for (auto& name : names) {
+    const auto topic = coordinator::find_state_topic(name);
+    bool has_any = !topic && registry::has_records(control_shard.metadata->state().schemas());
+    if (topic) has_any = co_await has_state_for(control_shard, *topic);
+    if (has_any) found.push_back(std::move(name));
+  }
+  co_return found;
 }
 
 task<> create_if_needed(shard_state& shard, std::vector<std::string> missing, bool always) {
   if (!missing.empty() && !always) {
-    co_await on_shard(shard, control_shard_id, [&](shard_state& there) {
-      std::erase_if(missing, [&](const auto& name) { return !would_have_records(there, name); });
-    });
+    missing = co_await on_shard(shard, control_shard_id,
+                                [&](shard_state& there) { return topics_with_records(there, missing); });
   }
   if (missing.empty() || shard.controller.id == broker_id{}) co_return;
   co_await wait_no_longer_than(shard, made_within, create_state_topics(shard, std::move(missing)));

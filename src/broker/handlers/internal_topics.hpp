@@ -20,6 +20,8 @@ class internal_topics final : private state_reporter {
  private:
   task<state_report> next_report() override;
   void leave() override;
+  task<std::optional<state_report>> fetch_report(state_report previous, coordinator::state_filter filter,
+                                                 bool is_awaited) override;
 
   shard_state& shard_;
 };

@@ -33,8 +33,14 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
       is_allowed(*r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource);
   auto view = co_await on_shard(home, control_shard_id, [&](shard_state& there) {
     response.controller_id = there.controller.id;
-    return std::make_unique<statistics_view>(there, query, may_describe);
+    return statistics_view::create(there, query, may_describe);
   });
+  // In a quorum outage the other statistics are still needed, and the console warns that they may be stale.
+  if (view->lacks_offsets() && home.controller.is_known()) {
+    response.error_code = protocol::error_code::coordinator_not_available;
+    co_return r->respond(response);
+  }
+  if (view->lacks_offsets()) response.controller_id = broker_id{};
   const bool is_usage = statistics_part{query.part} == statistics_part::usage;
   node_measurement measured;
   if (is_usage) measured = co_await measure_logs(home, view.get(), closed_logs::open);

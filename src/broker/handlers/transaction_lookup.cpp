@@ -1,9 +1,7 @@
 #include "transaction_lookup.hpp"
 
-#include <memory>
-
+#include "entry/remote_groups.hpp"
 #include "entry/shard_calls.hpp"
-#include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -23,11 +21,10 @@ fenced_transactions::transaction_set committable_in(const coordinator::transacti
 
 task<std::optional<fenced_transactions::transaction_set>> find_committable_transactions(shard_state& shard,
                                                                                         producer_id below) {
-  const auto groups = co_await on_shard(shard, control_shard_id, [](shard_state& there) {
-    return there.metadata ? std::make_shared<const coordinator::group_table>(there.metadata->state().groups().share())
-                          : nullptr;
-  });
-  if (groups == nullptr) co_return std::nullopt;
+  const coordinator::state_filter filter{.include_transactions = true};
+  const auto groups = co_await on_shard(shard, control_shard_id,
+                                        [&](shard_state& there) { return read_current_groups(there, filter); });
+  if (!groups) co_return std::nullopt;
   co_return co_await on_worker(shard, work_class::bulk, [&] { return committable_in(groups->transactions(), below); });
 }
 

@@ -6,7 +6,8 @@
 
 namespace jackdaw::broker {
 
-// For fenced_transactions::lookup_functions. It reads this node's replica of the coordinator's state.
+// For fenced_transactions::lookup_functions. Returns nothing unless it gets the coordinator's state, at least as new
+// as this shard's image.
 task<std::optional<fenced_transactions::transaction_set>> find_committable_transactions(shard_state& shard,
                                                                                         producer_id below);
 

@@ -40,6 +40,7 @@ struct group_progress {
   now_t now;
   std::size_t reported_rows_max = 0;  // offsets with series of their own
 
+  static bool is_wanted(const chosen_samples& out);
   // Without a high watermark, as of a log that wasn't opened yet, there is no lag.
   void add_to(chosen_samples& out, const partition_ends& ends, metrics::consumer_rates& paces) const;
 };

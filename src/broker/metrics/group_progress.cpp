@@ -76,10 +76,13 @@ class progress_writer {
 
 }  // namespace
 
+bool group_progress::is_wanted(const chosen_samples& out) {
+  return out.wants_any({metric::committed_offset, metric::lag, metric::committed_offset_sum, metric::lag_sum,
+                        metric::lag_time, metric::catch_up_time, metric::consumed, metric::untold_offsets});
+}
+
 void group_progress::add_to(chosen_samples& out, const partition_ends& ends, metrics::consumer_rates& paces) const {
-  if (!out.wants_any({metric::committed_offset, metric::lag, metric::committed_offset_sum, metric::lag_sum,
-                      metric::lag_time, metric::catch_up_time, metric::consumed, metric::untold_offsets}))
-    return;
+  if (!is_wanted(out)) return;
   end_map end_of;
   if (!groups.groups().empty()) end_of.reserve(ends.size());
   for (const auto& end : ends) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "entry/remote_groups.hpp"
 #include "entry/shard_calls.hpp"
 #include "group_metrics.hpp"
 #include "member/cluster_member.hpp"
@@ -47,20 +48,21 @@ struct gathered_node {
   }
 };
 
-group_progress progress_of_groups(shard_state& control_shard) {
+task<group_progress> progress_of_groups(shard_state& control_shard, chosen_metrics chosen) {
   group_progress p;
+  const coordinator::state_filter led{.leader = control_shard.node_id()};
+  if (group_progress::is_wanted(chosen_samples(chosen))) p.groups = co_await read_recent_offsets(control_shard, led);
   p.image = control_shard.image;
   p.self = control_shard.node_id();
   p.now = control_shard.now;
   p.reported_rows_max = static_cast<std::size_t>(control_shard.config().metrics_group_partitions_max);
-  if (!control_shard.metadata) return p;
-  p.groups = control_shard.metadata->state().groups().share();
-  p.is_controller = control_shard.metadata->is_active_controller();
-  return p;
+  p.is_controller = control_shard.metadata && control_shard.metadata->is_active_controller();
+  co_return p;
 }
 
 task<finish_metrics> walk_all_shards(shard_state& control_shard, chosen_metrics chosen) {
-  gathered_node all{chosen, {}, progress_of_groups(control_shard)};
+  auto groups = co_await progress_of_groups(control_shard, chosen);
+  gathered_node all{chosen, {}, std::move(groups)};
   const auto series = std::make_shared<shared_budget>(pushed_metrics::series_max);
   auto walks = gather_from_shards(control_shard,
                                   [chosen, series](shard_state& there) { return walk_metrics(there, chosen, series); });

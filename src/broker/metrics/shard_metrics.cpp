@@ -223,6 +223,7 @@ void add_quorum(const raft::raft_node& raft, chosen_samples& out) {
   out.add(metric::quorum_leader, raft.leader().value());
   out.add(metric::quorum_high_watermark, raft.commit_index().value());
   out.add(metric::quorum_log_end, raft.last_index().value());
+  out.add(metric::quorum_partial_copy, raft.is_partial());
 }
 
 void add_quorum_activity(quorum_activity& activity, time_point now, chosen_samples& out) {
@@ -268,7 +269,7 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
     for (const auto& c : certificates())
       out.add(metric::certificate_expiry, c.until.value / 1000, out.keep({c.listener}));
   }
-  // Every node has all transactions in its replicated state, so none has to be loaded.
+  // Every controller has all transactions in its replicated state, so none has to be loaded.
   out.add(metric::transactions_load_time_avg, 0);
   out.add(metric::transactions_load_time_max, 0);
 }

@@ -5,6 +5,7 @@
 
 #include "context/node_pools.hpp"
 #include "context/waits.hpp"
+#include "entry/remote_groups.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
@@ -39,14 +40,24 @@ bool can_upload_snapshot(shard_state& s) {
          s.pools().remote_marker == marker_state::present;
 }
 
+// With a partial copy of the metadata log, the groups can be slightly newer than the image. A restore tolerates that:
+// it clamps offsets to the restored logs and assigns new producer IDs. Offsets and transactions always match each
+// other.
 task<result<void>> upload_committed_state(shard_state& s) {
   const auto image = s.metadata->committed();
-  const auto parts = s.metadata->state().parts().share();
+  auto parts = s.metadata->state().parts().share();
+  const coordinator::state_filter everything{.include_groups = true, .include_transactions = true};
+  auto groups = co_await read_current_groups(s, everything);
+  if (!groups) co_return fail(errc::unreachable, "the active controller did not return the offsets and transactions");
+  parts.groups = std::move(*groups);
   const restore::record_source others = [&parts](const auto& yield) { parts.for_each_record(yield); };
   const auto store = s.server().remote_store;
   const auto now = s.now.wall;
-  co_return co_await on_worker(s, work_class::remote_control,
-                               [&] { return restore::upload_snapshot(*store, *image, others, now); });
+  co_return co_await on_worker(s, work_class::remote_control, [&] {
+    auto uploaded = restore::upload_snapshot(*store, *image, others, now);
+    parts.groups = coordinator::group_table();  // too large to free on shard 0
+    return uploaded;
+  });
 }
 
 }  // namespace

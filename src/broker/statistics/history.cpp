@@ -95,8 +95,10 @@ struct sampled_lag {
 
 task<> measure_lag(shard_state& shard, std::shared_ptr<sampled_lag> lag) {
   statistics_request query;
+  query.part = static_cast<std::int8_t>(protocol::statistics_part::usage);
   query.include_groups = true;
-  auto view = std::make_unique<statistics_view>(shard, query, nullptr);
+  auto view = co_await statistics_view::create(shard, query, nullptr);
+  const bool is_known = !view->lacks_offsets();
   auto measured = co_await measure_logs(shard, view.get(), closed_logs::skip);
   const auto now = shard.now.wall;
   lag->rows = view->topics.size() + view->groups.size();
@@ -111,8 +113,9 @@ task<> measure_lag(shard_state& shard, std::shared_ptr<sampled_lag> lag) {
     view.reset();
     return sum;
   });
-  lag->records = total.lag;
-  lag->oldest_ms = total.lag_ms;
+  lag->records = is_known ? total.lag : -1;
+  lag->oldest_ms = is_known ? total.lag_ms : -1;
+  if (!is_known) lag->due_measurements = std::max(lag->due_measurements, 1);
   lag->measured_at = now;
   lag->rows += static_cast<std::size_t>(total.measured);
   lag->is_measuring = false;
@@ -136,8 +139,10 @@ task<> sample_history(shard_state& shard) {
     const auto elapsed = now.steady - std::exchange(previous, now.steady);
     append_sample(history, sample_of(activity, now.wall.value / history_interval_ms * history_interval_ms, elapsed));
     if (!shard.is_in_service || !shard.metadata) continue;
-    const std::tuple newest(shard.image->position().index, shard.metadata->state().groups().replays(),
-                            activity.open_logs);
+    auto& state = shard.metadata->state();
+    // A partial copy replays no commits, but has an entry for each.
+    const auto& image = state.groups().is_partial() ? state.committed() : shard.image;
+    const std::tuple newest(image->position().index, state.groups().replays(), activity.open_logs);
     const bool is_due =
         lag->begin_measurement(std::exchange(version, newest) != newest || activity.traffic.bytes_in != 0);
     lag->copy_to(history.back(), now.wall);

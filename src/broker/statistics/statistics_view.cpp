@@ -2,7 +2,8 @@
 
 #include <utility>
 
-#include "member/cluster_member.hpp"
+#include "entry/remote_groups.hpp"
+#include "jackdaw/protocol/statistics_parts.hpp"
 
 namespace jackdaw::broker {
 
@@ -11,14 +12,27 @@ const std::shared_ptr<node_statistics>& node_statistics::on(shard_state& control
   return control_shard.statistics;
 }
 
-statistics_view::statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe)
+task<std::unique_ptr<statistics_view>> statistics_view::create(shard_state& control_shard, statistics_request request,
+                                                               authorizer may_describe) {
+  coordinator::state_filter filter;
+  if (request.group) filter.group.emplace(*request.group);
+  if (request.topic) filter.topic.emplace(*request.topic);
+  if (protocol::statistics_part{request.part} == protocol::statistics_part::usage)
+    filter.leader = control_shard.node_id();
+  coordinator::group_table table;
+  if (request.include_topics || request.include_groups) table = co_await read_recent_offsets(control_shard, filter);
+  co_return std::make_unique<statistics_view>(control_shard, std::move(request), std::move(may_describe),
+                                              std::move(table));
+}
+
+statistics_view::statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe,
+                                 coordinator::group_table table)
     : query(std::move(request)),
       image(control_shard.image),
       server(control_shard.options.server),
       node(node_statistics::on(control_shard)),
-      may_describe_(std::move(may_describe)) {
-  if (control_shard.metadata) table_ = control_shard.metadata->state().groups().share();
-}
+      table_(std::move(table)),
+      may_describe_(std::move(may_describe)) {}
 
 void statistics_view::select() {
   if (!query.include_topics && !query.include_groups && !query.include_health && !query.include_loads) return;

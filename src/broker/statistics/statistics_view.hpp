@@ -35,8 +35,15 @@ class statistics_view {
   // Whether the caller may describe a resource. Must be thread-safe.
   using authorizer = std::function<bool(const metadata::image&, metadata::resource_type, std::string_view)>;
 
-  // Takes constant time. Without an authorizer, everything is visible.
-  statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe);
+  // Takes constant time on shard 0, but can wait for the active controller. Without an authorizer, everything is
+  // visible.
+  static task<std::unique_ptr<statistics_view>> create(shard_state& control_shard, statistics_request request,
+                                                       authorizer may_describe);
+  statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe,
+                  coordinator::group_table table);
+
+  // Whether the query needs committed offsets, and this node could not get them.
+  bool lacks_offsets() const noexcept { return table_.is_partial(); }
 
   // Fills `topics` and `groups`. Takes linear time, so it belongs on a worker.
   void select();

@@ -6,19 +6,18 @@
 #include <limits>
 #include <utility>
 
+#include "followed_partition.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 #include "view_batches.hpp"
 
 namespace jackdaw::broker {
 
-using coordinator::state_change;
 using protocol::error_code;
 
 namespace {
 
 constexpr std::int32_t view_read_bytes = 1 << 20;
-constexpr std::size_t view_records_max = 1000;  // of a batch
 constexpr std::uint64_t whatever_comes = std::numeric_limits<std::uint64_t>::max();
 
 read_job_ptr job_to_read(const partition_key& key, offset from, resumer<read_job_ptr> done) {
@@ -48,34 +47,6 @@ append_job_ptr job_to_append(const partition_key& key, std::shared_ptr<buffer> b
 }
 
 }  // namespace
-
-// A partition that is followed. While it is busy (its log is read, a worker compares, a batch is being written) only
-// that work touches `content`.
-struct internal_topic_writer::view {
-  struct waiter {
-    std::uint64_t report = 0;  // the first that has all that the reader wants
-    time_point until;
-    unique_function<void()> then;
-  };
-
-  view(const partition_key& k, std::string_view topic, std::int32_t partitions)
-      : key(k), content(content_of(topic, k.partition, partitions)) {
-    changed.are_all = true;
-  }
-
-  partition_key key;
-  const std::unique_ptr<view_content> content;
-  leader_epoch epoch;       // in which its log was read
-  raft_index position{-1};  // its log has at least the state of this position
-  coordinator::changed_names changed;
-  std::deque<state_change> to_write;
-  std::size_t records_max = view_records_max;
-  std::uint64_t seen = 0;     // the last report whose changes are in `changed`
-  std::uint64_t written = 0;  // the last whose changes its log has; 0: none yet
-  bool is_busy = true;
-  time_point looked_at;
-  std::vector<waiter> waiting;
-};
 
 void internal_topic_writer::apply(const metadata::image& image) {
   topics_.clear();
@@ -212,7 +183,12 @@ void internal_topic_writer::request_report() {
 void internal_topic_writer::on_report(state_report report) {
   awaits_report_ = false;
   if (is_stopped_) return;
+  newest_.is_partial = report.is_partial;
+  if (!report.is_partial) fetches_fail_since_.reset();
   for (auto& [key, v] : views_) {
+    if (needs_fetches(*v)) continue;
+    // A copy becomes full only through a snapshot, so the report then marks all names as changed.
+    v->fetched = {};
     v->changed.add(report.changed);
     v->seen = reports_requested_;
   }
@@ -220,9 +196,11 @@ void internal_topic_writer::on_report(state_report report) {
   if (report.state != nullptr) newest_.state = std::move(report.state);
   if (report.schemas != nullptr) newest_.schemas = std::move(report.schemas);
   newest_.image = std::move(report.image);
+  newest_.position = report.position;
   const auto all = views_;
   bool is_more_wanted = false;
   for (const auto& [key, v] : all) {
+    if (needs_fetches(*v)) tasks_.spawn(fetch_state(v));
     tasks_.spawn(catch_up(v));
     is_more_wanted = is_more_wanted || std::any_of(v->waiting.begin(), v->waiting.end(),
                                                    [this](const auto& w) { return w.report > reports_requested_; });
@@ -242,28 +220,28 @@ task<> internal_topic_writer::catch_up(view_ptr v) {
       continue;
     }
     // The leader before this one may have known a newer state: then a report brings it soon.
-    if (newest_.state == nullptr || newest_.image->position().index < v->position) co_return;
+    const auto* source = source_of(*v, topic->partition_count());
+    if (source == nullptr || source->position < v->position) co_return;
     if (!v->content->is_concerned(v->changed, topic->partition_count())) {
       v->changed = {};
       v->written = v->seen;
       co_return release(*v, v->written, shard_.now.steady);
     }
-    co_await find_missing(v, topic->partition_count());
+    co_await find_missing(v, *source, topic->partition_count());
   }
 }
 
 // A few changed groups are compared here. All groups may be very many, and schemas large, so a worker thread compares
 // them.
-task<> internal_topic_writer::find_missing(view_ptr v, std::int32_t partitions) {
+task<> internal_topic_writer::find_missing(view_ptr v, state_report source, std::int32_t partitions) {
   const auto changed = std::exchange(v->changed, {});
   const auto now = shard_.now.wall;
-  v->position = newest_.image->position().index;
-  auto missing = v->content->missing_little(newest_, changed, partitions, now);
+  v->position = source.position;
+  auto missing = v->content->missing_little(source, changed, partitions, now);
   if (!missing) {
-    const auto report = newest_;
     v->is_busy = true;
     missing = co_await on_worker(shard_, work_class::read,
-                                 [&] { return v->content->missing(report, changed, partitions, now); });
+                                 [&] { return v->content->missing(source, changed, partitions, now); });
     v->is_busy = false;
   }
   std::move(missing->begin(), missing->end(), std::back_inserter(v->to_write));
@@ -319,6 +297,7 @@ task<> internal_topic_writer::poll_state() {
     request_report();
   }
   is_polling_ = false;
+  fetches_fail_since_.reset();
   newest_ = {};
   reporter_.leave();
 }

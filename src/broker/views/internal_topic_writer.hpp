@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
@@ -29,6 +30,10 @@ class state_reporter {
   virtual task<state_report> next_report() = 0;
   // Ends the reports: the next one after this has the whole state.
   virtual void leave() = 0;
+  // Gets the selected state from the active controller; nothing if that fails. `previous` is the last result, or empty.
+  // With `is_awaited`, the state includes everything that was committed before the call.
+  virtual task<std::optional<state_report>> fetch_report(state_report previous, coordinator::state_filter filter,
+                                                         bool is_awaited) = 0;
 
  protected:
   ~state_reporter() = default;
@@ -43,6 +48,8 @@ class internal_topic_writer final : private internal_source {
   static constexpr duration waits_at_most = std::chrono::seconds(5);
   // Above the time after which clients that read from followers ask the leader again.
   static constexpr duration follows_for = std::chrono::minutes(10);
+  // Keeps the controller's FetchGroupState session from expiring.
+  static constexpr duration idle_fetch_interval = std::chrono::seconds(2);
 
   internal_topic_writer(shard_context& shard, partition_store& partitions, state_reporter& reporter)
       : shard_(shard), partitions_(partitions), reporter_(reporter) {}
@@ -72,7 +79,10 @@ class internal_topic_writer final : private internal_source {
   void request_report();
   void on_report(state_report report);
   task<> catch_up(view_ptr v);
-  task<> find_missing(view_ptr v, std::int32_t partitions);
+  bool needs_fetches(const view& v) const;
+  const state_report* source_of(const view& v, std::int32_t partitions) const;
+  task<> fetch_state(view_ptr v);
+  task<> find_missing(view_ptr v, state_report source, std::int32_t partitions);
   task<bool> write_batch(view_ptr v);
   bool is_current(const view& v) const;
   void give_up(const view_ptr& v);
@@ -87,6 +97,7 @@ class internal_topic_writer final : private internal_source {
   std::map<partition_key, view_ptr> views_;
   state_report newest_;
   std::uint64_t reports_requested_ = 0;  // the last of them may be on its way
+  std::optional<time_point> fetches_fail_since_;
   bool awaits_report_ = false;
   bool is_polling_ = false;
   bool is_stopped_ = false;

@@ -15,6 +15,12 @@ class groups_content final : public view_content {
       : core_(topic, partition, partitions) {}
 
   std::string_view topic() const noexcept override { return coordinator::name_of(core_.topic()); }
+  std::optional<coordinator::state_filter> omitted_state() const override {
+    using coordinator::state_topic;
+    if (core_.topic() == state_topic::shares) return std::nullopt;
+    return coordinator::state_filter{.include_groups = core_.topic() == state_topic::offsets,
+                                     .include_transactions = core_.topic() == state_topic::transactions};
+  }
   void holds(bytes_view key, const std::optional<bytes_view>& value) override { core_.holds(key, value); }
   bool is_concerned(const coordinator::changed_names& changed, std::int32_t partitions) const override {
     return changed.are_all || partitions != core_.partitions() || !changed.of(core_.topic()).empty();

@@ -10,6 +10,7 @@
 
 #include "jackdaw/coordinator/views/changed_names.hpp"
 #include "jackdaw/coordinator/views/partition_view.hpp"
+#include "jackdaw/coordinator/views/state_transfer.hpp"
 #include "jackdaw/registry/registry_table.hpp"
 
 namespace jackdaw::broker {
@@ -18,8 +19,11 @@ namespace jackdaw::broker {
 struct state_report {
   std::shared_ptr<const coordinator::group_table> state;    // null: unchanged
   std::shared_ptr<const registry::registry_table> schemas;  // the same
-  metadata::image_ptr image;                                // of the same moment; its position is the state's
+  metadata::image_ptr image;                                // this node's
+  raft_index position;                                      // of the state
   coordinator::changed_names changed;
+  bool is_partial = false;  // the state lacks offsets and transactions
+  uuid session;             // of FetchGroupState, if the state is from the active controller
 };
 
 class view_content {
@@ -28,6 +32,8 @@ class view_content {
   virtual ~view_content() = default;
 
   virtual std::string_view topic() const noexcept = 0;
+  // The state that the records need and that a partial copy of the metadata log lacks, if any.
+  virtual std::optional<coordinator::state_filter> omitted_state() const { return std::nullopt; }
   // A record of the log: each once, in the order of offsets.
   virtual void holds(bytes_view key, const std::optional<bytes_view>& value) = 0;
 

@@ -1,0 +1,52 @@
+// Committed offsets and transactions for a broker that has a partial copy of the metadata log. It requests them from
+// the active controller with FetchGroupState, and only when a feature needs them.
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "jackdaw/coordinator/views/state_transfer.hpp"
+#include "shard_state.hpp"
+
+namespace jackdaw::broker {
+
+inline constexpr work_class group_state_workers = work_class::read;
+// Short, because an abandoned session holds outdated offsets in the controller's memory.
+inline constexpr duration group_state_session_timeout = std::chrono::seconds(5);
+
+struct group_state_query {
+  coordinator::state_filter filter;
+  // The result must include everything that was committed before the request.
+  bool confirm_leadership = false;
+  // The controller remembers the result, so that the next query can specify its session.
+  bool keep_session = false;
+  uuid session{};
+};
+
+struct fetched_group_state {
+  metadata::log_position position;
+  uuid session;
+  bool is_incremental = false;  // the pages update the result of the query's session
+  bool has_groups = false;      // regardless of the filter
+  bool has_transactions = false;
+  coordinator::state_pages pages;
+};
+
+// On any shard. Returns nothing if the request fails, and immediately if there is no active controller.
+task<std::optional<fetched_group_state>> fetch_group_state(shard_state& shard, group_state_query query);
+
+// The other functions run on shard 0. On a node with a full copy, they use its own table and do not wait.
+
+// At least the selected state, no older than this node's committed metadata at the time of the call; or nothing.
+task<std::optional<coordinator::group_table>> read_current_groups(shard_state& control_shard,
+                                                                  coordinator::state_filter filter);
+
+// This node's groups, with at least the offsets that match the filter's group, topic and leader, for monitoring. If the
+// controller does not respond within two seconds, they come from an earlier response. If there is none, the table
+// is_partial().
+task<coordinator::group_table> read_recent_offsets(shard_state& control_shard, coordinator::state_filter filter);
+
+// coordinator::has_records() for the cluster's state. It can be a few seconds out of date, and is false if unknown.
+task<bool> has_state_for(shard_state& control_shard, coordinator::state_topic topic);
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,85 @@
+// The part of the coordinator's state that a broker with a partial copy of the metadata log receives.
+#include "jackdaw/coordinator/views/state_transfer.hpp"
+
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "jackdaw/protocol/coordinator_partition.hpp"
+
+namespace jackdaw::coordinator {
+namespace {
+
+class state_transfer_test : public ::testing::Test {
+ protected:
+  void commit(const std::string& group, std::int64_t at, const std::string& topic = "t") {
+    metadata::committed_offset o;
+    o.topic = topic;
+    o.partition = partition_id{0};
+    o.offset = offset{at};
+    source.replay(metadata::offsets_committed{group, {o}});
+  }
+  void store_transaction(const std::string& id) {
+    metadata::transaction_stored t;
+    t.transactional_id = id;
+    source.replay(t);
+  }
+  changed_names transfer(const state_filter& filter, const group_table* base = nullptr) {
+    auto changed = replay_state(encode_state({source, *image}, filter, base), copy);
+    EXPECT_TRUE(changed.has_value());
+    return changed ? *changed : changed_names();
+  }
+
+  metadata::image_ptr image = metadata::image::empty();
+  group_table source;
+  group_table copy;
+};
+
+TEST_F(state_transfer_test, updates_contain_exactly_the_changed_names) {
+  const state_filter all{.include_groups = true, .include_transactions = true};
+  for (int i = 0; i < 5000; ++i) commit(std::to_string(i), i);
+  store_transaction("0");
+  EXPECT_GT(encode_state({source, *image}, all, nullptr).size(), 1U);
+  transfer(all);
+  for (int round = 0; round < 50; ++round) {
+    const auto base = source.share();
+    std::set<std::string> groups;
+    for (int i = 0; i < round; ++i) {
+      // Changes, additions and removals, which rotate the tree.
+      const auto name = std::to_string((round * 977 + i * 131) % 6000);
+      if (i % 3 == 0 && source.find(name) != nullptr) {
+        source.replay(metadata::group_removed{name, false});
+      } else {
+        commit(name, round, "other");
+      }
+      groups.insert(name);
+    }
+    source.replay(metadata::transaction_removed{std::to_string(round)});
+    store_transaction(std::to_string(round + 1));
+    const auto changed = transfer(all, &base);
+    EXPECT_EQ(changed.groups, groups);
+    EXPECT_EQ(changed.transactions, (std::set{std::to_string(round), std::to_string(round + 1)}));
+    ASSERT_TRUE(copy == source) << round;
+  }
+}
+
+TEST_F(state_transfer_test, selects_the_groups_of_one_partition) {
+  for (int i = 0; i < 20; ++i) commit(std::to_string(i), i);
+  transfer({.include_groups = true, .partition = partition_id{1}, .partition_count = 3});
+  for (const auto& [name, entry] : source.groups())
+    EXPECT_EQ(copy.find(name) != nullptr, protocol::coordinator_partition(name, 3) == partition_id{1}) << name;
+}
+
+TEST_F(state_transfer_test, selects_offsets_by_topic) {
+  commit("both", 1);
+  commit("both", 2, "other");
+  commit("unrelated", 3, "other");
+  EXPECT_EQ(transfer({.include_offsets = true, .topic = "t"}).groups, std::set<std::string>{"both"});
+  ASSERT_NE(copy.find("both"), nullptr);
+  ASSERT_EQ(copy.find("both")->offsets().size(), 1U);
+  EXPECT_EQ(copy.find("both")->offsets().begin().value().offset, offset{1});
+}
+
+}  // namespace
+}  // namespace jackdaw::coordinator
