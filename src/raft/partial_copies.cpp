@@ -42,11 +42,12 @@ progress* copy_planner::plan(std::map<broker_id, progress>& followers, const lea
     const bool is_observer = !leader.voters.contains(id) && leader.are_voters_committed;
     p.is_surplus = config.allows_partial_copies && is_observer && p.copy == copy_state::optional_full &&
                    full >= config.full_observers;
+    p.was_surplus = p.was_surplus || p.is_surplus;
     upgrading += is_upgrading(p) ? 1 : 0;
     if (p.awaits_upgrade() || !is_keeping_up(p, leader, config)) continue;
     full += is_observer && p.copy == copy_state::optional_full ? 1 : 0;
     if (!is_partial(p.copy) || !may_retry_upgrade(p, leader.now, config)) continue;
-    if (p.voter || p.copy == copy_state::partial_needs_full) required = &p;
+    if (p.voter || p.copy == copy_state::partial_needs_full || !config.allows_partial_copies) required = &p;
     if (candidate == nullptr) candidate = &p;
   }
   if (required != nullptr) return required;

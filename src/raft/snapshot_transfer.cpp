@@ -78,6 +78,7 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   if (response.installed && (is_current || response.position.index > p.received)) {
     p.snapshot_failures = 0;
     p.copy = copy_state::unknown;
+    p.is_surplus = p.was_surplus = false;
     p.received = std::max(p.received, response.position.index);
     p.become_probe(std::max(p.match, response.position.index) + 1);
     p.next = std::min(p.next, log_.last_index() + 1);

@@ -38,6 +38,7 @@ struct progress {
 
   copy_state copy = copy_state::unknown;  // from its latest response
   bool is_surplus = false;                // enough other observers have a full copy
+  bool was_surplus = false;               // since its last snapshot, so it may be about to become partial
   // Until `upgrade_until`, the node gets no entries, because it waits for a snapshot that includes this entry.
   raft_index upgrade_from{};
   time_point upgrade_until{};

@@ -39,7 +39,10 @@ class commit_pacing {
 
   static constexpr int window_entries = 16;
   static constexpr duration measurement_min = std::chrono::milliseconds(30);
-  static constexpr duration measurement_lifetime = std::chrono::seconds(4);
+  static constexpr duration measurement_lifetime = std::chrono::seconds(8);
+  // A measurement has this many commits, unless that takes too long.
+  static constexpr double measurement_commits = 128;
+  static constexpr duration measurement_max = std::chrono::seconds(1);
   static constexpr double trial_commits = 12;
   // A failed trial delays a synchronous committer, so trials become rare.
   static constexpr duration trial_backoff_min = std::chrono::milliseconds(100);
@@ -48,6 +51,7 @@ class commit_pacing {
   void measure(time_point now) noexcept {
     const auto elapsed = now - window_.start;
     if (window_.entries < window_entries || elapsed < measurement_min) return;
+    if (window_.commits < measurement_commits && elapsed < measurement_max) return;
     if (elapsed < window_.entries * interval && now >= next_trial_) {
       mode_ = mode::trial;
       unpaced_commits_ = window_.commits;
@@ -62,13 +66,12 @@ class commit_pacing {
                             static_cast<double>(unpaced_time_.count());
     if (mode_ == mode::trial ? expected < trial_commits : window_.entries < window_entries) return;
     // Small counts vary by chance.
-    const double tolerance = std::clamp(3 / std::sqrt(std::min(expected, unpaced_commits_)), 0.2, 0.5);
+    const double tolerance = std::clamp(2.5 / std::sqrt(std::min(expected, unpaced_commits_)), 0.15, 0.5);
     if (window_.commits > window_.entries && window_.commits >= (1 - tolerance) * expected) {
-      backoff_ = {};
       mode_ = now < measured_at_ + measurement_lifetime ? mode::pacing : mode::measuring;
+      if (mode_ == mode::measuring) backoff_ = {};
     } else {
-      // A rate that drops later is more likely a change of the load.
-      if (mode_ == mode::trial) backoff_ = std::clamp(2 * backoff_, trial_backoff_min, trial_backoff_max);
+      backoff_ = std::clamp(2 * backoff_, trial_backoff_min, trial_backoff_max);
       next_trial_ = now + backoff_;
       mode_ = mode::measuring;
     }

@@ -63,6 +63,9 @@ result<void> raft_log::load(const open_options& options, restored& found) {
   const auto known = std::max(end, found.state.snapshot.position.index);
   if (known < synced_.at()) found.lost = lost_entries{known + 1, synced_.at()};
   if (auto ok = load_state(found.state.hard_state); !ok) return ok;
+  // Only that file shows whether the copy is partial.
+  const bool has_lost_state = found.state.hard_state == raft::hard_state{} && synced_.at() > raft_index{0};
+  if (has_lost_state && options.may_be_partial) found.state.hard_state.is_partial = true;
   return replay(found);
 }
 
@@ -134,7 +137,10 @@ result<void> raft_log::load_state(raft::hard_state& state) {
   auto bytes = log::read_whole(disk_, path, 4096);
   if (!bytes) return bytes.error();
   const auto vote = decode_vote(as_text(*bytes));
-  if (!vote) return fail(errc::corrupt, path + " is corrupt: restore it or this node from another voter");
+  if (!vote)
+    return fail(errc::corrupt, path +
+                                   " is corrupt: remove its whole directory if a majority of the voters is running "
+                                   "elsewhere, or restore that directory from a backup");
   state = vote->state;
   own_directory_id_ = vote->own_directory;
   return {};

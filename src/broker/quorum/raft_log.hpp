@@ -46,6 +46,7 @@ class raft_log final : public raft::log_reader {
     timestamp_ms now;
     raft::voter_set first_voters;
     uuid directory_id{};  // of the metadata directory
+    bool may_be_partial = false;
   };
   static result<std::unique_ptr<raft_log>> open(log::disk& d, const open_options& options, restored& found);
 

@@ -148,7 +148,7 @@ bool offset_requests::expire_group(const group_entry& entry, sweep_position& pos
     add_removal(gone, key, budget);
     newest = std::max(newest, o.committed_at);
   });
-  const bool all_gone = gone.offsets.size() == entry.offsets().size();
+  const bool all_gone = gone.offsets.size() == entry.offsets().size() && entry.pending().empty();
   gone.committed_until = newest;
   if (!gone.offsets.empty()) out.emplace_back(std::move(gone));
   const bool is_idle = !kind || std::visit([](const auto& g) { return g.is_idle(); }, *kind);
