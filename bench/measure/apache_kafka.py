@@ -1,4 +1,4 @@
-"""Runs Apache Kafka nodes in combined mode (broker and controller), with data in temporary directories."""
+"""Runs Apache Kafka nodes, by default in combined mode (broker and controller), with data in temporary directories."""
 import os
 import pathlib
 import secrets
@@ -27,6 +27,8 @@ def random_id() -> str:
 
 class Node:
     """`prefix` is a command that wraps the JVM, for example to enter a network namespace."""
+    roles: Sequence[str] = ('broker', 'controller')
+    heap = '-Xms1G -Xmx1G'
 
     def __init__(self, node_id: int, port: int, controller_port: int, host: str = '127.0.0.1', prefix: Sequence[str] = ()) -> None:
         self.id, self.host, self.port = node_id, host, port
@@ -44,16 +46,18 @@ class Node:
         return self.process.pid
 
     def format(self, cluster_id: str, voters: str, settings: Iterable[str]) -> None:
-        listeners = f'PLAINTEXT://{self.host}:{self.port},CONTROLLER://{self.controller_address}'
-        lines = [f'node.id={self.id}', 'process.roles=broker,controller', f'log.dirs={self.data}', f'listeners={listeners}',
+        by_role = {'broker': f'PLAINTEXT://{self.host}:{self.port}', 'controller': f'CONTROLLER://{self.controller_address}'}
+        listeners = ','.join(by_role[role] for role in self.roles)
+        quorum = ['--initial-controllers', voters] if 'controller' in self.roles else ['--no-initial-controllers']
+        lines = [f'node.id={self.id}', f'process.roles={",".join(self.roles)}', f'log.dirs={self.data}', f'listeners={listeners}',
                  f'advertised.listeners={listeners}', 'controller.listener.names=CONTROLLER', *settings]
         (self.directory / 'server.properties').write_text('\n'.join(lines) + '\n')
         dependencies.run([*self.java, '-XX:TieredStopAtLevel=1', 'kafka.tools.StorageTool', 'format', '--config', 'server.properties',
-                          '--cluster-id', cluster_id, '--initial-controllers', voters], self.directory,
+                          '--cluster-id', cluster_id, *quorum], self.directory,
                          'Check the broker settings. The benchmarks need Kafka 4 and Java 17 or later.')
 
     def launch(self) -> None:
-        heap = shlex.split(os.environ.get('KAFKA_HEAP_OPTS', '-Xms1G -Xmx1G'))
+        heap = shlex.split(os.environ.get('KAFKA_HEAP_OPTS', self.heap))
         self.launch_program([*self.java, *heap, *JVM_OPTIONS, 'kafka.Kafka'])
 
     def launch_program(self, command: Sequence[str]) -> None:
@@ -94,18 +98,20 @@ class Node:
 def start(nodes: Sequence[Node], settings: Iterable[str] = ()) -> float:
     """Bootstraps a cluster with KEY=VALUE `settings`. Returns the startup time in seconds, excluding storage formatting."""
     cluster_id = random_id()
-    voters = ','.join(f'{node.id}@{node.controller_address}:{random_id()}' for node in nodes)
+    brokers, controllers = ([node for node in nodes if role in node.roles] for role in ('broker', 'controller'))
+    replicas = min(len(brokers), 3)
+    voters = ','.join(f'{node.id}@{node.controller_address}:{random_id()}' for node in controllers)
     replicated = ('default', 'offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic')
     min_isr = ('min.insync.replicas', 'transaction.state.log.min.isr', 'share.coordinator.state.topic.min.isr')
-    common = ['controller.quorum.bootstrap.servers=' + ','.join(node.controller_address for node in nodes),
-              *(f'{prefix}.replication.factor={len(nodes)}' for prefix in replicated),
-              *(f'{key}={len(nodes) // 2 + 1}' for key in min_isr), *settings]
+    common = ['controller.quorum.bootstrap.servers=' + ','.join(node.controller_address for node in controllers),
+              *(f'{prefix}.replication.factor={replicas}' for prefix in replicated),
+              *(f'{key}={replicas // 2 + 1}' for key in min_isr), *settings]
     try:
         for node in nodes:
             node.format(cluster_id, voters, common)
         for node in nodes:
             node.launch()
-        return max(node.wait_until_ready() for node in nodes)
+        return max(node.wait_until_ready() for node in brokers)
     except BaseException:
         for node in nodes:
             node.remove()

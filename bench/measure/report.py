@@ -29,7 +29,8 @@ def short(value):
 
 def ratios(rounds, over, figure, worst):
     """Jackdaw's value to the other's, round by round: both were measured within the same minute. Or that of the worst rounds."""
-    pairs = [(turn['jackdaw'][figure], turn[over][figure]) for turn in rounds if 'jackdaw' in turn and over in turn]
+    pairs = [(turn['jackdaw'][figure], turn[over][figure]) for turn in rounds
+             if figure in turn.get('jackdaw', ()) and figure in turn.get(over, ())]
     if worst and pairs:
         pairs = [tuple(max(values) for values in zip(*pairs))]
     return [ours / theirs for ours, theirs in pairs if theirs]
@@ -57,7 +58,7 @@ def summary(scenario, rounds):
     for name, figure in scenario.figures.items():
         row = {'unit': figure.unit}
         for server in ('jackdaw', *OTHERS):
-            values = [turn[server][name] for turn in rounds if server in turn]
+            values = [turn[server][name] for turn in rounds if name in turn.get(server, ())]
             if values:
                 row[server] = values
         for over in OTHERS:

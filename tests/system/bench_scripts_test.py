@@ -99,6 +99,14 @@ class Reports(unittest.TestCase):
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout, r'\| Startup time \(ms\) \| [\d.,]+ \|\n')
 
+    def test_commit_cost_reads_the_log_and_the_traffic(self):
+        result = bench('commit-cost scale --brokers 2 --groups 20 --rate 100 --warm 0.2 --seconds 0.5 --without kafka')
+        rows = dict(line.strip('| ').split(' | ') for line in result.stdout.splitlines() if line.startswith('| '))
+        self.assertEqual(rows.get('Errors (count)'), '0', result.stderr)
+        self.assertTrue(400 < float(rows['Log size (bytes/commit)'].replace(',', '')) < 10_000, rows)
+        for traffic in 'Replication', 'All inter-node traffic':
+            self.assertGreater(float(rows[f'{traffic} out of the busiest node (MB/s)']), 0)
+
 
 class Dependencies(unittest.TestCase):
     def setUp(self):
