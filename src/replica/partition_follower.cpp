@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/pauses.hpp"
+#include "jackdaw/base/backoff.hpp"
 
 namespace jackdaw::replica {
 
@@ -47,7 +47,7 @@ void partition_follower::want_next() {
 
 void partition_follower::pause(time_point now) {
   want(kind::pause, no_offset);
-  wanted_.until = now + pause_after_failures(pause_longest_, ++failures_);
+  wanted_.until = now + backoff::up_to(pause_longest_).after(++failures_);
 }
 
 follower_step partition_follower::next(time_point now) {

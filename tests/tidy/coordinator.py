@@ -13,7 +13,7 @@ AT_THE_COORDINATOR = re.compile(r"""
 OF_THE_NODE = [
     (r'\bconfig\(\)', "is this node's file: brokers' settings come by coordinator::settings_of_brokers()"),
     (r'\bnode_id\(\)', 'takes this node for a broker'),
-    (r'\bask_here\b', "is answered by this node, which may be no broker: use call_broker()"),
+    (r'\b(ask_here|to_this_node)\b', "is answered by this node, which may be no broker: use to_broker()"),
 ]
 
 

@@ -31,7 +31,8 @@ peer_router::peer_router(shard_id self, std::uint32_t shards, environment& env, 
 void peer_router::call(const peer_address& to, peer_lane lane, std::vector<std::byte> frame,
                        environment::answer_function done) {
   if (lane == peer_lane::relay) set_relay_client_id(frame);
-  if (is_direct_) return env_.call_peer(to, lane, std::move(frame), std::move(done));
+  const bool is_shared = lane == peer_lane::forward || lane == peer_lane::relay;
+  if (is_direct_ || !is_shared) return env_.call_peer(to, lane, std::move(frame), std::move(done));
   const auto id = ++last_id_;
   pending_.emplace_hint(pending_.end(), id, std::move(done));
   env_.post(control_shard_id, [this, id, to, lane, request = std::move(frame)](shard&) mutable {

@@ -1,5 +1,6 @@
-// Sends a shard's requests on the forward and relay lanes. With more than two shards they all use shard 0's
-// connections, so the number of connections between two nodes doesn't depend on the shard count.
+// Sends a shard's encoded requests; calls.hpp is the typed interface. With more than two shards, the forward and relay
+// lanes use shard 0's connections, so the number of connections between two nodes doesn't depend on the shard count.
+// The other lanes carry records, which must not pass through shard 0.
 #pragma once
 
 #include <cstdint>

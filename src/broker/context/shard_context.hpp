@@ -103,6 +103,8 @@ class shard_context {
   random_source random;
   metadata::image_ptr image = metadata::image::empty();
   controller_location controller;
+  // Only on shard 0: the Raft leader's current address, unless this node leads. `controller` follows by a message.
+  unique_function<std::optional<peer_address>()> find_quorum_leader;
   dynamic_config dynamic;  // as `image` has it
   timer_queue timers;
   // Tasks that live as long as the shard, and the parent of every other scope on it.

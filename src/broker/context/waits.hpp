@@ -1,5 +1,5 @@
 // What a task (task.hpp) waits for on its own shard: a worker, a time, another part. entry/shard_calls.hpp has the
-// waits for other shards, entry/broker_calls.hpp the waits for other nodes.
+// waits for other shards, calls.hpp the waits for other nodes.
 #pragma once
 
 #include <memory>
@@ -47,10 +47,11 @@ class first_of {
     });
     state_->done.emplace(std::move(done));
   }
-  // The wait ends at `deadline` at the latest, with T{}.
-  void end_at(shard_context& shard, time_point deadline) {
+  // The wait ends at `deadline` at the latest, with a T made of `values`.
+  template <class... Values>
+  void end_at(shard_context& shard, time_point deadline, Values... values) {
     state_->timers = &shard.timers;
-    state_->timer = shard.timers.schedule(deadline, *this);
+    state_->timer = shard.timers.schedule(deadline, [self = *this, values...] { self(values...); });
   }
   template <class... Values>
   void operator()(Values&&... values) const {

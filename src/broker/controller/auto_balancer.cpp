@@ -4,14 +4,14 @@
 #include <chrono>
 
 #include "context/waits.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/controller/auto_balance.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 // The interval doubles while nothing changes: small partitions follow each other quickly, and a long wait is cheap.
-constexpr duration balance_interval_min = std::chrono::milliseconds(10);
-constexpr duration balance_interval_max = std::chrono::seconds(1);
+constexpr backoff balance_intervals(std::chrono::milliseconds(10), std::chrono::seconds(1));
 
 events::event_type balance_event_type(controller::balance_status::phase phase) {
   using enum controller::balance_status::phase;
@@ -56,9 +56,8 @@ void auto_balancer::wake() {
 task<> auto_balancer::run() {
   const auto core = core_;
   const auto& config = shard_.config();
-  for (duration interval = balance_interval_min;;) {
-    co_await pause(shard_, interval);
-    interval = std::min(2 * interval, balance_interval_max);
+  for (auto intervals = balance_intervals;;) {
+    co_await pause(shard_, intervals.next());
     const metadata::image_ptr image = state_.committed();
     const auto step = co_await on_worker(shard_, work_class::bulk, [&] { return core->next(*image, config); });
     if (step.status) outbox_.add(balance_event(*step.status, step.remaining));
@@ -73,7 +72,7 @@ task<> auto_balancer::run() {
     const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) {
       decides_.submit(decide, std::move(done), {.reason = "automatic balancing"});
     });
-    if (outcome && has_records) interval = balance_interval_min;
+    if (outcome && has_records) intervals.reset();
   }
 }
 

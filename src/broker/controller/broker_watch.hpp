@@ -31,7 +31,7 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class broker_watch {
  public:
-  // `down`: the peers that the transport knows to be dead, kept by cluster_member. All arguments outlive the watch.
+  // `down`: the peers that the transport knows to be dead, kept by peer_liveness. All arguments outlive the watch.
   broker_watch(shard_context& control_shard, const quorum& q, cluster_state& state, active_controller& decides,
                const std::set<broker_id>& down);
   broker_watch(const broker_watch&) = delete;

@@ -1,8 +1,9 @@
 #include "broker_calls.hpp"
 
+#include <algorithm>
+
 #include "api_entry.hpp"
 #include "member/cluster_member.hpp"
-#include "own_requests.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {
@@ -11,28 +12,31 @@ namespace {
 
 using frame_function = unique_function<void(bytes_view frame)>;
 
-void send_to_broker(shard_state& shard, const std::optional<peer_address>& to, std::vector<std::byte> frame,
-                    frame_function done) {
-  if (!to) return done({});
-  shard.peers.call(*to, peer_lane::relay, std::move(frame),
-                   [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
-                     done(came ? (*came)->view() : bytes_view{});
-                   });
+// The view is valid only during the callback.
+frame_function with_owned_frame(environment::answer_function done) {
+  return [then = std::move(done)](bytes_view frame) mutable {
+    if (frame.empty()) return then(fail(errc::closed, "the request received no response"));
+    auto copy = std::make_shared<buffer>(frame.size());
+    std::ranges::copy(frame, copy->data());
+    then(std::move(copy));
+  };
 }
 
-void send_from_controller(shard_state& control_shard, broker_id to, std::vector<std::byte> frame, frame_function done) {
+void send_from_controller(shard_state& control_shard, broker_id to, std::vector<std::byte> frame,
+                          environment::answer_function done) {
   auto* member = control_shard.metadata.get();
   const auto* broker = member == nullptr ? nullptr : member->committed()->find_broker(to);
-  if (broker == nullptr) return done({});
+  if (broker == nullptr) return fail_unsent(control_shard, std::move(done), "the broker is not registered");
   const auto at = member->peers().find_broker(*broker);
   if (at && member->peers().routes().connects_to(*at))
-    return send_to_broker(control_shard, at, std::move(frame), std::move(done));
-  member->broker_calls().call(to, bytes_view(frame).subspan(sizeof(std::int32_t)), std::move(done));
+    return control_shard.peers.call(*at, peer_lane::relay, std::move(frame), std::move(done));
+  member->liveness().broker_calls().call(to, bytes_view(frame).subspan(sizeof(std::int32_t)),
+                                         with_owned_frame(std::move(done)));
 }
 
-task<std::vector<std::byte>> send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::byte> frame) {
-  co_return co_await wait_on_control_shard<std::vector<std::byte>>(shard, [&](shard_state& there, auto done) {
-    send_from_controller(there, to, std::move(frame), with_copy_of_frame(std::move(done)));
+task<frame_result> send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::byte> frame) {
+  co_return co_await wait_on_control_shard<frame_result>(shard, [&](shard_state& there, auto done) {
+    send_from_controller(there, to, std::move(frame), std::move(done));
   });
 }
 
@@ -45,25 +49,26 @@ bool is_sent_by_controllers(const api_entry& api, std::int16_t version) {
 
 }  // namespace
 
-frame_function with_copy_of_frame(resumer<std::vector<std::byte>> done) {
-  return [done = std::move(done)](bytes_view frame) mutable { done(frame.begin(), frame.end()); };
+void to_this_node::send(shard_state& shard, outgoing_call out) const {
+  const asker self;
+  ask_here(shard, sender_ != nullptr ? *sender_ : self, out.version, out.message,
+           with_owned_frame(std::move(out.done)));
 }
 
-void call_broker(shard_state& shard, broker_id to, std::int16_t version, const protocol::message_ref& message,
-                 unique_function<void(bytes_view frame)> done) {
+void to_broker::send(shard_state& shard, outgoing_call out) const {
   const auto image = shard.metadata ? shard.metadata->committed() : shard.image;
-  const auto* broker = image->find_broker(to);
-  if (broker == nullptr) return done({});
-  const bool is_broker = shard.config().is_broker;
-  if (is_broker && to == shard.node_id()) return ask_here(shard, {}, version, message, std::move(done));
-  protocol::request_header header;
-  header.api_version = version;
-  auto frame = protocol::encode_request_frame(std::move(header), message);
-  if (!frame) return done({});
-  if (is_broker) return send_to_broker(shard, shard.node_address_of(*broker), std::move(*frame), std::move(done));
-  if (!shard.metadata)
-    return shard.tasks.spawn(then_call(send_from_control_shard(shard, to, std::move(*frame)), std::move(done)));
-  send_from_controller(shard, to, std::move(*frame), std::move(done));
+  const auto* broker = image->find_broker(id_);
+  if (broker == nullptr) return fail_unsent(shard, std::move(out.done), "the broker is not registered");
+  if (shard.config().is_broker) {
+    if (id_ == shard.node_id()) return to_this_node().send(shard, std::move(out));
+    const auto address = shard.node_address_of(*broker);
+    if (!address) return fail_unsent(shard, std::move(out.done), "the broker's address is unknown");
+    return to_node(*address, peer_lane::relay).send(shard, std::move(out));
+  }
+  auto frame = request_frame(out.version, out.message);
+  if (!frame) return fail_unsent(shard, std::move(out.done), frame.error().detail);
+  if (shard.metadata) return send_from_controller(shard, id_, std::move(*frame), std::move(out.done));
+  shard.tasks.spawn(then_call(send_from_control_shard(shard, id_, std::move(*frame)), std::move(out.done)));
 }
 
 void serve_reverse_call(shard_state& control_shard, bytes_view request, frame_function done) {

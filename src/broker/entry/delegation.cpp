@@ -126,11 +126,10 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
   if (std::cmp_greater(frame.size(), shard.config().socket_request_max_bytes))
     return done(delegation_error(shard.node_id(), "it exceeds socket.request.max.bytes"));
   const bool is_fetch = load_be<std::int16_t>(encoded.data()) == static_cast<std::int16_t>(protocol::api_key::fetch);
-  // Not through shard.peers, which would have shard 0 receive the records.
-  shard.env.call_peer(*address, is_fetch ? peer_lane::console_fetch : peer_lane::console, std::move(frame),
-                      [to, done = std::move(done)](const result<std::shared_ptr<buffer>>& response) mutable {
-                        done(from_peer_frame(to, response));
-                      });
+  shard.peers.call(*address, is_fetch ? peer_lane::console_fetch : peer_lane::console, std::move(frame),
+                   [to, done = std::move(done)](const result<std::shared_ptr<buffer>>& response) mutable {
+                     done(from_peer_frame(to, response));
+                   });
 }
 
 }  // namespace jackdaw::broker

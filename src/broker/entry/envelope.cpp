@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "api_entry.hpp"
+#include "context/calls.hpp"
 #include "context/node_pools.hpp"
 #include "delegation.hpp"
 #include "delegation_rules.hpp"
@@ -27,7 +28,7 @@ namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t envelope_version = 0;
+constexpr std::int16_t envelope_version = inter_node_version(protocol::api_key::envelope);
 constexpr std::int16_t principal_version = 0;
 constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
@@ -57,9 +58,7 @@ std::optional<principal> to_principal(bytes_view bytes) {
 }
 
 std::vector<std::byte> envelope_frame(const protocol::envelope_request& message) {
-  protocol::request_header header;
-  header.api_version = envelope_version;
-  auto frame = protocol::encode_request_frame(std::move(header), message);
+  auto frame = request_frame(envelope_version, protocol::message_ref::of(message));
   JD_ASSERT(frame, message.request_data.size());
   return std::move(*frame);
 }

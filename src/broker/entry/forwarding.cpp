@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "context/calls.hpp"
 #include "envelope.hpp"
 #include "group_coordinators.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -24,8 +25,6 @@ namespace {
 
 // A node that lags behind the controller mustn't keep clients from hearing what the controller did.
 constexpr duration settle_timeout_min = std::chrono::seconds(1);
-constexpr duration first_pause = std::chrono::milliseconds(1);
-constexpr duration longest_pause = std::chrono::milliseconds(100);
 
 // These requests wait for other members of the group, not for this broker.
 bool waits_for_members(protocol::api_key key) {
@@ -77,7 +76,7 @@ void withdraw_join(shard_state& shard, const request& r) {
   member.reason = "the broker through which the member joined is shutting down";
   message.unknown_tags.add({only_newcomers_tag, {}});
   protocol::request_header header;
-  header.api_version = protocol::leave_group_request::version_max;
+  header.api_version = inter_node_version(protocol::api_key::leave_group);
   header.client_id = r.client_id();
   const auto frame = protocol::encode_request_frame(std::move(header), message);
   JD_ASSERT(frame, to_string(frame.error()));
@@ -182,7 +181,7 @@ void forwarding::on_call_ended(number n, const result<std::shared_ptr<buffer>>& 
   auto p = std::move(found.mapped());
   if (waits_for_members(p.entry->key)) p.r->did_wait(shard_.now.steady - p.sent);
   if (came) return on_response(n, std::move(p), *came);
-  if (came.error().code == errc::unreachable) return retry(n, std::move(p));
+  if (was_not_sent(came.error())) return retry(n, std::move(p));
   on_response_lost(n, std::move(p));
 }
 
@@ -190,7 +189,7 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
   const auto answer = from_envelope(frame->view());
   if (!answer) return on_response_lost(n, std::move(p));
   if (answer->error == protocol::error_code::not_controller) return retry(n, std::move(p));
-  pause_ = {};
+  retries_.reset();
   if (answer->error == outdated_request_error) return on_outdated(n, std::move(p));
   if (answer->error != protocol::error_code::none) {
     forget(n, *p.r);
@@ -281,7 +280,7 @@ void forwarding::closed(const connection& c) {
 
 void forwarding::controller_moved() {
   currency_.controller_moved();
-  pause_ = {};
+  retries_.reset();
   if (!away_.empty()) {
     shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });
   }
@@ -304,8 +303,7 @@ void forwarding::abandon(number n) {
 
 void forwarding::try_later() {
   if (again_ != timer_queue::handle{}) return;
-  pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
-  again_ = shard_.timers.schedule(shard_.now.steady + pause_, [this] {
+  again_ = shard_.timers.schedule(shard_.now.steady + retries_.next(), [this] {
     again_ = {};
     if (shard_.controller.is_known()) route_waiting();
   });

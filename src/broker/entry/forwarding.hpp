@@ -22,6 +22,7 @@
 
 #include "api_entry.hpp"
 #include "context/waits.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "lost_leaders.hpp"
 #include "metadata_currency.hpp"
 #include "peak_latency.hpp"
@@ -123,7 +124,7 @@ class forwarding {
   std::map<number, passed> waiting_;
   std::map<number, passed> rechecking_;
   std::unordered_map<number, passed> away_;  // sent to a controller, or settling
-  duration pause_{};                         // before the next try; grows while tries are in vain
+  backoff retries_{std::chrono::milliseconds(1), std::chrono::milliseconds(100)};
   timer_queue::handle again_{};
   std::unordered_map<connection_id, time_point> transactional_;  // when clients last asked for their transactions
   wait_list producers_notified_;                                 // for `transactional_` to be empty

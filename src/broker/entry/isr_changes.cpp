@@ -5,11 +5,11 @@
 #include <vector>
 
 #include <algorithm>
+#include "context/calls.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "metadata_submit.hpp"
 #include "own_epoch.hpp"
-#include "quorum/peer_calls.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -17,7 +17,6 @@ namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t alter_partition_version = 3;
 constexpr duration ask_again_after = std::chrono::milliseconds(50);
 // A change that was refused would be refused again at once.
 constexpr duration want_again_after = std::chrono::milliseconds(100);
@@ -107,14 +106,12 @@ task<request_rounds::next_round> isr_changes::ask() {
     co_await wait_for([&](resumer<> done) { decide_isr(shard_, decision, std::move(done)); });
     co_return on_response(decision->reply);
   }
-  auto frame = own_request_frame(alter_partition_version, decision->asked);
-  const auto came = co_await call_peer(shard_, *at.elsewhere, peer_lane::forward, std::move(frame));
-  if (!came) co_return ask_again_after;
-  const auto decoded =
-      protocol::decode_response<protocol::alter_partition_response>((*came)->view(), alter_partition_version);
-  if (decoded) co_return on_response(decoded->body);
-  shard_.log(log_level::error,
-             "Failed to decode the active controller's AlterPartition response: " + to_string(decoded.error()));
+  const auto response = co_await call(shard_, to_controller(), decision->asked);
+  if (response) co_return on_response(response->body);
+  if (response.error().code == errc::corrupt) {
+    shard_.log(log_level::error,
+               "Failed to decode the active controller's AlterPartition response: " + to_string(response.error()));
+  }
   co_return ask_again_after;
 }
 

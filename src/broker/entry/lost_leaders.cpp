@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "context/calls.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
-#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -59,12 +59,12 @@ task<> lost_leaders::probe(request_ptr r, std::vector<peer_address> leaders, han
   co_await wait_at_most<bool>(shard_, since + check_at_most, [&](const first_of<bool>& done) {
     place = probes_.insert(probes_.end(), done);
     for (const auto& at : leaders) {
-      shard_.peers.call(at, peer_lane::relay, own_request_frame(0, protocol::api_versions_request{}),
-                        [this, done, unanswered, id = at.id](const peer_response& came) {
-                          if (done.has_ended()) return;  // also when this object is gone
-                          if (!came && !is_lost(id)) lose(id, patience_with_suspects);
-                          if (!came || --*unanswered == 0) done(true);
-                        });
+      start_call(shard_, to_node(at, peer_lane::relay), protocol::api_versions_request(),
+                 [this, done, unanswered, id = at.id](const auto& came) {
+                   if (done.has_ended()) return;  // also when this object is gone
+                   if (!came && !is_lost(id)) lose(id, patience_with_suspects);
+                   if (!came || --*unanswered == 0) done(true);
+                 });
     }
   });
   probes_.erase(place);

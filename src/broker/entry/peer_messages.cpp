@@ -28,12 +28,13 @@ void deliver_peer_message(shard_state& control_shard, const protocol::peer_messa
   // An older program sends no time. A node that is elected by this message knows the time then.
   if (m.wall_clock_ms != 0) member->heard_clock(m.from_id, timestamp_ms{m.wall_clock_ms});
   member->on_peer_message(address_in(m), origin, m.payload);
-  if (m.is_stopping) member->peer_stopping(m.from_id, m.incarnation);
-  if (m.do_you_reach != broker_id{}) member->silence().asked(m.from_id, m.do_you_reach);
-  if (m.i_reach != broker_id{}) member->silence().witness_reaches(m.i_reach);
-  if (m.i_miss != broker_id{}) member->silence().witness_misses(m.i_miss);
-  if (m.refusing_node != broker_id{}) member->crashes().on_report(m.refusing_node);
-  if (m.call_id != 0) member->broker_calls().on_response(m.from_id, reverse_calls::call_id{m.call_id}, m.response);
+  auto& liveness = member->liveness();
+  if (m.is_stopping) liveness.peer_stopping(m.from_id, m.incarnation);
+  if (m.do_you_reach != broker_id{}) liveness.silence().asked(m.from_id, m.do_you_reach);
+  if (m.i_reach != broker_id{}) liveness.silence().witness_reaches(m.i_reach);
+  if (m.i_miss != broker_id{}) liveness.silence().witness_misses(m.i_miss);
+  if (m.refusing_node != broker_id{}) liveness.crashes().on_report(m.refusing_node);
+  if (m.call_id != 0) liveness.broker_calls().on_response(m.from_id, reverse_calls::call_id{m.call_id}, m.response);
 }
 
 void respond_to_controller(shard_state& control_shard, const protocol::peer_message& m) {
@@ -112,7 +113,7 @@ void take_controller_message(shard_state& control_shard, const peer_address& lin
 
 void close_peer_route(shard_state& shard, connection_id id) {
   shard.env.post(control_shard_id, [closed = inbound_connection{shard.id(), id}](broker::shard& s) {
-    if (const auto& member = s.state().metadata) member->on_connection_closed(closed);
+    if (const auto& member = s.state().metadata) member->liveness().on_connection_closed(closed);
   });
 }
 
@@ -127,7 +128,7 @@ void greet_others(shard_state& control_shard) {
     auto greeting = member.peers().message_to(id);
     greeting.wall_clock_ms = control_shard.now.wall.value;
 
-    greeting.is_stopping = member.is_stopping();
+    greeting.is_stopping = member.liveness().is_stopping();
     member.peers().send(greeting);
   }
 }

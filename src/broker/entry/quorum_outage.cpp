@@ -2,11 +2,11 @@
 
 #include <chrono>
 
+#include "context/calls.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
 #include "member/cluster_member.hpp"
-#include "quorum/peer_calls.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {
@@ -112,16 +112,14 @@ task<> quorum_outage::poll(broker_id id, bool is_voter) {
 
 task<std::optional<node_report>> quorum_outage::request_report(peer_address address, peer_lane lane) {
   using protocol::controller_status;
-  constexpr auto version = protocol::controller_status_version;
-  auto request = own_request_frame(version, protocol::controller_status_request());
-  const auto frame = co_await call_peer(shard_, address, lane, std::move(request));
-  if (!frame) {
+  const auto request = protocol::controller_status_request();
+  const auto response =
+      co_await call(shard_, to_node(address, lane), with_version(protocol::controller_status_version, request));
+  if (!response && response.error().code != errc::corrupt) {
     const auto host = co_await wait_for<host_state>(
         [&](resumer<host_state> done) { shard_.env.probe_host(address, outage_probe_timeout, std::move(done)); });
     if (host == host_state::refuses) co_return node_report::down;
-    co_return std::nullopt;
   }
-  const auto response = protocol::decode_response<protocol::api_versions_response>((*frame)->view(), version);
   if (!response) co_return std::nullopt;
   const auto status = protocol::controller_status_of(response->body);
   if (!status) co_return std::nullopt;

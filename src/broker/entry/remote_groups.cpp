@@ -3,9 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include "broker_calls.hpp"
 #include "jackdaw/protocol/messages/fetch_group_state.hpp"
 #include "member/cluster_member.hpp"
-#include "own_requests.hpp"
 
 namespace jackdaw::broker {
 
@@ -53,16 +53,6 @@ protocol::fetch_group_state_request group_state_request_for(const group_state_qu
   return r;
 }
 
-// Returns the response's frame.
-task<std::vector<std::byte>> send_group_state_request(shard_state& shard,
-                                                      const protocol::fetch_group_state_request* message) {
-  const asker self;
-  co_return co_await wait_for<std::vector<std::byte>>([&](auto done) {
-    ask_here(shard, self, 0, protocol::message_ref::of(*message),
-             [done = std::move(done)](bytes_view frame) mutable { done(frame.begin(), frame.end()); });
-  });
-}
-
 // Even a response that comes too late for its caller serves the next one.
 task<remote_group_cache::state_ptr> fetch_and_cache_offsets(shard_state& control_shard, group_state_query query) {
   auto fetched = co_await fetch_group_state(control_shard, query);
@@ -89,8 +79,7 @@ task<std::optional<fetched_group_state>> fetch_group_state(shard_state& shard, g
   auto message = group_state_request_for(query);
   fetched_group_state state;
   for (;; ++message.page) {
-    const auto frame = co_await send_group_state_request(shard, &message);
-    const auto decoded = protocol::decode_response<protocol::fetch_group_state_response>(frame, 0);
+    const auto decoded = co_await call(shard, to_this_node(), message);
     if (!decoded || decoded->body.error_code != protocol::error_code::none) co_return std::nullopt;
     const auto& response = decoded->body;
     if (message.page == 0) {

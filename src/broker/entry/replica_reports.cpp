@@ -4,12 +4,12 @@
 #include <chrono>
 #include <utility>
 
+#include "broker_calls.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 #include "own_epoch.hpp"
-#include "own_requests.hpp"
 #include "partitions/topic_settings.hpp"
 #include "shard_state.hpp"
 
@@ -18,17 +18,11 @@ namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t assign_version = 0;
 constexpr duration report_again_after = std::chrono::milliseconds(50);
 // While brokers of an older version are in the cluster, the controller can't note a lost replica that it was told of.
 constexpr duration note_again_after = std::chrono::seconds(5);
 // The most replicas that one request names.
 constexpr std::size_t reported_max = 10'000;
-
-bool is_report_accepted(bytes_view frame) {
-  const auto response = protocol::decode_response<protocol::assign_replicas_to_dirs_response>(frame, assign_version);
-  return response && response->body.error_code == error_code::none;
-}
 
 }  // namespace
 
@@ -96,11 +90,8 @@ task<request_rounds::next_round> replica_reports::ask() {
   if (open_.empty()) co_return std::nullopt;
   if (!names_any) co_return note_again_after;
   if (request.broker_epoch == broker_epoch{}) co_return report_again_after;
-  const bool is_accepted = co_await wait_for<bool>([&](resumer<bool> done) {
-    ask_here(shard_, {}, assign_version, protocol::message_ref::of(request),
-             [done = std::move(done)](bytes_view frame) mutable { done(is_report_accepted(frame)); });
-  });
-  if (!is_accepted) co_return report_again_after;
+  const auto response = co_await call(shard_, to_this_node(), request);
+  if (!response || response->body.error_code != error_code::none) co_return report_again_after;
   // Only the cluster's state ends a report, whatever the answer says. This shard has that state before the answer
   // comes.
   if (open_.empty()) co_return std::nullopt;

@@ -230,7 +230,8 @@ task<> alter_here_and_rest(request_ptr r, Request asked) {
   auto rest = asked;
   std::erase_if(rest.resources, [&own](const auto& resource) { return own.has(resource); });
   if (rest.resources.empty()) co_return answer_with_rest(*r, asked, own, typename Request::response());
-  auto response = co_await ask_in_name_of(shard, asker_of(*r), r->version(), std::move(rest));
+  const auto client = asker_of(*r);
+  auto response = co_await call(shard, to_this_node(client), with_version(r->version(), rest));
   if (!response) co_return r->close_connection(to_string(response.error()));
   answer_with_rest(*r, asked, own, std::move(response->body));
 }

@@ -13,13 +13,11 @@ namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t produce_by_name = 12;
-constexpr std::int16_t creation_version = 7;
 constexpr std::string_view queue_name_key = "errors.deadletterqueue.topic.name";
 
 task<error_code> produce_at(shard_state& shard, broker_id leader, protocol::produce_request message) {
   if (leader != shard.node_id() && !shard.address_of_broker(leader)) co_return error_code::leader_not_available;
-  const auto response = co_await ask_broker(shard, leader, produce_by_name, std::move(message));
+  const auto response = co_await call(shard, to_broker(leader), message);
   if (!response || response->body.responses.size() != 1) co_return error_code::network_exception;
   const auto& rows = response->body.responses[0].partition_responses;
   co_return rows.size() == 1 ? rows[0].error_code : error_code::network_exception;
@@ -59,7 +57,7 @@ task<error_code> create_queue(shard_state& shard, std::string name) {
   topic.replication_factor = -1;
   topic.configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
   topic.configs.push_back({"message.timestamp.type", "CreateTime", {}});
-  const auto response = co_await ask_as_broker(shard, creation_version, std::move(message));
+  const auto response = co_await call(shard, to_this_node(), message);
   const bool has_row = response && response->body.topics.size() == 1;
   co_return has_row ? response->body.topics[0].error_code : error_code::unknown_server_error;
 }

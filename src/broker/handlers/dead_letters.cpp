@@ -12,6 +12,7 @@
 #include "context/waits.hpp"
 #include "dead_letter_queue.hpp"
 #include "entry/shard_state.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 #include "partitions/topic_settings.hpp"
@@ -25,8 +26,8 @@ namespace {
 
 constexpr int tries_max = 5;
 constexpr int reads_max = 12;  // over two minutes and a half: without its record there is no letter
-constexpr duration longest_pause_between_tries = std::chrono::seconds(30);
 constexpr duration first_pause_between_tries = std::chrono::milliseconds(100);
+constexpr backoff dead_letter_backoff(2 * first_pause_between_tries, std::chrono::seconds(30));
 // Limits of one batch: its bytes, well below any max.message.bytes, and its records.
 constexpr std::size_t batch_bytes_max = 512 << 10;
 constexpr std::int64_t batch_records_max = 1000;
@@ -135,8 +136,7 @@ task<> letter_writer::write_all() {
     const auto failed = co_await next_step();
     if (!failed) continue;
     if (++tries_ >= failed->tries_allowed) co_return give_up_before(dead_.last + 1, failed->why);
-    const auto time = std::min<duration>(first_pause_between_tries * (1 << tries_), longest_pause_between_tries);
-    co_await pause(shard_, time);
+    co_await pause(shard_, dead_letter_backoff.after(static_cast<std::uint32_t>(tries_)));
   }
 }
 

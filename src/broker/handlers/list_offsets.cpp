@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <map>
 
+#include "context/calls.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
-#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "partition_answers.hpp"
 
@@ -170,19 +170,8 @@ void copy_offsets(const list_offsets_response& response, const std::vector<offse
 }
 
 task<> relay_questions(shard_state& shard, broker_id leader, std::int16_t version, relayed_questions relayed) {
-  protocol::request_header header;
-  header.api_version = version;
-  auto frame = protocol::encode_request_frame(std::move(header), relayed.request);
-  const auto to = shard.address_of_broker(leader);
-  if (!frame || !to) {
-    co_await next_turn(shard);
-    co_return;
-  }
-  const auto reply = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
-  if (!reply) co_return;
-  if (const auto response = protocol::decode_response<list_offsets_response>((*reply)->view(), version))
-    copy_offsets(response->body, relayed.questions);
+  const auto response = co_await call(shard, to_other_broker(leader), with_version(version, relayed.request));
+  if (response) copy_offsets(response->body, relayed.questions);
 }
 
 // Clients ask the last leader that they know, and some don't ask again when the leader has changed (librdkafka's admin

@@ -66,7 +66,7 @@ bool decode_found_markers(bytes_view from, std::vector<found_marker>& to) {
 // ---- the sender
 
 task<> survey_broker(shard_state& shard, broker_id leader, describe_producers_request message, marker_survey* survey) {
-  const auto response = co_await ask_broker(shard, leader, 0, std::move(message));
+  const auto response = co_await call(shard, to_broker(leader), message);
   if (!response) {
     survey->unavailable = fmt::format("a partition of broker {}, which does not respond", leader.value());
     co_return;

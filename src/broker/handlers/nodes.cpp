@@ -17,9 +17,10 @@ void ask_member(request_ptr r, broker_request asked, void (*reply)(request&, con
         auto& control_shard = s.state();
         auto* member = control_shard.metadata.get();
         JD_ASSERT(member != nullptr, to.value());
-        member->on_request(asked, [&control_shard, r = std::move(r), reply, to](const broker_answer& answer) mutable {
-          control_shard.env.post(to, [r = std::move(r), reply, answer](broker::shard&) { reply(*r, answer); });
-        });
+        member->registrar().on_request(
+            asked, [&control_shard, r = std::move(r), reply, to](const broker_answer& answer) mutable {
+              control_shard.env.post(to, [r = std::move(r), reply, answer](broker::shard&) { reply(*r, answer); });
+            });
       });
 }
 

@@ -3,9 +3,8 @@
 #include <map>
 
 #include "cluster_view.hpp"
-#include "context/waits.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 
@@ -72,17 +71,9 @@ std::map<broker_id, share> shares_of(const shard_state& shard, const produce_req
 
 task<> relay_to(shard_state& shard, broker_id leader, std::int16_t version, share batches,
                 std::vector<std::shared_ptr<buffer>>* kept) {
-  protocol::request_header header;
-  header.api_version = version;
-  auto frame = protocol::encode_request_frame(std::move(header), batches.request);
-  const auto to = shard.address_of_broker(leader);
-  if (!frame || !to) co_return co_await next_turn(shard);
-  const auto came = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
-  if (!came) co_return;
-  const auto response = protocol::decode_response<produce_response>((*came)->view(), version);
+  const auto response = co_await call(shard, to_other_broker(leader), with_version(version, batches.request));
   if (!response) co_return;
-  kept->push_back(*came);
+  kept->push_back(response->frame);
   std::size_t at = 0;
   for (const auto& topic : response->body.responses) {
     for (const auto& row : topic.partition_responses) {

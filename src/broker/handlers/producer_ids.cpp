@@ -14,8 +14,6 @@ namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t allocate_version = 0;
-
 producer_id take_next(producer_id_block& block) {
   JD_ASSERT(block.next < block.end, block.next.value(), block.end.value());
   const auto id = block.next;
@@ -43,7 +41,7 @@ task<std::optional<controller::producer_ids>> allocate_block(shard_state& shard)
   protocol::allocate_producer_ids_request message;
   message.broker_id = shard.node_id();
   message.broker_epoch = self != nullptr ? self->epoch : broker_epoch{};
-  const auto response = co_await ask_as_broker(shard, allocate_version, std::move(message));
+  const auto response = co_await call(shard, to_this_node(), message);
   if (!response || response->body.error_code != error_code::none) co_return std::nullopt;
   co_return controller::producer_ids{{}, response->body.producer_id_start, response->body.producer_id_len};
 }

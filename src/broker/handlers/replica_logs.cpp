@@ -10,6 +10,7 @@
 #include "entry/metadata_submit.hpp"
 #include "entry/own_epoch.hpp"
 #include "handlers.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/protocol/messages/get_replica_log_info.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
@@ -24,10 +25,8 @@ using protocol::error_code;
 using protocol::get_replica_log_info_request;
 using protocol::get_replica_log_info_response;
 
-constexpr std::int16_t log_info_version = 0;
 constexpr std::size_t measured_max = 1'000;  // partitions in one answer, as in Kafka
-constexpr duration log_info_timeout_min = std::chrono::seconds(1);
-constexpr duration log_info_timeout_max = std::chrono::seconds(16);
+constexpr backoff log_info_timeouts(std::chrono::seconds(1), std::chrono::seconds(16));
 
 struct log_question : partition_question {
   leader_epoch current{};
@@ -47,7 +46,7 @@ task<> measure_log(shard_state& owner, log_question* q) {
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.
 task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_info_request question,
                        std::shared_ptr<controller::log_extents> found) {
-  const auto answer = co_await ask_broker(shard, replica, log_info_version, std::move(question));
+  const auto answer = co_await call(shard, to_broker(replica), question);
   if (!answer) co_return;
   for (const auto& t : answer->body.topic_partition_log_info_list) {
     for (const auto& p : t.partition_log_info) {
@@ -124,19 +123,20 @@ task<controller::log_extents> measure_logs(shard_state& shard, std::vector<contr
 task<> elect_longest_logs(shard_state& control_shard) {
   constexpr duration period = std::chrono::milliseconds(500);
   const auto began = control_shard.now.steady;
-  auto timeout = log_info_timeout_min;
+  std::uint32_t timeouts = 0;  // consecutive
   while (true) {
     co_await pause(control_shard, period - (control_shard.now.steady - began) % period);
     auto* watch = control_shard.metadata->watch();
     if (watch == nullptr) continue;
     auto partitions = watch->partitions_to_measure(measured_max);
     if (partitions.empty()) {
-      timeout = log_info_timeout_min;
+      timeouts = 0;
       co_await control_shard.next_image.wait();  // so that an idle node sleeps
     } else {
+      const auto timeout = log_info_timeouts.after(timeouts + 1);
       const auto deadline = control_shard.now.steady + timeout;
       co_await measure_and_elect(control_shard, std::move(partitions), timeout);
-      if (control_shard.now.steady >= deadline) timeout = std::min(2 * timeout, log_info_timeout_max);
+      if (control_shard.now.steady >= deadline) ++timeouts;
     }
   }
 }

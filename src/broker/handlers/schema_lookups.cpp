@@ -6,6 +6,7 @@
 
 #include "dead_letter_queue.hpp"
 #include "handler_waits.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
 #include "member/cluster_member.hpp"
@@ -17,13 +18,11 @@ namespace {
 using protocol::describe_quorum_request;
 using protocol::error_code;
 
-constexpr std::int16_t quorum_version = 0;
 // The partition takes no other batch during a lookup, so nothing here may take long.
 constexpr duration catching_up_max = std::chrono::seconds(5);
-constexpr duration first_look_again = std::chrono::milliseconds(1);
 constexpr duration letters_take_max = std::chrono::seconds(5);
-constexpr duration first_letter_pause = std::chrono::milliseconds(100);
-constexpr int letter_tries_max = 6;
+constexpr backoff letter_write_backoff(std::chrono::milliseconds(200), letters_take_max);
+constexpr std::uint32_t letter_tries_max = 6;
 
 // The newest committed index of the metadata log; nothing without an active controller.
 task<std::optional<raft_index>> committed_index(shard_state& shard) {
@@ -31,7 +30,7 @@ task<std::optional<raft_index>> committed_index(shard_state& shard) {
   auto& topic = message.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = partition_id{0};
-  const auto response = co_await ask_as_broker(shard, quorum_version, std::move(message));
+  const auto response = co_await call(shard, to_this_node(), message);
   if (!response || response->body.topics.size() != 1) co_return std::nullopt;
   const auto& rows = response->body.topics[0].partitions;
   if (rows.size() != 1 || rows[0].error_code != error_code::none) co_return std::nullopt;
@@ -41,12 +40,13 @@ task<std::optional<raft_index>> committed_index(shard_state& shard) {
 // The registry, once its state has reached `at_least`; null if that takes too long.
 task<schema_sources::table_ptr> share_registry(shard_state& control_shard, raft_index at_least) {
   const auto until = control_shard.now.steady + catching_up_max;
-  for (auto time = first_look_again; control_shard.metadata; time *= 2) {
+  backoff polls(std::chrono::milliseconds(1), catching_up_max);
+  while (control_shard.metadata) {
     auto& member = *control_shard.metadata;
     if (member.committed()->position().index >= at_least)
       co_return std::make_shared<const registry::registry_table>(member.state().schemas().share());
     if (control_shard.now.steady >= until) break;
-    co_await pause(control_shard, time);
+    co_await pause(control_shard, polls.next());
   }
   co_return nullptr;
 }
@@ -82,7 +82,7 @@ bool is_lasting_refusal(error_code code) {
 
 task<result<void>> write_letter_batches(shard_state& shard, std::string name, partition_id source,
                                         letter_batches batches) {
-  int tries = 0;
+  std::uint32_t tries = 0;
   for (std::size_t next = 0; next < batches.size();) {
     if (auto why = why_not_a_queue(shard, name); !why.empty()) co_return fail(errc::invalid_argument, std::move(why));
     auto code = error_code::none;
@@ -101,7 +101,7 @@ task<result<void>> write_letter_batches(shard_state& shard, std::string name, pa
     }
     if (is_lasting_refusal(code)) co_return fail(errc::invalid_argument, std::string(protocol::name_of(code)));
     if (++tries == letter_tries_max) co_return fail(errc::busy, std::string(protocol::name_of(code)));
-    co_await pause(shard, first_letter_pause * (1 << tries));
+    co_await pause(shard, letter_write_backoff.after(tries));
   }
   co_return result<void>();
 }

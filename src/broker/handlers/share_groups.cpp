@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "context/node_pools.hpp"
-#include "entry/own_requests.hpp"
+#include "entry/broker_calls.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -18,9 +18,6 @@ using metadata::share_partition_change;
 using protocol::error_code;
 
 namespace {
-
-constexpr std::int16_t read_version = 0;
-constexpr std::int16_t write_version = 1;
 
 std::int16_t share_level(const metadata::image& image) noexcept {
   const auto found = image.features().find(controller::share_groups_feature);
@@ -84,25 +81,22 @@ void share_groups::read_progress(const share_key& key, leader_epoch epoch, uniqu
   auto& p = topic.partitions.emplace_back();
   p.partition = key.partition.partition;
   p.leader_epoch = epoch;
-  ask_here(
-      shard_, {}, read_version, protocol::message_ref::of(asked), [done = std::move(done)](bytes_view frame) mutable {
-        progress found;
-        const auto answer = protocol::decode_response<protocol::read_share_group_state_response>(frame, read_version);
-        if (!answer || answer->body.results.size() != 1 || answer->body.results[0].partitions.size() != 1) {
-          found.error = error_code::coordinator_not_available;
-          return done(std::move(found));
-        }
-        const auto& row = answer->body.results[0].partitions[0];
-        found.error = row.error_code;
-        found.state.state_epoch = row.state_epoch;
-        found.state.start = row.start_offset;
-        for (const auto& b : row.state_batches) {
-          found.state.batches.push_back({b.first_offset, b.last_offset,
-                                         static_cast<metadata::share_record_state>(b.delivery_state),
-                                         b.delivery_count});
-        }
-        done(std::move(found));
-      });
+  start_call(shard_, to_this_node(), asked, [done = std::move(done)](const auto& answer) mutable {
+    progress found;
+    if (!answer || answer->body.results.size() != 1 || answer->body.results[0].partitions.size() != 1) {
+      found.error = error_code::coordinator_not_available;
+      return done(std::move(found));
+    }
+    const auto& row = answer->body.results[0].partitions[0];
+    found.error = row.error_code;
+    found.state.state_epoch = row.state_epoch;
+    found.state.start = row.start_offset;
+    for (const auto& b : row.state_batches) {
+      found.state.batches.push_back({b.first_offset, b.last_offset,
+                                     static_cast<metadata::share_record_state>(b.delivery_state), b.delivery_count});
+    }
+    done(std::move(found));
+  });
 }
 
 void share_groups::write_progress(const std::string& group, std::vector<share_partition_change> changes,
@@ -122,23 +116,22 @@ void share_groups::write_progress(const std::string& group, std::vector<share_pa
     for (const auto& b : c.batches)
       p.state_batches.push_back({b.first, b.last, static_cast<std::int8_t>(b.state), b.delivery_count, {}});
   }
-  ask_here(shard_, {}, write_version, protocol::message_ref::of(asked),
-           [keys = std::move(keys), done = std::move(done)](bytes_view frame) mutable {
-             std::map<partition_key, error_code> code_by_partition;
-             const auto answer =
-                 protocol::decode_response<protocol::write_share_group_state_response>(frame, write_version);
-             if (answer) {
-               for (const auto& topic : answer->body.results) {
-                 for (const auto& p : topic.partitions) code_by_partition[{topic.topic_id, p.partition}] = p.error_code;
+  start_call(shard_, to_this_node(), asked,
+             [keys = std::move(keys), done = std::move(done)](const auto& answer) mutable {
+               std::map<partition_key, error_code> code_by_partition;
+               if (answer) {
+                 for (const auto& topic : answer->body.results) {
+                   for (const auto& p : topic.partitions)
+                     code_by_partition[{topic.topic_id, p.partition}] = p.error_code;
+                 }
                }
-             }
-             std::vector<error_code> codes;
-             for (const auto& key : keys) {
-               const auto row = code_by_partition.find(key);
-               codes.push_back(row == code_by_partition.end() ? error_code::coordinator_not_available : row->second);
-             }
-             done(std::move(codes));
-           });
+               std::vector<error_code> codes;
+               for (const auto& key : keys) {
+                 const auto row = code_by_partition.find(key);
+                 codes.push_back(row == code_by_partition.end() ? error_code::coordinator_not_available : row->second);
+               }
+               done(std::move(codes));
+             });
 }
 
 }  // namespace jackdaw::broker

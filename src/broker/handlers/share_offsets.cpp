@@ -24,7 +24,6 @@ using metadata::share_partition_change;
 using protocol::describe_share_group_offsets_request;
 using protocol::error_code;
 
-constexpr std::int16_t list_version = 7;
 constexpr std::int64_t latest_timestamp = -1;
 
 struct share_progress_of_group {
@@ -161,7 +160,7 @@ task<> find_log_ends(shard_state& shard, offsets_description* d, std::int8_t lev
   // Any broker asks the leaders; the one that clients take for the coordinator serves.
   const auto to = coordinator_of(*shard.image, coordinator::state_topic::offsets, d->found.groups.front().group)
                       .value_or(broker_id{});
-  const auto answer = co_await ask_broker(shard, to, list_version, std::move(question));
+  const auto answer = co_await call(shard, to_broker(to), question);
   if (!answer) co_return;
   for (const auto& t : answer->body.topics) {
     const auto* topic = shard.image->find_topic(t.name);

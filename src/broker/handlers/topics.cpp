@@ -150,7 +150,6 @@ void handle_create_partitions(request_ptr r) {
 
 namespace {
 
-constexpr std::int16_t create_version = 7;
 // Limit of topics that are being created at a time; clients whose topics are left out ask again.
 constexpr std::size_t auto_created_max = 1000;
 
@@ -168,7 +167,7 @@ task<> create_with_defaults(shard_state& shard, asker client, std::vector<std::s
     t.num_partitions = shard.config().num_partitions;
     t.replication_factor = shard.config().default_replication_factor;
   }
-  co_await ask_in_name_of(shard, std::move(client), create_version, std::move(message));
+  co_await call(shard, to_this_node(client), message);
   end_creation(shard, names);
 }
 
@@ -194,10 +193,10 @@ namespace {
 
 using wanted_topics = std::vector<metadata::streams_topic>;
 
-void note_refusals(shard_state& shard, const std::vector<std::string>& names, bytes_view frame) {
+void note_refusals(shard_state& shard, const std::vector<std::string>& names,
+                   const call_result<protocol::create_topics_response>& answer) {
   for (const auto& name : names) shard.refused_topics.erase(name);
   end_creation(shard, names);
-  const auto answer = protocol::decode_response<protocol::create_topics_response>(frame, create_version);
   if (!answer) return;
   for (const auto& t : answer->body.topics) {
     using protocol::error_code;
@@ -229,8 +228,8 @@ void create_internal_topics(const request& r, const wanted_topics& topics) {
     created.push_back(wanted.name);
   }
   if (created.empty()) return;
-  ask_here(shard, asker_of(r), create_version, protocol::message_ref::of(asked),
-           [&shard, created = std::move(created)](bytes_view frame) { note_refusals(shard, created, frame); });
+  start_call(shard, to_this_node(asker_of(r)), asked,
+             [&shard, created = std::move(created)](const auto& response) { note_refusals(shard, created, response); });
 }
 
 std::string why_not_created(const shard_state& shard, const wanted_topics& topics) {

@@ -26,7 +26,6 @@ using protocol::error_code;
 using protocol::write_txn_markers_request;
 using protocol::write_txn_markers_response;
 
-constexpr std::int16_t markers_version = 2;
 // A leader that is gone is followed by another one within milliseconds.
 constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
@@ -42,9 +41,8 @@ bool is_settled(error_code code) {
 }
 
 // In the order of the request. Empty if the response is missing or invalid.
-std::vector<error_code> marker_results(bytes_view frame) {
+std::vector<error_code> marker_results(const call_result<write_txn_markers_response>& response) {
   std::vector<error_code> codes;
-  const auto response = protocol::decode_response<write_txn_markers_response>(frame, markers_version);
   if (!response) return codes;
   for (const auto& marker : response->body.markers) {
     for (const auto& topic : marker.topics) {
@@ -135,11 +133,10 @@ void transaction_markers::send(const metadata::image& image, const std::shared_p
   const auto encoded = tag.encode();
   message.unknown_tags.add({marker_tag::number, encoded});
   check_leader_later(c);
-  call_broker(control_shard_, c->leader, markers_version, protocol::message_ref::of(message),
-              [this, c](bytes_view frame) {
-                control_shard_.timers.cancel(c->leader_check);
-                on_response(*c, frame);
-              });
+  start_call(control_shard_, to_broker(c->leader), message, [this, c](const auto& response) {
+    control_shard_.timers.cancel(c->leader_check);
+    on_response(*c, marker_results(response));
+  });
 }
 
 // A request to a lost broker fails only after a long timeout, but its partitions get new leaders much sooner.
@@ -160,10 +157,9 @@ bool transaction_markers::is_replaced(const call& c) const {
   });
 }
 
-void transaction_markers::on_response(call& c, bytes_view frame) {
+void transaction_markers::on_response(call& c, const std::vector<error_code>& codes) {
   const auto markers = std::exchange(c.markers, {});
   if (markers.empty() || c.queue.expired()) return;
-  const auto codes = marker_results(frame);
   const bool has_response = codes.size() == markers.size();
   // The request may still arrive.
   if (!has_response) ++attempts_[c.leader];

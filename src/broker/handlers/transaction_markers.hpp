@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
-#include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/timer_queue.hpp"
+#include "jackdaw/protocol/error_codes.hpp"
 #include "marker_queue.hpp"
 
 namespace jackdaw::broker {
@@ -37,7 +37,7 @@ class transaction_markers {
   void send(const metadata::image& image, const std::shared_ptr<call>& c);
   void check_leader_later(const std::shared_ptr<call>& c);
   bool is_replaced(const call& c) const;
-  void on_response(call& c, bytes_view frame);
+  void on_response(call& c, const std::vector<protocol::error_code>& codes);
   void report_completed();
   void schedule_next();
 

@@ -3,7 +3,7 @@
 #include <map>
 #include <utility>
 
-#include "entry/own_requests.hpp"
+#include "entry/broker_calls.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
@@ -14,7 +14,6 @@ using protocol::add_partitions_to_txn_request;
 using protocol::add_partitions_to_txn_response;
 using protocol::error_code;
 
-constexpr std::int16_t ask_version = 5;
 constexpr std::int16_t produce_version_abortable = 11;
 constexpr std::int16_t produce_version_adds = 12;
 
@@ -36,9 +35,8 @@ error_code for_producer(error_code verdict, std::int16_t produce_version) {
 
 using partition_name = std::pair<std::string, partition_id>;
 
-std::map<partition_name, error_code> read_rows(bytes_view frame) {
+std::map<partition_name, error_code> read_rows(const call_result<add_partitions_to_txn_response>& answer) {
   std::map<partition_name, error_code> rows;
-  const auto answer = protocol::decode_response<add_partitions_to_txn_response>(frame, ask_version);
   if (!answer) return rows;
   for (const auto& transaction : answer->body.results_by_transaction) {
     for (const auto& topic : transaction.topic_results) {
@@ -70,17 +68,17 @@ void verify_transaction(shard_state& shard, std::string_view transactional_id, s
     if (t.topics.empty() || t.topics.back().name != topic->name()) t.topics.emplace_back().name = topic->name();
     t.topics.back().partitions.push_back(item.partition);
   }
-  ask_here(shard, {}, ask_version, protocol::message_ref::of(asked),
-           [names = std::move(names), produce_version, done = std::move(done)](bytes_view frame) mutable {
-             const auto rows = read_rows(frame);
-             std::vector<error_code> verdicts;
-             for (const auto& name : names) {
-               const auto row = rows.find(name);
-               verdicts.push_back(
-                   for_producer(row == rows.end() ? error_code::not_coordinator : row->second, produce_version));
-             }
-             done(verdicts);
-           });
+  start_call(shard, to_this_node(), asked,
+             [names = std::move(names), produce_version, done = std::move(done)](const auto& response) mutable {
+               const auto rows = read_rows(response);
+               std::vector<error_code> verdicts;
+               for (const auto& name : names) {
+                 const auto row = rows.find(name);
+                 verdicts.push_back(
+                     for_producer(row == rows.end() ? error_code::not_coordinator : row->second, produce_version));
+               }
+               done(verdicts);
+             });
 }
 
 }  // namespace jackdaw::broker

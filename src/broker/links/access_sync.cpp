@@ -11,13 +11,11 @@ namespace {
 using link::topic_outcome;
 using protocol::error_code;
 
-constexpr version_range acl_versions{1, 3};
-constexpr version_range quota_versions{0, 1};
 constexpr std::int8_t any_in_filter = 1;
 // For the brokers to learn of a new fence, and to append the writes that they authorized just before it.
 constexpr duration fence_settling_time = std::chrono::milliseconds(200);
 
-using source_quotas = source_response<protocol::describe_client_quotas_response>;
+using source_quotas = call_response<protocol::describe_client_quotas_response>;
 
 task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
                                                           metadata::resource_type type) {
@@ -25,7 +23,7 @@ task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source,
   request.resource_type_filter = static_cast<std::int8_t>(type);
   request.pattern_type_filter = request.operation = request.permission_type = any_in_filter;
   request.resource_name_filter = request.principal_filter = request.host_filter = std::nullopt;
-  const auto response = co_await source->call(broker, acl_versions, &request);
+  const auto response = co_await call(to_source(*source, broker), request);
   if (!response) co_return response.error();
   const auto code = response->body.error_code;
   if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
@@ -36,7 +34,7 @@ task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source,
 
 task<result<source_quotas>> read_source_quotas(source_client* source) {
   const protocol::describe_client_quotas_request request;
-  auto response = co_await source->call(source_client::any_broker, quota_versions, &request);
+  auto response = co_await call(to_source(*source), request);
   if (response && response->body.error_code != error_code::none)
     co_return fail(errc::unsupported, link::source_error("DescribeClientQuotas", response->body.error_code));
   co_return response;
@@ -73,7 +71,7 @@ task<result<void>> create_fences(source_client* source, const std::vector<metada
                                  static_cast<std::int8_t>(a.permission),
                                  {}});
   }
-  const auto response = co_await source->call(source_client::any_broker, acl_versions, &request);
+  const auto response = co_await call(to_source(*source), request);
   if (!response) co_return response.error();
   for (const auto& row : response->body.results) {
     if (row.error_code == error_code::none) continue;

@@ -21,7 +21,7 @@ protocol::update_cluster_link_request link_request(const shard_state& shard, con
 }
 
 task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::update_cluster_link_request request) {
-  const auto response = co_await ask_controller(shard, &sender, &request);
+  const auto response = co_await call(shard, to_this_node(sender), request);
   link_verdicts out;
   out.whole = response ? verdict_in(response->body)
                        : controller::refuse(protocol::error_code::not_controller, "the controller did not respond");

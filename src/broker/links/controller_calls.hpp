@@ -16,14 +16,6 @@ struct link_identity {
   uuid id;
 };
 
-template <class Request, class Response = typename Request::response>
-task<result<decoded_answer<Response>>> ask_controller(shard_state& shard, const asker* sender, const Request* request) {
-  auto frame = co_await wait_for<std::vector<std::byte>>([&](auto done) {
-    ask_here(shard, *sender, 0, protocol::message_ref::of(*request), with_copy_of_frame(std::move(done)));
-  });
-  co_return decode_answer<Response>(std::move(frame), 0);
-}
-
 // It has a view of the link's name.
 protocol::update_cluster_link_request link_request(const shard_state& shard, const link_identity& of,
                                                    link::action what);

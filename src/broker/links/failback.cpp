@@ -13,8 +13,6 @@ namespace {
 using link::topic_outcome;
 using source_mirror = protocol::describe_cluster_links_response::mirror_description;
 
-constexpr std::int16_t local_list_offsets_version = 5;
-constexpr std::int16_t local_epoch_end_version = 4;
 constexpr std::int64_t local_earliest_timestamp = -2;
 constexpr std::size_t fork_checks_in_flight = 16;
 
@@ -160,7 +158,7 @@ class failback {
         request.topics.back().partitions.push_back(
             {p.partition_index, leader_epoch(), fork_of(row.name, p.partition_index).epoch, {}});
     }
-    const auto response = co_await ask_broker(session_.shard, leader, local_epoch_end_version, std::move(request));
+    const auto response = co_await call(session_.shard, to_broker(leader), request);
     if (!response) co_return;
     for (const auto& row : response->body.topics) {
       for (const auto& p : row.partitions) {
@@ -178,7 +176,7 @@ class failback {
   task<> count_at(broker_id leader, protocol::list_offsets_request request) {
     co_await find_missing_at(leader, &request);
     request.replica_id = broker_id{-1};
-    const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
+    const auto response = co_await call(session_.shard, to_broker(leader), request);
     if (!response) co_return;
     for (const auto& row : response->body.topics) {
       auto& lag = out_.topics[attached_.at(std::string(row.name)).row].lag;
@@ -197,7 +195,7 @@ class failback {
     for (auto& row : request.topics) {
       for (auto& p : row.partitions) p.timestamp = local_earliest_timestamp;
     }
-    const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
+    const auto response = co_await call(session_.shard, to_broker(leader), request);
     if (!response) co_return;
     for (const auto& row : response->body.topics) {
       auto& topic = attached_.at(std::string(row.name));
@@ -251,8 +249,7 @@ task<link_result> fail_back_topics(const link_session* session, const link_comma
   const auto source = co_await session->source.fetch_metadata(nullptr);
   if (!source) co_return source_failure(source.error().detail);
   const protocol::describe_cluster_links_request request;
-  const version_range first_version;
-  const auto origins = co_await session->source.call(source_client::any_broker, first_version, &request);
+  const auto origins = co_await call(to_source(session->source), request);
   if (!origins && origins.error().code == errc::unsupported)
     co_return source_failure("A failback requires a source that is a Jackdaw cluster with cluster links");
   if (!origins) co_return source_failure(origins.error().detail);

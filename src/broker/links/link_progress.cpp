@@ -99,14 +99,7 @@ void merge_response(const metadata::image& image, broker_id from, const protocol
 
 task<> ask_for_progress(shard_state& shard, metadata::image_ptr image, broker_id to,
                         const protocol::describe_cluster_links_request* request, link_progress* out) {
-  using frame = std::optional<std::vector<std::byte>>;
-  const auto deadline = shard.now.steady + progress_timeout;
-  auto received = co_await wait_at_most<frame>(shard, deadline, [&](first_of<frame> done) {
-    call_broker(shard, to, 0, protocol::message_ref::of(*request),
-                [done](bytes_view bytes) { done(std::vector(bytes.begin(), bytes.end())); });
-  });
-  const auto response =
-      decode_answer<protocol::describe_cluster_links_response>(std::move(received).value_or(frame::value_type()), 0);
+  const auto response = co_await call(shard, to_broker(to), *request, shard.now.steady + progress_timeout);
   if (response && response->body.error_code == protocol::error_code::none) {
     merge_response(*image, to, response->body, *out);
   } else {

@@ -26,7 +26,7 @@ task<result<void>> check_topic_permissions(source_client* source, const std::vec
   request.include_topic_authorized_operations = true;
   request.topics.emplace();
   for (const auto& name : *topics) request.topics->emplace_back().name = name;
-  const auto response = co_await source->call(source_client::any_broker, source_metadata_versions, &request);
+  const auto response = co_await call(to_source(*source), request);
   if (!response) co_return response.error();
   const auto denied = link::unreadable_topics(response->body);
   if (denied.empty()) co_return result<void>();

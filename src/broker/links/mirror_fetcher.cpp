@@ -4,6 +4,7 @@
 
 #include "context/node_pools.hpp"
 #include "entry/shard_calls.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "source_offsets.hpp"
 
 namespace jackdaw::broker {
@@ -13,14 +14,12 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::int16_t fetch_with_epochs = 12;
-constexpr std::int16_t fetch_latest = 15;
 constexpr std::size_t fetch_bytes_min = 4 << 10;
 constexpr std::size_t fair_fetch_bytes_max = 1 << 20;
 constexpr std::size_t backlog_fetch_bytes_max = 15 << 20;
 // Finds new leaders while a fetch waits for a host that has disappeared.
 constexpr duration metadata_age_max = seconds(5);
-
-duration next_backoff(duration last) { return std::clamp<duration>(2 * last, milliseconds(20), seconds(1)); }
+constexpr backoff source_backoff(milliseconds(20), seconds(1));
 
 // Runs on the owner, and owns the response: it may still run after the fetcher has stopped waiting.
 struct owner_job {
@@ -73,10 +72,11 @@ task<> mirror_fetcher::poll_owners() {
 }
 
 task<> mirror_fetcher::follow_metadata() {
-  duration backoff{};
+  auto retries = source_backoff;
+  duration delay{};
   while (true) {
     // Also lets a metadata change add all its partitions first.
-    co_await pause(shard_, backoff);
+    co_await pause(shard_, delay);
     const auto names = state_.begin_metadata();
     if (!names.empty()) {
       const auto found = co_await client_->fetch_metadata(&names);
@@ -88,11 +88,13 @@ task<> mirror_fetcher::follow_metadata() {
       }
       resume();
     }
-    backoff = next_backoff(backoff);
+    delay = retries.next();
     if (state_.needs_metadata()) continue;
     const auto idle_since = shard_.now.steady;
     co_await metadata_due_.wait_until(shard_, idle_since + metadata_age_max);
-    if (shard_.now.steady - idle_since > seconds(1)) backoff = {};
+    if (shard_.now.steady - idle_since <= seconds(1)) continue;
+    retries.reset();
+    delay = {};
   }
 }
 
@@ -112,7 +114,7 @@ task<> mirror_fetcher::fetch_from(broker_id broker) {
   const auto limits = shard_.pools().links->of(link_.id);
   const auto counted = limits->fetch_connections.force_lease(1);
   co_await next_turn(shard_);
-  duration backoff{};
+  auto retries = source_backoff;
   std::size_t wanted = 0;  // beyond the fair share; doubles while the source fills the responses
   while (state_.has_partitions(broker)) {
     while (limits->bandwidth.wait(shard_.now.steady) > duration::zero())
@@ -123,24 +125,25 @@ task<> mirror_fetcher::fetch_from(broker_id broker) {
     const auto max_bytes = std::min(fair_fetch_bytes() + extra.amount(), paced);
     const auto received = co_await fetch_once(broker, max_bytes);
     wanted = received && *received > max_bytes / 2 ? std::min(2 * max_bytes, backlog_fetch_bytes_max) : 0;
-    backoff = received ? duration::zero() : next_backoff(backoff);
-    if (received) continue;
+    if (received) {
+      retries.reset();
+      continue;
+    }
     state_.on_failure(broker, received.error().detail);
     log_failure(received.error().detail);
     resume();
-    co_await pause(shard_, backoff);
+    co_await pause(shard_, retries.next());
   }
   fetching_.erase(broker);
 }
 
 task<result<std::size_t>> mirror_fetcher::fetch_once(broker_id broker, std::size_t max_bytes) {
-  const version_range versions{fetch_with_epochs, fetch_latest};
-  const auto offered = co_await client_->negotiate(broker, protocol::fetch_request::api_key, versions);
+  const auto offered = co_await client_->negotiate(broker, protocol::api_key::fetch);
   if (!offered) co_return offered.error();
   const auto version = state_.has_topic_ids() ? *offered : fetch_with_epochs;
   const auto request = state_.next_request(broker, static_cast<std::int32_t>(max_bytes), shard_.now.steady);
   const auto sent_at = shard_.now.steady;
-  const auto response = co_await client_->send(broker, version, &request);
+  const auto response = co_await call(to_source(*client_, broker), with_version(version, request));
   if (!response) co_return response.error();
   count_received(response->frame->size());
   const auto code = response->body.error_code;

@@ -59,12 +59,11 @@ struct read_stored_mirror {
 template <class Search>
 task<std::optional<std::string>> mirror_fetcher::probe(broker_id broker, std::int16_t version, link::gap_check* gap,
                                                        Search* search) {
-  const version_range versions{version, version};
   std::size_t max_bytes = first_probe_bytes;
   int throttled = 0;
   while (const auto from = search->next_probe()) {
     const auto request = gap->probe(*from, static_cast<std::int32_t>(max_bytes));
-    const auto response = co_await client_->call(broker, versions, &request);
+    const auto response = co_await call(to_source(*client_, broker), with_version(version, request));
     if (!response) co_return response.error().detail;
     count_received(response->frame->size());
     const auto records = gap->on_probe(response->body);

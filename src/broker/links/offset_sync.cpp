@@ -75,8 +75,7 @@ task<> offset_sync::send(const link_session* session, protocol::mirror_offsets_r
   request.name = session->link.name;
   request.link_id = session->link.id;
   request.coordinator_id = session->shard.node_id();
-  const asker this_broker;
-  const auto response = co_await ask_controller(session->shard, &this_broker, &request);
+  const auto response = co_await call(session->shard, to_this_node(), request);
   const auto code = response ? response->body.error_code : protocol::error_code::not_controller;
   if (code != protocol::error_code::none) {
     out->error = fmt::format("storing group offsets failed with {}", protocol::name_of(code));

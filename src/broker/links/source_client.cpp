@@ -28,7 +28,8 @@ source_client::source_client(shard_context& shard, link::settings settings, std:
   limits_->apply(settings_, shard.now.steady);
 }
 
-result<std::int16_t> source_client::channel::version_of(std::int16_t api_key, version_range wanted) const {
+result<std::int16_t> source_client::channel::version_of(protocol::api_key key, version_range wanted) const {
+  const auto api_key = static_cast<std::int16_t>(key);
   const auto offered = versions.find(api_key);
   if (offered != versions.end() && offered->second.max >= wanted.min && offered->second.min <= wanted.max)
     return std::min(offered->second.max, wanted.max);
@@ -36,20 +37,16 @@ result<std::int16_t> source_client::channel::version_of(std::int16_t api_key, ve
                                              to_string(at), protocol::find_api(api_key)->name, wanted.min));
 }
 
-source_client::channel_ptr source_client::find_verified(broker_id to) const {
-  const auto found = channels_.find(to);
-  return found != channels_.end() && found->second->is_verified ? found->second : nullptr;
+task<result<source_client::channel_ptr>> source_client::find_channel(broker_id to) {
+  if (to == any_broker) co_return co_await connect_to_any();
+  if (!brokers_.contains(to)) co_return fail(errc::not_found, fmt::format("the source has no broker {}", to.value()));
+  co_return co_await connect(to, brokers_.at(to));
 }
 
-task<result<std::int16_t>> source_client::negotiate(broker_id to, std::int16_t api_key, version_range wanted) {
-  result<channel_ptr> found = fail(errc::not_found, fmt::format("the source has no broker {}", to.value()));
-  if (to == any_broker) {
-    found = co_await connect_to_any();
-  } else if (brokers_.contains(to)) {
-    found = co_await connect(to, brokers_.at(to));
-  }
+task<result<std::int16_t>> source_client::negotiate(broker_id to, protocol::api_key key) {
+  const auto found = co_await find_channel(to);
   if (!found) co_return found.error();
-  co_return (*found)->version_of(api_key, wanted);
+  co_return (*found)->version_of(key, source_versions(key));
 }
 
 task<result<source_client::channel_ptr>> source_client::connect(broker_id to, link::source_endpoint at) {
@@ -110,7 +107,7 @@ task<result<void>> source_client::read_versions(channel_ptr to) {
 }
 
 task<result<void>> source_client::check_cluster_id(channel_ptr to) {
-  const auto version = to->version_of(protocol::metadata_request::api_key, source_metadata_versions);
+  const auto version = to->version_of(protocol::api_key::metadata, source_versions(protocol::api_key::metadata));
   if (!version) co_return version.error();
   protocol::metadata_request request;
   request.topics.emplace();
@@ -127,17 +124,15 @@ task<result<void>> source_client::check_cluster_id(channel_ptr to) {
                                            to_string(to->at), id, cluster_id_));
 }
 
-task<source_client::frame_result> source_client::exchange(channel_ptr over, std::int16_t version,
-                                                          protocol::message_ref request) {
+task<frame_result> source_client::exchange(channel_ptr over, std::int16_t version, protocol::message_ref request) {
   protocol::request_header header;
   header.api_version = version;
   header.client_id = "jackdaw-link";
   return transmit(std::move(over), protocol::encode_request_frame(std::move(header), request), request.name);
 }
 
-task<source_client::frame_result> source_client::transmit(channel_ptr over, result<std::vector<std::byte>> frame,
-                                                          const char* name) {
-  if (!over || !over->connection) co_return fail(errc::closed, "no connection to the source");
+task<frame_result> source_client::transmit(channel_ptr over, result<std::vector<std::byte>> frame, const char* name) {
+  if (!over->connection) co_return fail(errc::closed, "no connection to the source");
   if (!frame) co_return frame.error();
   const auto pending = std::make_shared<pending_response>();
   const auto connection = over->connection;
@@ -168,7 +163,7 @@ task<result<link::source_metadata>> source_client::fetch_metadata(const std::vec
     request.topics.emplace();
     for (const auto& name : *topics) request.topics->emplace_back().name = name;
   }
-  const auto response = co_await call(any_broker, source_metadata_versions, &request);
+  const auto response = co_await call(to_source(*this), request);
   if (!response) co_return response.error();
   auto read = link::read_metadata(response->body);
   if (read.brokers.empty()) {

@@ -8,26 +8,37 @@
 #include <string>
 #include <vector>
 
-#include "context/waits.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/broker/source_connection.hpp"
 #include "jackdaw/link/source_metadata.hpp"
-#include "jackdaw/protocol/frames.hpp"
 #include "link_pools.hpp"
 
 namespace jackdaw::broker {
-
-template <class Response>
-struct source_response {
-  std::shared_ptr<buffer> frame;
-  std::int16_t version = 0;
-  Response body;  // has views into `frame`
-};
 
 struct version_range {
   std::int16_t min = 0;
   std::int16_t max = 0;
 };
-inline constexpr version_range source_metadata_versions{9, 12};
+
+// The versions in which a link can send each API. Empty if it does not send the API.
+constexpr version_range source_versions(protocol::api_key key) noexcept {
+  using protocol::api_key;
+  switch (key) {
+    case api_key::create_acls:
+    case api_key::describe_acls: return {1, 3};
+    case api_key::describe_client_quotas: return {0, 1};
+    case api_key::describe_cluster_links: return {0, 0};
+    case api_key::describe_configs: return {1, 4};
+    case api_key::fetch: return {12, 15};
+    case api_key::find_coordinator: return {2, 3};
+    case api_key::list_groups: return {3, 5};
+    case api_key::list_offsets: return {4, 7};
+    case api_key::metadata: return {9, 12};
+    case api_key::offset_fetch: return {7, 9};
+    case api_key::offset_for_leader_epoch: return {3, 4};
+    default: return {0, -1};
+  }
+}
 
 // Tasks that use it must not outlive it.
 class source_client {
@@ -45,23 +56,13 @@ class source_client {
   // Of all topics if `topics` is null. Also updates the brokers' addresses.
   task<result<link::source_metadata>> fetch_metadata(const std::vector<std::string>* topics);
 
-  // Connects if necessary, so that a request can be built afterwards from the newest state.
-  task<result<std::int16_t>> negotiate(broker_id to, std::int16_t api_key, version_range wanted);
-  // Over the connection that negotiate() has just verified.
-  template <class Request, class Response = typename Request::response>
-  task<result<source_response<Response>>> send(broker_id to, std::int16_t version, const Request* request) {
-    auto frame = co_await exchange(find_verified(to), version, protocol::message_ref::of(*request));
-    co_return decode<Response>(std::move(frame), version);
-  }
-  template <class Request, class Response = typename Request::response>
-  task<result<source_response<Response>>> call(broker_id to, version_range wanted, const Request* request) {
-    const auto version = co_await negotiate(to, Request::api_key, wanted);
-    if (!version) co_return version.error();
-    co_return co_await send(to, *version, request);
-  }
+  // Connects if necessary, so that a request can be built afterwards from the newest state and for that version.
+  task<result<std::int16_t>> negotiate(broker_id to, protocol::api_key key);
   void disconnect(broker_id from) { channels_.erase(from); }
 
  private:
+  friend class to_source;
+
   struct channel {
     link::source_endpoint at;
     std::shared_ptr<source_connection> connection;
@@ -71,16 +72,25 @@ class source_client {
     wait_list settled{};  // verified or failed
 
     bool is_usable() const { return !failure && (!is_verified || connection->is_usable()); }
-    result<std::int16_t> version_of(std::int16_t api_key, version_range wanted) const;
+    result<std::int16_t> version_of(protocol::api_key key, version_range wanted) const;
   };
   using channel_ptr = std::shared_ptr<channel>;
-  using frame_result = result<std::shared_ptr<buffer>>;
+
+  template <class Request, class Response = typename Request::response>
+  task<call_result<Response>> send(broker_id to, version_range wanted, const Request* request) {
+    const auto over = co_await find_channel(to);
+    if (!over) co_return over.error();
+    const auto version = (*over)->version_of(static_cast<protocol::api_key>(Request::api_key), wanted);
+    if (!version) co_return version.error();
+    auto frame = co_await exchange(*over, *version, protocol::message_ref::of(*request));
+    co_return decode<Response>(std::move(frame), *version);
+  }
 
   // Decoded rows are larger than their bytes, so the link's memory limits them too.
   template <class Response>
-  result<source_response<Response>> decode(frame_result frame, std::int16_t version) const {
+  call_result<Response> decode(frame_result frame, std::int16_t version) const {
     if (!frame) return frame.error();
-    source_response<Response> out{std::move(*frame), version, {}};
+    call_response<Response> out{std::move(*frame), {}};
     protocol::reader in(out.frame->view(), limits_->memory.limit());
     const auto header = protocol::decode_response_header(in, *protocol::find_api(Response::api_key), version);
     if (header) out.body.decode(in, version);
@@ -90,7 +100,7 @@ class source_client {
     return fail(errc::corrupt, "invalid response from the source, or too large for the link's --memory: " + why.detail);
   }
 
-  channel_ptr find_verified(broker_id to) const;
+  task<result<channel_ptr>> find_channel(broker_id to);
   task<result<channel_ptr>> connect(broker_id to, link::source_endpoint at);
   task<result<channel_ptr>> connect_to_any();
   task<> verify(channel_ptr to);
@@ -108,5 +118,34 @@ class source_client {
   std::size_t next_address_ = 0;
   task_scope tasks_{shard_.tasks};
 };
+
+// The destination of call() (context/calls.hpp) for a broker of the source.
+class to_source {
+ public:
+  explicit to_source(source_client& client, broker_id id = source_client::any_broker) noexcept
+      : client_(&client), id_(id) {}
+
+  template <class Request>
+  auto send(const Request& request) const {
+    constexpr auto wanted = source_versions(static_cast<protocol::api_key>(Request::api_key));
+    static_assert(wanted.min <= wanted.max, "see source_versions()");
+    return client_->send(id_, wanted, &request);
+  }
+  template <class Request>
+  auto send(const versioned_request<Request>& request) const {
+    return client_->send(id_, {request.version, request.version}, request.message);
+  }
+
+ private:
+  source_client* client_;
+  broker_id id_;
+};
+
+// Runs on the client's shard, and may connect first. It has no deadline: it times out when the source stops sending.
+// Any error can mean that the request was executed.
+template <class Request>
+auto call(const to_source& to, const Request& request) {
+  return to.send(request);
+}
 
 }  // namespace jackdaw::broker

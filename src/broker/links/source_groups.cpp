@@ -13,9 +13,6 @@ namespace {
 
 using protocol::error_code;
 
-constexpr version_range list_groups_versions{3, 5};
-constexpr version_range find_coordinator_versions{2, 3};
-constexpr version_range offset_fetch_versions{7, 9};
 constexpr std::int16_t offset_fetch_with_groups = 8;
 // Requests are pipelined, so that a round does not take one round trip for each group.
 constexpr std::size_t group_requests_in_flight = 16;
@@ -72,7 +69,7 @@ class group_reader {
 
   task<> list_at(broker_id broker) {
     const protocol::list_groups_request request;
-    const auto response = co_await source_.call(broker, list_groups_versions, &request);
+    const auto response = co_await call(to_source(source_, broker), request);
     if (!has_responded(response)) co_return;
     if (response->body.error_code != error_code::none)
       out_.error = link::source_error("ListGroups", response->body.error_code);
@@ -87,7 +84,7 @@ class group_reader {
   task<> find_coordinator_of(std::string name) {
     protocol::find_coordinator_request request;
     request.key = name;
-    const auto response = co_await source_.call(source_client::any_broker, find_coordinator_versions, &request);
+    const auto response = co_await call(to_source(source_), request);
     if (!has_responded(response)) co_return;
     if (is_gone(response->body.error_code)) {
       out_.groups[name].is_read = true;
@@ -101,8 +98,7 @@ class group_reader {
   task<> fetch_at(broker_id broker, const std::vector<std::string>* names) {
     std::span<const std::string> left(*names);
     while (!left.empty() && !is_full()) {
-      const auto version =
-          co_await source_.negotiate(broker, protocol::offset_fetch_request::api_key, offset_fetch_versions);
+      const auto version = co_await source_.negotiate(broker, protocol::api_key::offset_fetch);
       if (!has_responded(version)) co_return;
       std::vector<task<>> parts;
       while (!left.empty() && parts.size() < group_requests_in_flight) {
@@ -123,7 +119,7 @@ class group_reader {
     } else {
       for (const auto& name : names) request.groups.push_back({name, std::nullopt, -1, std::nullopt, {}});
     }
-    const auto response = co_await source_.send(broker, version, &request);
+    const auto response = co_await call(to_source(source_, broker), with_version(version, request));
     if (!has_responded(response)) co_return;
     if (version < offset_fetch_with_groups) add_commits(names.front(), response->body);
     for (const auto& row : response->body.groups) add_commits(row.group_id, row);

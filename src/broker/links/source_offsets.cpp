@@ -12,9 +12,7 @@ constexpr std::int64_t latest_timestamp = -1;
 constexpr std::int64_t earliest_timestamp = -2;
 // Gets the log end offset instead of the high watermark, with the permissions of a consumer.
 constexpr broker_id debugging_replica{-2};
-constexpr version_range list_offsets_versions{4, 7};
-constexpr version_range fetch_by_name_versions{12, 12};
-constexpr version_range epoch_end_versions{3, 4};
+constexpr std::int16_t fetch_by_name_version = 12;
 
 // The partitions of one leader, with their positions in the caller's list.
 using leader_partitions = std::map<std::pair<std::string_view, partition_id>, std::size_t>;
@@ -48,8 +46,7 @@ task<bool> list_at_leader(source_client* client, const source_partition_list* as
       request.topics.emplace_back().name = name.first;
     request.topics.back().partitions.push_back({name.second, (*asked)[i].at.epoch, query.timestamp, {}});
   }
-  const auto response =
-      co_await client->call((*asked)[led->begin()->second].at.leader, list_offsets_versions, &request);
+  const auto response = co_await call(to_source(*client, (*asked)[led->begin()->second].at.leader), request);
   if (!response) co_return false;
   for (const auto& topic : response->body.topics) {
     for (const auto& p : topic.partitions) {
@@ -82,7 +79,7 @@ task<> find_at_leader(source_client* client, const source_partition_list* asked,
       request.topics.emplace_back().topic = name.first;
     request.topics.back().partitions.push_back({name.second, (*asked)[i].at.epoch, (*epochs)[i], {}});
   }
-  const auto response = co_await client->call((*asked)[led->begin()->second].at.leader, epoch_end_versions, &request);
+  const auto response = co_await call(to_source(*client, (*asked)[led->begin()->second].at.leader), request);
   if (!response) co_return;
   for (const auto& topic : response->body.topics) {
     for (const auto& p : topic.partitions) {
@@ -140,7 +137,8 @@ task<std::optional<leader_epoch>> find_batch_epoch(source_client* client, const 
   entry.current_leader_epoch = asked->at.epoch;
   entry.fetch_offset = at;
   entry.partition_max_bytes = 1;
-  const auto response = co_await client->call(asked->at.leader, fetch_by_name_versions, &request);
+  const auto response =
+      co_await call(to_source(*client, asked->at.leader), with_version(fetch_by_name_version, request));
   if (!response || response->body.responses.empty() || response->body.responses[0].partitions.empty())
     co_return std::nullopt;
   const auto& row = response->body.responses[0].partitions[0];

@@ -8,7 +8,6 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr std::int8_t topic_config_resource = 2;
-constexpr version_range describe_configs_versions{1, 4};
 // A topic's configs take about 2 KiB in a response.
 constexpr std::size_t configs_per_request = 250;
 constexpr std::size_t configs_per_round = 1000;
@@ -44,7 +43,7 @@ task<result<source_configs>> describe_source_configs(source_client* source, std:
     protocol::describe_configs_request request;
     for (std::size_t i = first; i < std::min(first + configs_per_request, topics.size()); ++i)
       request.resources.push_back({topic_config_resource, topics[i], std::nullopt, {}});
-    const auto response = co_await source->call(broker, describe_configs_versions, &request);
+    const auto response = co_await call(to_source(*source, broker), request);
     if (!response) co_return response.error();
     for (const auto& row : response->body.results) {
       const auto found = out.find(row.resource_name);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/base/backoff.hpp"
 #include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
@@ -57,10 +58,11 @@ task<> crash_detector::probe_until_refused(peer_address at) {
   const auto is_undecided = [&] {
     return closed != time_point::min() && peers_[at.id].route_closed == closed && !quorum_.routes().route_to(at.id);
   };
-  for (duration backoff = std::chrono::milliseconds(2); backoff < same_exit_within && is_undecided(); backoff *= 2) {
+  backoff retries(std::chrono::milliseconds(2), same_exit_within);
+  for (auto delay = retries.next(); delay < same_exit_within && is_undecided(); delay = retries.next()) {
     const auto state = co_await probes_.probe(at);
     if (state == host_state::refuses && is_undecided()) co_return on_exit_(at.id);
-    co_await pause(shard_, backoff);
+    co_await pause(shard_, delay);
   }
 }
 

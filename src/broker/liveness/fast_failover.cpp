@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "quorum/retry_backoff.hpp"
+#include "context/calls.hpp"
 #include "unreachable_timeout.hpp"
 
 namespace jackdaw::broker {
@@ -45,10 +45,10 @@ void fast_failover::policy_changed() {
 
 task<> fast_failover::send_until_committed() {
   co_await next_turn(shard_);  // so that changes from one event batch share a request
-  retry_backoff backoff;
+  auto retries = controller_backoff;
   while (is_pending(policy().version)) {
     send_();
-    co_await pause(shard_, backoff.next());
+    co_await pause(shard_, retries.next());
   }
 }
 

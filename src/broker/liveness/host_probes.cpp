@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/backoff.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -40,9 +42,10 @@ task<> host_probes::measure(peer_address at, bool is_connected) {
   const auto number = ++h.measurements;
   if (is_connected) h.when_running = host_state::accepts;
   auto shortest = round_trip_max;
-  duration backoff = std::chrono::seconds(1);
+  backoff retries(std::chrono::seconds(1), calibration_backoff_max);
+  auto delay = retries.next();
   int samples = 0;
-  while (samples < round_trip_samples && backoff < calibration_backoff_max && h.measurements == number) {
+  while (samples < round_trip_samples && delay < calibration_backoff_max && h.measurements == number) {
     const auto started = shard_.now.steady;
     const auto state = co_await probe_within(at, round_trip_max);
     if (h.measurements != number) co_return;
@@ -52,8 +55,8 @@ task<> host_probes::measure(peer_address at, bool is_connected) {
       h.round_trip = shortest = std::min(shortest, shard_.now.steady - started);
       continue;
     }
-    co_await pause(shard_, backoff);
-    backoff *= 2;
+    co_await pause(shard_, delay);
+    delay = retries.next();
   }
 }
 

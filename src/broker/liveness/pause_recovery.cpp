@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
-#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -15,27 +14,24 @@ using protocol::describe_quorum_request;
 using protocol::describe_quorum_response;
 
 constexpr duration pause_recovery_at_most = std::chrono::seconds(5);
-constexpr std::int16_t describe_version = 1;
 
 // A node that has just found the leader again is about to catch up, and would serve stale metadata as if it had.
 duration hold_limit(const raft::raft_node& raft) {
   return pause_recovery_at_most + (raft.leader() != broker_id{} ? std::chrono::seconds(2) : std::chrono::seconds(0));
 }
 
-std::vector<std::byte> question() {
+describe_quorum_request metadata_quorum_request() {
   describe_quorum_request asked;
   auto& topic = asked.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = partition_id{0};
-  return own_request_frame(describe_version, asked);
+  return asked;
 }
 
 // The last committed entry. Nothing: the node that answered isn't the active controller.
-std::optional<raft_index> committed_by(bytes_view answer) {
-  const auto decoded = protocol::decode_response<describe_quorum_response>(answer, describe_version);
-  if (!decoded || decoded->body.error_code != protocol::error_code::none || decoded->body.topics.size() != 1)
-    return std::nullopt;
-  const auto& partitions = decoded->body.topics.front().partitions;
+std::optional<raft_index> committed_by(const describe_quorum_response& response) {
+  if (response.error_code != protocol::error_code::none || response.topics.size() != 1) return std::nullopt;
+  const auto& partitions = response.topics.front().partitions;
   if (partitions.size() != 1 || partitions.front().error_code != protocol::error_code::none) return std::nullopt;
   return raft_index{partitions.front().high_watermark.value()};
 }
@@ -67,20 +63,21 @@ task<> pause_recovery::keep_asking() {
     if (std::exchange(last_leader, raft.leader()) != raft.leader()) backoff_.reset();
     if (raft.is_leader()) {
       if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(confirm_own_lead());
-    } else if (const auto leader = quorum_.address_of(raft.leader())) {
-      if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(ask_leader(*leader));
+    } else if (quorum_.address_of(raft.leader())) {
+      if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(ask_leader());
     }
-    co_await pause(shard_, retry_backoff::initial);
+    co_await pause(shard_, controller_poll_interval);
   }
   was_in_vain_ = true;
   end();
 }
 
-task<> pause_recovery::ask_leader(peer_address leader) {
-  const auto came = co_await call_peer(shard_, leader, peer_lane::forward, question());
+task<> pause_recovery::ask_leader() {
+  const auto request = metadata_quorum_request();
+  const auto response = co_await call(shard_, to_controller(), request);
   backoff_.reset();
-  if (!came) co_return;
-  const auto committed = committed_by((*came)->view());
+  if (!response) co_return;
+  const auto committed = committed_by(response->body);
   if (committed) co_await catch_up_to(*committed);
 }
 

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "context/calls.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/base/result.hpp"
 #include "quorum/quorum.hpp"
-#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -42,7 +42,7 @@ class pause_recovery {
 
  private:
   task<> keep_asking();
-  task<> ask_leader(peer_address leader);
+  task<> ask_leader();
   task<> confirm_own_lead();
   task<> catch_up_to(raft_index committed);
   void end();
@@ -56,8 +56,8 @@ class pause_recovery {
   bool was_in_vain_ = false;
   time_point began_{};
   std::string why_;
-  retry_backoff backoff_;           // while an attempt is in flight
-  task_scope tasks_{shard_.tasks};  // of the latest pause: answers to questions of an earlier one don't count
+  backoff backoff_ = controller_backoff;  // while an attempt is in flight
+  task_scope tasks_{shard_.tasks};        // of the latest pause: answers to questions of an earlier one don't count
 };
 
 }  // namespace jackdaw::broker

@@ -5,7 +5,6 @@
 #include <chrono>
 
 #include "quorum/broker_requests.hpp"
-#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -26,16 +25,14 @@ void self_fencing::check() {
   const auto now = shard_.now.steady;
   if (!behind_since_) behind_since_ = now;
   if (raft->leader() == broker_id{} || now < *behind_since_ + query_after_lag || !backoff_.try_attempt(now)) return;
-  if (const auto controller = quorum_.address_of(raft->leader())) tasks_.spawn(query(*controller));
+  tasks_.spawn(query());
 }
 
-task<> self_fencing::query(peer_address controller) {
+task<> self_fencing::query() {
   // Without a broker epoch, the heartbeat is rejected, but the response has the state. With one, a controller of an
   // older release would unfence this broker.
   const broker_request request = heartbeat_request{shard_.node_id(), broker_epoch{}, shard_.image->position().index};
-  const auto frame = co_await call_peer(shard_, controller, peer_lane::forward, encode(request));
-  if (!frame) co_return;
-  const auto response = decode_answer(request, (*frame)->view());
+  const auto response = co_await send_broker_request(shard_, request);
   if (!response || response->error != protocol::error_code::stale_broker_epoch) co_return;
   // The shortest interval limits the acks=1 writes that a replaced leader can still accept. Without any, brokers that
   // lag behind an overloaded controller would flood it.

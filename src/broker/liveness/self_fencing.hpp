@@ -5,9 +5,9 @@
 
 #include <optional>
 
+#include "context/calls.hpp"
 #include "context/shard_context.hpp"
 #include "quorum/quorum.hpp"
-#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -21,13 +21,13 @@ class self_fencing {
   void check();
 
  private:
-  task<> query(peer_address controller);
+  task<> query();
   void set_fenced(bool is_fenced);
 
   shard_context& shard_;
   const quorum& quorum_;
   std::optional<time_point> behind_since_;
-  retry_backoff backoff_;
+  backoff backoff_ = controller_backoff;
   task_scope tasks_{shard_.tasks};
 };
 

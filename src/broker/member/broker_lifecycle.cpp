@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "broker_registrar.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/cordon.hpp"
@@ -29,10 +30,11 @@ bool is_alone(const metadata::image& image, broker_id self) {
 
 }  // namespace
 
-broker_lifecycle::broker_lifecycle(shard_context& control_shard, send_function send,
+broker_lifecycle::broker_lifecycle(shard_context& control_shard, const quorum& q, broker_registrar& registrar,
                                    unique_function<bool()> is_quorum_down)
     : shard_(control_shard),
-      send_(std::move(send)),
+      quorum_(q),
+      registrar_(registrar),
       is_quorum_down_(std::move(is_quorum_down)),
       failover_(
           control_shard, [this] { update_registration(); },
@@ -73,7 +75,7 @@ void broker_lifecycle::update_registration() {
   auto r = registration();
   r.is_complement = true;
   r.registration.is_noted = noted_ == epoch_;
-  send_(controller_, std::move(r));
+  tasks_.spawn(send(std::move(r)));
 }
 
 broker_request broker_lifecycle::next_request() const {
@@ -117,9 +119,24 @@ void broker_lifecycle::ask() {
 // Doesn't wait for answers: only the image ends a wish, and a request may be lost without a sign.
 task<> broker_lifecycle::keep_asking() {
   while (wants_something() && can_ask()) {
-    if (backoff_.try_attempt(shard_.now.steady)) send_(controller_, next_request());
-    co_await pause(shard_, retry_backoff::initial);
+    if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(send(next_request()));
+    co_await pause(shard_, controller_poll_interval);
   }
+}
+
+// Without a deadline, so that a slow connection can complete.
+task<> broker_lifecycle::send(broker_request request) {
+  auto* registering = std::get_if<registration_request>(&request);
+  if (registering != nullptr) registering->voter_directory = quorum_.directory_id();
+  if (controller_ == shard_.node_id())
+    co_return registrar_.on_request(request, [this](const broker_answer& answer) { answered(answer); });
+  if (quorum_.raft() == nullptr) co_return;
+  const broker_id recipient = quorum_.raft()->leader();
+  const auto response = co_await send_broker_request(shard_, request);
+  if (!response) co_return;
+  if (registering != nullptr && response->error == protocol::error_code::none)
+    failover_.registration_accepted(recipient, response->supports_fast_failover);
+  answered(*response);
 }
 
 void broker_lifecycle::image_published(const metadata::image& image) {

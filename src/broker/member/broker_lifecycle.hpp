@@ -12,21 +12,23 @@
 
 #include <optional>
 
+#include "context/calls.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/base/say_once.hpp"
 #include "liveness/fast_failover.hpp"
 #include "quorum/broker_requests.hpp"
-#include "quorum/retry_backoff.hpp"
+#include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
+
+class broker_registrar;
 
 // Shard 0's thread only.
 class broker_lifecycle {
  public:
-  using send_function = unique_function<void(broker_id controller, const broker_request& request)>;
-
   // `is_quorum_down`: whether so many voters are known to be dead that nothing can be committed.
-  broker_lifecycle(shard_context& control_shard, send_function send, unique_function<bool()> is_quorum_down);
+  broker_lifecycle(shard_context& control_shard, const quorum& q, broker_registrar& registrar,
+                   unique_function<bool()> is_quorum_down);
 
   // `ready` runs once: when every shard has an image in which this broker serves, or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
@@ -47,8 +49,6 @@ class broker_lifecycle {
   // Ends this process, since another one has the broker's id now: no replica would have the records that it
   // acknowledges.
   void end_as_replaced();
-  // The controller's answer to a request. Refused requests are sent again, since the reason may pass.
-  void answered(const broker_answer& answer);
 
   // This broker's epoch in the image; nothing before the first registration of this run.
   std::optional<broker_epoch> epoch() const noexcept { return epoch_; }
@@ -64,6 +64,9 @@ class broker_lifecycle {
   // Asks at once, and again and again while this broker wants something.
   void ask();
   task<> keep_asking();
+  task<> send(broker_request request);
+  // Rejected requests are sent again, because the cause may be temporary.
+  void answered(const broker_answer& answer);
   broker_request next_request() const;
   registration_request registration() const;
   void complete_registration();
@@ -73,10 +76,11 @@ class broker_lifecycle {
   void compare_settings(const metadata::image& image) const;
 
   shard_context& shard_;
-  send_function send_;
+  const quorum& quorum_;
+  broker_registrar& registrar_;
   unique_function<bool()> is_quorum_down_;
   fast_failover failover_;
-  retry_backoff backoff_;  // while the controller does not respond
+  backoff backoff_ = controller_backoff;  // while the controller does not respond
   unique_function<void(result<void>)> ready_;
   broker_id controller_;
   broker_id completed_at_;  // the controller that was sent the registration again

@@ -13,17 +13,15 @@ namespace jackdaw::broker {
 
 cluster_member::cluster_member(shard_context& control_shard, cluster_state::publish_function publish,
                                moved_function moved, active_coordinator::marker_function markers,
-                               neighbour_functions neighbours)
+                               peer_liveness::shard_functions shards)
     : shard_(control_shard),
       publication_(control_shard, std::move(publish)),
       state_([this](auto change, auto applied) { publication_.publish(state_, std::move(change), std::move(applied)); },
              [this](const metadata::image_ptr& image) { published(image); }),
       quorum_(control_shard, *this),
-      silence_(control_shard, quorum_, *this),
+      liveness_(control_shard, quorum_, state_, lifecycle_, pause_, roles_, std::move(shards)),
       snapshots_(control_shard, quorum_, state_),
-      lifecycle_(
-          control_shard, [this](broker_id to, const auto& request) { tasks_.spawn(ask_controller(to, request)); },
-          [this] { return is_quorum_down(); }),
+      lifecycle_(control_shard, quorum_, registrar_, [this] { return liveness_.is_quorum_down(); }),
       voter_registration_(control_shard, quorum_),
       pause_(
           control_shard, quorum_,
@@ -32,8 +30,13 @@ cluster_member::cluster_member(shard_context& control_shard, cluster_state::publ
       schema_reader_(control_shard, state_, nullptr),
       schema_checker_(control_shard, state_, nullptr),
       moved_(std::move(moved)),
-      markers_(std::move(markers)),
-      neighbours_(std::move(neighbours)) {}
+      markers_(std::move(markers)) {
+  shard_.find_quorum_leader = [this]() -> std::optional<peer_address> {
+    if (raft() == nullptr || raft()->leader() == broker_id{} || raft()->leader() == shard_.node_id())
+      return std::nullopt;
+    return address_of(raft()->leader());
+  };
+}
 
 void cluster_member::start(unique_function<void(result<void>)> ready) {
   auto restored = quorum_.open();
@@ -53,7 +56,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   if (const auto index = committed()->position().index; index > raft_index{0} && index == raft()->commit_index())
     state_.publish_restored();
   quorum_.begin();
-  silence_.begin();
+  liveness_.silence().begin();
   if (needs_seed(shard_, *committed())) tasks_.spawn(seed_cluster(shard_, &quorum_, &state_, first_users_));
   if (is_broker) return;
   // A node that is only a controller has no clients that would have to wait until it knows the state.
@@ -73,8 +76,7 @@ void cluster_member::close(unique_function<void(bool)> done) {
 void cluster_member::submit(decide_function decide, unique_function<void(result<void>)> done,
                             const events::origin& from) {
   if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
-  roles_->appends.end_gathering();
-  roles_->controller.submit(std::move(decide), std::move(done), from);
+  roles_->submit(std::move(decide), std::move(done), from);
 }
 
 void cluster_member::change_voters(const voter_change& change, unique_function<void(result<void>)> done,
@@ -106,13 +108,14 @@ void cluster_member::end_coordinating() {
 void cluster_member::take_up_roles() {
   JD_ASSERT(!roles_ && quorum_.raft()->is_leader());
   compare_clocks();
-  roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, stopping_, markers_);
+  roles_ = std::make_unique<controller_roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), liveness_.down(),
+                                              liveness_.stopping(), markers_);
   roles_->coordinator->report_sessions(quorum_, roles_->outbox, sessions_.inherit(shard_.now.steady));
   quorum_recovery(*this).skip_lost_ids();
   enable_compact_offsets();
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
-  for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
+  for (const broker_id id : liveness_.silence().just_silent()) roles_->watch.leave_out(id);
   lifecycle_.controller_is(shard_.node_id());
   announce_controller();
   voter_registration_.leader_changed();
@@ -142,7 +145,7 @@ void cluster_member::announce_controller() {
   if (at.id != broker_id{} && at.id != shard_.node_id()) at.elsewhere = quorum_.address_of(at.id);
   if (at == announced_controller_) return;
   // Shards trust their metadata while they know a controller, so requests must be held before they learn of it.
-  if (at.elsewhere && pause_.was_in_vain()) cut_off(false);
+  if (at.elsewhere && pause_.was_in_vain()) liveness_.cut_off(false);
   announced_controller_ = at;
   moved_(announced_controller_);
 }

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "cluster_member.hpp"
-#include "jackdaw/controller/features.hpp"
 
 namespace jackdaw::broker {
 
@@ -19,13 +18,6 @@ void cluster_member::call_registry(registry::rest_call call, bool is_for_newest,
                    [done = std::move(done), given = std::move(given)]() mutable { done(std::move(given)); });
   };
   roles_->schemas.ask(std::move(call), std::move(may), std::move(answer), from);
-}
-
-bool cluster_member::reads_schemas(const controller::registration& registration) {
-  metadata::broker_registered asked;
-  asked.features = registration.features;
-  return state_.schemas().bytes() == 0 ||
-         controller::supports(asked, controller::schemas_feature, controller::schemas_level);
 }
 
 void cluster_member::report_invalid_records() {

@@ -7,7 +7,8 @@
 #include <utility>
 
 #include "jackdaw/base/initial_controllers.hpp"
-#include "quorum/broker_requests.hpp"
+#include "jackdaw/protocol/messages/add_raft_voter.hpp"
+#include "jackdaw/protocol/messages/update_raft_voter.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -20,6 +21,21 @@ constexpr duration address_update_timeout = std::chrono::seconds(30);
 // Other voters that are there have said by then whether they have a log; if no voter answers, the network may be late.
 constexpr duration voters_answer_within = std::chrono::seconds(1);
 constexpr duration nobody_answers_for = std::chrono::seconds(10);
+
+// The response is ignored, because the result shows in the voter set.
+template <class Request>
+void send_voter_request(shard_context& shard, const raft::voter& voter) {
+  Request message;
+  message.cluster_id = shard.server().cluster_id;
+  message.voter_id = voter.id;
+  message.voter_directory_id = voter.directory;
+  auto& l = message.listeners.emplace_back();
+  l.name = "CONTROLLER";
+  if (!shard.config().controller_listeners.empty()) l.name = shard.config().controller_listeners.front().name;
+  l.host = voter.host;
+  l.port = voter.port;
+  start_call(shard, to_controller(), message, [](const auto&) {});
+}
 
 }  // namespace
 
@@ -152,15 +168,10 @@ void voter_registration::look_later() {
 }
 
 void voter_registration::ask(const voter_change& change) {
-  const auto& raft = *quorum_.raft();
-  if (raft.is_leader()) return static_cast<void>(quorum_.change_voters(change));
-  const auto to = quorum_.address_of(raft.leader());
-  if (!to) return;
-  const bool adds = change.what == voter_change::kind::add;
-  shard_.env.call_peer(
-      *to, peer_lane::forward,
-      adds ? to_add_request(shard_.server(), change.voter) : to_update_request(shard_.server(), change.voter),
-      [](const auto&) {});
+  if (quorum_.raft()->is_leader()) return static_cast<void>(quorum_.change_voters(change));
+  if (change.what == voter_change::kind::add)
+    return send_voter_request<protocol::add_raft_voter_request>(shard_, change.voter);
+  send_voter_request<protocol::update_raft_voter_request>(shard_, change.voter);
 }
 
 }  // namespace jackdaw::broker

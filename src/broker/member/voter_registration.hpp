@@ -11,9 +11,9 @@
 #include <optional>
 #include <vector>
 
+#include "context/calls.hpp"
 #include "context/shard_context.hpp"
 #include "quorum/quorum.hpp"
-#include "quorum/retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -54,7 +54,7 @@ class voter_registration {
   shard_context& shard_;
   quorum& quorum_;
   timer_queue::handle again_{};
-  retry_backoff backoff_;
+  backoff backoff_ = controller_backoff;
   bool names_voters_ = false;  // the settings, when they were last compared
   bool has_logged_role_ = false;
   bool has_logged_wait_ = false;

@@ -236,7 +236,7 @@ void begin_recovery(shard_state& control_shard) {
 }
 
 task<> hand_over_node(shard_state& control_shard) {
-  control_shard.metadata->peer_stopping(control_shard.node_id(), control_shard.server().incarnation);
+  control_shard.metadata->liveness().peer_stopping(control_shard.node_id(), control_shard.server().incarnation);
   greet_others(control_shard);
   co_await control_shard.metadata->hand_over();
   co_await on_each_shard(control_shard, [](shard_state& s) { return s.forwarding->notify_transactional_clients(); });
@@ -274,9 +274,9 @@ void shard::start(unique_function<void(result<void>)> ready) {
       [&s = *state_](auto change, auto applied) { s.publisher->publish(std::move(change), std::move(applied)); },
       [&s = *state_](const controller_location& at) { controller_moved(s, at); },
       [&s = *state_](coordinator::marker_order order) { s.markers->write(std::move(order)); },
-      cluster_member::neighbour_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
-                                          [&s = *state_] { hold_requests(s); },
-                                          [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); }});
+      peer_liveness::shard_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
+                                     [&s = *state_] { hold_requests(s); },
+                                     [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); }});
   state_->metadata->start([&s = *state_, ready = std::move(ready)](result<void> outcome) mutable {
     if (!outcome) return ready(std::move(outcome));
     serve_clients(s);
@@ -288,18 +288,18 @@ void shard::start(unique_function<void(result<void>)> ready) {
 void shard::on_peer_up(broker_id id, now_t now) {
   set_now(now);
   note_leader(*state_, id, true);
-  if (state_->metadata) state_->metadata->peer_up(id);
+  if (state_->metadata) state_->metadata->liveness().peer_up(id);
 }
 
 void shard::on_peer_down(broker_id id, now_t now) {
   set_now(now);
   note_leader(*state_, id, false);
-  if (state_->metadata) state_->metadata->crashes().on_refused(id);
+  if (state_->metadata) state_->metadata->liveness().crashes().on_refused(id);
 }
 
 void shard::on_peer_silent(broker_id id, now_t now) {
   set_now(now);
-  if (state_->metadata) state_->metadata->peer_silent(id);
+  if (state_->metadata) state_->metadata->liveness().silence().suspect(id);
 }
 
 void shard::on_peer_frame(const peer_address& link, std::shared_ptr<buffer> frame, now_t now) {

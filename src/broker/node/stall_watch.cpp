@@ -7,8 +7,8 @@
 #include <map>
 
 #include "context/node_pools.hpp"
+#include "entry/broker_calls.hpp"
 #include "entry/own_epoch.hpp"
-#include "entry/own_requests.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
@@ -45,10 +45,7 @@ task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
     ++count;
   });
   if (count == 0) co_return;
-  co_await wait_for([&](resumer<> done) {
-    ask_here(shard, {}, 0, protocol::message_ref::of(request),
-             [resume = std::move(done)](bytes_view) mutable { resume(); });
-  });
+  co_await call(shard, to_this_node(), request);
 }
 
 }  // namespace

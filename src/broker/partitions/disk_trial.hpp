@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/log/disk.hpp"
@@ -34,14 +35,14 @@ class trial_pauses {
 
   // The disk refused a write after it had taken writes.
   void refused(time_point now) noexcept {
-    const bool is_soon = took_ && now - *took_ < 10 * pause_;
-    pause_ = is_soon ? std::min(2 * pause_, longest) : shortest;
+    const bool is_soon = took_ && now - *took_ < 10 * pause();
+    relapses_ = is_soon ? relapses_ + 1 : 0;
   }
   void took(time_point now) noexcept { took_ = now; }
-  duration pause() const noexcept { return pause_; }
+  duration pause() const noexcept { return backoff(shortest, longest).after(relapses_ + 1); }
 
  private:
-  duration pause_ = shortest;
+  std::uint32_t relapses_ = 0;
   std::optional<time_point> took_;  // when the disk last took writes again
 };
 

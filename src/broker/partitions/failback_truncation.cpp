@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/pauses.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/failback.hpp"
 
 namespace jackdaw::broker {
@@ -54,9 +54,10 @@ hosted_partition* failback_truncator::find_pending(const partition_key& key) con
 
 task<> failback_truncator::run(partition_key key) {
   co_await next_turn(shard_);
-  for (std::uint32_t attempts = 1; find_pending(key) != nullptr; ++attempts) {
+  auto retries = backoff::up_to(std::chrono::seconds(1));
+  while (find_pending(key) != nullptr) {
     co_await attempt(key);
-    if (find_pending(key) != nullptr) co_await pause(shard_, pause_after_failures(std::chrono::seconds(1), attempts));
+    if (find_pending(key) != nullptr) co_await pause(shard_, retries.next());
   }
   running_.erase(key);
 }

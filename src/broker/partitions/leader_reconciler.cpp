@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/pauses.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "marker_batch.hpp"
 #include "restart_loader.hpp"
 
@@ -39,15 +39,14 @@ hosted_partition* leader_reconciler::find_elected(const partition_key& key) cons
 
 task<> leader_reconciler::run(partition_key key) {
   co_await next_turn(shard_);
-  std::uint32_t attempts = 0;
+  auto retries = backoff::up_to(std::chrono::seconds(1));
   while (auto* p = find_elected(key)) {
     if (is_reconciled(*p)) {
       steps_.needs().new_role(*p);  // for example, tiering was disabled
     } else {
       co_await attempt(key, p->epoch, remote_log_of(*p)->end);
     }
-    const auto backoff = pause_after_failures(std::chrono::seconds(1), ++attempts);
-    if (find_elected(key) != nullptr) co_await pause(shard_, backoff);
+    if (find_elected(key) != nullptr) co_await pause(shard_, retries.next());
   }
   running_.erase(key);
 }

@@ -5,15 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "context/calls.hpp"
 #include "jackdaw/controller/topic_names.hpp"
-#include "jackdaw/protocol/frames.hpp"
-#include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::int16_t compared_version = 18;
 // The first batch of a piece may be larger, up to batch_bytes_max.
 constexpr std::uint32_t compared_bytes = 64 << 10;
 constexpr std::size_t batch_bytes_max = 1 << 20;
@@ -52,7 +50,7 @@ offset reported_up_to(const replica::compared_pieces& pieces, offset end) {
   return end;
 }
 
-result<std::vector<std::byte>> comparing_fetch(const hosted_partition& p, offset from) {
+protocol::fetch_request comparing_fetch(const hosted_partition& p, offset from) {
   protocol::fetch_request request;
   request.replica_state.replica_id = broker_id{-2};
   request.session_epoch = -1;
@@ -64,9 +62,7 @@ result<std::vector<std::byte>> comparing_fetch(const hosted_partition& p, offset
   row.current_leader_epoch = p.epoch;
   row.fetch_offset = from;
   row.partition_max_bytes = compared_bytes;
-  protocol::request_header header;
-  header.api_version = compared_version;
-  return protocol::encode_request_frame(std::move(header), request);
+  return request;
 }
 
 }  // namespace
@@ -169,24 +165,16 @@ bool replica_comparisons::is_unchanged(const piece& mine) const {
 }
 
 task<> replica_comparisons::ask_replica(piece* mine, std::size_t place) {
-  const auto to = shard_.address_of_broker(mine->in_sync[place]);
-  auto frame = comparing_fetch(*mine->lease, mine->at);
-  if (!to || !frame) {
-    mine->has_all = false;
-    co_return;
-  }
-  const auto response = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard_.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
-  if (!response || !note_response(*mine, place, **response)) mine->has_all = false;
+  const auto request = comparing_fetch(*mine->lease, mine->at);
+  const auto response = co_await call(shard_, to_other_broker(mine->in_sync[place]), request);
+  if (!response || !note_response(*mine, place, response->body)) mine->has_all = false;
 }
 
 // Another replica may have records that aren't committed, and that it will cut: only those count that it knows to be
 // committed. False: it didn't say what it has.
-bool replica_comparisons::note_response(piece& mine, std::size_t from, const buffer& frame) {
-  const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), compared_version);
-  if (!response || response->body.responses.size() != 1 || response->body.responses[0].partitions.size() != 1)
-    return false;
-  const auto& row = response->body.responses[0].partitions[0];
+bool replica_comparisons::note_response(piece& mine, std::size_t from, const protocol::fetch_response& response) {
+  if (response.responses.size() != 1 || response.responses[0].partitions.size() != 1) return false;
+  const auto& row = response.responses[0].partitions[0];
   if (row.error_code == protocol::error_code::offset_out_of_range) return true;  // deleted there
   if (row.error_code == protocol::error_code::offset_moved_to_tiered_storage) return true;
   if (row.error_code != protocol::error_code::none) return false;

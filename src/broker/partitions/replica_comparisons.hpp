@@ -12,8 +12,8 @@
 
 #include "context/shard_context.hpp"
 #include "file_budget.hpp"
-#include "jackdaw/base/buffer.hpp"
 #include "jackdaw/metadata/records.hpp"
+#include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/replica/comparison.hpp"
 #include "partition_roles.hpp"
 #include "partition_table.hpp"
@@ -39,7 +39,7 @@ class replica_comparisons {
   // False if the partition's leader, its replicas in sync, or its log here have changed since the piece was chosen.
   bool is_unchanged(const piece& mine) const;
   task<> ask_replica(piece* mine, std::size_t place);
-  static bool note_response(piece& mine, std::size_t from, const buffer& frame);
+  static bool note_response(piece& mine, std::size_t from, const protocol::fetch_response& response);
   void settle(hosted_partition& p, const piece& mine);
   void say_unclear(hosted_partition& p, const piece& mine, offset at);
 

@@ -4,16 +4,15 @@
 
 #include <algorithm>
 
+#include "context/calls.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/pauses.hpp"
-#include "jackdaw/protocol/frames.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 using protocol::error_code;
 
-constexpr std::int16_t fetch_version = 18;
+constexpr std::int16_t fetch_version = inter_node_version(protocol::api_key::fetch);
 // Partitions in one request, whose size stays well below what a broker accepts.
 constexpr std::size_t named_max = 20'000;
 // How long the next request waits for the positions of other shards.
@@ -153,21 +152,20 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
   const bool opens_session = !session_.is_established() && (!is_session_denied_ || session_.has_news());
   // No second request can end the wait of these, and more partitions may be ready.
   request.max_wait_ms = holds_quota_ || opens_session ? 0 : config.replica_fetch_wait_max_ms;
-  protocol::request_header header;
-  header.api_version = fetch_version;
-  auto frame = protocol::encode_request_frame(std::move(header), request);
+  auto frame = request_frame(fetch_version, protocol::message_ref::of(request));
   JD_ASSERT(frame, to_string(frame.error()));
   ++*in_flight_;
   requests_.add(1, shard_.now.steady);
   arm_request_timeout();
-  shard_.env.call_peer(*address, peer_lane::replication, std::move(*frame),
-                       [this, current = std::weak_ptr(in_flight_), number,
-                        pending = std::move(response)](result<std::shared_ptr<buffer>> received) mutable {
-                         if (current.expired()) return;
-                         if (!received) return failed();
-                         pending->frame = std::move(*received);
-                         on_response(number, std::exchange(pending, nullptr));
-                       });
+  // Not start_call(), whose larger callback would need an allocation for each fetch.
+  shard_.peers.call(*address, peer_lane::replication, std::move(*frame),
+                    [this, current = std::weak_ptr(in_flight_), number,
+                     pending = std::move(response)](result<std::shared_ptr<buffer>> received) mutable {
+                      if (current.expired()) return;
+                      if (!received) return failed();
+                      pending->frame = std::move(*received);
+                      on_response(number, std::exchange(pending, nullptr));
+                    });
 }
 
 // ---- responses
@@ -189,7 +187,7 @@ void replica_fetcher::on_response(follower_session::request_number number,
                                code == error_code::fetch_session_topic_id_error;
     return is_of_session && session_.is_established() ? reset_session() : failed();
   }
-  failures_ = 0;
+  retries_.reset();
   last_response_bytes_ = response->frame->size();
   response->memory = shard_.pools().replica_responses.force_lease(last_response_bytes_);
   response->body = std::move(decoded->body);
@@ -255,7 +253,7 @@ void replica_fetcher::arm_request_timeout() {
 
 void replica_fetcher::failed() {
   reset_session();
-  start_delay(backoff_, pause_after_failures(duration_of_ms(shard_.config().replica_fetch_backoff_ms), ++failures_));
+  start_delay(backoff_, retries_.next());
 }
 
 void replica_fetcher::start_delay(timer_queue::handle& timer, duration length) {

@@ -16,6 +16,7 @@
 #include "context/shard_context.hpp"
 #include "follower_quota_queue.hpp"
 #include "follower_session.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
 
 namespace jackdaw::broker {
@@ -99,7 +100,7 @@ class replica_fetcher {
   std::size_t last_response_bytes_ = 0;
   time_point waiting_since_;
   duration slowest_response_{};  // decays with each response
-  std::uint32_t failures_ = 0;
+  backoff retries_ = backoff::up_to(duration_of_ms(shard_.config().replica_fetch_backoff_ms));
   broker_epoch epoch_{};  // of this broker's registration when the session began
   timer_queue::handle backoff_{};
   timer_queue::handle request_timeout_{};

@@ -1,10 +1,7 @@
 #include "broker_requests.hpp"
 
-#include "jackdaw/base/assert.hpp"
-#include "jackdaw/protocol/frames.hpp"
-#include "jackdaw/protocol/messages/add_raft_voter.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/protocol/messages/broker_details.hpp"
-#include "jackdaw/protocol/messages/update_raft_voter.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -12,18 +9,7 @@ namespace {
 using protocol::broker_heartbeat_request;
 using protocol::broker_registration_request;
 
-constexpr std::int16_t registration_version = 4;
-constexpr std::int16_t heartbeat_version = 1;
 constexpr std::uint32_t details_tag = 10000;
-
-template <class Message>
-std::vector<std::byte> to_frame(const Message& message, std::int16_t version) {
-  protocol::request_header header;
-  header.api_version = version;
-  auto frame = protocol::encode_request_frame(std::move(header), message);
-  JD_ASSERT(frame, Message::message_name);
-  return std::move(*frame);
-}
 
 auto encode_broker_details(const registration_request& r) {
   protocol::broker_details details;
@@ -48,7 +34,8 @@ auto encode_broker_details(const registration_request& r) {
   return protocol::encode_message(details, 0);
 }
 
-std::vector<std::byte> encode_one(const registration_request& r) {
+// The message has views into both arguments.
+broker_registration_request registration_message(const registration_request& r, bytes_view details) {
   broker_registration_request message;
   message.broker_id = r.registration.id;
   message.cluster_id = r.cluster_id;
@@ -72,24 +59,15 @@ std::vector<std::byte> encode_one(const registration_request& r) {
     feature.max_supported_version = f.max;
   }
   message.previous_broker_epoch = r.registration.previous_epoch.value();
-  const auto tag = encode_broker_details(r);
-  message.unknown_tags.add({details_tag, tag});
-  return to_frame(message, registration_version);
+  message.unknown_tags.add({details_tag, details});
+  return message;
 }
 
-std::vector<std::byte> encode_one(const heartbeat_request& r) {
-  broker_heartbeat_request message;
-  message.broker_id = r.id;
-  message.broker_epoch = r.epoch;
-  message.current_metadata_offset = offset{r.seen.value()};
-  message.want_fence = r.wants_fence;
-  message.want_shut_down = r.wants_shutdown;
-  return to_frame(message, heartbeat_version);
-}
-
-result<broker_answer> answer_to(const registration_request&, bytes_view frame) {
-  const auto decoded = protocol::decode_response<protocol::broker_registration_response>(frame, registration_version);
-  if (!decoded) return decoded.error();
+task<result<broker_answer>> send_registration(shard_context& shard, registration_request r) {
+  const auto details = encode_broker_details(r);
+  const auto message = registration_message(r, details);
+  const auto decoded = co_await call(shard, to_controller(), message);
+  if (!decoded) co_return decoded.error();
   const auto& body = decoded->body;
   std::string why(protocol::name_of(body.error_code));
   if (const auto* reason_tag = body.unknown_tags.find(refusal_tag))
@@ -98,15 +76,21 @@ result<broker_answer> answer_to(const registration_request&, bytes_view frame) {
     why += ": the broker's principal lacks the CLUSTER_ACTION permission. Add it to super.users on every node";
   broker_answer response{body.error_code, std::move(why), body.broker_epoch};
   response.supports_fast_failover = body.unknown_tags.find(fast_failover_tag) != nullptr;
-  return response;
+  co_return response;
 }
 
-result<broker_answer> answer_to(const heartbeat_request&, bytes_view frame) {
-  const auto decoded = protocol::decode_response<protocol::broker_heartbeat_response>(frame, heartbeat_version);
-  if (!decoded) return decoded.error();
+task<result<broker_answer>> send_heartbeat(shard_context& shard, heartbeat_request r) {
+  broker_heartbeat_request message;
+  message.broker_id = r.id;
+  message.broker_epoch = r.epoch;
+  message.current_metadata_offset = offset{r.seen.value()};
+  message.want_fence = r.wants_fence;
+  message.want_shut_down = r.wants_shutdown;
+  const auto decoded = co_await call(shard, to_controller(), message);
+  if (!decoded) co_return decoded.error();
   const auto& body = decoded->body;
-  return broker_answer{body.error_code, std::string(protocol::name_of(body.error_code)), broker_epoch{}, body.is_fenced,
-                       body.should_shut_down};
+  co_return broker_answer{body.error_code, std::string(protocol::name_of(body.error_code)), broker_epoch{},
+                          body.is_fenced, body.should_shut_down};
 }
 
 }  // namespace
@@ -144,43 +128,14 @@ registration_request from_message(const broker_registration_request& message) {
   return r;
 }
 
-namespace {
-
-template <class Request>
-Request voter_request(const server_info& server, const raft::voter& voter) {
-  Request message;
-  message.cluster_id = server.cluster_id;
-  message.voter_id = voter.id;
-  message.voter_directory_id = voter.directory;
-  auto& l = message.listeners.emplace_back();
-  l.name = "CONTROLLER";
-  if (!server.config.controller_listeners.empty()) l.name = server.config.controller_listeners.front().name;
-  l.host = voter.host;
-  l.port = voter.port;
-  return message;
-}
-
-}  // namespace
-
-std::vector<std::byte> to_add_request(const server_info& server, const raft::voter& voter) {
-  return to_frame(voter_request<protocol::add_raft_voter_request>(server, voter), 0);
-}
-
-std::vector<std::byte> to_update_request(const server_info& server, const raft::voter& voter) {
-  return to_frame(voter_request<protocol::update_raft_voter_request>(server, voter), 0);
-}
-
 heartbeat_request from_message(const broker_heartbeat_request& message) {
   return {message.broker_id, message.broker_epoch, raft_index{message.current_metadata_offset.value()},
           message.want_fence, message.want_shut_down};
 }
 
-std::vector<std::byte> encode(const broker_request& request) {
-  return std::visit([](const auto& r) { return encode_one(r); }, request);
-}
-
-result<broker_answer> decode_answer(const broker_request& request, bytes_view frame) {
-  return std::visit([frame](const auto& r) { return answer_to(r, frame); }, request);
+task<result<broker_answer>> send_broker_request(shard_context& shard, broker_request request) {
+  if (const auto* heartbeat = std::get_if<heartbeat_request>(&request)) return send_heartbeat(shard, *heartbeat);
+  return send_registration(shard, std::get<registration_request>(std::move(request)));
 }
 
 }  // namespace jackdaw::broker

@@ -5,16 +5,13 @@
 
 #include <string>
 #include <variant>
-#include <vector>
 
-#include "jackdaw/base/bytes.hpp"
+#include "context/shard_context.hpp"
 #include "jackdaw/base/result.hpp"
-#include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "jackdaw/protocol/messages/broker_heartbeat.hpp"
 #include "jackdaw/protocol/messages/broker_registration.hpp"
-#include "jackdaw/raft/types.hpp"
 
 namespace jackdaw::broker {
 
@@ -52,14 +49,9 @@ inline constexpr std::uint32_t refusal_tag = 10000;
 // An empty field of a successful registration response: the controller stores and applies fast failover policies.
 inline constexpr std::uint32_t fast_failover_tag = 10001;
 
-// The frame of such a request, size included.
-std::vector<std::byte> encode(const broker_request& request);
-// The same of an AddRaftVoter or UpdateRaftVoter.
-std::vector<std::byte> to_add_request(const server_info& server, const raft::voter& voter);
-std::vector<std::byte> to_update_request(const server_info& server, const raft::voter& voter);
+// Sends the request to the active controller on another node. Errors are those of call().
+task<result<broker_answer>> send_broker_request(shard_context& shard, broker_request request);
 registration_request from_message(const protocol::broker_registration_request& message);
 heartbeat_request from_message(const protocol::broker_heartbeat_request& message);
-// The answer to `request`, out of a frame without its size.
-result<broker_answer> decode_answer(const broker_request& request, bytes_view frame);
 
 }  // namespace jackdaw::broker

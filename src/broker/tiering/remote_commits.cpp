@@ -4,14 +4,14 @@
 #include <list>
 
 #include "context/waits.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/controller/remote_logs.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 constexpr duration remote_commit_timeout = std::chrono::seconds(30);
-constexpr duration remote_commit_backoff_min = std::chrono::milliseconds(50);
-constexpr duration remote_commit_backoff_max = std::chrono::seconds(1);
+constexpr backoff remote_commit_backoff(std::chrono::milliseconds(50), std::chrono::seconds(1));
 constexpr std::size_t remote_commits_per_request = 2'000;
 
 // The string is a root.
@@ -71,7 +71,7 @@ class remote_commits::queue {
   };
 
   task<> run() {
-    auto backoff = remote_commit_backoff_min;
+    auto retries = remote_commit_backoff;
     while (!pending_.empty()) {
       co_await next_turn(shard_);
       complete_decided();
@@ -83,10 +83,9 @@ class remote_commits::queue {
         add_proposal(message, at->proposal);
       co_await send_(&message);
       if (complete_decided()) {
-        backoff = remote_commit_backoff_min;
+        retries.reset();
       } else if (!has_unsent_) {
-        co_await backoff_.wait_until(shard_, shard_.now.steady + backoff);
-        backoff = std::min(2 * backoff, remote_commit_backoff_max);
+        co_await backoff_.wait_until(shard_, shard_.now.steady + retries.next());
       }
     }
   }

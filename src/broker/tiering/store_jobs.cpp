@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/tier/objects.hpp"
 
 namespace jackdaw::broker {
@@ -84,11 +85,10 @@ void store_retries::record(shard_context& shard, std::string_view operation, std
   }
   const auto& config = shard.config().remote;
   const auto longest = duration_of_ms(std::max<std::int64_t>(config.retry_backoff_max_ms, 1));
-  auto backoff = duration_of_ms(std::max<std::int64_t>(config.retry_backoff_ms, 1));
-  for (auto doublings = failures_++; doublings > 0 && backoff < longest; --doublings) backoff *= 2;
-  backoff = std::min(backoff, longest);
-  backoff -= backoff / 1000 * static_cast<std::int64_t>(shard.random.below(400));
-  retry_at_ = shard.now.steady + backoff;
+  const auto shortest = duration_of_ms(std::max<std::int64_t>(config.retry_backoff_ms, 1));
+  auto delay = backoff(shortest, longest).after(++failures_);
+  delay -= delay / 1000 * static_cast<std::int64_t>(shard.random.below(400));
+  retry_at_ = shard.now.steady + delay;
 
   const auto& why = outcome.error();
   if (why.code == errc::closed) return;

@@ -140,7 +140,7 @@ TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
                                           true};
   const auto may_shut_down = std::make_shared<bool>(false);
   for (int i = 0; i < 3; ++i)
-    member.on_request(request, [may_shut_down](const auto& a) { *may_shut_down |= a.may_shut_down; });
+    member.registrar().on_request(request, [may_shut_down](const auto& a) { *may_shut_down |= a.may_shut_down; });
   EXPECT_EQ(member.watch()->walks(), before + 1);
   ASSERT_TRUE(cluster.run_until([&] { return *may_shut_down; }, seconds(5)));
   EXPECT_TRUE(all_led_without(lead, {stopping}));
@@ -196,7 +196,7 @@ TEST_P(failover, a_second_process_of_the_same_id_takes_over_and_the_first_one_en
   r.registration.id = twice;
   r.registration.incarnation = uuid{77, 78};
   r.registration.features = controller::features_of_registration();
-  cluster.state(lead).metadata->on_request(r, [](const broker::broker_answer&) {});
+  cluster.state(lead).metadata->registrar().on_request(r, [](const broker::broker_answer&) {});
   std::vector<std::string> failures;
   ASSERT_TRUE(cluster.run_until([&] { return !(failures = cluster.take_failures(twice)).empty(); }, seconds(5)));
   EXPECT_NE(failures.front().find("node.id"), std::string::npos) << failures.front();
@@ -215,7 +215,8 @@ TEST_P(failover, a_node_with_the_id_of_a_live_broker_is_refused) {
   const auto ask = [&](broker_id id) {
     protocol::error_code code = protocol::error_code::unknown_server_error;
     r.registration.id = id;
-    cluster.state(lead).metadata->on_request(r, [&code](const broker::broker_answer& a) { code = a.error; });
+    cluster.state(lead).metadata->registrar().on_request(r,
+                                                         [&code](const broker::broker_answer& a) { code = a.error; });
     cluster.run_for(seconds(1));
     return code;
   };

@@ -1,6 +1,5 @@
 // Network partitions shorter than the broker session timeout must not lose acks=0 or acks=1 records.
 #include "liveness/failover_exclusions.hpp"
-#include "quorum/retry_backoff.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -33,15 +32,6 @@ TEST(failover_exclusions, too_many_topics_disable_fast_failover) {
   exclusions.remove({1, 1});
   EXPECT_TRUE(exclusions.policy().enabled);
   EXPECT_EQ(exclusions.policy().excluded_topics.back(), (uuid{2, 2}));
-}
-
-TEST(retry_backoff, doubles_up_to_the_maximum) {
-  broker::retry_backoff backoff;
-  std::vector<int> attempts;
-  for (int ms = 0; ms < 4000; ms += 100) {
-    if (backoff.try_attempt(time_point(milliseconds(ms)))) attempts.push_back(ms);
-  }
-  EXPECT_EQ(attempts, (std::vector{0, 100, 300, 700, 1500, 2500, 3500}));
 }
 
 class short_partition : public replication_test {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "jackdaw/base/pauses.hpp"
+#include "jackdaw/base/backoff.hpp"
 
 namespace jackdaw::replica {
 namespace {
@@ -103,14 +103,14 @@ TEST(partition_follower, pauses_after_errors_of_the_network_and_of_its_own_disk_
   fetch_result lost;
   lost.what = outcome::failed;
   f.fetched(lost, first_look);
-  const auto first = first_look + pause_after_failures(milliseconds(100), 1);
+  const auto first = first_look + backoff::up_to(milliseconds(100)).after(1);
   EXPECT_LT(first, first_look + milliseconds(10));
   EXPECT_EQ(f.next(first_look), (follower_step{kind::pause, no_offset, none, first}));
   EXPECT_EQ(f.next(first), fetch_from(5, e5));
   f.fetched(records(9, 9), first);
   f.next(first);
   f.failed(first);
-  const auto second = first + pause_after_failures(milliseconds(100), 2);
+  const auto second = first + backoff::up_to(milliseconds(100)).after(2);
   EXPECT_EQ(f.next(first), (follower_step{kind::pause, no_offset, none, second}));
   EXPECT_EQ(f.next(second), fetch_from(5, e5)) << "it has none of it";
   auto now = second;
@@ -126,7 +126,7 @@ TEST(partition_follower, pauses_after_errors_of_the_network_and_of_its_own_disk_
   f.fetched(records(-1, 5), now);
   f.next(now);
   f.fetched(lost, now);
-  EXPECT_EQ(f.next(now).until, now + pause_after_failures(milliseconds(100), 1)) << "an answer came meanwhile";
+  EXPECT_EQ(f.next(now).until, now + backoff::up_to(milliseconds(100)).after(1)) << "an answer came meanwhile";
 }
 
 TEST(partition_follower, cuts_no_further_than_its_own_log_begins_by_then) {

@@ -1,0 +1,178 @@
+#include "broker_registrar.hpp"
+
+#include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/silent_brokers.hpp"
+#include "jackdaw/controller/walks.hpp"
+#include "jackdaw/raft/partial_copies.hpp"
+#include "jackdaw/security/session.hpp"
+#include "peer_liveness.hpp"
+
+namespace jackdaw::broker {
+
+void broker_registrar::on_request(const broker_request& request, answer_function done) {
+  if (!roles_) {
+    return done({protocol::error_code::not_controller, "this node is not the active controller"});
+  }
+  std::visit([this, &done](const auto& r) { on(r, std::move(done)); }, request);
+}
+
+namespace {
+
+broker_answer to_answer(const controller::verdict& verdict, const result<void>& outcome) {
+  broker_answer a;
+  a.error = verdict.code;
+  a.why = verdict.message.value_or("");
+  if (outcome) return a;
+  const auto code = outcome.error().code;
+  a.error = code == errc::io || code == errc::no_space ? protocol::error_code::kafka_storage_error
+                                                       : protocol::error_code::not_controller;
+  a.why = outcome.error().detail;
+  return a;
+}
+
+}  // namespace
+
+void broker_registrar::submit(decide_function decide, unique_function<void(result<void>)> done) {
+  if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
+  roles_->submit(std::move(decide), std::move(done));
+}
+
+// Whether that broker can read the schema registry's records, or there are none.
+bool broker_registrar::reads_schemas(const controller::registration& registration) {
+  metadata::broker_registered asked;
+  asked.features = registration.features;
+  return state_.schemas().bytes() == 0 ||
+         controller::supports(asked, controller::schemas_feature, controller::schemas_level);
+}
+
+// Creates the session key, or repeats it for nodes that have just been upgraded: 0.1.0 drops it from its snapshots.
+// `records` start with cluster_created if the cluster is new.
+void broker_registrar::write_session_key(const metadata::image& image, std::vector<metadata::record>& records) {
+  roles_->has_written_session_key = true;
+  const auto& process_secret = shard_.server().login_secret;
+  if (process_secret.empty()) return;
+  auto key = image.session_key().empty() ? security::derive_session_key(process_secret) : image.session_key();
+  if (!image.cluster_id().empty()) {
+    records.emplace_back(metadata::cluster_created{image.cluster_id(), image.automatic_format_level(), std::move(key),
+                                                   image.import_index()});
+  } else if (!records.empty()) {
+    std::get<metadata::cluster_created>(records.front()).session_key = std::move(key);
+  }
+}
+
+void broker_registrar::on(const registration_request& request, answer_function done) {
+  liveness_.mark_alive(request.registration.id);
+  if (!reads_schemas(request.registration)) {
+    return done(
+        {protocol::error_code::unsupported_version,
+         "Unable to register because the broker does not support schema registry records. Upgrade the broker."});
+  }
+  auto decided = std::make_shared<controller::registered>();
+  submit(
+      [this, request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
+       &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
+        std::vector<metadata::record> records;
+        if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
+          decided->outcome = controller::refuse(
+              protocol::error_code::inconsistent_cluster_id,
+              "Cluster ID mismatch: the broker has " + request.cluster_id + ", expected " + image.cluster_id());
+          return records;
+        }
+        // The broker asked again before it saw that it is registered, or to say what an older controller left out.
+        const auto* known = image.find_broker(request.registration.id);
+        if (known != nullptr && known->incarnation == request.registration.incarnation) {
+          decided->epoch = known->epoch;
+          auto more = *known;
+          if (controller::update_registration(more, request.registration)) records.emplace_back(std::move(more));
+          return records;
+        }
+        if (request.is_complement) return records;  // another process has taken over its id
+        if (image.cluster_id().empty()) {
+          records = controller::records_of_new_cluster(request.cluster_id, config);
+          records.insert(records.end(), users.begin(), users.end());
+        }
+        auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));
+        *decided = std::move(made.reply);
+        for (auto& r : made.records) records.push_back(std::move(r));
+        if (!records.empty()) write_session_key(image, records);
+        return records;
+      },
+      [this, id = request.registration.id, decided, done = std::move(done)](const result<void>& outcome) mutable {
+        auto answer = to_answer(decided->outcome, outcome);
+        // A broker that started without a metadata log could not respond: it did not know this controller's address.
+        if (answer.error == protocol::error_code::none) liveness_.broker_calls().fail_calls_to(id);
+        if (answer.error == protocol::error_code::none) answer.epoch = decided->epoch;
+        done(answer);
+      });
+}
+
+void broker_registrar::on(const heartbeat_request& request, answer_function done) {
+  liveness_.mark_alive(request.id);
+  if (request.wants_shutdown) return shut_down(request, std::move(done));
+  if (!roles_->has_written_session_key) {
+    const auto decide = [this](const metadata::image& image, random_source&) {
+      std::vector<metadata::record> records;
+      write_session_key(image, records);
+      return records;
+    };
+    submit(decide, [](const result<void>&) {});
+  }
+  auto verdict = std::make_shared<controller::verdict>();
+  submit(
+      [request, verdict, is_caught_up = roles_->watch.is_caught_up(request.id, request.seen),
+       &config = shard_.config()](const metadata::image& image, random_source&) {
+        const auto* known = image.find_broker(request.id);
+        if (!is_caught_up && known != nullptr && known->epoch == request.epoch) return std::vector<metadata::record>{};
+        auto back = controller::take_back_broker(image, request.id, request.epoch);
+        if (!back.records.empty()) return std::move(back.records);
+        auto decided = controller::unfence_broker(image, config, request.id, request.epoch);
+        *verdict = std::move(decided.reply);
+        return std::move(decided.records);
+      },
+      [this, verdict, request, done = std::move(done)](const result<void>& outcome) mutable {
+        auto answer = to_answer(*verdict, outcome);
+        const auto* broker = state_.committed()->find_broker(request.id);
+        // A stale broker that keeps some leaderships is marked as shutting down (controller::fence_stale_broker).
+        answer.is_fenced = broker == nullptr || broker->fenced || (broker->shutting_down && !broker->unreachable);
+        // Only for the query of self_fencing, which needs to know whether any leadership remains.
+        answer.may_shut_down =
+            request.epoch == broker_epoch{} && answer.is_fenced && broker != nullptr && !broker->fenced;
+        done(answer);
+      });
+}
+
+// The broker may end when it leads no partition that another broker could take over.
+void broker_registrar::shut_down(const heartbeat_request& request, answer_function done) {
+  // Its announcement uses another connection, and brokers of release 0.1.0 send none.
+  if (const auto* b = state_.committed()->find_broker(request.id); b != nullptr && b->epoch == request.epoch)
+    liveness_.peer_stopping(b->id, b->incarnation);
+  auto answer = std::make_shared<broker_answer>();
+  bool is_repeated = false;
+  const bool has_full_copy = raft::keeps_full_copy(quorum_.raft()->followers(), request.id);
+  submit(
+      [request, answer, has_full_copy, &is_repeated](const metadata::image& image, random_source&) {
+        auto decided = controller::begin_shutdown(image, request.id, request.epoch, has_full_copy);
+        answer->error = decided.reply.code;
+        answer->why = decided.reply.message.value_or("");
+        is_repeated = decided.records.empty();
+        return std::move(decided.records);
+      },
+      [](const result<void>&) {});
+  // With many partitions, a walk takes longer than the heartbeat interval, and would never end if each one restarted
+  // it.
+  if (is_repeated && roles_->watch.is_walking()) return done(*answer);
+  roles_->watch.when_in_line([this, answer, id = request.id, done = std::move(done)]() mutable {
+    if (!roles_) return done({protocol::error_code::not_controller, "this node is not the active controller"});
+    submit(
+        [answer, id](const metadata::image& image, random_source&) {
+          answer->may_shut_down = controller::may_shut_down(image, id);
+          return std::vector<metadata::record>{};
+        },
+        [answer, done = std::move(done)](const result<void>& outcome) mutable {
+          if (!outcome) return done({protocol::error_code::not_controller, outcome.error().detail});
+          done(*answer);
+        });
+  });
+}
+
+}  // namespace jackdaw::broker
