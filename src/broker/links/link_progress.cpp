@@ -15,7 +15,7 @@ constexpr auto progress_timeout = std::chrono::seconds(3);
 struct shard_progress {
   std::vector<std::pair<link::mirror_key, link::partition_progress>> fetched;
   std::vector<std::pair<link::mirror_key, link::partition_progress>> owned;
-  std::map<std::string, sync_status, std::less<>> syncs;
+  std::map<std::string, link_sync_status, std::less<>> syncs;
 };
 
 bool is_reported(const metadata::mirror_topic& mirror, const std::optional<std::string>& link_name) {
@@ -161,7 +161,7 @@ protocol::describe_cluster_links_response::partition_progress to_row(std::size_t
           {}};
 }
 
-void add_sync_status(protocol::describe_cluster_links_response::link_description& row, const sync_status& status) {
+void add_sync_status(protocol::describe_cluster_links_response::link_description& row, const link_sync_status& status) {
   row.sync_age_ms = status.age_ms;
   row.sync_error = status.error;
   for (const auto& [name, reason] : status.skipped_topics) row.skipped_topics.push_back({name, reason, {}});

@@ -13,7 +13,7 @@
 namespace jackdaw::broker {
 
 // Known only to the link coordinator.
-struct sync_status {
+struct link_sync_status {
   std::int64_t age_ms = -1;
   std::string error;
   std::map<std::string, std::string> skipped_topics;
@@ -21,7 +21,7 @@ struct sync_status {
 
 struct link_progress {
   link::mirror_progress mirrors;  // an entry for every partition of every topic that is not promoted
-  std::map<std::string, sync_status, std::less<>> syncs;
+  std::map<std::string, link_sync_status, std::less<>> syncs;
   std::vector<broker_id> unreachable_brokers;
 };
 
@@ -32,6 +32,6 @@ task<link_progress> progress_of_cluster(shard_state& shard, std::optional<std::s
 // The results have views into their arguments.
 protocol::describe_cluster_links_response::partition_progress to_row(std::size_t index,
                                                                      const link::partition_progress& p);
-void add_sync_status(protocol::describe_cluster_links_response::link_description& row, const sync_status& status);
+void add_sync_status(protocol::describe_cluster_links_response::link_description& row, const link_sync_status& status);
 
 }  // namespace jackdaw::broker

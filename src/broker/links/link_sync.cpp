@@ -79,7 +79,7 @@ task<link_result> link_sync::result_of(shard_state& shard, std::shared_ptr<job> 
 
 std::string link_sync::error() const { return round_error_.empty() ? schema_error_ : round_error_; }
 
-sync_status link_sync::status() const {
+link_sync_status link_sync::status() const {
   const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(time_without_sync());
   return {synced_at_ ? age.count() : -1, error(), parts_.topics.skipped()};
 }

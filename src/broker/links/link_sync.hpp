@@ -23,7 +23,7 @@ class link_sync {
 
   // For sync, promote and failback. The task may outlive this object.
   task<link_result> submit(link_command command);
-  sync_status status() const;
+  link_sync_status status() const;
   // Since the last round without an error, or since the start.
   duration time_without_sync() const { return shard_.now.steady - synced_at_.value_or(started_at_); }
 

@@ -216,6 +216,8 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
 
 void cluster_member::on_installed(loaded_snapshot snapshot) {
   JD_ASSERT(!roles_);
+  if (state_.groups().is_partial() && !raft()->is_partial())
+    shard_.log(log_level::info, "Keeping a full copy of the metadata log");
   sessions_.forget();
   snapshots_.found(snapshot.size_bytes);
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
@@ -226,6 +228,7 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
 // Offsets and transactions are no longer updated in a partial copy, and must not be mistaken for current ones.
 void cluster_member::drop_omitted_state() {
   if (!raft()->is_partial() || state_.groups().is_partial()) return;
+  shard_.log(log_level::info, "Keeping a partial copy of the metadata log, without offsets and transactions");
   auto rest = state_.groups().partial_copy();
   shard_.env.run_on_worker(
       work_class::removal, [full = std::exchange(state_.groups(), std::move(rest))]() mutable { full = {}; }, [] {});
