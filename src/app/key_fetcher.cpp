@@ -34,6 +34,14 @@ result<std::string> get_keys(const security::token_rules& rules) {
   return net::http_get(rules.keys_url, o);
 }
 
+// If a password has a raw '/' or '?', a part of it is parsed as the host or the port, which errors repeat.
+std::string detail_without_password(const std::string& url, const error& why) {
+  const auto authority_end = url.find_first_of("/?", url.find("://") + 3);
+  if (!url.starts_with("http") || url.find('@', authority_end) == std::string::npos) return why.detail;
+  return "details are omitted because the URL has an @ after its host; a / or ? in a password must be encoded as %2F "
+         "or %3F";
+}
+
 }  // namespace
 
 key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
@@ -92,7 +100,7 @@ void key_fetcher::fetch(issuer& of, clock::time_point now) {
   } else if (!std::exchange(of.is_known_bad, true)) {
     net::log_of(net::log_component::security)
         .warn("Failed to fetch OAuth signing keys (url={}): {}; {}", net::redact_user_info(of.rules.keys_url),
-              keys.error().detail,
+              detail_without_password(of.rules.keys_url, keys.error()),
               source.keys() ? "the previous keys remain in use"
                             : "OAUTHBEARER token authentication fails until they are available");
   }

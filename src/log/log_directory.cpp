@@ -137,11 +137,13 @@ result<void> log_directory::check_new_log(const topic_partition& tp) const {
   if (auto there = check(); !there || !may_have_starts_without_id_) return there;
   const auto on_disk = offset_checkpoint::load(disk_, path_ + log_starts_name, true);
   if (!on_disk) return on_disk.error();
-  if (const auto start = on_disk->find(tp); !start || !start->topic.is_zero()) return {};
+  const auto could_hide_records = [](const checkpointed& e) { return e.topic.is_zero() && e.value > offset{0}; };
+  if (std::ranges::none_of(on_disk->written(), could_hide_records, &offset_checkpoint::table::value_type::second))
+    may_have_starts_without_id_ = false;
+  if (!could_hide_records(on_disk->find(tp).value_or(checkpointed{}))) return {};
   return fail(errc::no_space, path_ + log_starts_name +
                                   " could not be written, and still has the log start offset of an earlier log with "
-                                  "this name. Free disk space; the broker retries every "
-                                  "log.flush.start.offset.checkpoint.interval.ms");
+                                  "this name. Free disk space; the broker retries the write");
 }
 
 // Removes temporary files that a crash left while files were being replaced.
@@ -308,7 +310,7 @@ result<std::string> log_directory::mark_deleted(const topic_partition& tp, uuid 
 
 result<void> log_directory::close_clean(broker_epoch epoch) {
   JD_ASSERT(lock_ != nullptr, path_);
-  for (auto* checkpoint : {&recovery_points_, &log_starts_, &high_watermarks_, &cleaned_}) {
+  for (auto* checkpoint : {&log_starts_, &recovery_points_, &high_watermarks_, &cleaned_}) {
     if (auto written = checkpoint->write_now(disk_); !written) return written;
   }
   const std::string marker = encode_marker(epoch);

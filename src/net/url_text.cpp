@@ -46,8 +46,7 @@ std::optional<std::string> resolve_relative(std::string_view path_and_query, std
 
 std::string redact_user_info(std::string url) {
   const auto scheme_end = url.find("://");
-  if (scheme_end == std::string::npos) return url;
-  const auto authority = scheme_end + 3;
+  const auto authority = scheme_end == std::string::npos ? 0 : scheme_end + 3;
   const auto at = url.rfind('@');  // a mistyped password can contain '/' or '?'
   if (at != std::string::npos && at >= authority) url.replace(authority, at - authority, "***");
   return url;

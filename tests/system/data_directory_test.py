@@ -67,7 +67,7 @@ class DataDirectory(unittest.TestCase):
         self.import_log_start_offset()
         obstacle = self.data / 'log-start-offset-checkpoint.tmp'
         obstacle.mkdir()
-        broker = self.broker('log.flush.start.offset.checkpoint.interval.ms=50', 'log.initial.task.delay.ms=0').start()
+        broker = self.broker().start()
         self.recreate_topic(broker)
         with broker.client() as client:
             client.send_produce('kept', 0, kafka.record_batch([b'early'], timestamp_ms=int(time.time() * 1000)))

@@ -207,6 +207,9 @@ class KeyFetch(unittest.TestCase):
         self.assertNotIn('pa55', log)
         self.assertIn('must be encoded as %2F', log)
 
+    def test_log_omits_a_password_in_a_url_without_a_scheme(self):
+        self.assertNotIn('pa55', self.log_of_failed_fetch('user:pa55@127.0.0.1/keys'))
+
 
 if __name__ == '__main__':
     unittest.main()

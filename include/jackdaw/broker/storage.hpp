@@ -175,6 +175,8 @@ class storage {
 
   // ---- shard 0's thread only
   log::log_directory& directory(std::size_t i) noexcept { return *directories_[i]; }
+  // At any graceful shutdown, once the workers have stopped. Otherwise, deleted records could reappear.
+  void write_log_starts();
   // After every log was closed: checkpoints and the clean-shutdown marker, which says the epoch that this broker had
   // (-1: this process wasn't registered, and the marker says what the last one did).
   result<void> close_clean(broker_epoch epoch);

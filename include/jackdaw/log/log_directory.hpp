@@ -2,6 +2,7 @@
 // cleanly, and the partitions in it.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -127,7 +128,7 @@ class log_directory {
   file_identity lock_identity_;  // while the lock is held no other file can have it
   meta_properties meta_;
   bool was_clean_ = false;
-  bool may_have_starts_without_id_ = false;
+  mutable std::atomic<bool> may_have_starts_without_id_ = false;
   broker_epoch previous_epoch_;
   offset_checkpoint recovery_points_;
   offset_checkpoint log_starts_;

@@ -74,6 +74,7 @@ class offset_checkpoint {
   // While a write is under way, only offsets that were set since it began are found.
   std::optional<checkpointed> find(const topic_partition& tp) const;
   bool is_dirty() const noexcept { return !changes_.empty(); }
+  bool is_being_written() const noexcept { return job_ != nullptr; }
   // The rows of the file, without later changes. Not to be called while a write is under way.
   const table& written() const;
   // Null if there is nothing to write, or a write is in flight. The job is valid until write_done().

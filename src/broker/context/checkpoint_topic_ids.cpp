@@ -18,11 +18,16 @@ bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
 
 // The topic ID of each partition's entries. A checkpoint has one ID per topic name, so the first readable log decides,
 // and the logs of other topics with that name are left out.
-std::map<log::topic_partition, uuid> topic_ids_of(log::disk& disk, log::log_directory& directory,
-                                                  std::vector<log::found_partition> logs) {
+result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::log_directory& directory,
+                                                          std::vector<log::found_partition> logs) {
   std::map<std::string, uuid> by_name;
   for (auto& one : logs) {
     one.topic_id = log::topic_id_of(disk, one.path);
+    const bool has_start = directory.log_starts().find(one.tp).value_or(log::checkpointed{}).value > offset{0};
+    if (!one.topic_id && has_start) {
+      const auto text = log::read_whole(disk, one.path + "/partition.metadata");
+      if (!text && text.error().code == errc::io) return text.error();
+    }
     if (one.topic_id) by_name.try_emplace(one.tp.topic, *one.topic_id);
   }
   std::map<log::topic_partition, uuid> ids;
@@ -39,18 +44,19 @@ std::map<log::topic_partition, uuid> topic_ids_of(log::disk& disk, log::log_dire
 
 }  // namespace
 
-void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory,
-                                  const std::function<std::vector<log::found_partition>()>& list_logs) {
+result<void> add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory,
+                                          const std::function<std::vector<log::found_partition>()>& list_logs) {
   const auto all = {&directory.log_starts(), &directory.recovery_points(), &directory.high_watermarks(),
                     &directory.cleaned()};
-  if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); })) return;
+  if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); })) return {};
   const auto ids = topic_ids_of(disk, directory, list_logs());
+  if (!ids) return ids.error();
   for (auto* checkpoint : all) {
     // A recovery point or high watermark without a log is the evidence that records were lost.
     const bool is_evidence = checkpoint == &directory.recovery_points() || checkpoint == &directory.high_watermarks();
     for (const auto& [tp, row] : checkpoint->written()) {
       if (!row.topic.is_zero() || tp.topic == metadata_topic) continue;
-      if (const auto id = ids.find(tp); id != ids.end()) {
+      if (const auto id = ids->find(tp); id != ids->end()) {
         checkpoint->set(tp, id->second, row.value);
       } else if (!is_evidence) {
         checkpoint->remove(tp);
@@ -59,6 +65,7 @@ void add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory
     // A broker must start with a full disk. The changes remain for the next write.
     if (!checkpoint->write_now(disk) && checkpoint == &directory.log_starts()) directory.note_starts_without_id();
   }
+  return {};
 }
 
 }  // namespace jackdaw::broker

@@ -196,14 +196,13 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     const auto known = checkpoints_of({o.name.topic, o.name.partition});
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
-  add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
+  return add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
     auto logs = *partitions;
     for (const auto& o : orphans_) {
       if (o.log.directory + 1 == directories_.size()) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
     }
     return logs;
   });
-  return {};
 }
 
 storage::found_log storage::checkpoints_of(const log::topic_partition& tp) {

@@ -1,4 +1,4 @@
-// Rows of the checkpoint files whose partitions are gone: see storage::forget_checkpoints().
+// The checkpoint files of all data directories: the last write, and entries whose partitions are gone.
 #include <algorithm>
 #include <set>
 #include <string>
@@ -18,6 +18,12 @@ bool is_here(const metadata::image& image, const log::topic_partition& tp, const
 
 }  // namespace
 
+void storage::write_log_starts() {
+  for (std::size_t i = 0; i < directories_.size(); ++i) {
+    if (!is_failed(i)) static_cast<void>(directories_[i]->log_starts().write_now(disk_));
+  }
+}
+
 // Rows of orphans stay: without its log start, one that comes back would bring back deleted records.
 void storage::forget_checkpoints(const metadata::image& image, broker_id self, const reconciliation& outcome) {
   std::set<std::string> set_aside;
@@ -33,6 +39,7 @@ void storage::forget_checkpoints(const metadata::image& image, broker_id self, c
     };
     for (auto* rows :
          {&directory.recovery_points(), &directory.log_starts(), &directory.high_watermarks(), &directory.cleaned()}) {
+      if (rows->is_being_written()) continue;  // a write that failed at startup is being retried
       for (const auto& [tp, row] : rows->written()) {
         if (tp.topic == metadata_topic || is_here(image, tp, row, self) || is_orphan(tp)) continue;
         rows->remove(tp, row.topic);

@@ -27,22 +27,35 @@ namespace {
 
 using checkpoint_of = log::offset_checkpoint& (log::log_directory::*)();
 
-// `then` follows a write that succeeded.
-task<> write_checkpoint(shard_state& control_shard, std::size_t directory, checkpoint_of which,
-                        void (*then)(shard_state&)) {
+// Gives nothing if no write was started.
+task<std::optional<result<void>>> write_checkpoint(shard_state& control_shard, std::size_t directory,
+                                                   checkpoint_of which) {
+  if (control_shard.storage().is_failed(directory)) co_return std::nullopt;
   auto& checkpoint = (control_shard.storage().directory(directory).*which)();
   auto* job = checkpoint.prepare_write();
-  if (job == nullptr) co_return;
-  const bool is_written = co_await on_worker(
-      control_shard, work_class::bulk, [&job, &disk = control_shard.disk()] { return job->run(disk).has_value(); });
+  if (job == nullptr) co_return std::nullopt;
+  auto written = co_await on_worker(control_shard, work_class::bulk,
+                                    [&job, &disk = control_shard.disk()] { return job->run(disk); });
   checkpoint.write_done();
-  if (is_written && then != nullptr) then(control_shard);
+  co_return written;
 }
 
-void write_checkpoints(shard_state& control_shard, checkpoint_of which, void (*then)(shard_state&) = nullptr) {
-  for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i) {
-    if (!control_shard.storage().is_failed(i))
-      control_shard.tasks.spawn(write_checkpoint(control_shard, i, which, then));
+void write_checkpoints(shard_state& control_shard, checkpoint_of which) {
+  for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i)
+    control_shard.tasks.spawn(then_call(write_checkpoint(control_shard, i, which), [](const auto&) {}));
+}
+
+// Until the write succeeds, a crash would bring deleted records back.
+task<> write_log_starts_of(shard_state& control_shard, std::size_t directory) {
+  constexpr int attempts_max = 60;  // then the periodic write takes over
+  for (int failures = 0; failures < attempts_max;) {
+    const auto written = co_await write_checkpoint(control_shard, directory, &log::log_directory::log_starts);
+    if (!written) co_return;
+    if (*written) continue;
+    if (++failures == 1)
+      control_shard.log(log_level::warning,
+                        "Failed to write log start offsets; retrying: " + to_string(written->error()));
+    co_await pause(control_shard, std::chrono::seconds(1));
   }
 }
 
@@ -157,7 +170,8 @@ void start_tiered_log_chores(shard_state& s) {
 }  // namespace
 
 void write_log_starts(shard_state& control_shard) {
-  write_checkpoints(control_shard, &log::log_directory::log_starts, write_log_starts);
+  for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i)
+    control_shard.tasks.spawn(write_log_starts_of(control_shard, i));
 }
 
 periodic_needs periodic_needs_of(const shard_state& s) {
@@ -168,6 +182,7 @@ periodic_needs periodic_needs_of(const shard_state& s) {
 
 void start_housekeeping(shard_state& s) {
   start_shard_chores(s);
+  write_log_starts(s);  // if that failed at startup
   const auto& c = s.config();
   // A data directory that was removed or replaced under the broker is a failed disk: records that are acknowledged from
   // then on would be gone after a restart. This look notices it even if no file is opened there.

@@ -112,6 +112,7 @@ void node::stop_others(std::shared_ptr<unique_function<void()>> done) {
 }
 
 result<bool> node::close() {
+  info_->storage->write_log_starts();
   const bool is_clean = std::all_of(shards_.begin(), shards_.end(), [](const auto& s) { return s->closed_cleanly(); });
   if (!is_clean) return false;
   if (auto closed = info_->storage->close_clean(shards_.front()->epoch()); !closed) return closed.error();

@@ -39,6 +39,13 @@ void log_opening::open(storage& s) {
   // are left stay.
   if (log && uncertain_log_start > (*log)->log_start_offset() && uncertain_log_start <= (*log)->log_end_offset())
     static_cast<void>((*log)->move_log_start(uncertain_log_start));
+  // The log must not grow past the rejected start while that is still on the disk.
+  if (log && uncertain_log_start > (*log)->log_end_offset()) {
+    if (auto allowed = s.check_new_log(directory, name); !allowed) {
+      log = allowed.error();
+      return;
+    }
+  }
   if (log || log.error().code != errc::invalid_argument) return;
   // The directory belongs to another topic of the same name, whose deletion this broker hasn't seen: it is put aside.
   if (auto allowed = s.check_new_log(directory, name); !allowed) {
