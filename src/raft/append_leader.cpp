@@ -130,7 +130,8 @@ void raft_node::heartbeat() {
   std::erase_if(lead_.followers, [this](const auto& f) {
     return !f.second.voter && !voters().contains(f.first) && f.second.is_gone(now_, config_.election_timeout);
   });
-  const copy_planner::leader_state own{voters(), membership_.since() <= commit_, commit_, times_.leader_heard, now_};
+  const copy_planner::leader_state own{
+      voters(), membership_.since() <= commit_, log_.first_index(), commit_, times_.leader_heard, now_};
   // A node installs only a snapshot that is ahead of its log. The new entry makes sure that there can be one.
   if (auto* p = lead_.copies.plan(lead_.followers, own, config_); p != nullptr && !lead_.transfer)
     begin_upgrade(*p, append_own(entry_kind::data, make_payload(bytes_view{})).index, config_, now_);

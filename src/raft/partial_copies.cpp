@@ -5,8 +5,9 @@
 namespace jackdaw::raft {
 namespace {
 
-// An observer's metadata does not advance while it waits for its snapshot.
+// An observer's metadata does not advance while it waits for its snapshot. Each retry waits longer, for a slow disk.
 constexpr int upgrade_timeouts = 5;
+constexpr int upgrade_attempts_counted = 4;
 
 bool is_keeping_up(const progress& p, const copy_planner::leader_state& leader, const raft_config& config) {
   return p.state == progress::mode::replicate && leader.now < p.heard + config.election_timeout &&
@@ -16,6 +17,16 @@ bool is_keeping_up(const progress& p, const copy_planner::leader_state& leader, 
 bool is_upgrading(const progress& p) {
   const bool is_receiving = p.state == progress::mode::snapshot && p.snapshot_failures == 0;
   return p.copy == copy_state::partial && (p.awaits_upgrade() || is_receiving);
+}
+
+// A node that cannot store or load the snapshot can still follow the log.
+void end_failed_upgrade(progress& p, const copy_planner::leader_state& leader) {
+  if (leader.now >= p.upgrade_until) p.upgrade_from = {};
+  const bool has_failed = p.snapshot_failures > 0 || p.snapshot_backoff == progress::snapshot_backoff_max;
+  const bool is_upgrade = p.state == progress::mode::snapshot && is_partial(p.copy) && p.upgrade_attempts > 0;
+  if (!is_upgrade || !has_failed || p.received < leader.first) return;
+  p.become_probe(p.received + 1);
+  p.upgrade_until = leader.now;
 }
 
 bool may_retry_upgrade(const progress& p, time_point now, const raft_config& config) {
@@ -37,7 +48,7 @@ progress* copy_planner::plan(std::map<broker_id, progress>& followers, const lea
   progress* required = nullptr;
   progress* candidate = nullptr;
   for (auto& [id, p] : followers) {
-    if (leader.now >= p.upgrade_until) p.upgrade_from = {};
+    end_failed_upgrade(p, leader);
     // An uncommitted removal of a voter can still be undone.
     const bool is_observer = !leader.voters.contains(id) && leader.are_voters_committed;
     p.is_surplus = config.allows_partial_copies && is_observer && p.copy == copy_state::optional_full &&
@@ -48,7 +59,7 @@ progress* copy_planner::plan(std::map<broker_id, progress>& followers, const lea
     full += is_observer && p.copy == copy_state::optional_full ? 1 : 0;
     if (!is_partial(p.copy) || !may_retry_upgrade(p, leader.now, config)) continue;
     if (p.voter || p.copy == copy_state::partial_needs_full || !config.allows_partial_copies) required = &p;
-    if (candidate == nullptr) candidate = &p;
+    if (candidate == nullptr || p.upgrade_attempts < candidate->upgrade_attempts) candidate = &p;
   }
   if (required != nullptr) return required;
   // After an election, the observers need some time to find this leader.
@@ -73,7 +84,8 @@ bool copy_planner::has_news_for(const progress& p) const noexcept {
 
 void begin_upgrade(progress& p, raft_index entry, const raft_config& config, time_point now) noexcept {
   p.upgrade_from = entry;
-  p.upgrade_until = now + upgrade_timeouts * config.election_timeout;
+  p.upgrade_until =
+      now + std::min(++p.upgrade_attempts, upgrade_attempts_counted) * upgrade_timeouts * config.election_timeout;
 }
 
 raft_index snapshot_wanted(const std::map<broker_id, progress>& followers) noexcept {

@@ -21,6 +21,7 @@ class copy_planner {
   struct leader_state {
     const voter_set& voters;
     bool are_voters_committed = false;
+    raft_index first;  // of the log
     raft_index commit;
     time_point elected;
     time_point now;

@@ -42,6 +42,7 @@ struct progress {
   // Until `upgrade_until`, the node gets no entries, because it waits for a snapshot that includes this entry.
   raft_index upgrade_from{};
   time_point upgrade_until{};
+  int upgrade_attempts = 0;
 
   // In mode snapshot: the one that is sent. The shell keeps it until the transfer completes or is restarted, because
   // sending a large snapshot can take longer than the interval between snapshots.

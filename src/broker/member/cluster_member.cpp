@@ -51,6 +51,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   state_.restore(std::move(restored->image), std::move(restored->parts));
   report_broken_records();
   drop_omitted_state();
+  enable_compact_offsets();
   recorder_.start({quorum_.raft()->last_index(), quorum_.raft()->term()});
   // Without a quorum no entry may follow the snapshot, but its users and ACLs are needed to recover one.
   if (const auto index = committed()->position().index; index > raft_index{0} && index == raft()->commit_index())
@@ -201,10 +202,10 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     roles_->watch.applied();
     roles_->balancer.applied();
     roles_->appends.committed(last.index);
-    enable_compact_offsets();
     if (coordinator() != nullptr && coordinator()->sessions().committed(last.index))
       sessions_.leader_seen(last.term, shard_.now.steady);
   }
+  enable_compact_offsets();
   snapshots_.applied(entries);
   // An entry of the leader's own term comes after all entries that were committed before.
   const auto& raft = *quorum_.raft();
@@ -223,6 +224,7 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
   report_broken_records();
   drop_omitted_state();
+  enable_compact_offsets();
 }
 
 // Offsets and transactions are no longer updated in a partial copy, and must not be mistaken for current ones.
@@ -236,8 +238,8 @@ void cluster_member::drop_omitted_state() {
 
 // A new cluster raises the level with its first group or transaction, so that older nodes can join until then.
 void cluster_member::enable_compact_offsets() {
-  if (!roles_) return;
-  if (metadata::has_compact_offsets(*committed())) return quorum_.allow_partial_copies();
+  if (metadata::has_compact_offsets(*committed())) quorum_.allow_partial_copies();
+  if (!roles_ || metadata::has_compact_offsets(*committed())) return;
   const auto& table = state_.groups();
   if ((table.groups().empty() && table.transactions().all().empty()) || shard_.now.steady < roles_->next_format_check)
     return;

@@ -7,6 +7,9 @@
 namespace jackdaw::broker {
 namespace {
 
+// Before the term of a partial copy. Release 0.2.0 then rejects the file, instead of rewriting it without the flag.
+constexpr std::string_view partial_prefix = "partial:";
+
 // The text behind the last `key` up to the end of its line: an operator may have added it.
 std::optional<std::string_view> value_of(std::string_view text, std::string_view key) {
   const auto at = text.rfind(key);
@@ -16,8 +19,9 @@ std::optional<std::string_view> value_of(std::string_view text, std::string_view
 }
 
 std::optional<std::int64_t> number_of(std::string_view text, std::string_view key) {
-  const auto word = value_of(text, key);
+  auto word = value_of(text, key);
   if (!word) return std::nullopt;
+  if (word->starts_with(partial_prefix)) word->remove_prefix(partial_prefix.size());
   std::int64_t value = 0;
   const auto [end, problem] = std::from_chars(word->data(), word->data() + word->size(), value);
   return problem == std::errc{} ? std::optional(value) : std::nullopt;
@@ -26,7 +30,8 @@ std::optional<std::int64_t> number_of(std::string_view text, std::string_view ke
 }  // namespace
 
 std::string encode_vote(const stored_vote& v) {
-  auto text = fmt::format("version=0\nterm={}\nvoted.for={}\n", v.state.term.value(), v.state.voted_for.value());
+  auto text = fmt::format("version=0\nterm={}{}\nvoted.for={}\n", v.state.is_partial ? partial_prefix : "",
+                          v.state.term.value(), v.state.voted_for.value());
   if (!v.own_directory.is_zero()) text += fmt::format("directory.id={}\n", to_string(v.own_directory));
   if (!v.state.log.is_zero()) text += fmt::format("log.id={}\n", to_string(v.state.log));
   if (v.state.is_partial) text += "partial=1\n";

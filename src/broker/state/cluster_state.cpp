@@ -92,6 +92,7 @@ void cluster_state::note_deletion(const metadata::record& r) {
 result<void> cluster_state::apply_records(const std::vector<metadata::record>& records, effect_of_entry& effect) {
   for (const auto& r : records) {
     if (parts_.replay_committed(r)) {
+      if (const auto* commit = std::get_if<metadata::offsets_committed>(&r)) offsets_applied_ += commit->offsets.size();
       for (auto& [subscriber, names] : changed_) names.add(r);
       // A node that passed a call of the schema registry on to this one waits for the position.
       effect.touches_image = effect.touches_image || std::holds_alternative<metadata::registry_changed>(r);

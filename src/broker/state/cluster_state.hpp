@@ -66,6 +66,9 @@ class cluster_state {
   // The last entry that changed what decides on the leaders of partitions: brokers, feature levels, some settings.
   raft_index last_change_for_leaders() const noexcept { return last_change_for_leaders_; }
 
+  // How many committed offsets this process has applied.
+  std::uint64_t offsets_applied() const noexcept { return offsets_applied_; }
+
   // An error: an entry doesn't fit the state, or can't be read.
   result<topics_effect> apply(const std::vector<committed_entry>& entries);
   // Replaces the state by that of a snapshot.
@@ -94,6 +97,7 @@ class cluster_state {
   std::size_t on_their_way_ = 0;  // changes that not every shard has taken over yet
   std::set<metadata::topic_name_and_id> deleted_topics_;
   bool notes_deletions_ = true;
+  std::uint64_t offsets_applied_ = 0;
 };
 
 }  // namespace jackdaw::broker

@@ -31,7 +31,11 @@ void state_snapshots::applied(const std::vector<raft::entry>& entries) {
 void state_snapshots::schedule() {
   const auto wanted = quorum_.is_open() ? raft::snapshot_wanted(quorum_.raft()->followers()) : raft_index{};
   const bool is_wanted = attempted_ < wanted && wanted <= state_.committed()->position().index;
-  if (is_wanted || quorum_.bytes_since_snapshot() >= interval_bytes_) return tasks_.spawn(take_snapshot());
+  // Unchanged offsets take no space in the log, but a restart must still replay them.
+  constexpr std::uint64_t bytes_per_offset = 8;
+  const auto offset_bytes = bytes_per_offset * (state_.offsets_applied() - offsets_at_snapshot_);
+  if (is_wanted || std::max(quorum_.bytes_since_snapshot(), offset_bytes) >= interval_bytes_)
+    return tasks_.spawn(take_snapshot());
   const auto interval_ms = shard_.config().metadata_log_max_snapshot_interval_ms;
   if (interval_ms == 0 || is_due_) return;
   is_due_ = true;
@@ -47,6 +51,7 @@ task<> state_snapshots::take_snapshot() {
   // A quorum recovery has replaced the log since the timer was set.
   if (state_.committed()->position().index == raft_index{0}) co_return;
   is_running_ = true;
+  offsets_at_snapshot_ = state_.offsets_applied();
   quorum_.snapshot_begins();
   if (std::exchange(is_due_, false)) shard_.timers.cancel(timer_);
   const auto image = state_.committed();

@@ -38,6 +38,7 @@ class state_snapshots {
   std::uint64_t interval_bytes_ = 0;
   raft::log_retention retention_;
   raft_index attempted_;  // the last entry of the latest snapshot that was started
+  std::uint64_t offsets_at_snapshot_ = 0;
   bool is_running_ = false;
   bool is_due_ = false;  // when timer_ says
   timer_queue::handle timer_{};
