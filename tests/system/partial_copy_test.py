@@ -193,6 +193,8 @@ class PartialCopy(unittest.TestCase):
     def test_7_outage_keeps_the_last_offsets(self):
         partition, names = self.led_partition(OFFSETS)
         group = next(names)
+        rows = self.send('metadata', 12, topics=[{'name': OFFSETS}])['topics'][0]['partitions']
+        unread = [row['partition_index'] for row in rows if row['leader_id'] == self.node and row['partition_index'] != partition]
         self.create_topic('outage', self.node)
         self.commit(group, 'outage', 6)
         self.assertEqual(self.committed(partition, group), [6])
@@ -204,6 +206,11 @@ class PartialCopy(unittest.TestCase):
             self.cluster.kill(CONTROLLER)
             wait_until(lambda: self.console_lags('outage') == {group: 4}, "the console's lag")
             self.assertEqual(self.committed(partition, group), [6])
+            for other in unread[:1]:
+                rows = [{'name': OFFSETS, 'partitions': [{'partition_index': other, 'timestamp': -1}]}]
+                with api.Connection(self.cluster.ports[self.node]) as client, self.assertRaises(api.Refused) as raised:
+                    client.ask('list_offsets', 5, replica_id=-1, topics=rows)
+                self.assertEqual(raised.exception.errors, {'OFFSET_NOT_AVAILABLE'})
         finally:
             self.cluster.kill(CONTROLLER)
             self.cluster.start(CONTROLLER)

@@ -47,13 +47,20 @@ cluster_history merge_history(const std::vector<history_samples>& brokers, std::
   out.interval_ms = history_round_up((newest - oldest) / (points_max - 1) + 1, protocol::history_interval_ms);
   // Intervals are aligned, so that a refresh does not change the earlier points.
   std::map<std::int64_t, history_point> points;
+  // A broker that is starting has no lag yet either, but it must not hide the lag of the others.
+  std::set<std::int64_t> without_offsets;
   for (const auto& samples : brokers) {
     for (auto first = samples.begin(); first != samples.end() && first->time_ms <= newest;) {
       const auto end_ms = std::min(history_round_up(first->time_ms, out.interval_ms), newest);
       const auto last = std::find_if(first + 1, samples.end(), [end_ms](const auto& s) { return s.time_ms > end_ms; });
       add_to_history_point(points[end_ms], {first, last});
+      if ((last - 1)->lacks_offsets) without_offsets.insert(end_ms);
       first = last;
     }
+  }
+  for (const auto end_ms : without_offsets) {
+    points[end_ms].lag.reset();
+    points[end_ms].lag_seconds.reset();
   }
   for (const auto& [time_ms, point] : points) out.points.emplace_back(point).time_ms = time_ms;
   return out;

@@ -44,7 +44,7 @@ void add_topic_usage(topic_usage& sum, const statistics_message::topic_usage& ro
 // Adds the responses of the brokers and the coordinator to the catalog.
 class statistics_merger {
  public:
-  explicit statistics_merger(const statistics_message& catalog) {
+  explicit statistics_merger(const statistics_message& catalog) : lacks_offsets_(catalog.lacks_offsets) {
     out_.cluster = {std::string(catalog.cluster_id),
                     catalog.controller_id,
                     {catalog.live_brokers.begin(), catalog.live_brokers.end()},
@@ -71,6 +71,7 @@ class statistics_merger {
   }
 
   cluster_summary& cluster() noexcept { return out_.cluster; }
+  bool catalog_lacks_offsets() const noexcept { return lacks_offsets_; }
 
   void add_usage(const statistics_message& broker) {
     for (const auto& row : broker.topic_usages) {
@@ -154,6 +155,7 @@ class statistics_merger {
   }
 
   statistics out_;
+  bool lacks_offsets_;
   std::vector<std::int64_t> unmeasured_logs_;     // by topic
   std::vector<std::int64_t> unmeasured_offsets_;  // by group
   std::vector<group_statistics> new_groups_;
@@ -169,7 +171,7 @@ statistics_merger read_catalog(net::client& client, const statistics_query& quer
 // This node forwards the request for the group states to the active controller.
 constexpr broker_id statistics_coordinator = net::client::any_broker;
 
-// Returns the reason if the response is unusable.
+// Returns the reason if the response is unusable or incomplete.
 std::optional<std::string> merge_statistics(statistics_merger& merged, const statistics_query& query, broker_id from,
                                             result<net::raw_reply> frame) {
   if (!frame && from == statistics_coordinator) return "the active controller did not respond";
@@ -185,6 +187,8 @@ std::optional<std::string> merge_statistics(statistics_merger& merged, const sta
     merged.add_usage(body);
     merged.cluster().unresponsive.erase(from);
     merged.cluster().versions[from] = body.release;
+    if (body.lacks_offsets)
+      return "broker " + std::to_string(from.value()) + " could not get the committed offsets, so lag is incomplete";
   }
   return std::nullopt;
 }
@@ -224,9 +228,12 @@ statistics read_statistics(net::client& client, const statistics_query& query, o
   auto targets = cluster.up;
   if (cluster.controller == broker_id{}) {
     omitted.push_back({broker_id{}, "there is no active controller, so the metadata may be stale"});
-  } else if (query.groups) {
+  } else if (query.groups && !merged.catalog_lacks_offsets()) {
+    // A group with a state and no offsets would be reported as one that has never committed.
     targets.insert(statistics_coordinator);
   }
+  if (merged.catalog_lacks_offsets())
+    omitted.push_back({broker_id{}, "the committed offsets are unavailable, so groups and lag are incomplete"});
   cluster.unresponsive = cluster.up;
   collect_statistics(client, query, targets, merged, omitted);
   return merged.take(omitted);

@@ -1,6 +1,7 @@
 #include "remote_groups.hpp"
 
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "broker_calls.hpp"
@@ -9,12 +10,27 @@
 
 namespace jackdaw::broker {
 
-// On shard 0. The offsets stay encoded, which takes a fraction of a table's memory.
-struct remote_group_cache {
+// The latest response for one filter. It stays encoded, which takes a fraction of a table's memory.
+struct cached_offsets {
   using state_ptr = std::shared_ptr<const fetched_group_state>;
-  // The latest responses without a group or topic filter.
-  state_ptr led_offsets;
-  state_ptr all_offsets;
+  state_ptr latest;
+  time_point received_at{};
+  std::uint64_t version = 0;  // of `latest`
+  bool is_fetching = false;
+  wait_list fetch_ended;
+
+  std::weak_ptr<const coordinator::group_table> decoded;
+  std::uint64_t decoded_version = 0;
+  bool is_decoding = false;
+  wait_list decoding_ended;
+};
+
+// On shard 0.
+struct remote_group_cache {
+  // Without a group or topic filter.
+  cached_offsets led_offsets;
+  cached_offsets all_offsets;
+  time_point controller_lost_at{};
   bool has_groups = false;
   bool has_transactions = false;
   time_point next_probe{};
@@ -23,7 +39,7 @@ struct remote_group_cache {
     if (!control_shard.group_cache) control_shard.group_cache = std::make_shared<remote_group_cache>();
     return *control_shard.group_cache;
   }
-  state_ptr& offsets_for(const coordinator::state_filter& filter) {
+  cached_offsets& offsets_for(const coordinator::state_filter& filter) {
     return filter.leader == broker_id{} ? all_offsets : led_offsets;
   }
 };
@@ -32,6 +48,8 @@ namespace {
 
 // Below the console's timeout for a broker.
 constexpr duration recent_offsets_timeout = std::chrono::seconds(2);
+// Above the interval at which an idle broker measures lag for the console's history.
+constexpr duration cached_offsets_age_max = std::chrono::minutes(5);
 // Every Metadata request for all topics asks about the internal topics that do not exist.
 constexpr duration state_probe_interval = std::chrono::seconds(2);
 constexpr duration state_probe_timeout = std::chrono::milliseconds(500);
@@ -45,6 +63,7 @@ protocol::fetch_group_state_request group_state_request_for(const group_state_qu
   r.include_groups = filter.include_groups;
   r.include_offsets = filter.include_offsets;
   r.include_transactions = filter.include_transactions;
+  r.only_committable = filter.only_committable;
   if (filter.group) r.group = *filter.group;
   if (filter.topic) r.topic = *filter.topic;
   r.leader_id = filter.leader;
@@ -53,14 +72,68 @@ protocol::fetch_group_state_request group_state_request_for(const group_state_qu
   return r;
 }
 
-// Even a response that comes too late for its caller serves the next one.
-task<remote_group_cache::state_ptr> fetch_and_cache_offsets(shard_state& control_shard, group_state_query query) {
+task<cached_offsets::state_ptr> fetch_selected_offsets(shard_state& control_shard, group_state_query query) {
   auto fetched = co_await fetch_group_state(control_shard, query);
   if (!fetched) co_return nullptr;
-  remote_group_cache::state_ptr state = std::make_shared<const fetched_group_state>(std::move(*fetched));
-  auto& cached = remote_group_cache::on(control_shard).offsets_for(query.filter);
-  if (!query.filter.group && !query.filter.topic && (!cached || cached->position <= state->position)) cached = state;
-  co_return state;
+  co_return std::make_shared<const fetched_group_state>(std::move(*fetched));
+}
+
+// A controller from before a quorum recovery can have a higher index, but not a higher term.
+bool is_older_response(const fetched_group_state& a, const fetched_group_state& b) {
+  return std::tie(a.position.term, a.position.index) < std::tie(b.position.term, b.position.index);
+}
+
+// Even a response that comes too late for its callers serves the next ones.
+task<> refresh_cached_offsets(shard_state& control_shard, cached_offsets* cached, group_state_query query) {
+  cached->is_fetching = true;
+  const auto state = co_await fetch_selected_offsets(control_shard, query);
+  if (state && (!cached->latest || !is_older_response(*state, *cached->latest))) {
+    cached->latest = state;
+    cached->received_at = control_shard.now.steady;
+    ++cached->version;
+  }
+  cached->is_fetching = false;
+  cached->fetch_ended.wake_all();
+}
+
+bool has_recent_response(shard_state& control_shard, const cached_offsets& cached) {
+  const auto lost_at = remote_group_cache::on(control_shard).controller_lost_at;
+  const auto as_of = control_shard.controller.is_known() ? control_shard.now.steady : lost_at;
+  return cached.latest != nullptr && as_of <= cached.received_at + cached_offsets_age_max;
+}
+
+group_table_ptr share_local_groups(shard_state& control_shard) {
+  return std::make_shared<const coordinator::group_table>(control_shard.metadata->state().groups().share());
+}
+
+task<group_table_ptr> decode_fetched_offsets(shard_state& control_shard, cached_offsets::state_ptr state) {
+  auto own = control_shard.metadata->state().groups().share();
+  if (!own.is_partial()) co_return share_local_groups(control_shard);
+  auto table = own.share_for_offsets();
+  const bool is_valid = co_await on_worker(control_shard, group_state_workers,
+                                           [&] { return replay_state(state->pages, table).has_value(); });
+  if (!is_valid) co_return share_local_groups(control_shard);
+  co_return std::make_shared<const coordinator::group_table>(std::move(table));
+}
+
+// A table of all offsets can take hundreds of megabytes, so callers share it and decode one at a time.
+task<group_table_ptr> decode_cached_offsets(shard_state& control_shard, cached_offsets* cached) {
+  const auto wanted = cached->version;
+  for (;;) {
+    if (cached->decoded_version >= wanted) {
+      if (auto shared = cached->decoded.lock()) co_return shared;
+    }
+    if (!cached->is_decoding) break;
+    co_await cached->decoding_ended.wait();
+  }
+  cached->is_decoding = true;
+  const auto version = cached->version;
+  auto table = co_await decode_fetched_offsets(control_shard, cached->latest);
+  cached->decoded = table;
+  cached->decoded_version = version;
+  cached->is_decoding = false;
+  cached->decoding_ended.wake_all();
+  co_return table;
 }
 
 task<> probe_group_state(shard_state& control_shard) {
@@ -112,25 +185,32 @@ task<std::optional<coordinator::group_table>> read_current_groups(shard_state& c
   co_return table;
 }
 
-task<coordinator::group_table> read_recent_offsets(shard_state& control_shard, coordinator::state_filter filter) {
-  if (!control_shard.metadata) co_return coordinator::group_table();
+task<group_table_ptr> read_recent_offsets(shard_state& control_shard, coordinator::state_filter filter) {
+  if (!control_shard.metadata) co_return std::make_shared<const coordinator::group_table>();
   auto& local = control_shard.metadata->state();
-  if (!local.groups().is_partial()) co_return local.groups().share();
+  if (!local.groups().is_partial()) co_return share_local_groups(control_shard);
   filter.include_offsets = true;
   const group_state_query query{.filter = std::move(filter)};
-  using state_ptr = remote_group_cache::state_ptr;
+  auto* cached = &remote_group_cache::on(control_shard).offsets_for(query.filter);
   const auto deadline = control_shard.now.steady + recent_offsets_timeout;
-  auto state = co_await wait_at_most<state_ptr>(control_shard, deadline, [&](first_of<state_ptr> done) {
-    control_shard.tasks.spawn(then_call(fetch_and_cache_offsets(control_shard, query), std::move(done)));
-  });
-  if (!state) state = remote_group_cache::on(control_shard).offsets_for(query.filter);
-  auto own = local.groups().share();
-  if (!state || !own.is_partial()) co_return own;
-  auto table = own.share_for_offsets();
-  const bool is_valid = co_await on_worker(control_shard, group_state_workers,
-                                           [&] { return replay_state(state->pages, table).has_value(); });
-  if (!is_valid) co_return own;
-  co_return table;
+  if (query.filter.group || query.filter.topic) {
+    using state_ptr = cached_offsets::state_ptr;
+    const auto state = co_await wait_at_most<state_ptr>(control_shard, deadline, [&](first_of<state_ptr> done) {
+      control_shard.tasks.spawn(then_call(fetch_selected_offsets(control_shard, query), std::move(done)));
+    });
+    if (state) co_return co_await decode_fetched_offsets(control_shard, state);
+  } else {
+    if (!cached->is_fetching) control_shard.tasks.spawn(refresh_cached_offsets(control_shard, cached, query));
+    // Without an active controller, the fetch has already ended.
+    if (cached->is_fetching) co_await cached->fetch_ended.wait_until(control_shard, deadline);
+  }
+  if (!local.groups().is_partial() || !has_recent_response(control_shard, *cached))
+    co_return share_local_groups(control_shard);
+  co_return co_await decode_cached_offsets(control_shard, cached);
+}
+
+void note_controller_lost(shard_state& control_shard) {
+  remote_group_cache::on(control_shard).controller_lost_at = control_shard.now.steady;
 }
 
 task<bool> has_state_for(shard_state& control_shard, coordinator::state_topic topic) {

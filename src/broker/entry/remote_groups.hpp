@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <optional>
 
 #include "jackdaw/coordinator/views/state_transfer.hpp"
@@ -41,10 +42,15 @@ task<std::optional<fetched_group_state>> fetch_group_state(shard_state& shard, g
 task<std::optional<coordinator::group_table>> read_current_groups(shard_state& control_shard,
                                                                   coordinator::state_filter filter);
 
+using group_table_ptr = std::shared_ptr<const coordinator::group_table>;
+
 // This node's groups, with at least the offsets that match the filter's group, topic and leader, for monitoring. If the
-// controller does not respond within two seconds, they come from an earlier response. If there is none, the table
-// is_partial().
-task<coordinator::group_table> read_recent_offsets(shard_state& control_shard, coordinator::state_filter filter);
+// controller does not respond within two seconds, they come from a recent response. If there is none, the table
+// is_partial(). Concurrent callers share one table for as long as one of them holds the pointer.
+task<group_table_ptr> read_recent_offsets(shard_state& control_shard, coordinator::state_filter filter);
+
+// Cached offsets do not age while there is no active controller, because no commit can succeed then.
+void note_controller_lost(shard_state& control_shard);
 
 // coordinator::has_records() for the cluster's state. It can be a few seconds out of date, and is false if unknown.
 task<bool> has_state_for(shard_state& control_shard, coordinator::state_topic topic);

@@ -11,6 +11,7 @@
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "member/cluster_member.hpp"
+#include "statistics/statistics_view.hpp"
 
 namespace jackdaw::broker {
 
@@ -26,11 +27,23 @@ struct group_state_sessions {
   std::map<uuid, session> by_id;
   std::uint64_t last_id = 0;
   bool is_expiring = false;
+  // Selections in progress. Scans are counted separately, so that monitoring cannot lock out the internal topics.
+  std::size_t scans = 0;
+  std::size_t other_selections = 0;
 };
 
 namespace {
 
 using group_state_request = protocol::fetch_group_state_request;
+
+// A broker has one scan in flight for each of its two caches, and one selection for each partition that it follows.
+constexpr std::size_t group_state_scans_max = 128;
+constexpr std::size_t group_state_selections_max = 256;
+
+// Whether the selection visits the offsets of all groups.
+bool scans_all_offsets(const group_state_request& r) {
+  return (r.include_groups || r.include_offsets) && !r.group && r.partition_count <= 0;
+}
 
 struct group_state_page {
   protocol::fetch_group_state_response response;
@@ -53,6 +66,7 @@ coordinator::state_filter state_filter_of(const group_state_request& r) {
   filter.leader = r.leader_id;
   filter.partition = r.partition;
   filter.partition_count = r.partition_count;
+  filter.only_committable = r.only_committable;
   return filter;
 }
 
@@ -92,6 +106,11 @@ group_state_page take_group_state_page(shard_state& control_shard, const uuid& i
 
 task<group_state_page> open_group_state_session(shard_state& control_shard, const group_state_request* r) {
   auto& sessions = *control_shard.group_sessions;
+  const bool is_scan = scans_all_offsets(*r);
+  const bool selects_any = r->include_groups || r->include_offsets || r->include_transactions;
+  auto& in_progress = is_scan ? sessions.scans : sessions.other_selections;
+  if (selects_any && in_progress >= (is_scan ? group_state_scans_max : group_state_selections_max))
+    co_return group_state_page::failure(protocol::error_code::coordinator_load_in_progress);
   auto& state = control_shard.metadata->state();
   const auto image = state.committed();
   group_state_sessions::session next;
@@ -102,12 +121,19 @@ task<group_state_page> open_group_state_session(shard_state& control_shard, cons
   auto previous = sessions.by_id.extract(r->session_id);
   const bool is_incremental =
       previous && previous.mapped().table && previous.mapped().filter == next.filter && !r->include_offsets;
-  co_await on_worker(control_shard, group_state_workers, [&] {
-    const coordinator::state_source from{*next.table, *image};
-    next.pages = encode_state(from, next.filter, is_incremental ? &*previous.mapped().table : nullptr);
-    if (previous) previous.mapped().table.reset();
-    if (!r->keep_session) next.table.reset();
-  });
+  if (selects_any || previous) {
+    const auto workers = is_scan ? statistics_workers : group_state_workers;
+    ++in_progress;
+    co_await on_worker(control_shard, workers, [&] {
+      const coordinator::state_source from{*next.table, *image};
+      next.pages = encode_state(from, next.filter, is_incremental ? &*previous.mapped().table : nullptr);
+      if (previous) previous.mapped().table.reset();
+      if (!r->keep_session) next.table.reset();
+    });
+    --in_progress;
+  } else {
+    next.table.reset();
+  }
   // No other process may have a session with this ID.
   const auto& process = control_shard.server().incarnation;
   const uuid id{process.high, process.low + ++sessions.last_id};

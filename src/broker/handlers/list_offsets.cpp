@@ -107,6 +107,11 @@ task<> find_offset(shard_state& owner, offset_question* q) {
   if (p == nullptr) co_return;
   q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
   if (q->error != error_code::none) co_return;
+  const bool depends_on_end = q->requested_timestamp >= latest || q->requested_timestamp == max_timestamp;
+  if (depends_on_end && !q->to_log_end && writer.lacks_state(p->key())) {
+    q->error = error_code::offset_not_available;
+    co_return;
+  }
   switch (q->requested_timestamp) {
     case latest:
       if (is_end_unknown(*p, *q)) {

@@ -35,12 +35,6 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
     response.controller_id = there.controller.id;
     return statistics_view::create(there, query, may_describe);
   });
-  // In a quorum outage the other statistics are still needed, and the console warns that they may be stale.
-  if (view->lacks_offsets() && home.controller.is_known()) {
-    response.error_code = protocol::error_code::coordinator_not_available;
-    co_return r->respond(response);
-  }
-  if (view->lacks_offsets()) response.controller_id = broker_id{};
   const bool is_usage = statistics_part{query.part} == statistics_part::usage;
   node_measurement measured;
   if (is_usage) measured = co_await measure_logs(home, view.get(), closed_logs::open);
@@ -52,6 +46,7 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
       view->select();
       add_catalog(*view, response);
     }
+    response.lacks_offsets = view->lacks_offsets();
     response.release = view->server->version;
     const auto bytes =
         protocol::encode_response_frame(r->correlation(), std::exchange(response, {}), r->version()).bytes;

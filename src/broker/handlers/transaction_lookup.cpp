@@ -21,7 +21,7 @@ fenced_transactions::transaction_set committable_in(const coordinator::transacti
 
 task<std::optional<fenced_transactions::transaction_set>> find_committable_transactions(shard_state& shard,
                                                                                         producer_id below) {
-  const coordinator::state_filter filter{.include_transactions = true};
+  const coordinator::state_filter filter{.include_transactions = true, .only_committable = true};
   const auto groups = co_await on_shard(shard, control_shard_id,
                                         [&](shard_state& there) { return read_current_groups(there, filter); });
   if (!groups) co_return std::nullopt;

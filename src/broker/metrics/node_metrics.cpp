@@ -51,7 +51,10 @@ struct gathered_node {
 task<group_progress> progress_of_groups(shard_state& control_shard, chosen_metrics chosen) {
   group_progress p;
   const coordinator::state_filter led{.leader = control_shard.node_id()};
-  if (group_progress::is_wanted(chosen_samples(chosen))) p.groups = co_await read_recent_offsets(control_shard, led);
+  if (group_progress::is_wanted(chosen_samples(chosen))) {
+    const auto table = co_await read_recent_offsets(control_shard, led);
+    p.groups = *table;
+  }
   p.image = control_shard.image;
   p.self = control_shard.node_id();
   p.now = control_shard.now;

@@ -10,6 +10,7 @@
 #include "entry/forwarding.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/peer_messages.hpp"
+#include "entry/remote_groups.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
@@ -194,6 +195,7 @@ namespace {
 
 void controller_moved(shard_state& control_shard, const controller_location& at) {
   post_to_each_shard(control_shard, [at](shard_state& s) {
+    if (s.id() == control_shard_id && s.controller.is_known() && !at.is_known()) note_controller_lost(s);
     s.controller = at;
     s.forwarding->controller_moved();
   });

@@ -17,6 +17,8 @@ constexpr duration fenced_backoff_min = std::chrono::milliseconds(200);
 constexpr duration fenced_backoff_max = std::chrono::seconds(5);
 constexpr duration undecided_warning_after = std::chrono::seconds(5);
 constexpr duration undecided_warning_interval = std::chrono::minutes(5);
+// Short, because it also delays the warning about any later cause.
+constexpr duration unknown_state_warning_interval = std::chrono::minutes(1);
 constexpr int survey_rest_factor = 10;
 constexpr std::string_view outcome_is_unknown = "the remaining markers do not show its outcome";
 
@@ -65,6 +67,17 @@ timestamp_ms earliest_decision(const hosted_partition& p, const log::marker_hist
   const auto started = subtract_ms(earlier.started_at, timestamp_margin_ms(p));
   if (!earlier.last || !earlier.last->commits.has_value() || earlier.last->timestamp > now) return started;
   return std::max(started, subtract_ms(earlier.last->timestamp, node_clock_skew_max_ms));
+}
+
+// Unlike fenced_transactions::warn(), this suggests no command, because the coordinator may still commit.
+void warn_of_unknown_state(shard_context& shard, const hosted_partition& p, producer_id producer, time_point& warn_at) {
+  if (shard.now.steady < warn_at) return;
+  warn_at = shard.now.steady + unknown_state_warning_interval;
+  shard.log(log_level::warning,
+            fmt::format("Cannot complete a transaction from before a quorum recovery (partition={} producer_id={}): "
+                        "the active controller did not return its state. It blocks read_committed consumers until "
+                        "this broker reaches the controller",
+                        log::directory_name(p.name), producer.value()));
 }
 
 // A commit repeats the list of the marker that decided it. An aborted transaction may have been hanging, so its marker
@@ -152,12 +165,12 @@ task<> fenced_transactions::complete_open() {
   const auto first_unfenced = metadata::first_unfenced_producer_id(*shard_.image);
   const bool is_restored = is_after_restore(*shard_.image);
   const auto known = co_await lookup_.committable(first_unfenced);
-  if (!known) co_return;
   std::vector<std::pair<transaction_key, open_transaction*>> due;
   std::vector<marker_query> queries;
   for (auto& [key, t] : open_) {
     const auto* p = leader_of(key, t);
-    if (p == nullptr || known->contains({t.producer.id, p->key()})) continue;
+    if (p != nullptr && !known) warn_of_unknown_state(shard_, *p, t.producer.id, t.warn_at);
+    if (p == nullptr || !known || known->contains({t.producer.id, p->key()})) continue;
     if (is_restored && !p->is_held) complete(*p, t.producer, false, {});
     if (is_restored || !t.facts) continue;
     queries.push_back({t.producer.id, t.producer.epoch, earliest_decision(*p, t.facts->earlier, shard_.now.wall)});

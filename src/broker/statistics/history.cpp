@@ -74,6 +74,7 @@ struct sampled_lag {
   // Two follow each change, because high watermarks and end gaps settle later.
   int due_measurements = 0;
   bool is_measuring = false;
+  bool lacks_offsets = false;
 
   bool begin_measurement(bool has_changed) {
     ++age;
@@ -87,6 +88,7 @@ struct sampled_lag {
   }
   void copy_to(history_sample& sample, timestamp_ms now) const {
     sample.lag = records;
+    sample.lacks_offsets = lacks_offsets;
     // Without commits, the oldest record keeps waiting.
     const bool is_aging = oldest_ms > 0 && due_measurements == 0 && now > measured_at;
     sample.lag_ms = oldest_ms + (is_aging ? now.value - measured_at.value : 0);
@@ -116,6 +118,7 @@ task<> measure_lag(shard_state& shard, std::shared_ptr<sampled_lag> lag) {
   lag->records = is_known ? total.lag : -1;
   lag->oldest_ms = is_known ? total.lag_ms : -1;
   if (!is_known) lag->due_measurements = std::max(lag->due_measurements, 1);
+  lag->lacks_offsets = !is_known;
   lag->measured_at = now;
   lag->rows += static_cast<std::size_t>(total.measured);
   lag->is_measuring = false;

@@ -19,14 +19,14 @@ task<std::unique_ptr<statistics_view>> statistics_view::create(shard_state& cont
   if (request.topic) filter.topic.emplace(*request.topic);
   if (protocol::statistics_part{request.part} == protocol::statistics_part::usage)
     filter.leader = control_shard.node_id();
-  coordinator::group_table table;
+  auto table = std::make_shared<const coordinator::group_table>();
   if (request.include_topics || request.include_groups) table = co_await read_recent_offsets(control_shard, filter);
   co_return std::make_unique<statistics_view>(control_shard, std::move(request), std::move(may_describe),
                                               std::move(table));
 }
 
 statistics_view::statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe,
-                                 coordinator::group_table table)
+                                 group_table_ptr table)
     : query(std::move(request)),
       image(control_shard.image),
       server(control_shard.options.server),
@@ -42,8 +42,8 @@ void statistics_view::select() {
     indexes_.reserve(image->topic_count());
     for (const auto& [name, id] : image->names()) add_topic(image->find_topic(id));
   }
-  if (query.group) return add_group(*query.group, table_.find(*query.group));
-  for (const auto& [name, entry] : table_.groups()) add_group(name, entry.get());
+  if (query.group) return add_group(*query.group, table_->find(*query.group));
+  for (const auto& [name, entry] : table_->groups()) add_group(name, entry.get());
 }
 
 std::optional<std::size_t> statistics_view::index_of(const uuid& topic) const {

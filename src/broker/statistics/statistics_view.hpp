@@ -40,10 +40,10 @@ class statistics_view {
   static task<std::unique_ptr<statistics_view>> create(shard_state& control_shard, statistics_request request,
                                                        authorizer may_describe);
   statistics_view(shard_state& control_shard, statistics_request request, authorizer may_describe,
-                  coordinator::group_table table);
+                  std::shared_ptr<const coordinator::group_table> table);
 
   // Whether the query needs committed offsets, and this node could not get them.
-  bool lacks_offsets() const noexcept { return table_.is_partial(); }
+  bool lacks_offsets() const noexcept { return table_->is_partial(); }
 
   // Fills `topics` and `groups`. Takes linear time, so it belongs on a worker.
   void select();
@@ -74,7 +74,7 @@ class statistics_view {
   void add_topic(const metadata::topic* topic);
   void add_group(std::string_view name, const coordinator::group_entry* entry);
 
-  coordinator::group_table table_;
+  std::shared_ptr<const coordinator::group_table> table_;
   authorizer may_describe_;
   std::unordered_map<uuid, std::size_t> indexes_;
 };

@@ -11,6 +11,13 @@ bool internal_topic_writer::needs_fetches(const view& v) const {
   return newest_.is_partial && v.content->omitted_state().has_value();
 }
 
+bool internal_topic_writer::lacks_state(const partition_key& key) const {
+  const auto found = views_.find(key);
+  if (found == views_.end()) return false;
+  const auto& v = *found->second;
+  return needs_fetches(v) && v.written == 0 && v.fetched.state == nullptr;
+}
+
 // Null while the partition's state is unknown. It must not be compared then, or the log would get tombstones.
 const state_report* internal_topic_writer::source_of(const view& v, std::int32_t partitions) const {
   if (needs_fetches(v)) return v.fetched.state != nullptr && v.fetched_partitions == partitions ? &v.fetched : nullptr;

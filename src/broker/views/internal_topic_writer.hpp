@@ -63,6 +63,10 @@ class internal_topic_writer final : private internal_source {
   // not before its log has all that is committed. Also when that takes too long, or this broker doesn't lead it.
   void look(const partition_key& key, bool all_until_now, unique_function<void()> then);
 
+  // After look(): whether this broker has a partial copy of the metadata log, and has yet to get the partition's state
+  // from the active controller. The log can then be empty or arbitrarily old.
+  bool lacks_state(const partition_key& key) const;
+
   // How many partitions are followed.
   std::size_t size() const noexcept { return views_.size(); }
   // At the shard's end: lets all waiting readers go on.

@@ -26,20 +26,22 @@ class state_encoder {
     }
     if (!filter_.include_transactions) return;
     for (const auto& [id, transaction] : from_.state.transactions().all()) {
-      if (is_in_partition(id)) add(*transaction);
+      if (is_in_partition(id) && has_selected_state(*transaction)) add(*transaction);
     }
   }
 
   void add_changes_since(const group_table& base) {
-    const auto replace_group = [this](const std::string& name) {
+    const auto replace_group = [this, &base](const std::string& name) {
       if (!is_in_partition(name) || (filter_.group && *filter_.group != name)) return;
+      if (add_changed_offsets(name, base.find(name), from_.state.find(name))) return;
       add(metadata::group_removed{name, false});
       add_group(name, from_.state.find(name));
     };
     const auto replace_transaction = [this](const std::string& id) {
       if (!is_in_partition(id)) return;
       const auto* transaction = from_.state.transactions().find(id);
-      add(transaction != nullptr ? metadata::record(*transaction) : metadata::transaction_removed{id});
+      const bool is_kept = transaction != nullptr && has_selected_state(*transaction);
+      add(is_kept ? metadata::record(*transaction) : metadata::transaction_removed{id});
     };
     if (filter_.include_groups) for_each_changed_key(base.groups(), from_.state.groups(), replace_group);
     if (filter_.include_transactions)
@@ -55,6 +57,31 @@ class state_encoder {
   bool is_in_partition(const std::string& name) const {
     return filter_.partition_count <= 0 ||
            protocol::coordinator_partition(name, filter_.partition_count) == filter_.partition;
+  }
+
+  bool has_selected_state(const stored_transaction& t) const {
+    return !filter_.only_committable || t.state == metadata::transaction_state::ongoing ||
+           t.state == metadata::transaction_state::prepare_commit;
+  }
+
+  // Adds nothing and returns false unless the group differs only by new commits.
+  bool add_changed_offsets(const std::string& name, const group_entry* before, const group_entry* after) {
+    if (before == nullptr || after == nullptr || before->stored() != after->stored() ||
+        before->kind() != after->kind() || !before->pending().is_same(after->pending()))
+      return false;
+    std::vector<metadata::offsets_committed> commits;
+    bool has_deletions = false;
+    for_each_changed_key(before->offsets(), after->offsets(), [&](const offset_key& key) {
+      const auto* stored = after->offsets().find(key);
+      has_deletions = has_deletions || stored == nullptr;
+      if (has_deletions) return;
+      if (commits.empty() || commits.back().offsets.size() == selected_offsets_per_record)
+        commits.emplace_back().group = name;
+      commits.back().offsets.push_back(committed_of(key, *stored));
+    });
+    if (has_deletions) return false;
+    for (auto& commit : commits) add(std::move(commit));
+    return true;
   }
 
   bool is_selected(const offset_key& key) {

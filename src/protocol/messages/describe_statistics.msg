@@ -108,3 +108,6 @@ response
     fetch_p99_us: int32 = -1
     lag: int64 = -1
     lag_ms: int64 = -1
+    lacks_offsets: boolean tag 0
+  # The broker has a partial copy of the metadata log, and could not get the committed offsets.
+  lacks_offsets: boolean tag 0

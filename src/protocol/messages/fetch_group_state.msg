@@ -19,6 +19,7 @@ request
   leader_id: int32 as broker_id = -1
   partition: int32 as partition_id
   partition_count: int32
+  only_committable: boolean
 
 response
   error_code: int16 as error_code

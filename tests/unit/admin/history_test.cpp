@@ -32,6 +32,16 @@ TEST(history, adds_rates_and_lag_and_takes_the_highest_times) {
   EXPECT_EQ(both.fetch_p99_ms, std::nullopt);
 }
 
+TEST(history, lag_is_unknown_if_a_broker_lacks_offsets_but_not_if_one_is_starting) {
+  auto unknown = constant_samples(0, 1, -1);
+  unknown[1].lacks_offsets = true;
+  const auto merged = merge_history({unknown, constant_samples(0, 1, 30)}, 100);
+  ASSERT_EQ(merged.points.size(), 2U);
+  EXPECT_EQ(merged.points[0].lag, 30);
+  EXPECT_EQ(merged.points[1].lag, std::nullopt);
+  EXPECT_EQ(merged.points[1].lag_seconds, std::nullopt);
+}
+
 TEST(history, waits_for_a_late_broker_but_not_for_a_stalled_one) {
   EXPECT_EQ(merge_history({constant_samples(0, 9, 1), constant_samples(0, 8, 1)}, 100).points.size(), 9U);
   EXPECT_EQ(merge_history({constant_samples(0, 9, 1), constant_samples(0, 2, 1)}, 100).points.size(), 10U);

@@ -20,9 +20,11 @@ class state_transfer_test : public ::testing::Test {
     o.offset = offset{at};
     source.replay(metadata::offsets_committed{group, {o}});
   }
-  void store_transaction(const std::string& id) {
+  void store_transaction(const std::string& id,
+                         metadata::transaction_state state = metadata::transaction_state::empty) {
     metadata::transaction_stored t;
     t.transactional_id = id;
+    t.state = state;
     source.replay(t);
   }
   changed_names transfer(const state_filter& filter, const group_table* base = nullptr) {
@@ -62,6 +64,32 @@ TEST_F(state_transfer_test, updates_contain_exactly_the_changed_names) {
     EXPECT_EQ(changed.transactions, (std::set{std::to_string(round), std::to_string(round + 1)}));
     ASSERT_TRUE(copy == source) << round;
   }
+}
+
+TEST_F(state_transfer_test, updates_omit_unchanged_offsets) {
+  const state_filter all{.include_groups = true};
+  for (int i = 0; i < 1000; ++i) commit("wide", i, std::to_string(i));
+  transfer(all);
+  auto base = source.share();
+  commit("wide", 5000, "7");
+  commit("wide", 1, "new");
+  EXPECT_LT(encode_state({source, *image}, all, &base).at(0).size(), 200U);
+  transfer(all, &base);
+  EXPECT_TRUE(copy == source);
+
+  base = source.share();
+  commit("wide", 5001, "7");
+  source.replay(metadata::offsets_removed{"wide", {{"8", partition_id{0}}}, std::nullopt});
+  transfer(all, &base);
+  EXPECT_TRUE(copy == source);
+}
+
+TEST_F(state_transfer_test, selects_committable_transactions) {
+  store_transaction("idle");
+  store_transaction("open", metadata::transaction_state::ongoing);
+  store_transaction("prepared", metadata::transaction_state::prepare_commit);
+  EXPECT_EQ(transfer({.include_transactions = true, .only_committable = true}).transactions,
+            (std::set<std::string>{"open", "prepared"}));
 }
 
 TEST_F(state_transfer_test, selects_the_groups_of_one_partition) {
