@@ -109,6 +109,8 @@ def main() -> None:
     declarations = [f'// Generated from {proto.name} by generate_conversion.py.']
     definitions = declarations.copy()
     for message in parse(proto):
+        if not message.members:  # converted entirely by hand
+            continue
         for function, parameters, body in (
                 ('to_wire', f'const Struct& from, {message.name}& to', completeness_checks(message) + message.to_wire),
                 ('from_wire', f'const {message.name}& from, Struct& to', message.from_wire)):
