@@ -32,7 +32,7 @@ result<web_address> parse_web_address(std::string_view url) {
   // Otherwise connection errors would log the start of the password as the port.
   const bool is_port_a_number = !out.port.empty() && out.port.find_first_not_of("0123456789") == std::string::npos;
   if (!is_port_a_number && url.find('@', path) != std::string_view::npos)
-    return fail(errc::invalid_argument, "a / or ? in the URL's password must be encoded as %2F or %3F");
+    return fail(errc::invalid_argument, "percent-encode a / or ? in the URL's password, as %2F or %3F");
   if (out.host.size() > 1 && out.host.front() == '[') out.host = out.host.substr(1, out.host.size() - 2);
   if (out.host.empty()) return fail(errc::invalid_argument, "the URL has no host");
   return out;

@@ -32,6 +32,7 @@ coordinator::commit_request to_core(request& r, commit_work& work) {
   c.retention_ms = work.asked.retention_time_ms;
   c.knows_absent_groups = r.version() >= commit_version_absent_groups;
   const bool by_id = r.version() >= commit_version_topic_ids;
+  if (!work.asked.topics.empty()) c.offsets.reserve(work.asked.topics.front().partitions.size());
   work.partitions.find(work.asked, *r.home().image, by_id, [&c](const metadata::topic& topic, const auto& entry) {
     c.offsets.push_back(offset_to_commit(topic, entry));
   });

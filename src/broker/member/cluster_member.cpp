@@ -5,6 +5,7 @@
 #include "cluster_seeder.hpp"
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/large_allocations.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "quorum_recovery.hpp"
@@ -233,7 +234,12 @@ void cluster_member::drop_omitted_state() {
   shard_.log(log_level::info, "Keeping a partial copy of the metadata log, without offsets and transactions");
   auto rest = state_.groups().partial_copy();
   shard_.env.run_on_worker(
-      work_class::removal, [full = std::exchange(state_.groups(), std::move(rest))]() mutable { full = {}; }, [] {});
+      work_class::removal,
+      [full = std::exchange(state_.groups(), std::move(rest))]() mutable {
+        full = {};
+        note_large_allocation();
+      },
+      [] {});
 }
 
 // A new cluster raises the level with its first group or transaction, so that older nodes can join until then.

@@ -46,6 +46,8 @@ raft::raft_config quorum::settings() const {
   const auto& config = shard_.config();
   c.reduce = reduce_to_partial_copy;
   c.accepts_partial_copy = !config.is_controller;
+  // Only a leader reads applied entries again.
+  if (!config.is_controller) c.cache_bytes_max = 64 << 10;
   const auto at_least = [](std::int32_t ms, std::int32_t least_ms) { return duration_of_ms(std::max(ms, least_ms)); };
   if (config.controller_quorum_fetch_timeout_ms) {
     c.election_timeout = at_least(*config.controller_quorum_fetch_timeout_ms, election_timeout_ms_min);

@@ -79,6 +79,8 @@ void offset_requests::commit(commit_request request, waiter w, now_t now, coordi
   record.group = request.group;
   stamp(runtime_.newest().find(record.group), request.offsets, false, now.wall);
   const auto metadata_max = static_cast<std::size_t>(runtime_.settings().offset_metadata_max_bytes);
+  record.offsets.reserve(request.offsets.size());
+  response.rows.reserve(request.offsets.size());
   for (auto& o : request.offsets) {
     if (response.error != error_code::none) break;
     const bool fits = o.metadata.size() <= metadata_max;

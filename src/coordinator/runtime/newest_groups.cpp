@@ -11,7 +11,7 @@ namespace {
 // Both tables make nodes of their own for what changes. After so many replayed records the newest one is copied again
 // from the committed one, so that together they don't take twice the memory. If that were done more often, each change
 // would copy its whole path twice.
-constexpr std::size_t replayed_max = 1024;
+constexpr std::size_t replayed_max = 8192;
 
 }  // namespace
 

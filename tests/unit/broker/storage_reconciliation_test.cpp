@@ -134,6 +134,9 @@ TEST_F(reconciled_storage, checkpoints_keep_only_what_this_broker_has_and_what_o
   make("moved-0", other);
   const uuid here{8, 8};
   make("here-0", here);
+  // After a crash, a start beyond the log's end is removed as another topic's.
+  for (const std::string name : {"orphan-0", "moved-0", "here-0"})
+    ASSERT_TRUE(log::replace_file(disk, "/data/" + name + "/00000000000000000007.log", {}, true));
   const std::string rows = "0\n4\ngone 0 7\nhere 0 7\nmoved 0 7\norphan 0 7\n";
   ASSERT_TRUE(log::replace_file(disk, "/data/log-start-offset-checkpoint", as_bytes(rows), true));
   for (int starts = 0; starts < 2; ++starts) {
