@@ -128,8 +128,8 @@ task<> internal_topic_writer::read_log(view_ptr v) {
     if (piece.error != error_code::none && !is_current(*v)) co_return static_cast<void>(begin_anew(v));
     if (piece.error != error_code::none) co_return give_up(v);
     if (piece.records.size == 0) break;
-    const auto found =
-        co_await on_worker(shard_, work_class::read, [&] { return read_into(*v->content, piece.records, from); });
+    const auto found = co_await on_worker(shard_, work_class::read,
+                                          [&] { return read_into(*v->content, piece.records, from, v->epoch); });
     if (!found.outcome) {
       shard_.log(log_level::error,
                  fmt::format("Failed to read an internal topic (partition={} topic={}): {}", v->key.partition.value(),

@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 
@@ -56,7 +57,7 @@ made_batch make_batch(const std::deque<coordinator::state_change>& changes, std:
   return out;
 }
 
-read_batches read_into(view_content& view, const file_slice& piece, offset from) {
+read_batches read_into(view_content& view, const file_slice& piece, offset from, leader_epoch epoch) {
   read_batches out{from};
   std::vector<std::byte> bytes(piece.size);
   const auto got = piece.file->read_at(bytes, piece.position);
@@ -78,7 +79,9 @@ read_batches read_into(view_content& view, const file_slice& piece, offset from)
       if (!more || !*more) break;
       if (record.offset < from || !record.key) continue;
       view.holds(*record.key, record.value);
-      out.position = std::max(out.position, position_in(record));
+      // A quorum recovery can move the metadata log back, and raises all leader epochs.
+      if (recovery_generation((*batch)->leader_epoch()) >= recovery_generation(epoch))
+        out.position = std::max(out.position, position_in(record));
     }
     if (!out.outcome) break;
   }

@@ -25,7 +25,7 @@ struct read_batches {
   raft_index position{-1};  // the largest that was found
   result<void> outcome = {};
 };
-// Tells `view` what a piece of its log holds. Runs on worker threads.
-read_batches read_into(view_content& view, const file_slice& piece, offset from);
+// Tells `view` what a piece of its log holds. `epoch` is the current one. Runs on worker threads.
+read_batches read_into(view_content& view, const file_slice& piece, offset from, leader_epoch epoch);
 
 }  // namespace jackdaw::broker
