@@ -190,6 +190,7 @@ void offset_checkpoint::write_done() {
   const auto job = std::move(job_);
   table_ = std::move(job->table_);
   topics_ = std::move(job->topics_);
+  failures_ = job->written_ ? 0 : failures_ + 1;
   if (job->written_) return;
   for (auto& [tp, value] : job->changes_) changes_.try_emplace(tp, value);
   newest_.merge(job->newest_);

@@ -74,6 +74,8 @@ class offset_checkpoint {
   // While a write is under way, only offsets that were set since it began are found.
   std::optional<checkpointed> find(const topic_partition& tp) const;
   bool is_dirty() const noexcept { return !changes_.empty(); }
+  // Consecutive writes that did not succeed.
+  std::size_t failures() const noexcept { return failures_; }
   bool is_being_written() const noexcept { return job_ != nullptr; }
   // The rows of the file, without later changes. Not to be called while a write is under way.
   const table& written() const;
@@ -88,6 +90,7 @@ class offset_checkpoint {
   std::string path_;
   std::unique_ptr<table> table_;  // null while a write has it
   std::unique_ptr<write_job> job_;
+  std::size_t failures_ = 0;
   std::optional<topic_ids> topics_;
   std::map<topic_partition, change> changes_;
   topic_ids newest_;  // topic ids of the names in changes_ for which offsets were set

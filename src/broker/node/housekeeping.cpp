@@ -45,17 +45,24 @@ void write_checkpoints(shard_state& control_shard, checkpoint_of which) {
     control_shard.tasks.spawn(then_call(write_checkpoint(control_shard, i, which), [](const auto&) {}));
 }
 
-// Until the write succeeds, a crash would bring deleted records back.
+// Changes that arrive during a write follow it immediately.
 task<> write_log_starts_of(shard_state& control_shard, std::size_t directory) {
-  constexpr int attempts_max = 60;  // then the periodic write takes over
-  for (int failures = 0; failures < attempts_max;) {
+  for (;;) {
     const auto written = co_await write_checkpoint(control_shard, directory, &log::log_directory::log_starts);
     if (!written) co_return;
     if (*written) continue;
-    if (++failures == 1)
+    if (control_shard.storage().directory(directory).log_starts().failures() <= 2)  // the first can be at startup
       control_shard.log(log_level::warning,
                         "Failed to write log start offsets; retrying: " + to_string(written->error()));
-    co_await pause(control_shard, std::chrono::seconds(1));
+    co_return;
+  }
+}
+
+// Until the write succeeds, a crash would bring deleted records back.
+void retry_log_starts(shard_state& control_shard) {
+  for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i) {
+    if (control_shard.storage().directory(i).log_starts().failures() != 0)
+      control_shard.tasks.spawn(write_log_starts_of(control_shard, i));
   }
 }
 
@@ -182,12 +189,13 @@ periodic_needs periodic_needs_of(const shard_state& s) {
 
 void start_housekeeping(shard_state& s) {
   start_shard_chores(s);
-  write_log_starts(s);  // if that failed at startup
   const auto& c = s.config();
   // A data directory that was removed or replaced under the broker is a failed disk: records that are acknowledged from
   // then on would be gone after a restart. This look notices it even if no file is opened there.
-  repeat(s, directories_watched_every, directories_watched_every,
-         [](shard_state& control_shard) { control_shard.directories->look(); });
+  repeat(s, directories_watched_every, directories_watched_every, [](shard_state& control_shard) {
+    control_shard.directories->look();
+    retry_log_starts(control_shard);
+  });
   repeat(s, greeted_every, greeted_every, greet_others);
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
