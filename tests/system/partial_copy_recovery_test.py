@@ -114,6 +114,15 @@ class Recovery(PartialCopyCase):
         self.cli('quorum', 'recover', '--execute')
         self.expect_offsets(7)
 
+    def test_partial_copy_is_recognized_without_its_quorum_state_file(self):
+        self.controller.kill()
+        broker = self.brokers[self.partial[0]]
+        broker.kill()
+        (broker.data / '__cluster_metadata-0/quorum-state').unlink()
+        broker.launch()
+        plan = self.replace_controller()
+        self.assertEqual([row['id'] for row in plan['nodes'] if row['copy'] == 'partial'], self.partial)
+
     def test_newer_partial_copy_gets_the_offsets_of_a_full_copy(self):
         self.leave_full_copies_behind()
         for node in self.full:

@@ -31,6 +31,7 @@ struct remote_group_cache {
   cached_offsets led_offsets;
   cached_offsets all_offsets;
   time_point controller_lost_at{};
+  std::size_t filtered_fetches = 0;  // in flight
   bool has_groups = false;
   bool has_transactions = false;
   time_point next_probe{};
@@ -76,6 +77,17 @@ task<cached_offsets::state_ptr> fetch_selected_offsets(shard_state& control_shar
   auto fetched = co_await fetch_group_state(control_shard, query);
   if (!fetched) co_return nullptr;
   co_return std::make_shared<const fetched_group_state>(std::move(*fetched));
+}
+
+// Each can cost the controller a scan of all offsets, which continues after its caller has given up.
+task<cached_offsets::state_ptr> fetch_filtered_offsets(shard_state& control_shard, group_state_query query) {
+  constexpr std::size_t in_flight_max = 4;
+  auto* cache = &remote_group_cache::on(control_shard);
+  if (cache->filtered_fetches == in_flight_max) co_return nullptr;
+  ++cache->filtered_fetches;
+  auto state = co_await fetch_selected_offsets(control_shard, query);
+  --cache->filtered_fetches;
+  co_return state;
 }
 
 // A controller from before a quorum recovery can have a higher index, but not a higher term.
@@ -196,7 +208,7 @@ task<group_table_ptr> read_recent_offsets(shard_state& control_shard, coordinato
   if (query.filter.group || query.filter.topic) {
     using state_ptr = cached_offsets::state_ptr;
     const auto state = co_await wait_at_most<state_ptr>(control_shard, deadline, [&](first_of<state_ptr> done) {
-      control_shard.tasks.spawn(then_call(fetch_selected_offsets(control_shard, query), std::move(done)));
+      control_shard.tasks.spawn(then_call(fetch_filtered_offsets(control_shard, query), std::move(done)));
     });
     if (state) co_return co_await decode_fetched_offsets(control_shard, state);
   } else {

@@ -36,7 +36,7 @@ namespace {
 
 using group_state_request = protocol::fetch_group_state_request;
 
-// A broker has one scan in flight for each of its two caches, and one selection for each partition that it follows.
+// A broker has up to six scans in flight, and one selection for each partition that it follows.
 constexpr std::size_t group_state_scans_max = 128;
 constexpr std::size_t group_state_selections_max = 256;
 

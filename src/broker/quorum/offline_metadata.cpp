@@ -148,16 +148,6 @@ result<migration::stored_cluster> replay_offline(log::disk& d, const std::string
   return out;
 }
 
-result<stored_vote> read_quorum_state(log::disk& d, const std::string& directory) {
-  const auto path = directory + "/quorum-state";
-  if (!d.exists(path)) return stored_vote{};
-  const auto text = log::read_whole(d, path);
-  if (!text) return text.error();
-  const auto vote = decode_vote(as_text(*text));
-  if (!vote) return fail(errc::corrupt, path + " is corrupt");
-  return *vote;
-}
-
 // A node with a replaced disk has a voter's ID, but not the entries that the voter acknowledged.
 result<bool> holds_voter_log(log::disk& d, const broker_config& config, const result<stored_vote>& vote,
                              const std::vector<initial_controller>& voters) {
@@ -179,7 +169,7 @@ result<migration::stored_cluster> read_stored_cluster(log::disk& d, const broker
                                                       const std::string& log_directory) {
   const auto committed = commit_mark(d, log_directory).load(whole_log);
   if (!committed) return committed.error();
-  const auto vote = read_quorum_state(d, log_directory);
+  const auto vote = read_vote(d, log_directory);
   const bool is_partial = vote && vote->state.is_partial;
   const bool may_be_voter = config.is_controller && !is_partial;
   auto stored = replay_offline(d, log_directory, may_be_voter ? whole_log : *committed, is_partial);

@@ -70,7 +70,6 @@ raft_log::open_options quorum::log_options(raft::voter_set first) const {
   how.clean = found != nullptr && found->clean;
   how.segment_bytes = shard_.config().metadata_log_segment_bytes;
   how.now = shard_.now.wall;
-  how.may_be_partial = !shard_.config().is_controller && !first.contains(shard_.node_id());
   how.first_voters = std::move(first);
   how.directory_id = storage.metadata_directory_id();
   return how;

@@ -10,7 +10,6 @@
 #include "jackdaw/raft/wire.hpp"
 #include "raft_snapshot.hpp"
 #include "unsynced_tail.hpp"
-#include "vote_file.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -63,9 +62,6 @@ result<void> raft_log::load(const open_options& options, restored& found) {
   const auto known = std::max(end, found.state.snapshot.position.index);
   if (known < synced_.at()) found.lost = lost_entries{known + 1, synced_.at()};
   if (auto ok = load_state(found.state.hard_state); !ok) return ok;
-  // Only that file shows whether the copy is partial.
-  const bool has_lost_state = found.state.hard_state == raft::hard_state{} && synced_.at() > raft_index{0};
-  if (has_lost_state && options.may_be_partial) found.state.hard_state.is_partial = true;
   return replay(found);
 }
 
@@ -93,7 +89,7 @@ result<void> raft_log::open_log(const open_options& options, restored& found) {
 // durable before they are.
 result<void> raft_log::sync_found(const open_options& options, restored& found) {
   const auto& state = found.state.hard_state;
-  if (!options.clean && state != raft::hard_state{}) unsynced_state_ = encode_vote({state, own_directory_id_});
+  if (!options.clean && state != raft::hard_state{}) unsynced_state_ = stored_vote{state, own_directory_id_};
   if (!options.clean) {
     // A full copy-on-write file system rejects the rewrite, and the node must start anyway.
     auto rewritten = rewrite_unsynced_tail(*log_, offset_of(synced_.at() + 1));
@@ -121,9 +117,7 @@ result<void> raft_log::begin_anew(const uuid& directory, const raft::hard_state&
   if (!directory.is_zero()) {
     own_directory_id_ = directory;
     unsynced_state_.reset();
-    const auto text = encode_vote({state, own_directory_id_});
-    if (auto written = log::replace_file(disk_, directory_ + "/quorum-state", as_bytes(text), true); !written)
-      return written;
+    if (auto written = write_vote(disk_, directory_, {state, own_directory_id_}); !written) return written;
   }
   return synced_.set(last_index());
 }
@@ -132,15 +126,8 @@ result<void> raft_log::begin_anew(const uuid& directory, const raft::hard_state&
 result<void> raft_log::will_end_at(raft_index last) { return last < synced_.at() ? synced_.set(last) : result<void>{}; }
 
 result<void> raft_log::load_state(raft::hard_state& state) {
-  const std::string path = directory_ + "/quorum-state";
-  if (!disk_.exists(path)) return {};
-  auto bytes = log::read_whole(disk_, path, 4096);
-  if (!bytes) return bytes.error();
-  const auto vote = decode_vote(as_text(*bytes));
-  if (!vote)
-    return fail(errc::corrupt, path +
-                                   " is corrupt: remove its whole directory if a majority of the voters is running "
-                                   "elsewhere, or restore that directory from a backup");
+  const auto vote = read_vote(disk_, directory_);
+  if (!vote) return vote.error();
   state = vote->state;
   own_directory_id_ = vote->own_directory;
   return {};
@@ -246,7 +233,7 @@ std::optional<timestamp_ms> raft_log::newest_entry_time() {
 
 result<void> raft_log::write(const raft::ready& r, timestamp_ms now) {
   if (r.hard_state && r.hard_state->is_replaced) own_directory_id_ = directory_id();
-  if (r.hard_state) unsynced_state_ = encode_vote({*r.hard_state, own_directory_id_});
+  if (r.hard_state) unsynced_state_ = stored_vote{*r.hard_state, own_directory_id_};
   rest_.push_back({r.reset_log, r.truncate_from, r.append});
   return write_rest(now);
 }
@@ -301,7 +288,7 @@ result<void> raft_log::append(std::vector<raft::entry>& entries, timestamp_ms no
 
 raft_log::sync_job raft_log::prepare_sync() {
   sync_job job;
-  job.state_path_ = directory_ + "/quorum-state";
+  job.directory_ = directory_;
   job.state_ = std::exchange(unsynced_state_, std::nullopt);
   job.flush_ = log_->prepare_flush();
   return job;
@@ -334,7 +321,7 @@ result<void> raft_log::repair_done(const log::repair_job& job, const log::repair
 
 result<void> raft_log::sync_job::run(log::disk& d) const {
   if (state_) {
-    if (auto ok = log::replace_file(d, state_path_, as_bytes(*state_), true); !ok) return ok;
+    if (auto ok = write_vote(d, directory_, *state_); !ok) return ok;
   }
   return flush_.run(d);
 }

@@ -17,6 +17,7 @@
 #include "jackdaw/raft/raft_node.hpp"
 #include "state_parts.hpp"
 #include "synced_mark.hpp"
+#include "vote_file.hpp"
 
 namespace jackdaw::broker {
 
@@ -46,7 +47,6 @@ class raft_log final : public raft::log_reader {
     timestamp_ms now;
     raft::voter_set first_voters;
     uuid directory_id{};  // of the metadata directory
-    bool may_be_partial = false;
   };
   static result<std::unique_ptr<raft_log>> open(log::disk& d, const open_options& options, restored& found);
 
@@ -91,8 +91,8 @@ class raft_log final : public raft::log_reader {
 
    private:
     friend class raft_log;
-    std::string state_path_;
-    std::optional<std::string> state_;  // the new content of quorum-state
+    std::string directory_;
+    std::optional<stored_vote> state_;  // the new content of quorum-state
     log::flush_job flush_;
   };
   sync_job prepare_sync();
@@ -156,7 +156,7 @@ class raft_log final : public raft::log_reader {
   log::append_scratch scratch_;
   std::deque<unwritten> rest_;
   std::optional<std::vector<raft::entry>> retained_;  // serves reads while a worker owns the segments
-  std::optional<std::string> unsynced_state_;
+  std::optional<stored_vote> unsynced_state_;
 };
 
 }  // namespace jackdaw::broker

@@ -133,7 +133,7 @@ result<void> read_records(bytes_view bytes, loaded_snapshot& s, std::vector<meta
 
 // Returns the size of the file.
 result<std::uint64_t> read_batches(log::file& file, loaded_snapshot& s, std::vector<metadata::record>& records) {
-  const auto size = file.size();
+  auto size = file.size();
   if (!size) return size;
   std::array<std::byte, sizeof(std::int64_t) + sizeof(std::int32_t)> head{};
   std::vector<std::byte> batch;

@@ -7,6 +7,8 @@
 namespace jackdaw::broker {
 namespace {
 
+constexpr const char* vote_file_name = "/quorum-state";
+constexpr const char* partial_marker_name = "/partial-copy";
 // Before the term of a partial copy. Release 0.2.0 then rejects the file, instead of rewriting it without the flag.
 constexpr std::string_view partial_prefix = "partial:";
 
@@ -53,6 +55,34 @@ std::optional<stored_vote> decode_vote(std::string_view text) {
   if (!id) return std::nullopt;
   v.own_directory = *id;
   return v;
+}
+
+result<void> write_vote(log::disk& d, const std::string& directory, const stored_vote& v) {
+  const auto marker = directory + partial_marker_name;
+  if (v.state.is_partial && !d.exists(marker)) {
+    if (auto written = log::replace_file(d, marker, {}, true); !written) return written;
+  }
+  if (auto written = log::replace_file(d, directory + vote_file_name, as_bytes(encode_vote(v)), true); !written)
+    return written;
+  if (v.state.is_partial || !d.exists(marker)) return {};
+  if (auto removed = d.remove(marker); !removed) return removed;
+  return d.sync_directory(directory);
+}
+
+result<stored_vote> read_vote(log::disk& d, const std::string& directory) {
+  std::optional<stored_vote> vote = stored_vote{};
+  const auto path = directory + vote_file_name;
+  if (d.exists(path)) {
+    const auto text = log::read_whole(d, path, 4096);
+    if (!text) return text.error();
+    vote = decode_vote(as_text(*text));
+  }
+  if (!vote)
+    return fail(errc::corrupt, path +
+                                   " is corrupt: remove its whole directory if a majority of the voters is running "
+                                   "elsewhere, or restore that directory from a backup");
+  if (d.exists(directory + partial_marker_name)) vote->state.is_partial = true;
+  return *vote;
 }
 
 result<void> sync_name(log::disk& d, const std::string& directory) {

@@ -19,6 +19,11 @@ std::string encode_vote(const stored_vote& v);
 // Nothing: the text is damaged.
 std::optional<stored_vote> decode_vote(std::string_view text);
 
+// `directory` is the metadata log's. A partial copy also has an empty marker file there, because an operator may delete
+// or replace `quorum-state`.
+result<void> write_vote(log::disk& d, const std::string& directory, const stored_vote& v);
+result<stored_vote> read_vote(log::disk& d, const std::string& directory);
+
 // Brings the name of the file's directory to the disk: without it a vote would be gone after a power cut, however well
 // its file was synced.
 result<void> sync_name(log::disk& d, const std::string& directory);
