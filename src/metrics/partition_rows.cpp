@@ -81,7 +81,7 @@ constexpr metric_row group_table[] = {
      "Groups in the Dead state. Always 0: groups are removed immediately.",
      called(both("kafka_coordinator_group_groupmetadatamanager_numgroupsdead"))},
     {metric::transactions_load_time_avg, gauge, apart, "ms", "",
-     "Average time to load transaction state. Always 0: every node already has the state.",
+     "Average time to load transaction state. Always 0: every controller already has the state.",
      called(both("kafka_server_transaction_coordinator_metrics_partition_load_time_avg"))},
     {metric::transactions_load_time_max, gauge, apart, "ms", "", "Maximum time to load transaction state. Always 0.",
      called(both("kafka_server_transaction_coordinator_metrics_partition_load_time_max"))},

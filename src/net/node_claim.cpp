@@ -9,7 +9,7 @@
 namespace jackdaw::net {
 namespace {
 
-// A node starts with identity_request. If it can't verify its peer, it starts with peer_login or a quorum message.
+// A node starts with identity_request. If it can't verify its peer, it starts with SASL or a quorum message.
 bool is_node_handshake(bytes_view frame) {
   protocol::reader in(frame);
   const auto header = protocol::decode_request_header(in);

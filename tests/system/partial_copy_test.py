@@ -9,6 +9,7 @@ import struct
 import subprocess
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import api
 import kafka
@@ -142,6 +143,14 @@ class PartialCopy(unittest.TestCase):
         self.assertEqual(self.lags(self.other, 'orders'), {})
         self.send('delete_groups', 2, groups_names=['billing'])
         wait_until(lambda: not self.lags(self.node, 'orders') and not self.console_lags('orders'), 'the deletion')
+
+    def test_2_concurrent_console_requests_get_current_offsets(self):
+        self.commit('watched', 'first', 0)
+
+        def topic_count(_):
+            return self.cluster.api(self.node).request('GET', '/groups/watched').body['topics']
+        with ThreadPoolExecutor(16) as pool:
+            self.assertEqual(set(pool.map(topic_count, range(48))), {1})
 
     def test_2_offsets_span_several_pages(self):
         self.create_topic('wide', self.node)

@@ -32,6 +32,7 @@ struct remote_group_cache {
   cached_offsets all_offsets;
   time_point controller_lost_at{};
   std::size_t filtered_fetches = 0;  // in flight
+  wait_list filtered_fetch_ended;
   bool has_groups = false;
   bool has_transactions = false;
   time_point next_probe{};
@@ -80,13 +81,18 @@ task<cached_offsets::state_ptr> fetch_selected_offsets(shard_state& control_shar
 }
 
 // Each can cost the controller a scan of all offsets, which continues after its caller has given up.
-task<cached_offsets::state_ptr> fetch_filtered_offsets(shard_state& control_shard, group_state_query query) {
+task<cached_offsets::state_ptr> fetch_filtered_offsets(shard_state& control_shard, group_state_query query,
+                                                       time_point deadline) {
   constexpr std::size_t in_flight_max = 4;
   auto* cache = &remote_group_cache::on(control_shard);
-  if (cache->filtered_fetches == in_flight_max) co_return nullptr;
+  while (cache->filtered_fetches == in_flight_max) {
+    const bool is_in_time = co_await cache->filtered_fetch_ended.wait_until(control_shard, deadline);
+    if (!is_in_time) co_return nullptr;
+  }
   ++cache->filtered_fetches;
   auto state = co_await fetch_selected_offsets(control_shard, query);
   --cache->filtered_fetches;
+  cache->filtered_fetch_ended.wake_all();
   co_return state;
 }
 
@@ -187,7 +193,7 @@ task<std::optional<coordinator::group_table>> read_current_groups(shard_state& c
   const auto position = local.committed()->position();
   const group_state_query query{.filter = std::move(filter), .confirm_leadership = true};
   const auto fetched = co_await fetch_group_state(control_shard, query);
-  // A controller from before a quorum recovery can have a higher index, but not a higher term.
+  // The state must be from this node's log, and at least as new as its image.
   if (!fetched || fetched->position.index < position.index || fetched->position.term < position.term)
     co_return std::nullopt;
   coordinator::group_table table;
@@ -208,7 +214,7 @@ task<group_table_ptr> read_recent_offsets(shard_state& control_shard, coordinato
   if (query.filter.group || query.filter.topic) {
     using state_ptr = cached_offsets::state_ptr;
     const auto state = co_await wait_at_most<state_ptr>(control_shard, deadline, [&](first_of<state_ptr> done) {
-      control_shard.tasks.spawn(then_call(fetch_filtered_offsets(control_shard, query), std::move(done)));
+      control_shard.tasks.spawn(then_call(fetch_filtered_offsets(control_shard, query, deadline), std::move(done)));
     });
     if (state) co_return co_await decode_fetched_offsets(control_shard, state);
   } else {

@@ -78,9 +78,10 @@ result<stored_vote> read_vote(log::disk& d, const std::string& directory) {
     vote = decode_vote(as_text(*text));
   }
   if (!vote)
-    return fail(errc::corrupt, path +
-                                   " is corrupt: remove its whole directory if a majority of the voters is running "
-                                   "elsewhere, or restore that directory from a backup");
+    return fail(errc::corrupt,
+                path +
+                    " is corrupt: replace its directory with an empty one if a majority of the voters is running "
+                    "elsewhere, or restore that directory from a backup");
   if (d.exists(directory + partial_marker_name)) vote->state.is_partial = true;
   return *vote;
 }
