@@ -17,6 +17,8 @@ inline constexpr std::int16_t peer_message_version = 0;
 
 // An empty message of the node that is reached there. `from` and the cluster's id outlive it.
 protocol::peer_message message_from(const std::string& cluster_id, const peer_address& from);
+// The message would have views into a temporary.
+protocol::peer_message message_from(const std::string& cluster_id, peer_address&& from) = delete;
 // The address that a message names.
 peer_address address_in(const protocol::peer_message& m);
 

@@ -33,7 +33,8 @@ void quorum::tell_double(const peer_address& from, const peer_origin& origin) {
                fmt::format("Duplicate node.id: rejected the node at {} because node.id {} is in use at {}", at,
                            from.id.value(), other));
   }
-  auto m = message_from(shard_.server().cluster_id, {shard_.node_id(), peers_.own().host, peers_.own().port});
+  const peer_address self{shard_.node_id(), peers_.own().host, peers_.own().port};
+  auto m = message_from(shard_.server().cluster_id, self);
   m.to_id = from.id;
   m.id_taken_by = other;
   if (origin.connection) return routes_.send_on(*origin.connection, protocol::encode_sized(m, peer_message_version));
