@@ -11,6 +11,7 @@
 #include <cmath>
 #include <cstddef>
 
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw::broker {
@@ -21,11 +22,13 @@ class commit_pacing {
 
   time_point not_before() const noexcept { return mode_ == mode::measuring ? time_point::min() : last_ + interval; }
 
+  void on_commit(time_point now) noexcept { last_commit_ = now; }
   // An entry with that many commits was proposed.
   void on_entry(std::size_t commits, time_point now) noexcept {
     last_ = now;
     window_.commits += static_cast<double>(commits);
     ++window_.entries;
+    if (now - last_commit_ >= interval / 3) ++window_.idle_entries;
     mode_ == mode::measuring ? measure(now) : check(now);
   }
 
@@ -35,6 +38,7 @@ class commit_pacing {
     time_point start{};
     double commits = 0;
     int entries = 0;
+    int idle_entries = 0;  // no commit arrived at the end of their wait
   };
 
   static constexpr int window_entries = 16;
@@ -44,9 +48,6 @@ class commit_pacing {
   static constexpr double measurement_commits = 128;
   static constexpr duration measurement_max = std::chrono::seconds(1);
   static constexpr double trial_commits = 12;
-  // A failed trial delays a synchronous committer, so trials become rare.
-  static constexpr duration trial_backoff_min = std::chrono::milliseconds(100);
-  static constexpr duration trial_backoff_max = std::chrono::milliseconds(3200);
 
   void measure(time_point now) noexcept {
     const auto elapsed = now - window_.start;
@@ -69,10 +70,11 @@ class commit_pacing {
     const double tolerance = std::clamp(2.5 / std::sqrt(std::min(expected, unpaced_commits_)), 0.15, 0.5);
     if (window_.commits > window_.entries && window_.commits >= (1 - tolerance) * expected) {
       mode_ = now < measured_at_ + measurement_lifetime ? mode::pacing : mode::measuring;
-      if (mode_ == mode::measuring) backoff_ = {};
+      if (mode_ == mode::measuring) trial_backoff_.reset();
+      // All clients seem to wait for their responses, so a stall may have lowered the measurement.
+      if (window_.idle_entries >= window_entries) mode_ = mode::measuring;
     } else {
-      backoff_ = std::clamp(2 * backoff_, trial_backoff_min, trial_backoff_max);
-      next_trial_ = now + backoff_;
+      next_trial_ = now + trial_backoff_.next();
       mode_ = mode::measuring;
     }
     window_ = {now};
@@ -81,11 +83,13 @@ class commit_pacing {
   mode mode_ = mode::measuring;
   window window_;
   time_point last_{};
+  time_point last_commit_{};
   double unpaced_commits_ = 0;
   duration unpaced_time_{};
   time_point measured_at_{};
   time_point next_trial_{};
-  duration backoff_{};
+  // A failed trial delays a synchronous committer, so trials become rare.
+  backoff trial_backoff_{std::chrono::milliseconds(100), std::chrono::milliseconds(3200)};
 };
 
 }  // namespace jackdaw::broker

@@ -79,6 +79,7 @@ void record_appends::append(metadata::record_batch records, events::event_list d
     last.encoded.insert(last.encoded.end(), encoded.begin(), encoded.end());
   }
   last.bytes += bytes;
+  pacing_.on_commit(shard_.now.steady);
   has_only_commits_ = has_only_commits_ && commit != nullptr;
   for (auto& e : derived) {
     last.bytes += e.bytes();

@@ -61,8 +61,10 @@ class commit_model {
 
   void advance_to(time_point when) {
     now_ = when;
+    const auto before = waiting();
     for (; !arrivals_.empty() && *arrivals_.begin() <= now_; ++synchronous_) arrivals_.erase(arrivals_.begin());
     for (; next_asynchronous_ <= now_; ++asynchronous_) send_asynchronously();
+    if (waiting() != before) pacing_.on_commit(now_);
   }
   time_point wait_until() {
     if (is_paced_ && now_ < pacing_.not_before()) return pacing_.not_before();
@@ -127,6 +129,20 @@ TEST(commit_pacing, many_synchronous_committers_keep_their_throughput) {
       EXPECT_GE(throughput_kept(load), 0.8) << clients << " clients, " << fsync_us << " us";
     }
   }
+}
+
+TEST(commit_pacing, a_stall_during_the_measurement_does_not_pace_synchronous_committers_for_long) {
+  broker::commit_pacing pacing;
+  time_point now{};
+  int entries = 0;
+  // Unpaced, 32 clients commit every 2 ms. They start after 60 ms, so the first measurement shows the paced rate.
+  for (now += std::chrono::milliseconds(60); now < time_point(std::chrono::seconds(2)); ++entries) {
+    now += std::chrono::milliseconds(2);
+    pacing.on_commit(now);
+    now = std::max(now, pacing.not_before());
+    pacing.on_entry(32, now);
+  }
+  EXPECT_GT(entries, 800);
 }
 
 TEST(commit_pacing, infrequent_commits_never_wait) {
