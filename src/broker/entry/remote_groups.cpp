@@ -86,7 +86,10 @@ task<cached_offsets::state_ptr> fetch_filtered_offsets(shard_state& control_shar
   constexpr std::size_t in_flight_max = 4;
   auto* cache = &remote_group_cache::on(control_shard);
   while (cache->filtered_fetches == in_flight_max) {
-    const bool is_in_time = co_await cache->filtered_fetch_ended.wait_until(control_shard, deadline);
+    if (!control_shard.controller.is_known()) co_return nullptr;
+    // A scan that starts later would probably finish after the deadline.
+    const auto latest_start = deadline - recent_offsets_timeout / 2;
+    const bool is_in_time = co_await cache->filtered_fetch_ended.wait_until(control_shard, latest_start);
     if (!is_in_time) co_return nullptr;
   }
   ++cache->filtered_fetches;
