@@ -95,6 +95,11 @@ class PartialCopy(unittest.TestCase):
     def create_topic(self, name, leader):
         with self.cluster.client(leader) as client:
             client.create_topic(name, 1, nodes=[leader])
+
+        def is_known(node):
+            with self.cluster.client(node) as client:
+                return client.metadata([name])[1][name][0] == kafka.NONE
+        wait_until(lambda: all(map(is_known, self.cluster.nodes)), 'the topic on all brokers')
         self.cluster.jackdaw('produce', name, stdin='x\n' * 10)
 
     def commit(self, group, topic, offset, metadata=''):
