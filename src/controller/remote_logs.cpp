@@ -99,7 +99,7 @@ std::vector<metadata::record> decide_root(const metadata::image& image,
   metadata::remote_claim claim{request.claim_sequence, request.claim_token, request.broker_id,
                                request.claim_interval_ms, request.owns_inherited};
   claim.restarted_from = request.restarted_from;
-  claim.restarted_at_ms = request.restarted_at_ms;
+  claim.since_restart_ms = request.since_restart_ms;
   claim.restart_token = request.restart_token;
   for (const auto& [id, broker] : image.brokers())
     std::ranges::copy(metadata::address_digests(*broker), std::back_inserter(claim.addresses));

@@ -147,7 +147,7 @@ result<void> snapshot_uploader::upload(tier::object_store& store, const metadata
   oldest_checkpoint_time_.reset();
   for (const auto& s : existing.snapshots) {
     // A kept checkpoint stays after later ones have completed.
-    if (s.has_both_objects() && !(oldest_checkpoint_time_ && is_kept(s.name.taken_at)))
+    if (s.has_both_objects() && !(oldest_checkpoint_time_ && is_kept(s.object.key)))
       oldest_checkpoint_time_ = s.name.taken_at;
   }
   const auto* cut = checkpoint != nullptr ? &checkpoint->cut : nullptr;
@@ -202,7 +202,7 @@ result<void> snapshot_uploader::delete_obsolete(tier::object_store& store, const
       const bool may_be_exact = may_be_newest_complete || (exact && key == exact->key);
       if (std::exchange(follows_exact, may_be_exact) && is_degraded && !may_be_newest_complete) continue;
     }
-    if (is_kept(listed.name.taken_at)) continue;
+    if (is_kept(key)) continue;
     if (checkpoints_.must_keep(key) || (may_be_newest_complete && ++found <= found_checkpoints_kept)) continue;
     if (!listed.checkpoint.key.empty()) obsolete.push_back(listed.checkpoint.key);
     if (!key.empty()) obsolete.push_back(key);

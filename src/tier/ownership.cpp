@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/tier/keys.hpp"
 #include "missing_marker.hpp"
 
@@ -54,15 +55,22 @@ std::string claim_key(std::string_view root, const remote_claim& claim) {
   return fmt::format("{}-{}-{:016x}", key, claim.restarted_from, static_cast<std::uint64_t>(claim.restart_token));
 }
 
-std::string dispute_key(std::string_view root, const remote_claim& rival) {
-  return fmt::format("{}{:019}", disputes_prefix(root), rival.restarted_from);
+std::string dispute_key(std::string_view root, const remote_claim& own, const remote_claim& rival) {
+  return fmt::format("{}{:019}-{:016x}-{:016x}", disputes_prefix(root), rival.restarted_from,
+                     static_cast<std::uint64_t>(rival.restart_token), static_cast<std::uint64_t>(own.token));
+}
+
+// The keys of one root have the same length, so none is a part of another.
+bool contains_disputes(std::string_view list, std::string_view keys) {
+  return std::ranges::all_of(split(keys, ','),
+                             [list](std::string_view key) { return list.find(key) != std::string_view::npos; });
 }
 
 result<void> store_claim(object_store& store, const std::string& root, const remote_claim& claim) {
   return put_bytes(store, claim_key(root, claim), as_bytes(root + '\n'));
 }
 
-result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root, std::string* dispute) {
+result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root, std::string* disputes) {
   const auto marker = marker_key(root);
   auto page = store.list(marker, {});
   if (!page) return page.error();
@@ -71,7 +79,8 @@ result<std::vector<remote_claim>> list_claims(object_store& store, const std::st
   while (true) {
     for (const auto& object : page->objects) {
       if (const auto claim = parse_claim_key(root, object.key)) claims.push_back(*claim);
-      if (dispute != nullptr && object.key.starts_with(disputes_prefix(root))) *dispute = object.key;
+      if (disputes != nullptr && object.key.starts_with(disputes_prefix(root)))
+        disputes->append(disputes->empty() ? "" : ",").append(object.key);
     }
     if (!page->has_more || (!claims.empty() && claims.back().sequence < claims.front().sequence)) break;
     page = store.list(marker, page->objects.back().key);

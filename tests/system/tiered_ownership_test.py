@@ -193,7 +193,7 @@ class SameAddresses(unittest.TestCase):
         self.switch_disks()
         self.wait_for_line('Remote root is disputed')
         self.cluster.configure(jackdaw_remote_storage_restart_grace_ms=0)
-        key = str(next(self.root.glob('cluster-dispute-*')).relative_to(self.cluster.store))
+        key = ','.join(sorted(str(path.relative_to(self.cluster.store)) for path in self.root.glob('cluster-dispute-*')))
         self.wait_for_renewals()
         wait_for(lambda: f'dismissed.dispute={key}' in jackdaw('-b', self.cluster.servers(), 'cluster', 'explain').stdout)
         self.assertEqual(self.topic.objects(), self.objects)

@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """Uploads, total retention and the deletion of objects."""
+import re
 import shutil
 import time
 import unittest
 
 from broker import Broker
+from recovery_case import eventually
 from three_nodes import CLUSTER_ID, NODES
 from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
 from tiered_replicas_test import Producer
+from tiered_restore_test import SNAPSHOTS, cli
 
 REMOTE = 'kafka_server_brokertopicmetrics_remote'
 
@@ -20,6 +23,14 @@ class Uploads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(TieredCluster(['jackdaw.remote.storage.snapshot.interval.ms=1000']))
+
+    def is_logged(self, reason, objects):
+        output = ''.join(broker.output() for broker in self.cluster.brokers.values())
+        prefix = f'Deleting remote objects? \\(reason="{reason}" '
+        ranges = re.findall(prefix + r'count=\d+ first=(\S+) last=(\S+)\)', output)
+        ranges += [(key, key) for key in re.findall(prefix + r'key=(\S+)\)', output)]
+        keys = [str(path.relative_to(self.cluster.store)) for path in objects]
+        return bool(keys) and all(any(first <= key <= last for first, last in ranges) for key in keys)
 
     def test_retention_inside_manifests(self):
         topic = self.cluster.topic('spilled').write_segments(35).write_tail()
@@ -37,6 +48,7 @@ class Uploads(unittest.TestCase):
         for each in topic, deleted:
             each.wait_for_offset(LATEST_TIERED, 19)
         size = topic.objects('.log')[0].stat().st_size
+        deleted_objects = deleted.objects('.log') + deleted.objects('.index')
         with self.cluster.store_outage():
             topic.write_segments(4).write_tail()
             wait_for(lambda: self.cluster.metric(1, REMOTE + 'copylagbytes', topic.name), 4 * size)
@@ -51,6 +63,8 @@ class Uploads(unittest.TestCase):
             wait_for(lambda: self.cluster.metric(1, REMOTE + 'deletelagbytes', topic.name), 2 * size)
         wait_for(lambda: end_offsets(topic), [50, 60])
         wait_for(deleted.objects, [])
+        # Any broker can be the maintenance broker. A batch is logged with its first and last key.
+        wait_for(lambda: self.is_logged('topic deleted or tiering disabled', deleted_objects))
         self.cluster.brokers[1].said('Remote deletion recovered')
         self.assertEqual(topic.read(), topic.written[40:])
 
@@ -131,6 +145,42 @@ class Uploads(unittest.TestCase):
         self.cluster.configure(remote_log_manager_copy_max_bytes_per_second=None)
         self.assertNotIn(120, uploaded)
         wait_for(lambda: end_offsets(topic), [120])
+
+
+class BelowLevel4(unittest.TestCase):
+    def test_old_metadata_snapshots_are_deleted(self):
+        cluster = TieredCluster([SNAPSHOTS])
+        arguments = {process: process.arguments for process in cluster.each_process()}
+        for process, given in arguments.items():   # with a store, the cluster would raise the level to 4
+            process.arguments = [SNAPSHOTS if 'remote.storage.url=' in argument else argument for argument in given]
+
+        def restart(*overrides):   # without node 3, the level cannot be raised
+            for node in NODES:
+                cluster.kill(node)
+            for process, given in arguments.items():
+                process.arguments = [*given, *overrides]
+            for node in 1, 2:
+                cluster.launch(node)
+
+        def snapshots():
+            return sorted(root.glob('metadata/*.snapshot'))
+
+        def snapshots_after_change():
+            cluster.configure(log_retention_ms=time.monotonic_ns())
+            return snapshots()
+
+        with cluster:
+            eventually(lambda: cli('-b', cluster.servers(), 'cluster', 'features', 'jackdaw.metadata.version=3'))
+            restart()
+            root = cluster.root()
+            wait_for(lambda: len(snapshots_after_change()) >= 5)
+            # As with the defaults, the last listing of claims (valid for 2 s here) has expired at each upload.
+            restart('--override', 'jackdaw.remote.storage.snapshot.interval.ms=3000')
+            oldest = snapshots()[-5]
+            wait_for(lambda: oldest in (found := snapshots_after_change()) or len(found) != 5, False)
+            self.assertEqual(list(root.glob('cluster-owner-*')), [])
+            wait_for(lambda: any(f'metadata snapshot" key={oldest.relative_to(cluster.store)}' in broker.output()
+                                 for broker in cluster.brokers.values()))
 
 
 class WithoutPeriodicChecks(unittest.TestCase):

@@ -63,9 +63,9 @@ struct remote_claim {
   bool owns_inherited = false;            // the cluster has taken over all earlier roots
   std::vector<std::int64_t> addresses{};  // address_digests() of all brokers
   // The last restart of the whole cluster that may have been the start of a copy (tier/restart_grace.hpp). 0: none.
-  std::int64_t restarted_from = 0;   // the sequence number that was found when the grace period began
-  std::int64_t restarted_at_ms = 0;  // when it began
-  std::int64_t restart_token = 0;    // random; also changes with a restart during the grace period
+  std::int64_t restarted_from = 0;    // the sequence number that was found when the grace period began
+  std::int64_t since_restart_ms = 0;  // how long the cluster has run since the last restart
+  std::int64_t restart_token = 0;     // random; also changes with a restart during the grace period
   bool operator==(const remote_claim&) const = default;
 };
 

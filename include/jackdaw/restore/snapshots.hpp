@@ -35,8 +35,8 @@ class snapshot_uploader {
   // if any. Uploads nothing if only the claim has changed since the newest snapshot. Then deletes obsolete snapshots.
   result<void> upload(tier::object_store& store, const metadata::image& image, const record_source& others,
                       timestamp_ms now, const timed_checkpoint* checkpoint = nullptr);
-  // Until the next call, upload() deletes no snapshot or checkpoint that was taken before `time`.
-  void keep_before(std::optional<timestamp_ms> time) noexcept { kept_before_ = time; }
+  // Until the next call, upload() deletes only the snapshots and checkpoints that this uploader stored.
+  void keep_others(bool is_enabled) noexcept { keeps_others_ = is_enabled; }
 
   const tier::checkpoint_tracker& checkpoints() const noexcept { return checkpoints_; }
   // Of the last listing. Older ones are deleted soon after a checkpoint completes, so this estimates when the newest
@@ -51,7 +51,7 @@ class snapshot_uploader {
                                     const record_source& others, timestamp_ms now, const tier::checkpoint* cut,
                                     listing& existing);
   result<void> delete_obsolete(tier::object_store& store, const listing& existing);
-  bool is_kept(timestamp_ms taken_at) const noexcept { return kept_before_ && taken_at < *kept_before_; }
+  bool is_kept(const std::string& key) const { return keeps_others_ && !own_keys_.contains(key); }
 
   struct uploaded {
     std::string key;
@@ -62,7 +62,7 @@ class snapshot_uploader {
   std::set<std::string> own_keys_;  // of snapshots
   tier::checkpoint_tracker checkpoints_;
   std::optional<timestamp_ms> oldest_checkpoint_time_;
-  std::optional<timestamp_ms> kept_before_;
+  bool keeps_others_ = false;
   std::vector<std::string> deleted_;
 };
 

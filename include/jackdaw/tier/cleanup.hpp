@@ -47,7 +47,7 @@ class cleanup_job {
   const std::vector<std::string>& selected() const noexcept { return selected_; }
   const std::string& reason() const noexcept { return reason_; }
   // Whether objects between the selected keys can remain.
-  bool has_gaps() const noexcept { return selects_ != nullptr; }
+  bool has_gaps() const noexcept { return selects_ != nullptr || prefix_.empty(); }
 
  private:
   using selector = std::function<result<bool>(object_store&, const object_name&, timestamp_ms modified)>;

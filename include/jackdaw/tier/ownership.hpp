@@ -26,11 +26,15 @@ inline constexpr int claim_expiry_intervals = 3;
 std::string claim_key(std::string_view root, const remote_claim& claim);
 result<void> store_claim(object_store& store, const std::string& root, const remote_claim& claim);
 // In ascending order, with the fields of the key: all claims with the highest sequence number, and the older ones on
-// the same page. errc::not_found if the root's marker is missing. `dispute` gets the newest dispute's key, if any.
+// the same page. errc::not_found if the root's marker is missing. `disputes` gets the keys of all disputes, separated
+// by commas.
 result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root,
-                                              std::string* dispute = nullptr);
-// ROOT/cluster-dispute-RESTARTED_FROM, which is listed before the claims (tier/restart_grace.hpp).
-std::string dispute_key(std::string_view root, const remote_claim& rival);
+                                              std::string* disputes = nullptr);
+// ROOT/cluster-dispute-RESTARTED_FROM-RESTART_TOKEN-TOKEN, which is listed before the claims (tier/restart_grace.hpp).
+// It identifies the rival's restart and the disputing cluster's claim, so that a dismissal covers no other dispute.
+std::string dispute_key(std::string_view root, const remote_claim& own, const remote_claim& rival);
+// Whether the comma-separated `list` has every one of the comma-separated `keys`.
+bool contains_disputes(std::string_view list, std::string_view keys);
 result<bool> has_claims(object_store& store, const std::string& root);
 
 // A claim that `own` does not follow from, or null.

@@ -1,23 +1,33 @@
 // An exact copy of a stopped cluster starts like the original after a reboot. After such a restart, a cluster deletes
 // nothing for a grace period. If the original returns meanwhile, it stores a dispute, which stops deletions until the
 // operator dismisses it.
+//
+// The period is measured in running time, because the wall clock of a copy can be wrong at startup, or jump later.
 #pragma once
+
+#include <chrono>
 
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/tier/ownership.hpp"
 
 namespace jackdaw::tier {
 
-inline bool is_in_restart_grace(const remote_claim& claim, timestamp_ms now, std::int64_t grace_ms) noexcept {
-  return claim.restarted_from != 0 && grace_ms > 0 && now < add_ms(timestamp_ms{claim.restarted_at_ms}, grace_ms);
+inline bool is_in_restart_grace(const remote_claim& claim, std::int64_t grace_ms) noexcept {
+  return claim.restarted_from != 0 && claim.since_restart_ms < grace_ms;
+}
+
+// `elapsed` is the time for which the renewing broker has known the previous claim, by its steady clock.
+inline void record_running_time(remote_claim& next, duration elapsed) noexcept {
+  if (next.restarted_from != 0)
+    next.since_restart_ms += std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
 }
 
 // `next` follows the claim that was found at startup. Every restart begins a full grace period, because a copy can be
 // taken at the end of one. The earliest `restarted_from` stays, so that the original of an earlier copy can dispute it.
-inline void record_restart(remote_claim& next, timestamp_ms now, std::int64_t grace_ms) noexcept {
+inline void record_restart(remote_claim& next, std::int64_t grace_ms) noexcept {
   next.restart_token = next.token;
-  if (!is_in_restart_grace(next, now, grace_ms)) next.restarted_from = next.sequence - 1;
-  next.restarted_at_ms = now.value;
+  if (!is_in_restart_grace(next, grace_ms)) next.restarted_from = next.sequence - 1;
+  next.since_restart_ms = 0;
 }
 
 // Whether `rival` follows from a restart that `own` does not know, of disks that were no newer than this cluster's.

@@ -34,8 +34,8 @@ constexpr key_row broker_remote_table[] = {
      "it only after that cluster is permanently gone."},
     {"jackdaw.remote.storage.dismissed.dispute", &remote_dynamic_config::dismissed_dispute, null, any, cluster_wide,
      low, honoured, "",
-     "The key of a dispute object that no longer stops deletions. Set it only if the cluster that stored the object "
-     "does not need its remote records."},
+     "The comma-separated keys of dispute objects that no longer stop deletions. Add a key only if the cluster that "
+     "stored the object does not need its remote records."},
     {"jackdaw.remote.storage.dual.stack.endpoint", &remote_storage_config::dual_stack_endpoint, "auto",
      one_of("auto,true,false"), read_only, low, honoured, "",
      "Whether to use the dual-stack (IPv4 and IPv6) endpoints of Amazon S3 and STS. `auto` follows "

@@ -41,7 +41,7 @@ struct root_status {
   tier::root_view view;
   time_point verified_until = time_point::min();  // until then, a job needs no listing of its own
   bool has_seen_rival = false;
-  std::string dispute{};  // the key of the newest one in the last listing
+  std::string dispute{};  // the keys of the disputes in the last listing, separated by commas
 };
 
 // Every member is thread-safe.

@@ -82,13 +82,12 @@ checkpoint_query checkpoint_query_for(shard_state& s, const snapshot_duty& duty)
 }
 
 // While deletions are suspended, the snapshots from before the restart may be the only ones of the original cluster.
-std::optional<timestamp_ms> kept_snapshots_end(shard_state& s) {
-  if (!metadata::has_remote_ownership(*s.image)) return std::nullopt;
-  const bool is_suspended = !check_deletions_allowed(s).has_value();
-  const auto status = s.pools().remote_root.lock();
+// Their timestamps are from other clocks, so only this broker's own uploads are known to be later.
+bool must_keep_other_snapshots(shard_state& s) {
+  if (!metadata::has_remote_ownership(*s.image)) return false;
   // The upload's own verification can still find a restart or a dispute.
-  if (status->verified_until <= s.now.steady) return s.now.wall;
-  return is_suspended ? std::optional(timestamp_ms{status->view.claim.restarted_at_ms}) : std::nullopt;
+  const bool is_verified = s.pools().remote_root.lock()->verified_until > s.now.steady;
+  return !is_verified || !check_deletions_allowed(s).has_value();
 }
 
 // With a checkpoint, or with a partial copy of the metadata log, the groups are not from the image's position. A
@@ -102,16 +101,16 @@ task<result<void>> upload_committed_state(shard_state& s, snapshot_duty* duty, c
   parts.groups = std::move(groups);
   const restore::record_source others = [&parts](const auto& yield) { parts.for_each_record(yield); };
   const auto now = s.now.wall;
-  duty->uploader.keep_before(kept_snapshots_end(s));
+  duty->uploader.keep_others(must_keep_other_snapshots(s));
   const store_job upload = [&](tier::object_store& store) {
     auto uploaded = duty->uploader.upload(store, *image, others, now, cut ? &*cut : nullptr);
     parts.groups = coordinator::group_table();  // too large to free on shard 0
     return uploaded;
   };
-  const auto uploaded = co_await run_store_job(s, work_class::remote_control, upload);
-  const auto deleted = duty->uploader.take_deleted();
-  if (!deleted.empty()) log_deletions(s, deleted, "obsolete metadata snapshot");
-  co_return uploaded;
+  const job_report report = [&](const result<void>&) {
+    log_deletions(s, duty->uploader.take_deleted(), "obsolete metadata snapshot");
+  };
+  co_return co_await run_store_job(s, work_class::remote_control, upload, &report);
 }
 
 task<result<void>> upload_plain_snapshot(shard_state& s, snapshot_duty* duty) {

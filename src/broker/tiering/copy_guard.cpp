@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <utility>
+#include <vector>
 
 #include "jackdaw/tier/restart_grace.hpp"
 
@@ -24,24 +24,27 @@ task<> copy_guard::confirm(tier::root_view view) {
     has_identity_ = static_cast<bool>(written);
   }
   // This broker had only lagged behind a restart of its own cluster. An original would store its dispute again.
-  if (!disputed_ || disputed_->restart_token != view.claim.restart_token) co_return;
+  std::vector<std::string> keys;
+  for (const auto& [key, restart_token] : disputed_) {
+    if (restart_token == view.claim.restart_token) keys.push_back(key);
+  }
+  if (keys.empty()) co_return;
   const auto store = shard_.server().remote_store;
-  const std::array keys{tier::dispute_key(view.root, *disputed_)};
+  log_deletions(shard_, keys, "the disputed claim is this cluster's");
   const auto removed = co_await on_worker(shard_, work_class::remote_control, [&] { return store->remove(keys); });
   dispute_retries_.record(shard_, "Remote deletion", "key=" + keys[0], removed);
   if (!removed) co_return;
-  log_deletions(shard_, keys, "the disputed claim is this cluster's");
-  disputed_.reset();
+  for (const auto& key : keys) disputed_.erase(key);
 }
 
 task<> copy_guard::dispute(tier::root_view view, tier::remote_claim rival) {
-  const auto key = tier::dispute_key(view.root, rival);
+  const auto key = tier::dispute_key(view.root, view.claim, rival);
   // Without a controller, the rival can be this cluster's own claim.
   if (!shard_.controller.is_known() || !tier::may_be_copy_of(view.claim, rival) ||
-      shard_.pools().remote_root.lock()->dispute >= key)
+      tier::contains_disputes(shard_.pools().remote_root.lock()->dispute, key))
     co_return;
   const auto store = shard_.server().remote_store;
-  const bool is_first = !std::exchange(disputed_, rival);
+  const bool is_first = disputed_.emplace(key, rival.restart_token).second;
   const auto content = view.root + '\n';
   const auto stored = co_await on_worker(shard_, work_class::remote_control,
                                          [&] { return tier::put_bytes(*store, key, as_bytes(content)); });
@@ -55,13 +58,12 @@ task<> copy_guard::dispute(tier::root_view view, tier::remote_claim rival) {
 
 void copy_guard::log_suspended_deletions(const tier::root_view& view) {
   const auto grace_ms = shard_.dynamic.remote.restart_grace_ms;
-  if (tier::is_in_restart_grace(view.claim, shard_.now.wall, grace_ms) &&
+  if (tier::is_in_restart_grace(view.claim, grace_ms) &&
       std::exchange(logged_restart_, view.claim.restarted_from) != view.claim.restarted_from) {
-    const auto left_ms = subtract_ms(add_ms(timestamp_ms{view.claim.restarted_at_ms}, grace_ms), shard_.now.wall.value);
     shard_.log(log_level::info,
                fmt::format("Remote deletions postponed (root={} remaining_ms={}): all brokers were restarted, and this "
                            "cluster may be a copy. Uploads continue. See jackdaw.remote.storage.restart.grace.ms",
-                           view.root, left_ms.value));
+                           view.root, grace_ms - view.claim.since_restart_ms));
   }
   const auto key = open_dispute(shard_);
   if (key.empty() || std::exchange(logged_dispute_, key) == key) return;

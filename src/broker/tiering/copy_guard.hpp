@@ -1,7 +1,7 @@
 // The part of root_owner that protects a stopped cluster from a copy with the same addresses (tier/restart_grace.hpp).
 #pragma once
 
-#include <optional>
+#include <map>
 #include <string>
 
 #include "disk_identity.hpp"
@@ -29,7 +29,7 @@ class copy_guard {
   bool has_identity_ = false;
   store_retries identity_retries_;
   store_retries dispute_retries_;
-  std::optional<tier::remote_claim> disputed_;  // by this broker
+  std::map<std::string, std::int64_t> disputed_;  // this broker's disputes, with the rival's restart token
   std::int64_t logged_restart_ = 0;
   std::string logged_dispute_;
 };

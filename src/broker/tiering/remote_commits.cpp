@@ -70,7 +70,7 @@ void add_proposal(protocol::alter_remote_logs_request& message, const remote_pro
     message.claim_interval_ms = renewal->claim.interval_ms;
     message.owns_inherited = renewal->claim.owns_inherited;
     message.restarted_from = renewal->claim.restarted_from;
-    message.restarted_at_ms = renewal->claim.restarted_at_ms;
+    message.since_restart_ms = renewal->claim.since_restart_ms;
     message.restart_token = renewal->claim.restart_token;
   } else if (const auto* tail = std::get_if<tail_removal>(&proposal)) {
     auto& entry = message.completed_tails.emplace_back();

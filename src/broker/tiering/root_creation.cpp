@@ -74,13 +74,13 @@ task<> create_root(shard_context& shard, remote_commits* commits) {
     co_return;
   }
   // Another broker was first. A restore would take this marker for a second cluster.
+  log_deletions(shard, keys, "another broker created the root");
   for (;;) {
     const auto removed = co_await on_worker(shard, work_class::remote_control, [&] { return store->remove(keys); });
     retries.record(shard, "Remote deletion", "key=" + keys[0], removed);
     if (removed) break;
     co_await pause_until(shard, retries.retry_at());
   }
-  log_deletions(shard, keys, "another broker created the root");
 }
 
 }  // namespace jackdaw::broker

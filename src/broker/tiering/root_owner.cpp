@@ -173,7 +173,8 @@ task<result<void>> root_owner::renew(std::vector<tier::remote_claim> listed) {
   view.claim.token = static_cast<std::int64_t>(shard_.random.next());
   view.claim.interval_ms = static_cast<std::int32_t>(interval.count());
   view.claim.owns_inherited = owns_inherited;
-  if (is_unproven) tier::record_restart(view.claim, shard_.now.wall, shard_.dynamic.remote.restart_grace_ms);
+  tier::record_running_time(view.claim, shard_.now.steady - changed_at_);
+  if (is_unproven) tier::record_restart(view.claim, shard_.dynamic.remote.restart_grace_ms);
   has_new_broker_ = false;
   const auto committed = co_await commits_.propose_claim(view.root, view.claim);
   if (committed == commit_outcome::unknown) co_return uncommitted_error();
@@ -188,6 +189,9 @@ task<result<void>> root_owner::store(tier::root_view view, std::vector<tier::rem
   for (const auto& claim : listed) {
     if (claim.sequence < view.claim.sequence - 1) obsolete.push_back(tier::claim_key(view.root, claim));
   }
+  // Every renewal deletes a claim, which has no data.
+  for (const auto& key : obsolete)
+    shard_.log(log_level::debug, fmt::format("Deleting remote object (reason=\"claim renewed\" key={})", key));
   const auto bucket = shard_.server().remote_store;
   const auto stored = co_await on_worker(shard_, work_class::remote_control, [&] {
     auto outcome = tier::store_claim(*bucket, view.root, view.claim);

@@ -35,7 +35,8 @@ bool is_ownership_verified(shard_context& shard, time_point since) {
   return status->view.root == root && status->verified_until > since && root != shard.dynamic.remote.read_only_root;
 }
 
-task<result<void>> run_owned_job(shard_context& shard, work_class workers, store_job job, bool is_deletion) {
+task<result<void>> run_owned_job(shard_context& shard, work_class workers, store_job job, bool is_deletion,
+                                 const job_report* report) {
   const auto marker = co_await verify_marker(shard, workers);
   if (!marker) co_return marker;
   const auto now = shard.now.steady;
@@ -53,15 +54,24 @@ task<result<void>> run_owned_job(shard_context& shard, work_class workers, store
   // Below level 4, nothing has taken the inherited roots over.
   const auto owned = metadata::has_remote_ownership(*shard.image) ? first : roots.end() - 1;
   tier::restricted_store store(*shard.server().remote_store, {owned, roots.end()}, {first, owned});
-  co_return co_await on_worker(shard, workers, [&] { return job(store); });
+  // Unlike the code after on_worker(), the completion also runs in a cancelled task.
+  co_return co_await wait_for<result<void>>([&](resumer<result<void>> done) {
+    auto& outcome = done.value();
+    auto complete = [&outcome, report, done = std::move(done)]() mutable {
+      if (report != nullptr && outcome.has_value()) (*report)(*outcome);
+      done.with_value_set();
+    };
+    shard.env.run_on_worker(
+        workers, [&outcome, &job, &store] { outcome.emplace(job(store)); }, std::move(complete));
+  });
 }
 
 // Deletions can be slow, so they never hold all slots.
-task<result<void>> run_deletion_job(shard_context& shard, store_job job) {
+task<result<void>> run_deletion_job(shard_context& shard, store_job job, const job_report* report) {
   if (const auto allowed = check_deletions_allowed(shard); !allowed) co_return allowed;
   const auto deletion_slot = co_await acquire_store_slot(shard, &shard.pools().remote_deletions);
   const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_cleanups);
-  co_return co_await run_owned_job(shard, work_class::remote_control, job, true);
+  co_return co_await run_owned_job(shard, work_class::remote_control, job, true, report);
 }
 
 // A failed request can have deleted its keys too.
@@ -101,8 +111,8 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard) 
   co_return listed;
 }
 
-task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job) {
-  return run_owned_job(shard, workers, std::move(job), false);
+task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job, const job_report* report) {
+  return run_owned_job(shard, workers, std::move(job), false, report);
 }
 
 task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t headroom) {
@@ -122,12 +132,13 @@ std::string open_dispute(shard_context& shard) {
   const auto status = shard.pools().remote_root.lock();
   // A broker with a rival keeps listing. Otherwise, an old listing must not prevent the job that would refresh it.
   const bool is_recent = status->has_seen_rival || status->verified_until > shard.now.steady;
-  return is_recent && status->dispute != shard.dynamic.remote.dismissed_dispute ? status->dispute : std::string();
+  const bool is_dismissed = tier::contains_disputes(shard.dynamic.remote.dismissed_dispute, status->dispute);
+  return is_recent && !is_dismissed ? status->dispute : std::string();
 }
 
 result<void> check_deletions_allowed(shard_context& shard) {
   const auto grace_ms = shard.dynamic.remote.restart_grace_ms;
-  if (tier::is_in_restart_grace(shard.pools().remote_root.lock()->view.claim, shard.now.wall, grace_ms))
+  if (tier::is_in_restart_grace(shard.pools().remote_root.lock()->view.claim, grace_ms))
     return fail(errc::closed, "deletions are postponed after a restart of all brokers");
   if (!open_dispute(shard).empty()) return fail(errc::closed, "the root is disputed");
   return {};
@@ -148,18 +159,17 @@ task<result<void>> remove_objects(shard_context& shard, std::vector<std::string>
 
 task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters, uuid topic, tier::cleanup_job job) {
   std::uint64_t segments = 0;
-  bool was_attempted = false;
   const store_job run_page = [&](tier::object_store& store) -> result<void> {
-    was_attempted = true;
     const auto deleted = job.run_page(store);
     if (!deleted) return deleted.error();
     segments = *deleted;
     return {};
   };
+  const job_report report = [&](const result<void>& outcome) {
+    if (may_have_deleted(outcome)) log_deletions(shard, job.selected(), job.reason(), job.has_gaps());
+  };
   while (!job.is_done()) {
-    const auto outcome = co_await run_deletion_job(shard, run_page);
-    if (std::exchange(was_attempted, false) && may_have_deleted(outcome))
-      log_deletions(shard, job.selected(), job.reason(), job.has_gaps());
+    const auto outcome = co_await run_deletion_job(shard, run_page, &report);
     if (!outcome && (counters == nullptr || outcome.error().code == errc::closed)) co_return outcome;
     if (counters == nullptr) continue;
     count_remote<metrics::metric::remote_delete_requests>(shard, *counters, topic, outcome ? segments : 1);

@@ -23,7 +23,10 @@ task<result<void>> verify_marker(shard_context& shard, work_class workers);
 //
 // Fails with errc::closed unless this cluster owns its root. The job can change only roots that the cluster owns.
 using store_job = std::function<result<void>(tier::object_store&)>;
-task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job);
+// Runs on the shard if the job has run, even if the task was cancelled meanwhile, so that no deletion goes unlogged.
+using job_report = std::function<void(const result<void>& outcome)>;
+task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job,
+                                 const job_report* report = nullptr);
 // The same for work other than uploads, which first waits for a slot.
 task<result<void>> run_upkeep_job(shard_context& shard, store_job job, std::size_t headroom = 0);
 // For a job that only reads, and needs no ownership.
@@ -35,14 +38,14 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard);
 // How often the maintenance broker renews the claim.
 duration claim_interval(const shard_context& shard);
 
-// The key of the dispute that stops deletions in this cluster's root, if a recent listing has shown one.
+// The comma-separated keys of all disputes in a recent listing of this cluster's root, unless all are dismissed.
 std::string open_dispute(shard_context& shard);
 // errc::closed during a restart grace period or a dispute (tier/restart_grace.hpp). Sends no request.
 result<void> check_deletions_allowed(shard_context& shard);
 
 // Of many keys, only the first and the last are logged, unless objects between them remain.
 void log_deletions(shard_context& shard, std::span<const std::string> keys, std::string_view reason,
-                   bool has_gaps = false);
+                   bool has_gaps = true);
 // Every deletion of a segment, index, manifest or backup goes through these two. `counters` can be null.
 task<result<void>> remove_objects(shard_context& shard, std::vector<std::string> keys, std::string reason);
 task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters, uuid topic, tier::cleanup_job job);

@@ -39,7 +39,7 @@ request
     topic_id: uuid
     partition_index: int32 as partition_id
   restarted_from: int64 tag 6
-  restarted_at_ms: int64 tag 7
+  since_restart_ms: int64 tag 7
   restart_token: int64 tag 8
 
 response

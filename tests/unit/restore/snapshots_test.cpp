@@ -166,6 +166,28 @@ TEST_F(restore_checkpoints, of_earlier_brokers_stay_until_a_new_one_is_complete)
   EXPECT_EQ(stored_ids().size(), snapshots_kept);
 }
 
+TEST_F(restore_checkpoints, of_the_original_stay_whatever_the_clock_of_a_copy_shows) {
+  last_id = 1000;
+  take(10, 10);
+  int end = 10;
+  for (const std::int64_t clock : {0, 1'000'000}) {
+    uploader = {};
+    uploader.keep_others(true);
+    last_id = clock;
+    const auto before = stored_ids();
+    while (last_id < clock + 8) {
+      ++end;
+      take(end, end);
+    }
+    const auto after = stored_ids();
+    ASSERT_EQ(after.size(), snapshots_kept + before.size());
+    EXPECT_EQ(std::vector(after.begin() + std::ptrdiff_t{snapshots_kept}, after.end()), before);
+  }
+  uploader.keep_others(false);
+  take(100, 100);
+  EXPECT_EQ(stored_ids().size(), snapshots_kept);
+}
+
 TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
   const auto id = make_cluster_id(uuid{5, 6});
   EXPECT_TRUE(parse_uuid(id) && is_restored_cluster_id(id));

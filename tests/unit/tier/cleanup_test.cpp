@@ -102,17 +102,20 @@ TEST_F(remote_cleanup, only_one_of_two_clusters_continues_from_a_claim) {
 TEST_F(remote_cleanup, only_a_cluster_with_as_much_history_disputes_a_restart) {
   const remote_claim original{7, 1};
   remote_claim copy{8, 2};
-  record_restart(copy, timestamp_ms{1000}, 100);
+  record_restart(copy, 100);
   const auto first_restart = copy;
   copy.sequence = 20;
   copy.token = -3;
-  record_restart(copy, timestamp_ms{1099}, 100);
-  EXPECT_TRUE(is_in_restart_grace(copy, timestamp_ms{1198}, 100));
-  EXPECT_FALSE(is_in_restart_grace(copy, timestamp_ms{1199}, 100));
+  record_running_time(copy, std::chrono::milliseconds(99));
+  record_restart(copy, 100);
+  record_running_time(copy, std::chrono::milliseconds(99));
+  EXPECT_TRUE(is_in_restart_grace(copy, 100));
+  record_running_time(copy, std::chrono::milliseconds(1));
+  EXPECT_FALSE(is_in_restart_grace(copy, 100));
   EXPECT_EQ(copy.restarted_from, 7);
 
   const std::string root = "new";
-  const auto key = dispute_key(root, copy);
+  const auto key = dispute_key(root, original, copy);
   ASSERT_TRUE(store_marker(store, root) && store_claim(store, root, copy) && put_bytes(store, key, as_bytes(root)));
   std::string dispute;
   const auto listed = list_claims(store, root, &dispute).value();
@@ -122,6 +125,30 @@ TEST_F(remote_cleanup, only_a_cluster_with_as_much_history_disputes_a_restart) {
   EXPECT_TRUE(may_be_copy_of(first_restart, listed[0]));
   EXPECT_FALSE(may_be_copy_of({5, 1}, listed[0]));  // older disks
   EXPECT_FALSE(may_be_copy_of(copy, listed[0]));    // disks from after the restart
+}
+
+TEST_F(remote_cleanup, a_dismissal_covers_no_other_dispute) {
+  const std::string root = "new";
+  const remote_claim stale{7, 1};
+  remote_claim owner{8, 2};
+  record_restart(owner, 100);
+  remote_claim copy = owner;
+  copy.sequence = 9;
+  copy.token = 1;
+  record_restart(copy, 100);
+  const auto dismissed = dispute_key(root, stale, owner);
+  EXPECT_TRUE(contains_disputes("", "") && contains_disputes(dismissed, dismissed));
+  ASSERT_TRUE(store_marker(store, root) && put_bytes(store, dismissed, as_bytes(root)));
+  // Another restart in the same grace period, and another cluster that disputes the same restart.
+  for (const auto& key : {dispute_key(root, stale, copy), dispute_key(root, {7, 0}, owner)}) {
+    ASSERT_TRUE(put_bytes(store, key, as_bytes(root)));
+    std::string listed;
+    ASSERT_TRUE(list_claims(store, root, &listed));
+    EXPECT_FALSE(contains_disputes(dismissed, listed));
+    EXPECT_FALSE(contains_disputes(key, listed));
+    EXPECT_TRUE(contains_disputes(dismissed + ',' + key, listed));
+    store.objects.erase(key);
+  }
 }
 
 TEST_F(remote_cleanup, the_first_page_has_the_newest_claims) {
