@@ -1,8 +1,10 @@
 #include "aged_source.hpp"
 
 #include <algorithm>
+#include <string>
 
 #include "entry/shard_state.hpp"
+#include "files_of_logs.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "mirror_watch.hpp"
 #include "plant_frames.hpp"
@@ -17,6 +19,23 @@ bool is_sent_again(const protocol::fetch_response::partition_data& row) {
   return row.error_code != protocol::error_code::none || (row.records && row.records->size != 0);
 }
 
+std::int64_t retention_bytes_of(const topic_plan& topic) {
+  for (const auto& [name, value] : topic.configs) {
+    if (name == "retention.bytes") return std::stoll(value);
+  }
+  return -1;
+}
+
+std::int64_t stored_bytes_from(sim_node& n, const std::string& directory, offset start) {
+  const auto bytes = bytes_of_log(n.disk(), directory);
+  std::int64_t sum = 0;
+  protocol::batch_iterator at(bytes);
+  for (auto batch = at.next(); batch && *batch; batch = at.next()) {
+    if ((*batch)->base_offset() >= start) sum += static_cast<std::int64_t>((*batch)->size_bytes());
+  }
+  return sum;
+}
+
 }  // namespace
 
 aged_source::aged_source(world& source)
@@ -27,22 +46,39 @@ aged_source::aged_source(world& source)
       logs_(source.log_count()) {
   world_.rewrite_link_responses(
       [this](broker_id node, const frame_ptr& request, frame_ptr frame) { return rewrite(node, request, frame); });
-  sample();
+  // Periodic samples are not enough: retention counts an uncommitted tail, which can be truncated a moment later.
+  world_.time().observe_steps([this] {
+    check_log_starts(world_);
+    check_log_starts(*world_.peer());
+  });
 }
 
-// Retention deletes records without a request that could announce it.
-void aged_source::sample() {
-  for (log_number log = 0; log < world_.log_count(); ++log) {
-    const auto [topic, partition] = world_.partition_of(log);
-    for (const auto& n : world_.brokers()) {
-      const auto* hosted =
-          n->is_serving() ? n->find_log(world_.topics().at(topic).id, partition_id{partition}) : nullptr;
-      if (hosted == nullptr || hosted->log->log_start_offset() <= logs_[log].start) continue;
-      logs_[log].start = hosted->log->log_start_offset();
-      world_.facts().add(records_deleted{log, logs_[log].start});
+aged_source::~aged_source() {
+  world_.time().observe_steps({});
+  world_.rewrite_link_responses({});
+}
+
+void aged_source::check_log_starts(world& cluster) {
+  const bool is_source = &cluster == &world_;
+  for (const auto& n : cluster.brokers()) {
+    if (!n->is_up()) continue;
+    for (const auto& topic : cluster.topics()) {
+      for (std::int32_t p = 0; p < topic.partitions; ++p) {
+        const auto log = topic.first + static_cast<log_number>(p);
+        auto& highest = is_source ? logs_[log].start : logs_[log].mirror_start;
+        const auto* hosted = n->find_log(topic.id, partition_id{p});
+        if (hosted == nullptr || !hosted->log || hosted->log->log_start_offset() <= highest) continue;
+        // A power failure can remove a follower's first segments, which it then fetches again.
+        if (!is_source && hosted->as_leading() == nullptr) continue;
+        highest = hosted->log->log_start_offset();
+        cluster.facts().add(
+            log_start_advanced{n->id().value(), log, highest, stored_bytes_from(*n, hosted->log->directory(), highest),
+                               is_source && has_retention ? retention_bytes_of(cluster.topic_of(log)) : -1});
+        // The deletion is justified, or the run has failed.
+        if (is_source) cluster.facts().add(records_deleted{log, highest});
+      }
     }
   }
-  world_.time().after(std::chrono::milliseconds(10), [this] { sample(); });
 }
 
 frame_ptr aged_source::rewrite(broker_id node, const frame_ptr& request, frame_ptr frame) {

@@ -1,5 +1,6 @@
 // A link's source that deletes records during the copy. It can also throttle the link's Fetch requests and change the
-// leader epochs of its batches. It notes which offsets the link has been sent.
+// leader epochs of its batches. It notes which offsets the link has been sent, and reports both clusters' log start
+// offsets to the checkers.
 #pragma once
 
 #include <set>
@@ -14,7 +15,7 @@ namespace jackdaw::sim {
 class aged_source {
  public:
   explicit aged_source(world& source);
-  ~aged_source() { world_.rewrite_link_responses({}); }
+  ~aged_source();
   aged_source(const aged_source&) = delete;
   aged_source& operator=(const aged_source&) = delete;
 
@@ -25,14 +26,16 @@ class aged_source {
   void report_skips(world& destination, const mirror_watch& watch) const;
 
   bool throttles_all = false;
+  bool has_retention = true;  // false once every broker has the config that ends it
 
  private:
   struct source_log {
     offset start{0};
+    offset mirror_start{0};
     std::set<offset> sent;
   };
 
-  void sample();
+  void check_log_starts(world& cluster);
   frame_ptr rewrite(broker_id node, const frame_ptr& request, frame_ptr frame);
   bool withhold(broker_id node, const protocol::fetch_request& request, protocol::fetch_response& response);
   void send_batches(source_log& log, mutable_bytes records);

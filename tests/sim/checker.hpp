@@ -73,6 +73,8 @@ class checker {
   virtual void on(const local_commit&) {}
   virtual void on(const mirrored_offset_fetched&) {}
   virtual void on(const mirror_compared&) {}
+  virtual void on(const reader_may_lag&) {}
+  virtual void on(const log_start_advanced&) {}
   virtual void on(const skips_compared&) {}
   virtual void on(const work_unfinished&) {}
   // After the last fact.

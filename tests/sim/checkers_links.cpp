@@ -47,6 +47,24 @@ class mirror_equals_source final : public checker {
   std::set<log_number> compacted_;
 };
 
+// Size-based retention deletes a segment only if the rest of the log has at least retention.bytes.
+class log_starts_are_justified final : public checker {
+ public:
+  using checker::on;
+  std::string_view rule() const override { return "only DeleteRecords and retention advance the log start offset"; }
+  void on(const records_deleted& f) override { deleted_[f.log] = std::max(deleted_[f.log], f.before); }
+  void on(const log_start_advanced& f) override {
+    if (f.start <= deleted_[f.log] || (f.retention_bytes >= 0 && f.remaining_bytes >= f.retention_bytes)) return;
+    violated(
+        fmt::format("log {} starts at offset {} on node {}, but only the records before offset {} were deleted "
+                    "(remaining bytes: {}, retention.bytes: {})",
+                    f.log, f.start.value(), f.node, deleted_[f.log].value(), f.remaining_bytes, f.retention_bytes));
+  }
+
+ private:
+  std::map<log_number, offset> deleted_;
+};
+
 class skipped_offsets_are_recorded final : public checker {
  public:
   using checker::on;
@@ -133,6 +151,7 @@ class group_offsets_are_mirrored final : public checker {
 
 void add_link_checkers(checker_list& to) {
   to.push_back(std::make_unique<mirror_equals_source>());
+  to.push_back(std::make_unique<log_starts_are_justified>());
   to.push_back(std::make_unique<skipped_offsets_are_recorded>());
   to.push_back(std::make_unique<mirrored_transactions_are_closed>());
   to.push_back(std::make_unique<batch_epochs_never_decrease>());

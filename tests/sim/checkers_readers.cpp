@@ -38,7 +38,8 @@ class readers_agree final : public checker {
   std::unordered_map<std::pair<log_number, std::int64_t>, std::uint64_t, place_hash> seen_;
 };
 
-// A reader gets offset after offset, without gaps (but in compacted logs) and never again.
+// A reader gets offset after offset, without gaps (but in compacted logs) and never again. A consumer that may lag
+// can miss deleted records, and no others.
 class readers_skip_nothing final : public checker {
  public:
   using checker::on;
@@ -46,20 +47,29 @@ class readers_skip_nothing final : public checker {
   void on(const log_compacted& f) override { compacted_.insert(f.log); }
   void on(const record_read& f) override { look(f.reader, f.log, f.offset); }
   void on(const marker_read& f) override { look(f.reader, f.log, f.offset); }
+  void on(const reader_may_lag& f) override { lagging_.insert(f.reader); }
+  void on(const records_deleted& f) override { deleted_[f.log] = std::max(deleted_[f.log], f.before); }
   void on(const reader_thrown_back& f) override {
+    // After an offset reset, a new leader of a mirror can still end before the consumer's position.
+    if (may_miss(f.reader, f.log, std::min(f.at, offset{next_[{f.reader, f.log}]}))) return;
     violated(fmt::format("reader {} was told that there is no offset {} in log {}, after all offsets before it",
                          f.reader, f.at.value(), f.log));
   }
 
  private:
+  bool may_miss(std::uint32_t reader, log_number log, offset at) {
+    return lagging_.contains(reader) && at < deleted_[log];
+  }
   void look(std::uint32_t reader, log_number log, offset at) {
     auto& next = next_[{reader, log}];
-    if (at.value() < next || (at.value() > next && !compacted_.contains(log)))
+    if (at.value() < next || (at.value() > next && !compacted_.contains(log) && !may_miss(reader, log, at - 1)))
       violated(fmt::format("reader {} got offset {} of log {}, {} was to come", reader, at.value(), log, next));
     next = at.value() + 1;
   }
   std::map<std::pair<std::uint32_t, log_number>, std::int64_t> next_;
   std::set<log_number> compacted_;
+  std::set<std::uint32_t> lagging_;
+  std::map<log_number, offset> deleted_;
 };
 
 // As long as one process answers a reader, its high watermark only rises. Another's may be a little behind, but never

@@ -33,6 +33,18 @@ struct mirror_compared {
   leader_epoch promoted_epoch;
   offset committed;  // the highest high watermark that the partition had as a mirror
 };
+// Deletions do not wait for this consumer, which continues at the log start offset (auto.offset.reset=earliest).
+struct reader_may_lag {
+  std::uint32_t reader = 0;
+};
+// A replica has a higher log start offset than any replica in its cluster had before.
+struct log_start_advanced {
+  int node = 0;
+  log_number log = 0;
+  offset start;
+  std::int64_t remaining_bytes = 0;   // of the batches from `start` on, on that replica's disk
+  std::int64_t retention_bytes = -1;  // as in the scenario; -1: retention must delete nothing
+};
 // What became of a partition's offsets from the mirror's first high watermark above 0 to its last one.
 struct skips_compared {
   log_number log = 0;

@@ -41,6 +41,7 @@ protocol::alter_cluster_link_request link_request(jackdaw::link::action action) 
   request.action = static_cast<std::int8_t>(action);
   request.timeout_ms = operator_timeout_ms;
   request.quiet_ms = 200;
+  if (action == jackdaw::link::action::recopy) request.topics = ".*";
   return request;
 }
 
@@ -87,6 +88,7 @@ bool link_operator::create_link() {
 bool link_operator::switch_topics(jackdaw::link::action action) {
   const auto* what = action == jackdaw::link::action::promote    ? "link promote"
                      : action == jackdaw::link::action::failover ? "link failover"
+                     : action == jackdaw::link::action::recopy   ? "link recopy"
                                                                  : "link failback";
   const bool is_done = repeat<protocol::alter_cluster_link_response>(what, 0, link_request(action), [&](const auto& r) {
     if (r.error_code == error_code::not_coordinator) next_ = r.coordinator_id;

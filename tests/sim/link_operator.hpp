@@ -16,7 +16,7 @@ class link_operator {
 
   // The source is the other cluster.
   bool create_link();
-  // Promotes, fails over or fails back all topics.
+  // Promotes, fails over, fails back or recopies all topics.
   bool switch_topics(jackdaw::link::action action);
   // Until DescribeClusterLinks reports no lag, or a stopped mirror.
   bool await_zero_lag();

@@ -18,13 +18,8 @@ namespace {
 
 using metadata::mirror_state;
 
-// Not the start of the first local batch: compaction may have removed that batch.
-offset mirrored_end_of(const log_summary& mirror, leader_epoch promoted) {
-  offset end = mirror.start;
-  for (const auto& batch : mirror.batches) {
-    if (batch.epoch < promoted) end = batch.next;
-  }
-  return end;
+void end_faults(world& w) {
+  if (!w.are_faults_over()) w.heal();
 }
 
 // Every step returns false once a rule is violated.
@@ -44,6 +39,7 @@ class linked_run {
       if (plan == "migration") migrate();
       if (plan == "failover") fail_over_and_back();
       if (plan == "truncated") truncate_source();
+      if (plan == "recopied") recopy_truncated();
       if (plan == "recreated") recreate_source();
       if (plan == "expired" && expire_records()) migrate();
       if (plan == "aged" && exhaust_quota()) migrate();
@@ -58,7 +54,7 @@ class linked_run {
     if (!first_.boot() || !second_.boot() || !wait(std::chrono::milliseconds(20))) return false;
     first_.shared().mirrors = &mirrors_.emplace(second_);
     const auto& plan = first_.scenario().link->word("plan");
-    if (plan == "truncated") mirrors_->allow(mirror_state::source_truncated);
+    if (plan == "truncated" || plan == "recopied") mirrors_->allow(mirror_state::source_truncated);
     if (plan == "expired" || plan == "aged") aged_.emplace(first_);
     first_.facts().add_listener(forward_);
     second_.facts().add_listener(backward_);
@@ -67,7 +63,7 @@ class linked_run {
     for (auto* w : {&first_, &second_}) {
       w->start_workloads();
       w->begin_trouble();
-      w->time().after(fault_time_, [w] { w->heal(); });
+      w->time().after(fault_time_, [w] { end_faults(*w); });
     }
     // Until the link exists, both clusters issue the same producer IDs.
     if (!wait(std::chrono::milliseconds(200)) || !wait_for_share(0, 20)) return false;
@@ -140,21 +136,42 @@ class linked_run {
 
   // The scenario's faults cause unclean elections. A mirror that does not stop must equal the source.
   bool truncate_source() {
-    if (!wait_for_share(100, 100) || !finish_writers(first_)) return false;
-    first_.settle();
-    first_.renew_history();
-    const auto has_caught_up = [this](log_number log) {
-      const auto* source = leader_log_of(first_, log);
-      return source != nullptr && mirrors_->committed(log) == source->log->log_end_offset();
-    };
-    if (!await("the mirror neither stops nor catches up",
-               [&] { return mirrors_->is_stopped() || all_logs(has_caught_up); }))
-      return false;
+    if (!wait_for_share(100, 100) || !settle_truncated_source()) return false;
     // The leader of a diverged partition needs a moment to stop the mirror.
     if (!wait(std::chrono::seconds(2))) return false;
     // The source's clients may have seen records that both clusters have lost.
     fact_relay nothing;
     return fail_over_stopped(nothing, !mirrors_->is_stopped());
+  }
+
+  // The old copy has diverged, so a replica that keeps any of it fails the comparison with the source.
+  bool recopy_truncated() {
+    if (!await("the faults do not end", [this] { return mirrors_->is_stopped() || first_.are_faults_over(); }))
+      return false;
+    if (!mirrors_->is_stopped()) return truncate_source();
+    end_faults(first_);
+    mirrors_->allow(mirror_state::recopying);
+    if (!settle_truncated_source() || !at_second_.switch_topics(jackdaw::link::action::recopy) ||
+        !await("the recopy does not finish", [this] { return !mirrors_->is_stopped(); }))
+      return false;
+    mirrors_->forget_committed();
+    if (!await("the new copy does not catch up", [this] { return has_caught_up(); })) return false;
+    fact_relay nothing;
+    return at_second_.switch_topics(jackdaw::link::action::promote) && check_destination(nothing, true);
+  }
+
+  bool settle_truncated_source() {
+    if (!finish_writers(first_)) return false;
+    first_.settle();
+    first_.renew_history();
+    return await("the mirror neither stops nor catches up",
+                 [this] { return mirrors_->is_stopped() || has_caught_up(); });
+  }
+  bool has_caught_up() {
+    return all_logs([this](log_number log) {
+      const auto* source = leader_log_of(first_, log);
+      return source != nullptr && mirrors_->committed(log) == source->log->log_end_offset();
+    });
   }
 
   bool await_first_records() {
@@ -213,7 +230,7 @@ class linked_run {
         !await("a replica is not in sync", [this] { return first_.is_whole() && second_.is_whole(); }) ||
         !wait(std::chrono::seconds(5)) || !at_second_.check_lag(*mirrors_))
       return false;
-    aged_->throttles_all = false;
+    aged_->throttles_all = aged_->has_retention = false;
     // Each replica has applied retention by itself.
     return all_logs([this](log_number log) { return at_first_.delete_records(log, aged_->log_start(log)); });
   }
@@ -221,7 +238,10 @@ class linked_run {
   bool fail_over_stopped(fact_relay& relay, bool has_source) {
     const auto state = mirrors_->mirror_of(0)->state;
     first_.struck(fmt::format("link: {} before the failover", metadata::name_of(state)));
-    if (!at_second_.switch_topics(jackdaw::link::action::failover) || !settle()) return false;
+    return at_second_.switch_topics(jackdaw::link::action::failover) && check_destination(relay, has_source);
+  }
+  bool check_destination(fact_relay& relay, bool has_source) {
+    if (!settle()) return false;
     if (!all_logs([this](log_number log) { return mirrors_->log_start(log) == offset{0}; }))
       second_.violated("a stopped mirror keeps its records", "a log start offset has advanced");
     if (!check_mirrors(second_, *mirrors_, relay, true, has_source)) return false;
@@ -266,21 +286,6 @@ class linked_run {
     first_.renew_history();
     return true;
   }
-  // Whether every running broker has the newest topics, and optionally knows them as mirrors.
-  static bool all_nodes_know(world& w, bool as_mirrors) {
-    return std::ranges::all_of(w.scenario().topics, [&](const auto& plan) {
-      const auto id = w.newest_image()->find_topic(plan.name)->id();
-      return std::ranges::all_of(w.brokers(), [&](const auto& n) {
-        if (!n->is_serving()) return true;
-        for (std::uint32_t shard = 0; shard < n->shard_count(); ++shard) {
-          const auto& image = *n->state(shard).image;
-          if (image.find_topic(id) == nullptr || (as_mirrors && !metadata::is_read_only_mirror(image, id)))
-            return false;
-        }
-        return true;
-      });
-    });
-  }
   // A broker with outdated metadata still serves the diverged records.
   bool await_read_only() {
     return await("a broker does not apply the failback", [this] { return all_nodes_know(first_, true); });
@@ -311,7 +316,7 @@ class linked_run {
       const auto mirror = summary_of(destination, log);
       if (aged_) aged_->translate_epochs(source, mirror);
       const auto epoch = watch.mirror_of(log)->promoted_epoch;
-      mirrored_ends_.push_back(std::max(mirrored_end_of(mirror, epoch), watch.committed(log)));
+      mirrored_ends_.push_back(std::max(mirror.end_before_epoch(epoch), watch.committed(log)));
       destination.facts().add(
           mirror_compared{log, has_source ? &source : nullptr, mirror, epoch, watch.committed(log)});
       unvalidated_.push_back({&destination, log, mirror});

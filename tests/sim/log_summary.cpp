@@ -25,6 +25,14 @@ offset log_summary::start_of_epoch(leader_epoch epoch) const {
   return found == batches.end() ? end : found->base;
 }
 
+offset log_summary::end_before_epoch(leader_epoch epoch) const {
+  offset found = start;
+  for (const auto& batch : batches) {
+    if (batch.epoch < epoch) found = batch.next;
+  }
+  return found;
+}
+
 log_summary summarize(bytes_view batches, offset start, offset high_watermark) {
   log_summary out{start, start, {}};
   protocol::batch_iterator at(batches);

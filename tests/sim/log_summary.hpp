@@ -28,6 +28,8 @@ struct log_summary {
 
   // The offset of the first batch with at least this epoch, or the end.
   offset start_of_epoch(leader_epoch epoch) const;
+  // The end of the last batch with a lower epoch. It is below start_of_epoch() if compaction has left a gap there.
+  offset end_before_epoch(leader_epoch epoch) const;
 };
 
 // Omits the batches that lie outside [start, high_watermark).

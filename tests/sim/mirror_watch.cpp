@@ -31,6 +31,20 @@ const broker::hosted_partition* leader_log_of(world& w, log_number log) {
   return hosted != nullptr && hosted->as_leading() != nullptr ? hosted : nullptr;
 }
 
+bool all_nodes_know(world& w, bool as_mirrors) {
+  return std::ranges::all_of(w.scenario().topics, [&](const auto& plan) {
+    const auto id = w.newest_image()->find_topic(plan.name)->id();
+    return std::ranges::all_of(w.brokers(), [&](const auto& n) {
+      if (!n->is_serving()) return true;
+      for (std::uint32_t shard = 0; shard < n->shard_count(); ++shard) {
+        const auto& image = *n->state(shard).image;
+        if (image.find_topic(id) == nullptr || (as_mirrors && !metadata::is_read_only_mirror(image, id))) return false;
+      }
+      return true;
+    });
+  });
+}
+
 mirror_watch::mirror_watch(world& destination) : world_(destination), logs_(destination.log_count()) {
   world_.facts().add_listener(*this);
   sample_later();

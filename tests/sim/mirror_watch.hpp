@@ -19,6 +19,10 @@ class mirror_watch final : public checker {
   void sample();
   // Any other reason for stopping is a violation.
   void allow(metadata::mirror_state stopped) { allowed_.push_back(stopped); }
+  // After a recopy has emptied every replica. The new copy can be shorter than the old one.
+  void forget_committed() {
+    for (auto& log : logs_) log.committed = offset{0};
+  }
   // From now on, the source's topics are not the ones that were mirrored.
   void ignore_source() noexcept { compares_epochs_ = false; }
 
@@ -62,5 +66,7 @@ class mirror_watch final : public checker {
 const metadata::partition_state* partition_state_of(const world& w, log_number log);
 // The log at that partition's leader; null if it is not open.
 const broker::hosted_partition* leader_log_of(world& w, log_number log);
+// Whether every running broker has the newest topics, and optionally knows them as mirrors.
+bool all_nodes_know(world& w, bool as_mirrors);
 
 }  // namespace jackdaw::sim

@@ -148,7 +148,7 @@ class wide_deletion final : public mistake {
   }
 };
 
-// What topics say of how long something stays is cut short.
+// What topics say of how long or how much stays is cut short.
 template <const std::string_view& Setting>
 class short_time final : public mistake {
  public:
@@ -166,6 +166,7 @@ class short_time final : public mistake {
 };
 
 constexpr std::string_view of_records = "retention.ms";
+constexpr std::string_view of_log_size = "retention.bytes";
 
 // Leaders report that compaction has removed no tombstone or marker. Without any mark, followers would assume removals.
 class hidden_removals final : public mistake {
@@ -203,6 +204,8 @@ constexpr plant replica_plants[] = {
     {"delete-all-records", "who deletes some records deletes all", "recreated", made_replica_mistake<wide_deletion>},
     {"short-retention", "records go by time sooner than their topic says", "retention",
      made_replica_mistake<short_time<of_records>>},
+    {"small-retention", "retention keeps fewer bytes than retention.bytes", "link-aged",
+     made_replica_mistake<short_time<of_log_size>>},
     {"hide-removed-tombstones", "a replica that missed a tombstone keeps the deleted key", "absent-tombstones",
      made_replica_mistake<hidden_removals>},
     {"hide-removed-markers", "a replica that missed a marker keeps its transaction open", "absent-markers",

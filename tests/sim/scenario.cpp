@@ -39,7 +39,7 @@ constexpr option_rule infrastructure_options[] = {{"round_trip", option_type::wa
                                                   {"firewall", option_type::percent, "50%"}};
 
 constexpr option_rule link_options[] = {
-    {"plan", option_type::word, "migration", "migration failover truncated expired recreated aged"},
+    {"plan", option_type::word, "migration", "migration failover truncated recopied expired recreated aged"},
     {"round_trip", option_type::wait, "0ms-80ms"},
     {"throttled", option_type::percent, "0%"},
     {"old_epochs", option_type::percent, "0%"},

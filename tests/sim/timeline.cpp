@@ -20,6 +20,7 @@ bool timeline::step(duration until) {
   now_ = next.when;
   ++steps_;
   next.what();
+  if (observer_) observer_();
   return true;
 }
 

@@ -21,6 +21,8 @@ class timeline {
   void after(duration wait, task t) { at(now_ + wait, std::move(t)); }
   // Lets the next thing happen, if it is due by `until`. False: nothing is, and it is `until` now.
   bool step(duration until);
+  // For checks that must see every state. There is one observer; an empty one removes it.
+  void observe_steps(task observer) { observer_ = std::move(observer); }
 
  private:
   struct event {
@@ -33,6 +35,7 @@ class timeline {
   }
 
   std::vector<event> heap_;
+  task observer_;
   duration now_{};
   std::uint64_t last_number_ = 0;
   std::uint64_t steps_ = 0;

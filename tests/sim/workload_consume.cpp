@@ -9,6 +9,7 @@
 #include "aborted_transactions.hpp"
 #include "cluster_view.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
+#include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "numbered_records.hpp"
 #include "world.hpp"
 
@@ -23,6 +24,7 @@ constexpr auto longest_answer = std::chrono::seconds(3);
 constexpr option_rule consume_options[] = {{"clients", option_type::count, "1"},
                                            {"sessions", option_type::word, "yes", "yes no"},
                                            {"isolation", option_type::word, "any", "any committed"},
+                                           {"resets", option_type::word, "no", "yes no"},
                                            {"starts", option_type::wait, "0ms"},
                                            {"wait", option_type::wait, "100ms-500ms"},
                                            {"every", option_type::wait, "1ms-20ms"}};
@@ -41,6 +43,7 @@ class reader {
         caught_up_(w.log_count(), false) {}
 
   void start() {
+    if (resets()) world_.facts().add(reader_may_lag{number_});
     if (options_.range("starts").high == 0) return begin();
     world_.time().after(options_.wait("starts", random_), [this] { begin(); });
   }
@@ -73,6 +76,26 @@ class reader {
     bool is_last = false;  // begun when nothing was to come any more
   };
 
+  bool resets() const { return options_.word("resets") == "yes"; }
+  // If this fails, the next Fetch is out of range again.
+  void reset_to_earliest(broker_id leader, log_number log) {
+    protocol::list_offsets_request request;
+    request.replica_id = broker_id{-1};
+    auto& topic = request.topics.emplace_back();
+    topic.name = world_.topic_of(log).name;
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition_index = partition_id{world_.partition_of(log).second};
+    partition.current_leader_epoch = view_.of(log).epoch;
+    partition.timestamp = -2;
+    client_.call<protocol::list_offsets_response>(
+        leader, 5, request, longest_answer, [this, log](const protocol::list_offsets_response* r) {
+          if (r == nullptr) return;
+          const auto& earliest = r->topics.at(0).partitions.at(0);
+          if (earliest.error_code != error_code::none || earliest.offset <= next_[log]) return;
+          next_[log] = earliest.offset;
+          world_.struck("link: consumer offset reset");
+        });
+  }
   void fetch_later(broker_id from) {
     world_.time().after(options_.wait("every", random_), [this, from] { fetch(from); });
   }
@@ -140,18 +163,21 @@ class reader {
     for (log_number log = 0; log < world_.log_count(); ++log)
       is_outdated = is_outdated || view_.of(log).leader == broker_id{};
     for (const auto& topic : r->responses) {
-      for (const auto& row : topic.partitions) is_outdated = !take(s, topic.topic, row) || is_outdated;
+      for (const auto& row : topic.partitions) is_outdated = !take(from, s, topic.topic, row) || is_outdated;
     }
     if (!is_outdated) return fetch_later(from);
     view_.refresh([this, from] { fetch_later(from); });
   }
   // False: the node isn't the one to ask.
-  bool take(session& s, std::string_view topic, const protocol::fetch_response::partition_data& row) {
+  bool take(broker_id from, session& s, std::string_view topic, const protocol::fetch_response::partition_data& row) {
     const auto& topics = world_.scenario().topics;
     const auto t = std::find_if(topics.begin(), topics.end(), [&](const auto& plan) { return plan.name == topic; });
     if (t == topics.end()) return false;
     const auto log = world_.log_of(static_cast<std::size_t>(t - topics.begin()), row.partition_index.value());
-    if (row.error_code == error_code::offset_out_of_range) {
+    if (row.error_code == error_code::offset_out_of_range && resets()) {
+      world_.facts().add(reader_thrown_back{number_, log, s.told[log].first});
+      reset_to_earliest(from, log);
+    } else if (row.error_code == error_code::offset_out_of_range) {
       world_.facts().add(reader_thrown_back{number_, log, next_[log]});
       next_[log] = offset{0};
     }

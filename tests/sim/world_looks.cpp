@@ -6,7 +6,6 @@
 #include "entry/shard_state.hpp"
 #include "final_look.hpp"
 #include "member/cluster_member.hpp"
-#include "mirror_watch.hpp"
 #include "store_audit.hpp"
 #include "world.hpp"
 
@@ -179,10 +178,6 @@ void world::watch_node(sim_node& n) {
 void world::watch_replicas() {
   if (time_.now() < next_replica_look_ || !is_whole()) return;
   next_replica_look_ = time_.now() + look_at_replicas_every;
-  // An aged source announces its retention from samples, and the last one can be outdated.
-  for (log_number log = 0; surroundings_.link_responses && log < log_count(); ++log) {
-    if (const auto* led = leader_log_of(*this, log)) facts().add(records_deleted{log, led->log->log_start_offset()});
-  }
   look_at_replicas(*this);
 }
 

@@ -49,6 +49,35 @@ TEST_F(link_checkers, every_offset_must_be_fetched_or_recorded_as_skipped) {
   EXPECT_EQ(check({offset{2}, offset{3}}, 2, 3), unrecorded);
 }
 
+TEST_F(link_checkers, log_start_offset_needs_a_deletion_or_retention) {
+  const only lost{"only DeleteRecords and retention advance the log start offset"};
+  const auto advance = [&](std::int64_t start, std::int64_t remaining_bytes, std::int64_t retention_bytes) {
+    facts.add(log_start_advanced{1, 0, offset{start}, remaining_bytes, retention_bytes});
+    return std::exchange(rules, {});
+  };
+  facts.add(records_deleted{0, offset{5}});
+  EXPECT_EQ(advance(5, 0, -1), only{});
+  EXPECT_EQ(advance(6, 900, -1), lost);
+  EXPECT_EQ(advance(6, 500, 500), only{});
+  EXPECT_EQ(advance(6, 499, 500), lost);
+}
+
+TEST_F(link_checkers, lagging_consumer_may_miss_only_deleted_records) {
+  const only skipped{"readers skip nothing"};
+  const auto check = [&](const auto& fact) {
+    facts.add(fact);
+    return std::exchange(rules, {});
+  };
+  facts.add(records_deleted{0, offset{5}});
+  facts.add(reader_may_lag{1});
+  facts.add(reader_may_lag{2});
+  EXPECT_EQ(check(reader_thrown_back{1, 0, offset{0}}), only{});
+  EXPECT_EQ(check(marker_read{1, 0, offset{5}}), only{});
+  EXPECT_EQ(check(reader_thrown_back{1, 0, offset{6}}), skipped);
+  EXPECT_EQ(check(marker_read{2, 0, offset{6}}), skipped);
+  EXPECT_EQ(check(marker_read{3, 0, offset{5}}), skipped) << "deletions wait for this consumer";
+}
+
 TEST_F(link_checkers, mirror_must_be_a_prefix_of_the_source) {
   const only differs{"a mirror has the source's batches"};
   const auto source = log_of({batch_at(0, 1), batch_at(1, 1), batch_at(2, 2)});
