@@ -16,10 +16,10 @@ using admin::failure;
 using admin::failure_kind;
 
 constexpr std::size_t registry_response_bytes_max = 64 << 20;
-// Per round. These allow for about 100,000 versions.
+// Per round. These allow for about 100,000 versions. A round has no deadline, because a rate limit can make a listing
+// take any time: only a request that makes no progress times out.
 constexpr std::size_t registry_round_bytes_max = 512 << 20;
 constexpr std::size_t registry_round_values_max = 2'000'000;
-constexpr duration registry_round_timeout = std::chrono::minutes(5);
 
 // A parsed value needs far more memory than its two bytes of text, so the size alone does not bound the memory.
 std::size_t count_json_values(std::string_view text) noexcept {
@@ -44,8 +44,6 @@ class source_registry_transport final : public admin::registry_transport {
   std::string url() const override { return http_->url(); }
 
   response send(const admin::registry_question& request) override {
-    if (net::system_now().steady > deadline_)
-      throw failure(failure_kind::unreachable, "timed out reading the schema registry at " + url());
     auto received = http_->send(request);
     bytes_ += received.body.size();
     values_ += count_json_values(received.body);
@@ -61,7 +59,6 @@ class source_registry_transport final : public admin::registry_transport {
 
  private:
   std::unique_ptr<registry_transport> http_;
-  time_point deadline_ = net::system_now().steady + registry_round_timeout;
   std::size_t bytes_ = 0;
   std::size_t values_ = 0;
 };

@@ -188,7 +188,6 @@ class link_updater {
     if (auto v = check_link_settings(current_->settings); !v.ok()) return v;
     for (const auto& [id, mirror] : image_.mirrors()) {
       if (mirror->link_id != current_->id || !is_stopped(mirror->state)) continue;
-      if (mirror->state == metadata::mirror_state::recopying) continue;  // its replicas may still have the old copy
       auto next = std::make_shared<metadata::mirror_topic>(*mirror);
       next->state = metadata::mirror_state::mirroring;
       next->detail.clear();

@@ -20,9 +20,13 @@ verdict check_discard(const metadata::image& image, const metadata::topic& topic
     if ((remote != nullptr && remote->end > offset{0}) ||
         image.restored_tails().find(std::pair(topic.id(), id)) != nullptr) {
       return reject_update(
-          "Partition {} has records in tiered storage, which cannot be quarantined. Note the groups' committed offsets "
-          "and delete the topic; the link then copies it in full.",
-          p);
+          "Partition {0} has records in tiered storage, which cannot be quarantined. Delete the mirror instead, which "
+          "loses the records that the source no longer has: (1) stop its consumers; (2) for each group that has "
+          "committed here, run `jackdaw group reset GROUP --to-current --export > GROUP.csv`, keep this topic's lines, "
+          "and lower offsets beyond a truncation of the source; (3) run `jackdaw topic delete {1}`, and set the local "
+          "configs on the new mirror; (4) when it has no lag, run `jackdaw group reset GROUP --from-file GROUP.csv "
+          "--execute`.",
+          p, topic.name());
     }
     for (const broker_id replica : topic.partition(id).replicas) {
       if (const auto* broker = image.find_broker(replica); broker == nullptr || broker->fenced)
@@ -59,6 +63,8 @@ verdict recopy_mirror(const metadata::image& image, const link_request& request,
                               .link_id = old->link_id,
                               .source_cluster_id = old->source_cluster_id,
                               .source_topic_id = old->source_topic_id};
+  next.kept_forks = old->failback_forks();
+  if (!next.kept_forks.empty()) next.kept_since = old->failback_time();
   if (static_cast<link::mirror_change>(u.change) == link::mirror_change::discard) {
     if (auto v = check_discard(image, *topic); !v.ok()) return v;
     next.state = metadata::mirror_state::recopying;

@@ -78,7 +78,8 @@ class mirror_updater {
       case mirror_change::skip: return add_skips(image_, u, timestamp_ms{request_.now_ms}, states_);
       case mirror_change::restart: return restart(*mirror, u);
       case mirror_change::promote:
-        return is_stopped(mirror->state) ? wrong_state(*mirror, u) : promote(*topic, *mirror);
+        return is_stopped(mirror->state) || mirror->state == mirror_state::recopying ? wrong_state(*mirror, u)
+                                                                                     : promote(*topic, *mirror);
       case mirror_change::fail_over: return promote(*topic, *mirror);
       default: return reject_update("Unknown mirror change {}", u.change);
     }
@@ -242,7 +243,7 @@ class mirror_updater {
   }
 
   verdict restart(mirror_topic mirror, const mirror_update& u) {
-    if (!is_stopped(mirror.state) || mirror.state == mirror_state::recopying) return wrong_state(mirror, u);
+    if (!is_stopped(mirror.state)) return wrong_state(mirror, u);
     mirror.state = mirror_state::mirroring;
     mirror.detail.clear();
     store(u.topic_id, std::move(mirror));

@@ -27,6 +27,7 @@ constexpr std::array<omission_labels, omission_kind_count> labels_by_kind{{
     {"acl", "ACLs", "ACL", "ACLs"},
     {"quota", "Quotas", "Quota", "Quotas"},
     {"schema", "Schemas", "Subject", "Subjects"},
+    {"unchecked", "Not checked", "Not checked:", "Not checked:"},
 }};
 
 // A kind from a later release counts as `source`.
@@ -95,9 +96,14 @@ std::int64_t completeness_report::total() const noexcept {
   return std::accumulate(unlisted.begin(), unlisted.end(), static_cast<std::int64_t>(entries.size()));
 }
 
+std::int64_t completeness_report::known_omissions() const noexcept {
+  return total() - std::ranges::count(entries, omission_kind::unchecked, &omission::kind) -
+         unlisted[index_of_kind(omission_kind::unchecked)];
+}
+
 std::string_view completeness_report::status() const noexcept {
-  if (total() != 0) return "incomplete";
-  return age_ms < 0 ? "unknown" : "complete";
+  if (known_omissions() != 0) return "incomplete";
+  return age_ms < 0 || total() != 0 ? "unknown" : "complete";
 }
 
 std::vector<std::string> grouped_lines(const completeness_report& report) {

@@ -47,6 +47,8 @@ topic_lag lag_of(std::span<const partition_progress> partitions) {
 
 topic_verdict state_verdict(const metadata::mirror_topic& mirror) {
   if (!mirror.is_read_only()) return {topic_outcome::done, "already promoted"};
+  if (mirror.state == metadata::mirror_state::recopying)
+    return {topic_outcome::waiting, "the topic is being copied again"};
   if (is_stopped(mirror.state)) {
     return {topic_outcome::rejected,
             fmt::format("the mirror has stopped ({}: {}). For the options, run: jackdaw link describe {}",
@@ -56,12 +58,12 @@ topic_verdict state_verdict(const metadata::mirror_topic& mirror) {
 }
 
 topic_verdict failover_verdict(const metadata::mirror_topic& mirror) {
-  if (!is_stopped(mirror.state)) return state_verdict(mirror);
   if (mirror.state == metadata::mirror_state::recopying) {
     return {topic_outcome::ready,
             "a recopy has begun, so partitions may be empty. Their records are in quarantine (jackdaw log orphans). "
             "Reset the groups' offsets before producers write here."};
   }
+  if (!is_stopped(mirror.state)) return state_verdict(mirror);
   return {topic_outcome::ready, fmt::format("the mirror had stopped ({}: {})", name_of(mirror.state), mirror.detail)};
 }
 

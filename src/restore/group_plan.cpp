@@ -152,7 +152,7 @@ class group_planner {
     clamp(group, *topic, entry.partition, entry.offset);
     // A link may replace an offset from before a failback, which the new timestamp would hide.
     const auto* mirror = source_.image->find_mirror(topic->id());
-    if (mirror != nullptr && !mirror->forks.empty() && committed_at < mirror->since) entry.is_mirrored = true;
+    if (mirror != nullptr && mirror->predates_failback(committed_at)) entry.is_mirrored = true;
   }
 
   // New records reuse the offsets from the end, and must not count as acknowledged.

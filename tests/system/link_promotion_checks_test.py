@@ -91,6 +91,15 @@ class Checks(LinkTest):
         target.promote()
         self.assertEqual(target.committed('billing', 'orders'), 7)
 
+    def test_pending_commit_at_the_source_can_be_overridden(self):
+        source, target = self.with_copied_offset()
+        source.commit('billing', 'orders', 5)
+        commit_in_transaction(source, 'billing', 7)
+        self.assert_not_promoted(target, 'UNSTABLE_OFFSET_COMMIT')
+        self.assertRegex(plan(target), 'group billing: .*--allow-stale-offsets')
+        target.promote('--allow-stale-offsets')
+        self.assertEqual(target.committed('billing', 'orders'), 5)
+
     def test_promotion_waits_while_the_link_of_its_source_is_paused(self):
         first, middle = self.linked()
         last = self.start()

@@ -45,6 +45,25 @@ class Report(LinkTest):
         source.stop()
         self.wait_for(target, lambda: '' in names(report_of(target, 'describe'), 'source'))
 
+    def test_denied_check_for_acls_is_unknown_and_does_not_block_a_promotion(self):
+        source, target = self.start(AUTHORIZER, 'allow.everyone.if.no.acl.found=true'), self.start()
+        source.create('orders')
+        source.run('acl', 'add', 'admin', 'alter', '--cluster')  # the first ACL on the cluster denies other principals
+        self.wait_for(target, lambda: report_of(target, 'create', '--from', source.servers(), '--dry-run')['status'], 'unknown')
+        target.link_to(source)
+        self.wait_for(target, lambda: "Not checked: the source's ACLs" in target.link('describe').stdout)
+        self.assert_mirrored(source, target, 'orders')
+        target.promote()
+        self.assertFalse(target.is_read_only('orders'))
+
+    def test_reason_for_a_name_collision_does_not_name_the_other_topic(self):
+        source, target = self.start(), self.start()
+        source.create('pay.roll')
+        target.create('pay_roll')
+        target.link_to(source)
+        self.wait_for(target, lambda: 'collides' in str(target.link_status()['links'][0]['skipped_topics']))
+        self.assertNotIn('pay_roll', str(target.link_status()))
+
     def test_failover_shows_the_last_report_and_then_unknown(self):
         source, target = self.linked()
         self.wait_for(target, lambda: report_of(target, 'describe')['status'], 'complete')

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Which topics a cluster link mirrors, with which configs, and how it copies one again."""
+import shutil
 import unittest
 
+from link_groups_test import member, read
 from links import LinkTest, ThreeNodes, now_ms, numbers
 
 
@@ -60,6 +62,36 @@ class Topics(LinkTest):
         target.restart()
         self.wait_for(target, lambda: target.values('orders'), numbers(20))
         self.assertIn('billing', target.run('topic', 'delete', 'orders').stderr)
+
+    def test_recopy_rewinds_groups_that_have_read_records_that_the_source_lost(self):
+        source, target = self.linked(records=5)
+        source.stop()
+        backup = shutil.copytree(source.broker.data, source.broker.folder / 'backup')
+        source.broker.start()
+        source.write('orders', numbers(5, 10))
+        self.assert_mirrored(source, target, 'orders')
+        target.commit('billing', 'orders', 8)
+        target.commit('shipping', 'orders', 3)
+        target.link('pause')
+        source.stop()
+        shutil.rmtree(source.broker.data)
+        backup.rename(source.broker.data)
+        source.broker.start()
+        source.write('orders', numbers(5, 12, prefix=b'new'))
+        target.link('resume')
+        self.wait_for(target, lambda: target.state('orders'), 'source_truncated')
+
+        def plan():
+            done = target.link('recopy', '--topics', 'orders', check=False)
+            return done.stdout + done.stderr
+        with member(target, 'billing') as consumer:
+            self.assertEqual(read(consumer, 2), numbers(8, 10))
+            self.wait_for(target, lambda: 'Stop their members' in plan())
+        self.wait_for(target, lambda: 'billing (partition 0: 8 to 5)' in plan())
+        self.assertEqual(target.committed('billing', 'orders'), 8)
+        self.recopy(target)
+        self.assert_mirrored(source, target, 'orders')
+        self.assertEqual([target.committed(group, 'orders') for group in ('billing', 'shipping')], [5, 3])
 
     def test_failover_during_a_recopy_says_where_the_records_are(self):
         source, target = self.start(), self.start()

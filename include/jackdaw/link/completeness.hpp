@@ -13,7 +13,7 @@
 
 namespace jackdaw::link {
 
-inline constexpr std::size_t omission_kind_count = static_cast<std::size_t>(omission_kind::schema) + 1;
+inline constexpr std::size_t omission_kind_count = static_cast<std::size_t>(omission_kind::unchecked) + 1;
 // The limit is per kind, so that many topics cannot hide one group.
 inline constexpr std::size_t omissions_per_kind_max = 250;
 
@@ -31,6 +31,8 @@ struct completeness_report {
   void add(std::vector<omission> more);
   void count_unlisted(omission_kind kind, std::int64_t count);
   std::int64_t total() const noexcept;
+  // Without the entries of the kind `unchecked`.
+  std::int64_t known_omissions() const noexcept;
   // As in JSON: "complete", "incomplete" or "unknown".
   std::string_view status() const noexcept;
 };

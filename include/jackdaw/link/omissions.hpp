@@ -17,6 +17,7 @@ enum class omission_kind : std::int8_t {
   acl = 5,
   quota = 6,
   schema = 7,
+  unchecked = 8,  // a comparison that was not made, so it is unknown whether anything is missing
 };
 
 struct omission {

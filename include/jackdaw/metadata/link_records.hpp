@@ -40,7 +40,9 @@ enum class mirror_state : std::int8_t {
   recopying = 7,       // the replicas quarantine their logs, and then it is mirrored again; needs level 4
 };
 
-constexpr bool is_stopped(mirror_state state) noexcept { return state > mirror_state::promoted; }
+constexpr bool is_stopped(mirror_state state) noexcept {
+  return state > mirror_state::promoted && state != mirror_state::recopying;
+}
 // As in JSON, metrics and events: "mirroring", "source_deleted".
 const char* name_of(mirror_state state) noexcept;
 
@@ -94,7 +96,17 @@ struct mirror_topic {
   // The lowest delete.retention.ms that the topic had before its current one. It applies where a checkpoint is missing.
   std::optional<std::int64_t> earlier_delete_retention_ms{};
   std::vector<mirror_skips> skips{};  // by partition; the last ones can be missing. Requires has_link_history().
+  // A recopy replaces `forks` and `since`. These keep the failback's, which still apply to groups, transactions and
+  // ACLs.
+  std::vector<fork_point> kept_forks{};
+  timestamp_ms kept_since{0};
 
+  // Empty unless the topic became a mirror by a failback.
+  const std::vector<fork_point>& failback_forks() const noexcept {
+    return kept_forks.empty() && state != mirror_state::recopying ? forks : kept_forks;
+  }
+  timestamp_ms failback_time() const noexcept { return kept_forks.empty() ? since : kept_since; }
+  bool predates_failback(timestamp_ms at) const noexcept { return !failback_forks().empty() && at < failback_time(); }
   std::int64_t skipped_offsets() const noexcept;
   mirror_skips skips_of(partition_id p) const noexcept {
     return p.value() < std::ssize(skips) ? skips[static_cast<std::size_t>(p.value())] : mirror_skips{};

@@ -88,7 +88,7 @@ link_problem link_incomplete(const link_description& owner) {
           finding_severity::info,
           owner.name,
           {fmt::format("Link {} does not copy everything ({})", owner.name,
-                       counted(static_cast<std::uint64_t>(owner.report.total()), "omission")),
+                       counted(static_cast<std::uint64_t>(owner.report.known_omissions()), "omission")),
            std::move(why), "review the omissions before a promotion or failover: jackdaw link describe " + owner.name}};
 }
 
@@ -114,7 +114,7 @@ void add_link_problems(const link_description& owner, const mirror_list& unpromo
   if (!failing.empty()) out.push_back(mirrors_failing(owner, failing));
   if (!lagging.empty()) out.push_back(mirrors_lagging(owner, lagging));
   if (!owner.sync_error.empty()) out.push_back(link_sync_failing(owner, unpromoted.empty()));
-  if (owner.report.total() != 0) out.push_back(link_incomplete(owner));
+  if (owner.report.known_omissions() != 0) out.push_back(link_incomplete(owner));
 }
 
 }  // namespace

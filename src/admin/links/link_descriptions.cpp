@@ -118,6 +118,7 @@ std::string_view stop_cause(metadata::mirror_state state) noexcept {
   using enum metadata::mirror_state;
   switch (state) {
     case mirroring:
+    case recopying:
     case promoted: break;
     case source_deleted: return "The topic was deleted at the source.";
     case source_recreated: return "The topic was deleted and created again at the source, so its offsets differ.";
@@ -125,14 +126,13 @@ std::string_view stop_cause(metadata::mirror_state state) noexcept {
     case source_expired:
       return "The source deleted records, such as tombstones or markers, before the link copied them.";
     case invalid_source: return "The source returned records that cannot be stored.";
-    case recopying: return "The replicas are quarantining their logs; then the topic is copied again.";
   }
   return {};
 }
 
 std::vector<std::string> stop_remedies(const mirror_description& mirror) {
   using metadata::mirror_state;
-  if (!is_stopped(mirror.state) || mirror.state == mirror_state::recopying) return {};
+  if (!is_stopped(mirror.state)) return {};
   const auto name = word_for_shell(mirror.link);
   const auto selection = name + " --topics " + word_for_shell(pattern_for_topic(mirror.topic)) + " --execute";
   const auto deletion = ": jackdaw topic delete " + word_for_shell(mirror.topic);

@@ -65,7 +65,9 @@ void append_mirror_event(const metadata::image& before, const metadata::mirror_c
     add(mirror_stopped).with("state", name_of(mirror.state)).with_optional("detail", mirror.detail);
   } else if (!mirror.is_read_only()) {
     add(mirror_promoted).with("leader_epoch", mirror.promoted_epoch.value());
-  } else if (old != nullptr && is_stopped(old->state)) {
+  } else if (mirror.state == metadata::mirror_state::recopying) {
+    add(mirror_started).with("cause", "recopy");
+  } else if (old != nullptr && old->is_read_only()) {
     add(mirror_started).with("cause", "restart");
   } else {
     add(mirror_started).with("cause", before.find_topic(r.topic) != nullptr ? "failback" : "new topic");

@@ -248,7 +248,7 @@ task<> handle_describe_cluster_links(request_ptr r) {
   }
   link_progress progress;
   if (detail == link::detail_level::this_broker) {
-    progress = co_await progress_of_broker(shard, name);
+    progress = co_await progress_of_broker(shard, name, asked.only_mirrors);
   } else if (detail > link::detail_level::metadata && !shard.image->links().empty()) {
     progress = co_await progress_of_cluster(shard, name);
   }
@@ -262,7 +262,7 @@ task<> handle_describe_cluster_links(request_ptr r) {
   response.unreachable_brokers = progress.unreachable_brokers;
   if (detail > link::detail_level::metadata && detail != link::detail_level::this_broker)
     complete_reports(*r, *image, name, progress);
-  add_link_rows(*image, name, progress, response);
+  if (!asked.only_mirrors) add_link_rows(*image, name, progress, response);
   if (asked.include_deleted_acls) add_deleted_acls(*image, response);
   add_mirror_rows(*r, *image, name, detail, progress, response);
   if (detail != link::detail_level::this_broker) hide_undescribable_topics(*r, response);

@@ -39,8 +39,9 @@ void respond_to_link_update(link_update& c) {
 
 struct mirrored_offsets_outcome {
   protocol::error_code error = protocol::error_code::none;
-  std::vector<std::string_view> skipped_groups;  // views into the request
+  std::vector<std::string_view> skipped_groups;  // views into the request, or into `group_names`
   std::vector<protocol::mirror_offsets_response::offset_conflict> conflicts{};
+  std::shared_ptr<const void> group_names{};
 };
 
 // On shard 0.
@@ -55,7 +56,7 @@ struct offset_mirroring_run {
     if (--unfinished != 0) return;
     if (error == protocol::error_code::none && job.is_out_of_memory())
       error = protocol::error_code::coordinator_not_available;
-    done({error, job.skipped_groups(), job.conflicts()});
+    done({error, job.skipped_groups(), job.conflicts(), job.group_names()});
   }
 };
 

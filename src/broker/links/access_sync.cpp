@@ -22,6 +22,7 @@ constexpr duration uncopied_check_interval = std::chrono::minutes(10);
 constexpr std::string_view missing_authorizer =
     "this cluster has no authorizer, so it does not enforce ACLs and any client can read the mirrors. Set "
     "authorizer.class.name on every node";
+constexpr std::string_view no_source_authorizer = "the source has no authorizer for ACLs";
 
 using source_quotas = call_response<protocol::describe_client_quotas_response>;
 
@@ -37,7 +38,7 @@ task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source,
   const auto code = response->body.error_code;
   if (omitted != nullptr) link::add_long_acl_names(response->body, *omitted);
   if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
-  if (code == error_code::security_disabled) co_return fail(errc::unsupported, "the source has no authorizer for ACLs");
+  if (code == error_code::security_disabled) co_return fail(errc::unsupported, std::string(no_source_authorizer));
   co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
                  link::source_error("DescribeAcls", code));
 }
@@ -127,24 +128,33 @@ task<result<void>> access_sync::sync_acls(const link_session* session, std::vect
   co_return stored;
 }
 
-// A source that denies the request, or has no authorizer, has nothing to report.
+// A check that fails makes the report unknown. It does not fail the round, because the link does not copy these.
 task<> access_sync::look_for_uncopied(const link_session* session) {
   const auto now = session->shard.now.steady;
   if (looked_at_ && now - *looked_at_ < uncopied_check_interval) co_return;
   std::vector<link::omission> found;
+  bool is_transient = false;
+  const auto add_unchecked = [&](std::string_view what, std::string_view permission, const error& why) {
+    is_transient = is_transient || why.code != errc::unsupported;
+    found.push_back({link::omission_kind::unchecked, "",
+                     fmt::format("the source's {} ({}). The check requires {} on the source cluster", what, why.detail,
+                                 permission)});
+  };
   if (!session->source.settings().syncs_acls) {
     const auto read =
         co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
     if (read && !read->empty())
       found.push_back({link::omission_kind::acl, "", "the source has ACLs. To copy them, use --acls"});
+    if (!read && read.error().detail != no_source_authorizer) add_unchecked("ACLs", "DESCRIBE", read.error());
   }
   if (!session->source.settings().syncs_quotas) {
     const auto read = co_await read_source_quotas(&session->source);
     if (read && read->body.entries && !read->body.entries->empty())
       found.push_back({link::omission_kind::quota, "", "the source has client quotas. To copy them, use --quotas"});
+    if (!read) add_unchecked("client quotas", "DESCRIBE_CONFIGS", read.error());
   }
   uncopied_ = std::move(found);
-  looked_at_ = now;
+  if (!is_transient) looked_at_ = now;
 }
 
 void access_sync::warn_of_local_acls(const link_session& session, link_result& out) const {

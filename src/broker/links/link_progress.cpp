@@ -38,6 +38,7 @@ void add_owned(shard_state& shard, const metadata::topic& topic, shard_progress&
 
 struct progress_call {
   std::optional<std::string> link_name;
+  bool only_mirrors = false;
 
   shard_progress operator()(shard_state& shard) const {
     shard_progress out;
@@ -48,7 +49,7 @@ struct progress_call {
     }
     for (const auto& [name, parts] : shard.links->links()) {
       if (link_name.value_or(name) != name) continue;
-      if (parts.sync) out.syncs[name] = parts.sync->status();
+      if (parts.sync && !only_mirrors) out.syncs[name] = parts.sync->status();
       if (!parts.fetcher) continue;
       parts.fetcher->partitions().for_each_status(shard.now.steady, [&out](const link::fetch_status& s) {
         auto& p = out.fetched.emplace_back(s.key, link::partition_progress()).second;
@@ -114,11 +115,26 @@ task<> ask_for_progress(shard_state& shard, metadata::image_ptr image, broker_id
   }
 }
 
+task<link_progress> collect_progress(shard_state& shard, std::optional<std::string> link_name, bool only_mirrors) {
+  const auto image = shard.image;
+  auto out = unknown_progress(*image, link_name);
+  protocol::describe_cluster_links_request request;
+  request.name = link_name;
+  request.only_mirrors = only_mirrors;
+  request.detail = static_cast<std::int8_t>(link::detail_level::this_broker);
+  std::vector<task<>> parts;
+  for (const auto& [id, broker] : image->brokers()) {
+    if (!broker->fenced) parts.push_back(ask_for_progress(shard, image, id, &request, &out));
+  }
+  co_await when_all(std::move(parts));
+  co_return out;
+}
+
 }  // namespace
 
-task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::string> link_name) {
+task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::string> link_name, bool only_mirrors) {
   auto out = unknown_progress(*shard.image, link_name);
-  const progress_call call{std::move(link_name)};
+  const progress_call call{std::move(link_name), only_mirrors};
   auto shards = co_await gather_from_shards(shard, call);
   std::erase(shards, std::nullopt);
   for (auto& part : shards) {
@@ -141,17 +157,11 @@ task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::st
 }
 
 task<link_progress> progress_of_cluster(shard_state& shard, std::optional<std::string> link_name) {
-  const auto image = shard.image;
-  auto out = unknown_progress(*image, link_name);
-  protocol::describe_cluster_links_request request;
-  request.name = link_name;
-  request.detail = static_cast<std::int8_t>(link::detail_level::this_broker);
-  std::vector<task<>> parts;
-  for (const auto& [id, broker] : image->brokers()) {
-    if (!broker->fenced) parts.push_back(ask_for_progress(shard, image, id, &request, &out));
-  }
-  co_await when_all(std::move(parts));
-  co_return out;
+  return collect_progress(shard, std::move(link_name), false);
+}
+
+task<link_progress> progress_of_mirrors(shard_state& shard, std::string link_name) {
+  return collect_progress(shard, std::move(link_name), true);
 }
 
 protocol::describe_cluster_links_response::partition_progress to_row(std::size_t index,

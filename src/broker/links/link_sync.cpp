@@ -110,7 +110,7 @@ task<link_result> link_sync::execute(const link_command* command) {
   if (command->what == link::action::promote) co_return co_await promote(command);
   if (command->what == link::action::sync) {
     auto synced = co_await sync_round(command);
-    const auto progress = co_await progress_of_cluster(shard_, link_.name);
+    const auto progress = co_await progress_of_mirrors(shard_, link_.name);
     synced.report = compared_.report(shard_.now.steady);
     add_fetch_failures(*shard_.image, link_.id, progress.mirrors, synced.report);
     co_return synced;
@@ -173,7 +173,7 @@ task<> link_sync::follow_schemas() {
 task<> link_sync::watch_health() {
   while (true) {
     co_await pause(shard_, health_check_interval);
-    const auto progress = co_await progress_of_cluster(shard_, link_.name);
+    const auto progress = co_await progress_of_mirrors(shard_, link_.name);
     auto total = total_lag(*shard_.image, progress.mirrors);
     if (!error().empty()) total.error = error();
     if (const auto state = health_.observe(total, shard_.now.steady))

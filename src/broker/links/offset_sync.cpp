@@ -95,10 +95,11 @@ std::string early_start_reason(std::string_view topic) {
 
 task<synced_offsets> offset_sync::run(const link_session* session, const link::source_metadata* source,
                                       const link_command* promotion) {
-  group_query query{{}, known_groups_, promotion != nullptr};
+  const bool requires_stable = promotion != nullptr && !promotion->skips(link::promotion_check::stale_offsets);
+  group_query query{{}, known_groups_, requires_stable};
   bool has_forks = false;
   for (const auto& [name, local] : link::topics_of_link(*session->shard.image, session->link.id)) {
-    has_forks = has_forks || (local.mirror->is_read_only() && !local.mirror->forks.empty());
+    has_forks = has_forks || (local.mirror->is_read_only() && !local.mirror->failback_forks().empty());
     const auto* theirs = source->find(name);
     const bool is_same = theirs != nullptr && theirs->may_be(local.mirror->source_topic_id);
     const bool is_selected = promotion == nullptr || promotion->selects(name);
@@ -121,19 +122,20 @@ task<synced_offsets> offset_sync::run(const link_session* session, const link::s
     if (!group.commits.empty() && group.has_members) out.active_at_source.push_back(name);
     // A denied group is still looked up, because the source may no longer list it.
     if (group.commits.empty() && group.is_read && !group.is_denied && promotion == nullptr) known_groups_.erase(name);
-    if (promotion != nullptr && group.is_read && !group.is_denied && !group.is_fetched_by_partition)
+    if (requires_stable && group.is_read && !group.is_denied && !group.is_fetched_by_partition)
       out.unchecked.push_back(name);
   }
   offset_sums sent;
   if (!known_groups_.empty() && !read.groups.empty()) co_await store(session, &read, &sent, &out);
-  if (!session->is_dry_run) find_early_starts(query, std::move(sent), out);
+  if (!session->is_dry_run) find_early_starts(query, promotion != nullptr, std::move(sent), out);
   std::erase_if(out.conflicts, [](const auto& c) { return c.local == c.source; });
   update_omissions(*session, read, out, promotion);
   co_return out;
 }
 
 // A local commit replaces the copied offset, so only this history shows where a group that has caught up began.
-void offset_sync::find_early_starts(const group_query& query, offset_sums sent, synced_offsets& synced) {
+void offset_sync::find_early_starts(const group_query& query, bool is_promotion, offset_sums sent,
+                                    synced_offsets& synced) {
   offset_sums frozen;
   for (const auto& c : synced.conflicts) {
     const auto topic = query.topics.find(c.topic);
@@ -145,7 +147,7 @@ void offset_sync::find_early_starts(const group_query& query, offset_sums sent, 
     frozen.insert(*before);
   }
   // A promotion reads only its own topics, and a failed round only some groups.
-  if (synced.error.empty() && !query.requires_stable) copied_.clear();
+  if (synced.error.empty() && !is_promotion) copied_.clear();
   for (const auto& [key, sum] : sent) {
     if (synced.error.empty()) {
       copied_[key] = sum;
@@ -203,7 +205,7 @@ void offset_sync::update_omissions(const link_session& session, const source_gro
 task<> offset_sync::store(const link_session* session, const source_groups* read, offset_sums* sent,
                           synced_offsets* out) {
   link_progress progress;
-  if (!session->is_dry_run) progress = co_await progress_of_cluster(session->shard, session->link.name);
+  if (!session->is_dry_run) progress = co_await progress_of_mirrors(session->shard, session->link.name);
   const auto epoch_ends = co_await find_committed_epoch_ends(session->shard, read, &progress.mirrors);
   protocol::mirror_offsets_request request;
   std::size_t count = 0;

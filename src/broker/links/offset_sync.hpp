@@ -28,7 +28,7 @@ struct synced_offsets {
 
 class offset_sync {
  public:
-  // For a `promotion`: only of its topics, and transactional commits that are still pending are an error.
+  // For a `promotion`: only of its topics. Pending transactional commits are an error, unless it allows stale offsets.
   task<synced_offsets> run(const link_session* session, const link::source_metadata* source,
                            const link_command* promotion);
   // The groups whose offsets the last round did not copy. A failed round keeps what it could not check again.
@@ -48,7 +48,7 @@ class offset_sync {
   // By group and mirror ID, over the partitions.
   using offset_sums = std::map<std::pair<std::string, uuid>, std::uint64_t>;
 
-  void find_early_starts(const group_query& query, offset_sums sent, synced_offsets& synced);
+  void find_early_starts(const group_query& query, bool is_promotion, offset_sums sent, synced_offsets& synced);
   void update_omissions(const link_session& session, const source_groups& read, const synced_offsets& synced,
                         const link_command* promotion);
   task<> store(const link_session* session, const source_groups* read, offset_sums* sent, synced_offsets* out);

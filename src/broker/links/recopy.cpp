@@ -6,6 +6,7 @@
 
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
+#include "recopy_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -26,11 +27,6 @@ link::topic_verdict recopy_verdict(const link::linked_topic& local, const link::
         "the source has a new topic, to which the committed offsets do not apply. Delete the mirror instead.");
   if (std::ssize(theirs->partitions) < local.topic->partition_count())
     return reject("the source has fewer partitions than the mirror");
-  if (state == source_truncated) {
-    return {link::topic_outcome::ready,
-            "the source lost records and reuses their offsets. A group that committed past them here would skip the "
-            "new records: rewind it with `jackdaw group reset`."};
-  }
   return {link::topic_outcome::ready, is_stopped(state) ? "" : "the mirror is not stopped"};
 }
 
@@ -96,8 +92,16 @@ task<link_result> start_recopy(const link_session* session, const link_command* 
   auto validation = request;
   validation.validate_only = true;
   co_await apply_to_ready_topics(session->shard, command, std::move(validation), &out);
-  if (out.outcome.ok() && !out.has(link::topic_outcome::rejected) && !command->validate_only)
-    co_await apply_to_ready_topics(session->shard, command, std::move(request), &out);
+  const auto is_ready = [&out] {
+    return out.outcome.ok() && !out.has(link::topic_outcome::rejected) && !out.has(link::topic_outcome::waiting);
+  };
+  if (!is_ready()) co_return out;
+  const auto rewinds = co_await find_offset_rewinds(session, image.get(), &*source, &out);
+  co_await rewind_group_offsets(session, &rewinds, true, &out);
+  if (!is_ready() || command->validate_only) co_return out;
+  // First, because only the old copy shows where the logs diverge. If the rest fails, the groups only repeat records.
+  co_await rewind_group_offsets(session, &rewinds, false, &out);
+  if (is_ready()) co_await apply_to_ready_topics(session->shard, command, std::move(request), &out);
   co_return out;
 }
 

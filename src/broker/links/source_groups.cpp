@@ -90,6 +90,10 @@ class group_reader {
 
   void note_error(std::string_view group, std::string_view api, error_code code) {
     out_.error = fmt::format("group {}: {}", link::sanitized(group), link::source_error(api, code));
+    if (code != error_code::unstable_offset_commit) return;
+    out_.error +=
+        ". The group has a pending transactional offset commit at the source. Wait until its transaction completes or "
+        "times out, or add --allow-stale-offsets to promote with the group's last committed offsets";
   }
 
   template <class Response>

@@ -136,7 +136,7 @@ class promotion {
   }
 
   task<> compare_with(const source_ends* ends) {
-    const auto progress = co_await progress_of_cluster(session_.shard, session_.link.name);
+    const auto progress = co_await progress_of_mirrors(session_.shard, session_.link.name);
     for (auto& topic : out_.topics) {
       const auto& local = selected_.at(topic.name);
       const auto partitions = progress_of(progress, local);
@@ -157,7 +157,8 @@ class promotion {
     const auto access = co_await parts->access.run(&session_);
     if (!access)
       out_.hold_ready_topics({topic_outcome::waiting, "cannot copy ACLs or quotas: " + access.error().detail});
-    if (std::ranges::any_of(selected_, [](const auto& entry) { return !entry.second.mirror->forks.empty(); }))
+    if (std::ranges::any_of(selected_,
+                            [](const auto& entry) { return !entry.second.mirror->failback_forks().empty(); }))
       parts->access.warn_of_local_acls(session_, out_);
     const auto synced = co_await parts->offsets.run(&session_, source, &command_);
     if (!synced.error.empty()) out_.hold_ready_topics({topic_outcome::waiting, "cannot copy offsets: " + synced.error});

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/counted.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/config_translation.hpp"
 #include "recopy.hpp"
@@ -74,6 +75,14 @@ task<result<translations>> translate_source_configs(const shard_state* shard, so
   co_return out;
 }
 
+// A principal that may describe the source's topic sees the reason, so it must not name another topic.
+std::string update_failure_reason(const controller::verdict& v) {
+  auto reason = describe_verdict(v);
+  if (v.code != protocol::error_code::invalid_topic_exception || reason.find("collides with") == std::string::npos)
+    return reason;
+  return "its name collides with an existing topic, whose name differs only in '.' and '_'";
+}
+
 }  // namespace
 
 task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics,
@@ -140,7 +149,11 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
   }
   if (!session->is_dry_run) co_await send_updates(session, std::move(updates));
   for (const auto& [name, own] : *configs) {
-    if (own) config_notes_[name] = own->notes;
+    if (own && !failed_.contains(name)) {
+      config_notes_[name] = own->notes;
+    } else {
+      config_notes_.erase(name);
+    }
   }
   list_omissions(*session, selection.added, recopying);
   co_return source;
@@ -152,7 +165,7 @@ void topic_sync::list_omissions(const link_session& session, const std::vector<s
   using link::omission_kind;
   const auto& image = *session.shard.image;
   std::erase_if(config_notes_, [&](const auto& entry) {
-    if (entry.second.empty() || skipped_.contains(entry.first)) return true;
+    if (skipped_.contains(entry.first)) return true;
     const auto* topic = image.find_topic(entry.first);
     return topic != nullptr ? !metadata::is_read_only_mirror(image, topic->id())
                             : !std::ranges::binary_search(added, entry.first);
@@ -167,6 +180,16 @@ void topic_sync::list_omissions(const link_session& session, const std::vector<s
   for (const auto& [name, notes] : config_notes_) {
     for (const auto& note : notes) omissions_.push_back({omission_kind::config, name, note});
   }
+  std::size_t unchecked = 0;
+  for (const auto& [name, local] : link::topics_of_link(image, session.link.id)) {
+    const bool is_checked = config_notes_.contains(name) || failed_.contains(std::string(name));
+    if (local.mirror->state == metadata::mirror_state::mirroring && !is_checked) ++unchecked;
+  }
+  if (unchecked > 0) {
+    omissions_.push_back({omission_kind::unchecked, "",
+                          fmt::format("the configs of {}. To compare them now, run: jackdaw link sync {}",
+                                      counted(unchecked, "mirror"), session.link.name)});
+  }
 }
 
 task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates) {
@@ -180,9 +203,9 @@ task<> topic_sync::send_updates(const link_session* session, std::vector<link::m
       const auto& update = part[i];
       const auto& v = verdicts.mirrors[i];
       if (v.ok()) continue;
-      failed_[std::string(update.name)] = describe_verdict(v);
+      failed_[std::string(update.name)] = update_failure_reason(v);
       if (update.change == static_cast<std::int8_t>(link::mirror_change::create))
-        skipped_[std::string(update.name)] = describe_verdict(v);
+        skipped_[std::string(update.name)] = update_failure_reason(v);
     }
   }
 }

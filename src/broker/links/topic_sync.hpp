@@ -36,8 +36,8 @@ class topic_sync {
 
   std::map<std::string, std::string> failed_;
   std::map<std::string, std::string> skipped_;
-  // By topic. They outlive a round, which describes only some topics.
-  std::map<std::string, std::vector<std::string>> config_notes_;
+  // For each topic whose last comparison succeeded. They outlive a round, which describes only some topics.
+  std::map<std::string, std::vector<std::string>, std::less<>> config_notes_;
   std::vector<link::omission> omissions_;
   std::string last_described_;
 };

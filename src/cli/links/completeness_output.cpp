@@ -15,7 +15,7 @@ std::string age_text(std::int64_t ms) {
 void print_report(const link::completeness_report& report) {
   const auto basis = report.age_ms >= 0 ? "compared with the source " + age_text(report.age_ms)
                                         : "no full comparison with the source is available, so more may be missing";
-  const auto count = static_cast<std::uint64_t>(report.total());
+  const auto count = static_cast<std::uint64_t>(report.known_omissions());
   auto text = count == 0 ? fmt::format("Completeness: {} ({}).\n", report.status(), basis)
                          : fmt::format("Completeness: {} ({}):\n", counted(count, "omission"), basis);
   for (const auto& line : link::grouped_lines(report)) text += fmt::format("  - {}\n", line);

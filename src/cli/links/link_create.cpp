@@ -62,7 +62,7 @@ void apply_link_settings(context& ctx, const link_options& o, link::action actio
                            result.source_cluster_id, skipped);
   }
   context::print(summary + ".\n");
-  if (o.dry_run || result.report.total() != 0) print_report(result.report);
+  if (o.dry_run || result.report.known_omissions() != 0) print_report(result.report);
   print_link_warnings(result.warnings);
   if (o.dry_run) return ctx.note("Nothing was changed (--dry-run).");
   if (is_new) ctx.note("To see its progress: jackdaw link describe " + o.name);

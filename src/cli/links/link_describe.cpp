@@ -188,7 +188,7 @@ std::string mirror_problems(const mirror_description& mirror, bool is_paused) {
     for (const auto& remedy : stop_remedies(mirror)) text += fmt::format("  - {}\n", remedy);
     return text;
   }
-  if (mirror.state == metadata::mirror_state::promoted) return {};
+  if (mirror.state != metadata::mirror_state::mirroring) return {};
   if (!mirror.fetch_error.empty()) return fmt::format("{}: {}\n", mirror.topic, mirror.fetch_error);
   if (mirror.unknown_partitions == 0 || is_paused) return {};
   return fmt::format("{}: the lag of {} of {} partitions is unknown\n", mirror.topic, mirror.unknown_partitions,

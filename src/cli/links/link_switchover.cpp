@@ -185,7 +185,7 @@ void run_link_recopy(context& ctx, const switchover_options& o) {
   print_switchover_summary(
       ctx, o.execute ? fmt::format("Copying {} again. To follow the progress: jackdaw link describe {}", count, o.name)
                      : fmt::format("Nothing was changed. Stop the consumers here, then add --execute to quarantine "
-                                   "the records of {} and copy them again.",
+                                   "all records of {} and copy every partition again.",
                                    count));
 }
 
@@ -203,7 +203,7 @@ void add_promote_options(command verb, switchover_options& o) {
   verb.add_option("--quiet-period", o.quiet_period, "How long the source's end offsets must not move").show_default();
   verb.add_option("--wait", o.wait, "How long to wait for zero lag and for open transactions").show_default();
   verb.add_flag("--allow-stale-offsets", o.allow_stale_offsets,
-                "Promote even if a group with members or commits here is behind its offset at the source");
+                "Promote even if a group is behind its offset at the source, or has a pending commit there");
   verb.add_flag("--allow-mirror-source", o.allow_mirror_source,
                 "Promote even if the source topic is itself a mirror that is not up to date");
   verb.add_flag("--allow-deleted-records", o.allow_deleted_records,
@@ -229,7 +229,8 @@ void add_failback_options(command verb, switchover_options& o) {
 void add_recopy_options(command verb, switchover_options& o) {
   add_switchover_options(verb, o, "Topics to copy again: a regular expression that matches whole names").required();
   verb.footer(
-      "Keeps each topic, its ID and its groups' offsets. Its records are quarantined; see: jackdaw log orphans\n"
+      "Keeps each topic, its ID and its groups' offsets. Rewinds groups that have read records that the source lost.\n"
+      "The records of all its partitions are quarantined; see: jackdaw log orphans\n"
       "Stop its consumers until the lag is zero. Also mirrors a topic again that was deleted after its promotion.");
 }
 

@@ -116,7 +116,7 @@ inline json_type describe(tag<link::omission>) {
   using T = link::omission;
   const auto kind = +[](const T& entry) { return std::string(link::name_of(entry.kind)); };
   return object_type("LinkOmission",
-                     {computed("kind", kind, "source, topic, records, config, group, acl, quota or schema"),
+                     {computed("kind", kind, "source, topic, records, config, group, acl, quota, schema or unchecked"),
                       field("name", &T::name, "Empty if the entry concerns all of its kind").searchable(),
                       field("reason", &T::reason).searchable()});
 }

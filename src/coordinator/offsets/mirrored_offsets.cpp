@@ -31,10 +31,6 @@ protocol::error_code check_mirroring_link(const metadata::image& image, const pr
                                                   : protocol::error_code::resource_not_found;
 }
 
-bool predates_failback(timestamp_ms committed_at, const mirror_topic& mirror) {
-  return !mirror.forks.empty() && committed_at < mirror.since;
-}
-
 const stored_offset* find_local_offset(const group_entry* group, const committed_offset& o) {
   const auto* old = group != nullptr ? group->offsets().find(offset_key_view{o.topic, o.partition}) : nullptr;
   return old != nullptr && (old->topic_id.is_zero() || old->topic_id == o.topic_id) ? old : nullptr;
@@ -44,9 +40,9 @@ std::optional<offset_conflict_cause> conflict_of_offset(const group_entry* group
                                                         const mirror_topic& mirror) {
   if (group == nullptr) return std::nullopt;
   const auto pending = group->newest_pending(offset_key_view{o.topic, o.partition});
-  if (pending && !predates_failback(*pending, mirror)) return offset_conflict_cause::pending_commit;
+  if (pending && !mirror.predates_failback(*pending)) return offset_conflict_cause::pending_commit;
   const auto* old = find_local_offset(group, o);
-  if (old == nullptr || old->is_mirrored || predates_failback(old->committed_at, mirror)) return std::nullopt;
+  if (old == nullptr || old->is_mirrored || mirror.predates_failback(old->committed_at)) return std::nullopt;
   return offset_conflict_cause::local_commit;
 }
 
@@ -77,7 +73,26 @@ committed_offset sanitized_offset(const protocol::mirror_offsets_request::source
 void stamp_mirrored(const metadata::image& image, const group_entry* group, metadata::offsets_committed& record,
                     timestamp_ms now) {
   stamp(group, record.offsets, false, now);
-  for (auto& o : record.offsets) o.committed_at = std::max(o.committed_at, image.find_mirror(o.topic_id)->since);
+  for (auto& o : record.offsets) {
+    const auto& mirror = *image.find_mirror(o.topic_id);
+    o.committed_at = std::max({o.committed_at, mirror.since, mirror.failback_time()});
+  }
+}
+
+void rewind_to_forks(const metadata::image& image, const uuid& link_id, const group_entry& group,
+                     metadata::offsets_committed& record, timestamp_ms now) {
+  for (const auto& [key, old] : group.offsets()) {
+    const auto* topic = image.find_topic(key.topic);
+    const auto* mirror = topic != nullptr ? image.find_mirror(topic->id()) : nullptr;
+    const auto p = static_cast<std::size_t>(key.partition.value());
+    if (mirror == nullptr || mirror->link_id != link_id || p >= mirror->failback_forks().size()) continue;
+    const offset fork = mirror->failback_forks()[p].common_end();
+    if (!mirror->predates_failback(old.committed_at) || old.offset <= fork) continue;
+    // Without an epoch, because a replica that copies the whole log again may not have the fork's.
+    record.offsets.push_back({key.topic, topic->id(), key.partition, fork, leader_epoch{}, old.metadata, now});
+    record.offsets.back().is_mirrored = true;
+  }
+  stamp_mirrored(image, &group, record, now);
 }
 
 std::optional<offset_conflict_cause> conflict_of_group(const group_runtime& runtime, std::string_view group) {
@@ -153,22 +168,49 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
   auto at = groups.lower_bound(next_to_rewind_);
   for (std::size_t count = 0; count < mirrored_groups_per_step && at != groups.end(); ++count, ++at) {
     metadata::offsets_committed record{at.key(), {}};
-    for (const auto& [key, old] : at.value()->offsets()) {
-      const auto* topic = image.find_topic(key.topic);
-      const auto* mirror = topic != nullptr ? image.find_mirror(topic->id()) : nullptr;
-      const auto p = static_cast<std::size_t>(key.partition.value());
-      if (mirror == nullptr || mirror->link_id != request_.link_id || p >= mirror->forks.size()) continue;
-      const offset fork = mirror->forks[p].common_end();
-      if (!predates_failback(old.committed_at, *mirror) || old.offset <= fork) continue;
-      // Without an epoch, because a replica that copies the whole log again may not have the fork's.
-      record.offsets.push_back({key.topic, topic->id(), key.partition, fork, leader_epoch{}, old.metadata, now});
-      record.offsets.back().is_mirrored = true;
+    if (request_.rewinds.empty()) {
+      rewind_to_forks(image, request_.link_id, *at.value(), record, now);
+    } else {
+      rewind_for_recopy(runtime, *at.value(), record);
     }
-    stamp_mirrored(image, at.value().get(), record, now);
     if (!record.offsets.empty()) records.emplace_back(std::move(record));
   }
   is_rewinding_ = at != groups.end();
   if (is_rewinding_) next_to_rewind_ = at.key();
+}
+
+// An offset keeps its time and origin, so the link replaces it only if it would have before.
+void offset_mirroring::rewind_for_recopy(const group_runtime& runtime, const group_entry& group,
+                                         metadata::offsets_committed& record) {
+  const auto& image = *runtime.around().image;
+  bool is_running = false;
+  std::optional<conflict> example;
+  for (const auto& limit : request_.rewinds) {
+    if (!metadata::is_read_only_mirror(image, limit.topic_id)) continue;
+    committed_offset o;
+    o.topic = image.find_topic(limit.topic_id)->name();
+    o.topic_id = limit.topic_id;
+    o.partition = partition_id{limit.index};
+    is_running = is_running || group.newest_pending(offset_key_view{o.topic, o.partition}).has_value();
+    const auto* old = find_local_offset(&group, o);
+    if (old == nullptr || old->offset <= limit.end_offset) continue;
+    is_running = is_running || conflict_of_group(runtime, record.group).has_value();
+    const auto cause = static_cast<std::int8_t>(offset_conflict_cause::local_commit);
+    if (!example) example = conflict{{}, limit.topic_id, limit.index, cause, old->offset, limit.end_offset, {}};
+    o.offset = limit.end_offset;
+    o.metadata = old->metadata;
+    o.committed_at = old->committed_at;
+    o.expires_at = old->expires_at;
+    o.is_mirrored = old->is_mirrored;
+    record.offsets.push_back(std::move(o));
+  }
+  if (is_running) {
+    skipped_.push_back(names_->emplace_back(record.group));
+  } else if (example) {
+    example->group_id = names_->emplace_back(record.group);
+    conflicts_.push_back(*example);
+  }
+  if (is_running || request_.validate_only) record.offsets.clear();
 }
 
 bool offset_mirroring::accepts_topic(const metadata::image& image, const uuid& topic) const {

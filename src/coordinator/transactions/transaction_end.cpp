@@ -37,7 +37,8 @@ std::int16_t marker_version(const stored_transaction& t) {
 bool has_lost_records_to_failback(const stored_transaction& t, const metadata::image& image) {
   return !image.mirrors().empty() && std::ranges::any_of(t.partitions, [&](const metadata::transaction_partition& p) {
     const auto* mirror = image.find_mirror(p.topic_id);
-    return mirror != nullptr && !mirror->forks.empty() && (mirror->is_read_only() || t.started_at < mirror->since);
+    return mirror != nullptr && !mirror->failback_forks().empty() &&
+           (mirror->is_read_only() || mirror->predates_failback(t.started_at));
   });
 }
 

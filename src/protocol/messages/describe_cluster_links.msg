@@ -8,6 +8,8 @@ request
   name: string ? = null
   detail: int8
   include_deleted_acls: boolean tag 0
+  # Between brokers: the response needs only the mirrors, without the links and their completeness reports.
+  only_mirrors: boolean tag 1
 
 response
   error_code: int16 as error_code

@@ -19,6 +19,12 @@ request
       metadata: string
   # Only reports conflicts. The link ID is zero, so that a controller that ignores this field rejects the request.
   validate_only: boolean tag 0
+  # Before a recopy, instead of `groups`: moves the offsets beyond these back to them. `conflicts` lists the groups that
+  # are rewound, and `skipped_groups` those that are running. Requires feature level 4.
+  rewinds: [partition_rewind] tag 1
+    topic_id: uuid
+    index: int32
+    end_offset: int64 as offset
 
 response
   error_code: int16 as error_code

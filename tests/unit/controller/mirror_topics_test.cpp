@@ -88,6 +88,7 @@ TEST_F(mirror_topics, only_the_confirmation_of_the_latest_discard_ends_a_recopy)
   ASSERT_TRUE(update({update_of(mirror_change::discard)}, link::action::recopy).ok());
   EXPECT_FALSE(update({restart}, link::action::recopy).ok());
   EXPECT_FALSE(update(mirror_change::restart).ok());
+  EXPECT_FALSE(update(mirror_change::promote).ok());
   ASSERT_TRUE(send(link::action::resume).ok());
   EXPECT_EQ(mirror().state, mirror_state::recopying);
   restart.fork_epoch = mirror().fork_epoch;
@@ -95,6 +96,19 @@ TEST_F(mirror_topics, only_the_confirmation_of_the_latest_discard_ends_a_recopy)
   EXPECT_EQ(mirror().state, mirror_state::mirroring);
   EXPECT_TRUE(mirror().forks.empty());
   EXPECT_EQ(epochs(), (epoch_list{1010, 1010}));
+}
+
+TEST_F(mirror_topics, keep_their_failback_through_a_recopy) {
+  ASSERT_TRUE(update({failback_of_t()}).ok());
+  const auto before = mirror("t");
+  for (const auto change : {mirror_change::discard, mirror_change::discard, mirror_change::restart}) {
+    auto step = update_of(change, "t");
+    step.fork_epoch = mirror("t").fork_epoch;
+    ASSERT_TRUE(update({step}, link::action::recopy).ok());
+    EXPECT_FALSE(is_stopped(mirror("t").state));
+    EXPECT_TRUE(mirror("t").failback_forks() == before.forks);
+    EXPECT_TRUE(mirror("t").failback_time() == before.since);
+  }
 }
 
 TEST_F(mirror_topics, never_replace_a_local_or_internal_topic) {

@@ -152,6 +152,23 @@ TEST_F(mirrored_offsets, drop_invalid_values_from_the_source) {
   EXPECT_EQ(stored().metadata, "");
 }
 
+TEST_F(mirrored_offsets, a_recopy_rewinds_offsets_beyond_a_truncation_and_keeps_them_local) {
+  commit(commit_of("g", 0, 50));
+  commit(commit_of("below", 0, 30));
+  store();
+  auto rewinding = source_offset(0);
+  rewinding.groups.clear();
+  rewinding.rewinds.push_back({mirror_id, 0, offset{40}, {}});
+  for (const bool validate_only : {true, false}) {
+    rewinding.validate_only = validate_only;
+    EXPECT_TRUE(send(rewinding).empty());
+    store();
+    EXPECT_EQ(committed("g", 0), validate_only ? 50 : 40);
+  }
+  EXPECT_EQ(committed("below", 0), 30);
+  EXPECT_EQ(copy(10), group_names{"g"});
+}
+
 TEST_F(mirrored_offsets, a_failback_rewinds_and_replaces_only_earlier_local_commits) {
   for (int i = 0; i < 300; ++i) commit(commit_of("beyond" + std::to_string(i), 0, 50));
   commit(commit_of("below", 0, 30));

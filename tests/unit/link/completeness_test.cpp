@@ -22,6 +22,17 @@ TEST(completeness, limits_each_kind_and_groups_reasons) {
                 "Topics: 50 omissions not listed", "Group a\\u000ab: denied"}));
 }
 
+TEST(completeness, is_unknown_while_something_is_unchecked) {
+  completeness_report report;
+  report.age_ms = 0;
+  report.add({{omission_kind::unchecked, "", "the source's ACLs"}});
+  EXPECT_EQ(report.status(), "unknown");
+  EXPECT_EQ(grouped_lines(report), std::vector<std::string>{"Not checked: the source's ACLs"});
+  report.add({{omission_kind::topic, "audit", "exists"}});
+  EXPECT_EQ(report.status(), "incomplete");
+  EXPECT_EQ(report.known_omissions(), 1);
+}
+
 TEST(completeness, failed_part_keeps_its_entries_and_its_age) {
   using part = comparison::part;
   const time_point start{};

@@ -197,6 +197,8 @@ std::vector<record> of_links() {
   mirror.forks = {{leader_epoch{3}, offset{5'000'000'000}, 7}, {leader_epoch{-1}, offset{0}}};
   mirror.checkpoints = {{}, {offset{5'000'000'000}, timestamp_ms{1'700'000'000'000}, 86'400'000, true}};
   mirror.earlier_delete_retention_ms = 0;
+  mirror.kept_forks = {{leader_epoch{2}, offset{40}, 1}};
+  mirror.kept_since = timestamp_ms{3};
   committed_offset copied{"orders", id, partition_id{3}, offset{1}, leader_epoch{2}, "", timestamp_ms{9}};
   copied.is_mirrored = true;
   return {link_changed{"dr", std::make_shared<const cluster_link>(link)},

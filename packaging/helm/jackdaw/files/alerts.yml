@@ -294,7 +294,7 @@ groups:
     # These fire per link, not per topic: an unreachable source affects all of its mirrors.
     rules:
       - alert: JackdawMirrorStopped
-        expr: max by (job, link, state) (jackdaw_link_mirrors{state!~"mirroring|promoted"}) > 0
+        expr: max by (job, link, state) (jackdaw_link_mirrors{state!~"mirroring|promoted|recopying"}) > 0
         labels: {severity: critical}
         annotations:
           summary: >-

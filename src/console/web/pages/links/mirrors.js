@@ -28,6 +28,7 @@ export const lagColumns = [
 function state(mirror) {
   if (mirror.cause) return badge('Stopped', 'danger');
   if (mirror.state === 'promoted') return badge('Promoted');
+  if (mirror.state === 'recopying') return badge('Recopying');
   return mirror.error ? badge('Failing', 'warning') : badge('Mirroring', 'ok');
 }
 
