@@ -99,7 +99,7 @@ result<std::optional<bytes_view>> source_tail(const tail_check& check, const pro
   return fail(errc::closed, "the source's high watermark is below the mirror's end offset");
 }
 
-result<tail_match> compare_tails(bytes_view mirror, bytes_view source) {
+result<tail_match> compare_tails(bytes_view mirror, bytes_view source, leader_epoch fork_epoch) {
   const auto ours = first_tail_batch(mirror);
   const auto theirs = first_tail_batch(source);
   if (!ours || !theirs) return tail_match::unknown;
@@ -107,9 +107,9 @@ result<tail_match> compare_tails(bytes_view mirror, bytes_view source) {
     return fail(errc::corrupt, "a batch at the mirror's end offset is corrupt");
   // The link writes empty batches of its own.
   if (ours->record_count() == 0 || theirs->base_offset() > ours->last_offset()) return tail_match::unknown;
-  // The mirror never stores a lower epoch than the source's, but a failback keeps imported batches without one.
-  // A producer's retry can have the same records.
-  if (ours->leader_epoch() >= leader_epoch{0} && theirs->leader_epoch() > ours->leader_epoch())
+  // A higher epoch shows a replaced batch, even if a producer's retry has the same records. Below the fork epoch, it
+  // does not: the source copied that batch from here, and raised a missing or decreased epoch.
+  if (theirs->leader_epoch() > ours->leader_epoch() && theirs->leader_epoch() >= fork_epoch)
     return tail_match::different;
   if (theirs->base_offset() == ours->base_offset() && theirs->crc() == ours->crc()) return tail_match::same;
   // The link may have replaced an empty marker, which another replica of the source still has in full.

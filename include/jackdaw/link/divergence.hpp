@@ -54,6 +54,7 @@ protocol::fetch_request tail_request(std::span<const tail_check> checks, std::in
 // The source's batch for one check. It is empty if the source no longer has the offset. Nothing: fetch it again.
 result<std::optional<bytes_view>> source_tail(const tail_check& check, const protocol::fetch_response& response);
 // Compares the first batch of each. It may decompress them, so run it on a worker.
-result<tail_match> compare_tails(bytes_view mirror, bytes_view source);
+// `fork_epoch` is the source's first own epoch if a failback kept the mirror's batch, and otherwise -1.
+result<tail_match> compare_tails(bytes_view mirror, bytes_view source, leader_epoch fork_epoch = {});
 
 }  // namespace jackdaw::link

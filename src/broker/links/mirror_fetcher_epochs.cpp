@@ -32,7 +32,7 @@ struct find_last_batch {
   }
 };
 
-result<link::tail_match> compare_with_stored(log::read_outcome& found, bytes_view source) {
+result<link::tail_match> compare_with_stored(log::read_outcome& found, bytes_view source, leader_epoch fork_epoch) {
   if (found.cold) {
     auto slice = found.cold->run();
     if (!slice) return slice.error();
@@ -42,7 +42,15 @@ result<link::tail_match> compare_with_stored(log::read_outcome& found, bytes_vie
   std::vector<std::byte> bytes(found.slice.size_bytes);
   const auto size = found.slice.file->read_at(bytes, found.slice.position);
   if (!size || *size != bytes.size()) return fail(errc::io, "failed to read the mirror's last batch");
-  return link::compare_tails(bytes, source);
+  return link::compare_tails(bytes, source, fork_epoch);
+}
+
+// -1 unless a failback kept the mirror's last batch.
+leader_epoch fork_epoch_of_tail(const metadata::image& image, const link::tail_check& check) {
+  const auto* mirror = image.find_mirror(check.key.topic);
+  const auto index = static_cast<std::size_t>(check.key.partition.value());
+  if (mirror == nullptr || index >= mirror->forks.size()) return {};
+  return check.mirror_end <= mirror->forks[index].end ? mirror->fork_epoch : leader_epoch{};
 }
 
 task<result<link::tail_match>> compare_tail(shard_state& shard, const link::tail_check* check,
@@ -51,7 +59,9 @@ task<result<link::tail_match>> compare_tail(shard_state& shard, const link::tail
   const find_last_batch read{{check->key.topic, check->key.partition}, check->mirror_end};
   const auto found = co_await unless_stalled(shard, shard.owner_of(check->key.topic, check->key.partition), read);
   if (!found || !*found) co_return fail(errc::busy, "waiting to read the mirror's last batch");
-  co_return co_await on_worker(shard, work_class::read, [&] { return compare_with_stored(**found, source); });
+  const auto fork_epoch = fork_epoch_of_tail(*shard.image, *check);
+  co_return co_await on_worker(shard, work_class::read,
+                               [&] { return compare_with_stored(**found, source, fork_epoch); });
 }
 
 }  // namespace

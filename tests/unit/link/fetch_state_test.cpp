@@ -91,6 +91,15 @@ TEST(link_tails, are_compared_by_their_common_records) {
   EXPECT_EQ(*compare_tails(batch_at(5, 5, 4), batch_at(10, 5, 6)), tail_match::unknown);
 }
 
+TEST(link_tails, kept_by_a_failback_match_the_epochs_that_the_standby_raised) {
+  const leader_epoch fork{1900};
+  EXPECT_EQ(*compare_tails(batch_at(5, 5, -1), batch_at(5, 5, 0), fork), tail_match::same);
+  EXPECT_EQ(*compare_tails(batch_at(5, 5, 1), batch_at(5, 5, 900), fork), tail_match::same);
+  EXPECT_EQ(*compare_tails(batch_at(5, 5, -1), batch_at(5, 5, 1900), fork), tail_match::different);
+  EXPECT_EQ(*compare_tails(batch_at(5, 5, 1), batch_at(5, 5, 1900), fork), tail_match::different);
+  EXPECT_EQ(*compare_tails(batch_at(0, 5, -1), testing::make_batch(5, "other", 1000, {}), fork), tail_match::different);
+}
+
 TEST_F(link_fetching, waits_until_the_local_epoch_is_above_a_batchs) {
   records_ = batch_at(10, 1, 1003);
   row(11);
