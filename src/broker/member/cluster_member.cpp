@@ -252,12 +252,13 @@ void cluster_member::drop_omitted_state() {
 }
 
 // A new cluster raises the level with its first group, transaction, link or remote root, so that older nodes can join
-// until then.
+// until then. An imported cluster keeps Kafka's features until it gets a link or a remote root.
 void cluster_member::enable_compact_offsets() {
   if (metadata::has_compact_offsets(*committed())) quorum_.allow_partial_copies();
   if (!roles_ || metadata::has_compact_offsets(*committed())) return;
   const auto& table = state_.groups();
-  const bool is_needed = !table.groups().empty() || !table.transactions().all().empty() ||
+  const bool has_coordinator_state = !table.groups().empty() || !table.transactions().all().empty();
+  const bool is_needed = (has_coordinator_state && !committed()->is_imported()) ||
                          !committed()->remote_roots().empty() || !committed()->links().empty();
   if (!is_needed || shard_.now.steady < roles_->next_format_check) return;
   roles_->next_format_check = shard_.now.steady + std::chrono::seconds(1);
