@@ -198,8 +198,15 @@ class partition_step {
   }
 
   log_extent length_of(broker_id id) const {
-    const bool is_known = extents_ != nullptr && extents_->contains(id);
-    return is_known ? extents_->at(id) : log_extent{};
+    if (extents_ == nullptr || !extents_->contains(id)) return {};
+    const log_extent& own = extents_->at(id);
+    log_extent ranked{own.last, own.end};
+    for (const auto& [replica, other] : *extents_) {
+      const bool is_in_prefix = own.end <= other.superseded.end && own.last <= other.superseded.highest;
+      if (is_in_prefix && own.end < other.end && other.last != leader_epoch{})
+        ranked.last = std::min(ranked.last, other.last);
+    }
+    return ranked;
   }
 
   void lead(broker_id id) {

@@ -33,22 +33,31 @@ std::uint64_t kafka_index_position(disk& d, const std::string& path, std::int64_
 
 struct scanned_epochs {
   std::optional<leader_epoch> last;
+  leader_epoch current{-1};  // of the last batch that has an epoch
   leader_epoch highest{-1};
+  std::optional<epoch_decrease> decrease;
+
+  void add(leader_epoch epoch, offset base) {
+    last = epoch;
+    if (epoch.value() < 0) return;
+    if (epoch < current) decrease = epoch_decrease{base, highest};
+    current = epoch;
+    highest = std::max(highest, epoch);
+  }
 };
 
 // Reads the headers of one segment's batches that start before `end`.
-result<scanned_epochs> scan_batch_epochs(disk& d, const std::string& path, std::uint64_t position, offset end) {
+result<scanned_epochs> scan_batch_epochs(disk& d, const std::string& path, std::uint64_t position, offset end,
+                                         scanned_epochs out) {
   const auto opened = d.open(path, open_mode::read_existing);
   if (!opened) return opened.error();
   const auto size = (*opened)->size();
   if (!size) return size.error();
-  scanned_epochs out;
   for (header_scanner headers(**opened, std::min(position, *size), *size, wait_mode::may_wait);;) {
     const auto step = headers.next();
     if (!step) return step.error();
     if (*step != scan_step::found || headers.header().base_offset() >= end) return out;
-    out.last = headers.header().leader_epoch();
-    out.highest = std::max(out.highest, *out.last);
+    out.add(headers.header().leader_epoch(), headers.header().base_offset());
   }
 }
 
@@ -58,7 +67,7 @@ result<leader_epoch> batch_epoch_before(disk& d, const std::string& directory, c
   for (auto at = std::ranges::lower_bound(segments, end); at != segments.begin();) {
     const offset base = *--at;
     const auto position = kafka_index_position(d, segment_path(directory, base, ".index"), end - base - 1);
-    const auto scanned = scan_batch_epochs(d, segment_path(directory, base, ".log"), position, end);
+    const auto scanned = scan_batch_epochs(d, segment_path(directory, base, ".log"), position, end, {});
     if (!scanned) return scanned.error();
     if (scanned->last) return *scanned->last;
   }
@@ -81,27 +90,73 @@ result<bool> has_unlisted_epochs(disk& d, const std::string& directory, const st
   return listed.empty();
 }
 
+// Reads all batch headers only if the checkpoint does not list their epochs.
+result<scanned_epochs> scan_log_epochs(disk& d, const std::string& directory, const std::vector<offset>& segments,
+                                       offset log_start) {
+  const auto text = read_whole(d, directory + "/leader-epoch-checkpoint");
+  if (!text && text.error().code != errc::not_found) return text.error();
+  const auto decoded = leader_epochs::decode(text ? as_text(*text) : std::string_view());
+  const auto listed = decoded ? *decoded : leader_epochs();
+  const auto must_scan = has_unlisted_epochs(d, directory, segments, log_start, listed);
+  if (!must_scan) return must_scan.error();
+  scanned_epochs out;
+  for (std::size_t i = 0; *must_scan && i < segments.size(); ++i) {
+    const auto scanned = scan_batch_epochs(d, segment_path(directory, segments[i], ".log"), 0, offset{INT64_MAX}, out);
+    if (!scanned) return scanned.error();
+    out = *scanned;
+  }
+  out.highest = std::max(out.highest, listed.latest().value_or(leader_epoch{-1}));
+  return out;
+}
+
 std::string imported_marker_path(const std::string& directory) { return directory + '/' + imported_marker_name; }
 
-result<void> write_imported_marker(disk& d, const std::string& directory) {
+result<void> write_imported_marker(disk& d, const std::string& directory, std::optional<epoch_decrease> decrease) {
   const auto path = imported_marker_path(directory);
-  return d.exists(path) ? result<void>() : replace_file(d, path, as_bytes(std::string_view("\n")), true);
+  if (!decrease && d.exists(path)) return {};
+  const std::string text = '\n' + (decrease ? decrease->line() : std::string());
+  return replace_file(d, path, as_bytes(text), true);
 }
 
 }  // namespace
 
+std::string epoch_decrease::line() const {
+  return std::to_string(at.value()) + ' ' + std::to_string(highest.value()) + '\n';
+}
+
+result<std::optional<epoch_decrease>> read_epoch_decrease(disk& d, const std::string& directory) {
+  using found = std::optional<epoch_decrease>;
+  const auto text = read_whole(d, imported_marker_path(directory));
+  if (!text && text.error().code == errc::not_found) return found();
+  if (!text) return text.error();
+  text_lines lines(as_text(*text));
+  lines.next();
+  text_words words(lines.next());
+  const auto at = words.next_number();
+  const auto highest = words.next_number();
+  if (!at || !highest) return found();
+  return found(epoch_decrease{offset{*at}, leader_epoch{static_cast<std::int32_t>(*highest)}});
+}
+
 result<bytes_view> prepare_epoch_decrease(disk& d, const partition_log& log, bytes_view batches) {
-  auto latest = log.epochs().latest().value_or(leader_epoch{-1});
+  scanned_epochs seen;
+  seen.highest = seen.current = log.epochs().latest().value_or(leader_epoch{-1});
+  bytes_view from_decrease;
   for (protocol::batch_iterator rest(batches);;) {
     const std::size_t position = rest.position();
     const auto batch = rest.next();
-    if (!batch || !*batch) return bytes_view{};
-    if ((*batch)->leader_epoch() < latest) {
-      if (auto written = write_imported_marker(d, log.directory()); !written) return written.error();
-      return batches.subspan(position);
-    }
-    latest = (*batch)->leader_epoch();
+    if (!batch || !*batch) break;
+    if (from_decrease.empty() && (*batch)->leader_epoch() < seen.current) from_decrease = batches.subspan(position);
+    seen.add((*batch)->leader_epoch(), (*batch)->base_offset());
   }
+  if (from_decrease.empty()) return from_decrease;
+  if (seen.decrease) {
+    const auto earlier = read_epoch_decrease(d, log.directory());
+    if (!earlier) return earlier.error();
+    if (*earlier) seen.decrease->highest = std::max(seen.decrease->highest, (*earlier)->highest);
+  }
+  if (auto written = write_imported_marker(d, log.directory(), seen.decrease); !written) return written.error();
+  return from_decrease;
 }
 
 void apply_epoch_decrease(partition_log& log, bytes_view batches) {
@@ -113,25 +168,23 @@ void apply_epoch_decrease(partition_log& log, bytes_view batches) {
 }
 
 result<void> copy_imported_marker(disk& d, const std::string& from, const std::string& to) {
-  return d.exists(imported_marker_path(from)) ? write_imported_marker(d, to) : result<void>();
+  if (!d.exists(imported_marker_path(from))) return {};
+  const auto decrease = read_epoch_decrease(d, from);
+  return decrease ? write_imported_marker(d, to, *decrease) : result<void>(decrease.error());
 }
 
 result<leader_epoch> find_highest_epoch(disk& d, const std::string& directory, const std::vector<offset>& segments,
                                         offset log_start) {
-  const auto text = read_whole(d, directory + "/leader-epoch-checkpoint");
-  if (!text && text.error().code != errc::not_found) return text.error();
-  const auto decoded = leader_epochs::decode(text ? as_text(*text) : std::string_view());
-  const auto listed = decoded ? *decoded : leader_epochs();
-  auto highest = listed.latest().value_or(leader_epoch{-1});
-  const auto must_scan = has_unlisted_epochs(d, directory, segments, log_start, listed);
-  if (!must_scan) return must_scan.error();
-  if (!*must_scan) return highest;
-  for (const offset base : segments) {
-    const auto scanned = scan_batch_epochs(d, segment_path(directory, base, ".log"), 0, offset{INT64_MAX});
-    if (!scanned) return scanned.error();
-    highest = std::max(highest, scanned->highest);
-  }
-  return highest;
+  const auto scanned = scan_log_epochs(d, directory, segments, log_start);
+  if (!scanned) return scanned.error();
+  return scanned->highest;
+}
+
+result<std::optional<epoch_decrease>> find_epoch_decrease(disk& d, const std::string& directory,
+                                                          const std::vector<offset>& segments, offset log_start) {
+  const auto scanned = scan_log_epochs(d, directory, segments, log_start);
+  if (!scanned) return scanned.error();
+  return scanned->decrease;
 }
 
 std::string imported_end::encode() const {
@@ -140,7 +193,7 @@ std::string imported_end::encode() const {
 
 result<void> log_opener::load_imported_end() {
   if (!content.has_imported_end) return {};
-  const auto text = read_whole(d, log.directory_ + '/' + imported_end_name, 64);
+  const auto text = read_whole(d, log.directory_ + '/' + imported_end_name, 128);
   if (!text) return text.error();
   text_words words(text_lines(as_text(*text)).next());
   const offset end{words.next_number().value_or(0)};

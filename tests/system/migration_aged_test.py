@@ -8,6 +8,7 @@ import unittest
 
 import api
 import kafka
+from links import LinkTest, Site, numbers
 from migration import KafkaCluster
 
 TOPIC = 'empty'
@@ -25,6 +26,10 @@ def write_log(node, epochs, checkpoint):
     (partition_of(node) / SEGMENT).write_bytes(data)
     (partition_of(node) / 'leader-epoch-checkpoint').write_text('\n'.join(('0', str(len(checkpoint)), *checkpoint, '')))
     return data
+
+
+def stored_batches(node):
+    return b''.join(path.read_bytes() for path in sorted(node.data.glob(f'*/{TOPIC}-0/*.log')))
 
 
 def eventually(condition):
@@ -58,6 +63,55 @@ def epoch_end(client, epoch):
     return client.ask('offset_for_leader_epoch', 3, replica_id=-1, topics=topics)['topics'][0]['partitions'][0]['end_offset']
 
 
+class Imported(Site):
+    def __init__(self, cluster):
+        self.nodes = cluster.nodes
+        self.hosts, self.ports = {node.id: '127.0.0.1' for node in self.nodes}, {node.id: node.port for node in self.nodes}
+
+    def servers(self):
+        return ','.join(f'127.0.0.1:{port}' for port in self.ports.values())
+
+    def each_process(self):
+        return self.nodes
+
+    def jackdaw_level(self):
+        features = self.request('api_versions', 3, client_software_name='test', client_software_version='1')['finalized_features']
+        return next((feature['max_version_level'] for feature in features if feature['name'] == 'jackdaw.metadata.version'), None)
+
+
+class ImportedAndLinked(LinkTest):
+    def test_features_are_kafkas_until_a_link_is_created(self):
+        cluster = self.enterContext(KafkaCluster('one'))
+        imported = Imported(cluster.convert().start())
+        imported.commit('new', TOPIC, 0)
+        cluster.stop().start()
+        imported.commit('newer', TOPIC, 0)
+        self.assertIsNone(imported.jackdaw_level())
+        imported.link_to(self.start())
+        self.wait_for(imported, imported.jackdaw_level, 4)
+
+    def test_failback_keeps_and_replicates_decreasing_epochs(self):
+        epochs = [-1, 0, 900, 900, 1, 1]
+        cluster = self.enterContext(KafkaCluster('three', ['replica.fetch.max.bytes=1', 'replica.fetch.backoff.ms=20']))
+        data, *_ = [write_log(node, epochs, ['0 1', '1 4']) for node in cluster.nodes]
+        primary, standby = Imported(cluster.convert().start()), self.start()
+        standby.link_to(primary, '--topics', TOPIC)
+        self.wait_for(standby, lambda: standby.state(TOPIC), 'mirroring')
+        self.wait_for(standby, lambda: standby.bounds(TOPIC), (0, 6))
+        standby.link('failover', '--execute')
+        standby.write(TOPIC, numbers(6, 8))
+        primary.link_to(standby, '--topics', TOPIC)
+        primary.link('failback', '--execute')
+        self.wait_for(primary, lambda: primary.values(TOPIC), numbers(8))
+
+        follower = cluster.nodes[-1]
+        follower.stop()
+        shutil.rmtree(partition_of(follower))
+        cluster.start()
+        eventually(lambda: stored_batches(follower).startswith(data))
+        self.assertEqual(primary.state(TOPIC), 'mirroring')
+
+
 class AgedImport(unittest.TestCase):
     def check_records(self, cluster, epochs):
         values = on_leader(cluster, lambda client: [value for _, value in client.read(TOPIC, 0, 0, len(epochs))])
@@ -75,7 +129,7 @@ class AgedImport(unittest.TestCase):
             follower.stop()
             shutil.rmtree(partition_of(follower))
             cluster.start()
-            eventually(lambda: b''.join(path.read_bytes() for path in sorted(follower.data.glob(f'*/{TOPIC}-0/*.log'))) == data)
+            eventually(lambda: stored_batches(follower) == data)
             for node in cluster.nodes:
                 node.kill()
             for node in cluster.nodes:
@@ -83,6 +137,17 @@ class AgedImport(unittest.TestCase):
                     path.unlink(missing_ok=True)
             self.check_records(cluster.start(), epochs)
             self.assertEqual(list(cluster.folder.glob(f'*/*/{TOPIC}-0/*.quarantined')), [])
+
+    def test_a_partial_copy_that_ends_in_a_higher_epoch_is_not_elected(self):
+        epochs = [0, 900, 900, 1, 1]
+        with KafkaCluster('three') as cluster:
+            complete, *partial = cluster.nodes
+            write_log(complete, epochs, ['0 0', '1 3'])
+            for node in partial:
+                write_log(node, epochs[:3], ['0 0', '900 1'])
+            for path in cluster.folder.glob('*/*/.kafka_cleanshutdown'):   # so that the controller compares the logs
+                path.unlink()
+            self.check_records(cluster.convert().start(), epochs)
 
     def test_a_log_that_would_end_before_kafkas_is_not_truncated(self):
         with KafkaCluster('one') as cluster:

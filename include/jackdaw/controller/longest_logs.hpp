@@ -14,10 +14,19 @@
 
 namespace jackdaw::controller {
 
+// Where leader epochs decrease, a partial copy can end in a higher epoch than the complete log. A log therefore
+// supersedes the shorter ones that end at or before this offset, in this epoch or a lower one.
+struct superseded_prefix {
+  offset end{-1};
+  leader_epoch highest{};
+  auto operator<=>(const superseded_prefix&) const = default;
+};
+
 // The greater one has more records (KIP-101): the epoch of the last batch counts before the offset behind it.
 struct log_extent {
   leader_epoch last{};  // -1: the log is empty
   offset end{0};        // -1: the broker has no log that it could measure
+  superseded_prefix superseded{};
   auto operator<=>(const log_extent&) const = default;
 };
 

@@ -11,6 +11,8 @@
 #include "entry/own_epoch.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/log/imported_epochs.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/protocol/messages/get_replica_log_info.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
@@ -33,11 +35,30 @@ struct log_question : partition_question {
   controller::log_extent extent{};
 };
 
+result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const hosted_partition& p) {
+  controller::superseded_prefix prefix;
+  // A mirror raises its source's epochs to the highest that it has copied, which depends on where its log began.
+  const auto* mirror = owner.image->find_mirror(p.topic_id);
+  const leader_epoch first_local = p.log->config().foreign.below_epoch;
+  if (mirror != nullptr && mirror->fork_epoch == p.applied_fork_epoch && first_local > leader_epoch{0})
+    prefix = {p.log->log_start_offset(), first_local + -1};
+  if (!owner.image->is_imported()) return prefix;
+  const auto decrease = log::read_epoch_decrease(owner.disk(), p.log->directory());
+  if (!decrease) return decrease.error();
+  if (*decrease && (*decrease)->at > prefix.end) prefix = {(*decrease)->at, (*decrease)->highest};
+  return prefix;
+}
+
 task<> measure_log(shard_state& owner, log_question* q) {
   const auto* p = co_await open_partition(owner, q, true);
   if (p == nullptr) co_return;
   q->current = p->epoch;
-  q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset()};
+  const auto superseded = prefix_superseded_by(owner, *p);
+  if (!superseded) {
+    q->error = error_code::kafka_storage_error;
+    co_return;
+  }
+  q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset(), *superseded};
   // As leader, this replica would discard its log, however recent its epoch is.
   const auto* remote = owner.image->find_remote_log(p->topic_id, p->name.partition);
   if (remote != nullptr && !tier::continues_remote_log(*p->log, *remote)) q->extent = {};
@@ -51,8 +72,9 @@ task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_in
   for (const auto& t : answer->body.topic_partition_log_info_list) {
     for (const auto& p : t.partition_log_info) {
       const bool is_known = p.error_code == error_code::none;
+      const controller::superseded_prefix superseded{p.superseded_end_offset, p.superseded_leader_epoch};
       (*found)[{t.topic_id, p.partition}][replica] =
-          is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset}
+          is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset, superseded}
                    : controller::log_extent{{}, offset{-1}};
     }
   }
@@ -92,6 +114,8 @@ task<> handle_get_replica_log_info(request_ptr r) {
     row.current_leader_epoch = q.current;
     row.log_end_offset = q.extent.end;
     row.error_code = q.error;
+    row.superseded_end_offset = q.extent.superseded.end;
+    row.superseded_leader_epoch = q.extent.superseded.highest;
   }
   r->respond(response);
 }

@@ -1,5 +1,6 @@
 // Reads the end offsets and the highest leader epochs of the logs that Kafka left.
 #include "directory_listing.hpp"
+#include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/migration/log_scan.hpp"
 
 namespace jackdaw::migration {
@@ -63,18 +64,22 @@ result<std::vector<logged_epoch>> inspect_partition_logs(log::disk& d, const std
 result<void> add_imported_ends(log::disk& d, directory_changes& changes) {
   auto listing = partitions::list_data_directory(d, changes.directory);
   if (!listing) return listing.error();
-  std::vector<log::imported_end> ends(listing->logs.size());
+  if (auto read = partitions::read_checkpoints(d, *listing); !read) return read;
+  std::vector<std::string> ends(listing->logs.size());
   auto read = partitions::for_each_log(d, *listing, [&](partitions::listed_log& one, std::size_t i) -> result<void> {
     if (auto listed = partitions::survey_log(d, one); !listed || one.files.segments.empty()) return listed;
     const auto end = partitions::kafka_end_of(d, one, listing->is_clean);
     if (!end) return end.error();
-    ends[i] = *end;
+    if (end->is_exact && end->end == offset{0}) return {};  // an empty log has nothing to lose
+    const auto decrease = log::find_epoch_decrease(d, one.path, one.files.segments, one.offsets.log_start);
+    if (!decrease) return decrease.error();
+    ends[i] = end->encode() + (*decrease ? (*decrease)->line() : std::string());
     return {};
   });
   if (!read) return read;
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    if (ends[i].is_exact && ends[i].end == offset{0}) continue;  // an empty log has nothing to lose
-    changes.written.push_back({listing->logs[i].name + '/' + log::imported_end_name, ends[i].encode()});
+    if (ends[i].empty()) continue;
+    changes.written.push_back({listing->logs[i].name + '/' + log::imported_end_name, std::move(ends[i])});
   }
   return {};
 }

@@ -86,6 +86,25 @@ TEST_F(eligible_replicas, when_all_ended_unclean_the_longest_log_leads_once_the_
   EXPECT_EQ(now(), "leader 2 isr 2 recovering");
 }
 
+TEST_F(eligible_replicas, a_partial_copy_that_ends_before_an_epoch_decrease_is_not_elected) {
+  c_.broker(4);
+  c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(2).unfence(1);
+  const auto partitions = partitions_to_measure(c_.image(), c_.config_, 10);
+  ASSERT_EQ(partitions.size(), 1u);
+  // Broker 2 has epoch 900 before offset 6, and epoch 1 from there to offset 10.
+  const auto winner_against = [&](std::int32_t last_epoch, std::int64_t end) {
+    log_extents found;
+    found[partitions[0]][broker_id(1)] = {leader_epoch(last_epoch), offset(end)};
+    found[partitions[0]][broker_id(2)] = {leader_epoch(1), offset(10), {offset(6), leader_epoch(900)}};
+    const auto records = elect_longest(c_.image(), c_.config_, found).records;
+    return std::get<metadata::partition_changed>(records.at(0)).state.leader.value();
+  };
+  EXPECT_EQ(winner_against(40, 3), 2);
+  EXPECT_EQ(winner_against(900, 6), 2);
+  EXPECT_EQ(winner_against(2, 8), 1) << "it had a later leader after the decrease";
+  EXPECT_EQ(winner_against(902, 5), 1) << "it has records from after the import";
+}
+
 TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_missing) {
   c_.broker(4);
   c_.fence(1).fence(3).fence(2).restart(2, false).unfence(1).unfence(2);

@@ -166,6 +166,7 @@ TEST_F(recovery_test, a_replicated_epoch_decrease_counts_only_if_it_is_applied) 
   const auto batch = make_batch(1, "b", 1000, options);
   const auto decrease = prepare_epoch_decrease(disk, *log, batch);
   ASSERT_TRUE(decrease);
+  EXPECT_EQ(*read_epoch_decrease(disk, dir), (epoch_decrease{offset{1}, leader_epoch{5}}));
   ASSERT_TRUE(append(batch, append_origin::replication).ok());
   EXPECT_EQ(log->epochs().latest(), leader_epoch{5});
   apply_epoch_decrease(*log, *decrease);
