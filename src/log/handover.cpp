@@ -1,5 +1,6 @@
 #include "jackdaw/log/handover.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "handed_over.hpp"
@@ -46,6 +47,15 @@ result<void> forget_handed_over(disk& d, const std::string& directory) {
   auto removed = d.remove(path_in(directory, handed_over_name));
   if (!removed) return removed.error().code == errc::not_found ? result<void>() : removed;
   return d.sync_directory(directory);
+}
+
+result<void> hand_over_log_start(disk& d, const std::string& directory, offset log_start) {
+  const auto earlier = handed_over::read(d, directory);
+  if (!earlier) return earlier.error();
+  auto handed = earlier->value_or(handed_over{});
+  handed.log_start = std::max(handed.log_start, log_start);
+  const std::string text = handed.encode();
+  return replace_file(d, path_in(directory, handed_over_name), as_bytes(text), true);
 }
 
 offset handed_over_high_watermark(disk& d, const std::string& directory) {

@@ -63,6 +63,24 @@ class DataDirectory(unittest.TestCase):
         self.recreate_topic(broker)
         self.assert_new_records_survive_a_crash(broker)
 
+    def test_log_of_an_earlier_topic_does_not_take_the_log_start_offset_of_another_partition(self):
+        for current, stale in (0, 1), (1, 0):   # either can be listed first
+            with self.subTest(current=current):
+                self.data = self.folder / f'data{current}'
+                broker = self.broker().start()
+                with broker.client() as client:
+                    client.create_topic('kept', 2)
+                    for partition in current, stale:
+                        client.produce('kept', partition, [b'deleted', b'kept'])
+                self.assertEqual(broker.stop(), 0)
+                (self.data / f'kept-{stale}/partition.metadata').write_text('version: 0\ntopic_id: 3Db5QLSqSZieL3rJBUUegA')
+                (self.data / 'log-start-offset-checkpoint').write_text('0\n2\nkept 0 1\nkept 1 1\n')
+                (self.data / 'log-start-offset-checkpoint-topics').unlink(missing_ok=True)
+                for _ in range(2):
+                    with broker.start().client() as client:
+                        self.assertEqual(client.list_offset('kept', current, -2), 1)
+                    broker.kill()
+
     def test_log_is_not_created_until_the_log_start_offset_without_an_id_is_replaced(self):
         self.import_log_start_offset()
         obstacle = self.data / 'log-start-offset-checkpoint.tmp'

@@ -43,6 +43,9 @@ result<void> take_handover(partition_log& copy, disk& d, timestamp_ms now);
 // afterwards.
 void inherit(partition_log& copy, partition_log& log);
 
+// Stores a log start offset in the log's own directory, until the data directory's checkpoint has it.
+result<void> hand_over_log_start(disk& d, const std::string& directory, offset log_start);
+
 // The high watermark of a log that has moved to this directory, which may not be in the checkpoint yet; 0 if there is
 // none.
 offset handed_over_high_watermark(disk& d, const std::string& directory);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "directory_survey.hpp"
+#include "jackdaw/log/handover.hpp"
 #include "jackdaw/log/orphans.hpp"
 
 namespace jackdaw::broker {
@@ -17,7 +18,9 @@ bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
 }
 
 // The topic ID of each partition's entries. A checkpoint has one ID per topic name, so the first readable log decides,
-// and the logs of other topics with that name are left out.
+// and the logs of other topics with that name are left out. Older Kafka releases can leave a deleted topic's log in
+// place, and only the metadata shows which topic is current. So those logs keep their start offsets in their own
+// directories.
 result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::log_directory& directory,
                                                           std::vector<log::found_partition> logs) {
   std::map<std::string, uuid> by_name;
@@ -31,11 +34,17 @@ result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::
   std::map<log::topic_partition, uuid> ids;
   for (const auto& one : logs) {
     const auto id = by_name.find(one.tp.topic);
-    if (id == by_name.end() || one.topic_id.value_or(id->second) != id->second) continue;
+    if (id == by_name.end()) continue;
     // After a crash, a start beyond the log's end can be an earlier topic's.
     const auto start = directory.log_starts().find(one.tp).value_or(log::checkpointed{});
     const bool is_uncertain = !directory.was_clean() && start.topic.is_zero() && start.value > offset{0};
-    if (!is_uncertain || log::reaches(disk, one.path, start.value)) ids.emplace(one.tp, id->second);
+    if (is_uncertain && !log::reaches(disk, one.path, start.value)) continue;
+    if (one.topic_id.value_or(id->second) == id->second) {
+      ids.emplace(one.tp, id->second);
+    } else if (start.topic.is_zero() && start.value > offset{0} && one.path == directory.partition_path(one.tp)) {
+      const auto kept = log::hand_over_log_start(disk, one.path, start.value);
+      if (!kept && kept.error().code == errc::io) return kept.error();  // a broker must start with a full disk
+    }
   }
   return ids;
 }
