@@ -84,7 +84,8 @@ class Export(unittest.TestCase):
             controller.storage('export-kafka', '--save-metadata', cluster.folder / 'other')   # its save time differs
             self.assertIn('different_metadata', first.storage('export-kafka', '--metadata', cluster.folder / 'other', *selected,
                                                               '--execute', succeeds=False))
-            cluster.export('--metadata', cluster.folder / 'saved', *selected)
+            self.assertIn('WARNING unverified_metadata', first.storage('export-kafka', '--metadata', cluster.folder / 'other'))
+            self.assertNotIn('unverified_metadata', ''.join(cluster.export('--metadata', cluster.folder / 'saved', *selected)))
             replicate_metadata(cluster).convert().start()
             self.assertEqual(committed(first), 3)
 

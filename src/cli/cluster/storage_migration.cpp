@@ -183,6 +183,14 @@ std::string saved_metadata_checksum(bytes_view file) {
 bool is_selected_metadata(bytes_view file, const std::string& expected, migration_report& report) {
   const auto checksum = saved_metadata_checksum(file);
   report.facts.emplace_back("metadata_checksum", checksum);
+  if (expected.empty()) {
+    report.add({{migration::severity::warning, "unverified_metadata",
+                 fmt::format("The --metadata file was not compared with the other nodes' (checksum={}). With different "
+                             "files, Kafka can serve stale offsets",
+                             checksum),
+                 "Before you start Kafka, run this command on every node with --metadata-checksum and the checksum "
+                 "that --save-metadata reported for the selected file"}});
+  }
   if (expected.empty() || expected == checksum) return true;
   report.add({{migration::severity::blocker, "different_metadata",
                fmt::format("The --metadata file is not the selected one (checksum={} expected={})", checksum, expected),

@@ -227,7 +227,8 @@ bool is_elected_epoch(leader_epoch epoch) noexcept { return epoch.value() > shar
 finding needs_shared_metadata(const std::string& reason) {
   return {severity::blocker, "needs_shared_metadata", "This node cannot be exported from its own metadata: " + reason,
           "Run export-kafka --save-metadata FILE on the controller that reports the highest term and index. Then run "
-          "export-kafka --metadata FILE --execute on every node, including those that are already exported"};
+          "export-kafka --metadata FILE --metadata-checksum CHECKSUM --execute on every node, including those that are "
+          "already exported"};
 }
 
 result<export_plan> plan_export(const export_source& from) { return export_planner(from).run(); }
