@@ -41,27 +41,10 @@ class legacy_converter {
 
  private:
   std::optional<bytes_view> to_batch(bytes_view message) {
-    const auto read = protocol::read_legacy_records(message, legacy_set_bytes_max);
-    if (!read) return std::nullopt;
-    protocol::batch_options options;
-    options.base_offset = read->records.front().offset;
-    if (options.base_offset < offset{0}) return std::nullopt;
-    options.compression.type = static_cast<protocol::codec>(read->outer.codec_id());
-    if (read->outer.is_log_append_time()) {
-      options.timestamp_type = protocol::timestamp_type::log_append_time;
-      options.append_time = read->outer.timestamp;
-    }
-    builder_.reset(options);
-    offset previous = no_offset;
-    for (const auto& record : read->records) {
-      if (record.offset <= previous || record.offset - options.base_offset >= INT32_MAX) return std::nullopt;
-      builder_.add_at(static_cast<std::int32_t>(record.offset - options.base_offset),
-                      {record.timestamp, record.key, record.value, {}});
-      previous = record.offset;
-    }
+    const auto batch = protocol::convert_legacy_message(message, legacy_set_bytes_max, builder_);
+    if (!batch) return std::nullopt;
     converted_bytes_ += builder_.uncompressed_size_bytes();
-    const auto batch = builder_.finish();
-    return batch ? std::optional(batch->bytes()) : std::nullopt;
+    return batch->bytes();
   }
 
   protocol::batch_builder builder_;

@@ -66,21 +66,13 @@ result<bool> is_legacy_message(file& f, std::uint64_t position) {
   return protocol::parse_legacy_message(message).has_value();
 }
 
-result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::string& directory,
-                                                          const std::vector<offset>& segments) {
+result<bool> has_stored_records(disk& d, const std::string& directory, const std::vector<offset>& segments) {
   for (const offset base : segments) {
-    const auto path = segment_path(directory, base, ".log");
-    const auto opened = d.open(path, open_mode::read_existing);
-    if (!opened && opened.error().code == errc::not_found) continue;  // a running broker deleted it
-    if (!opened) return opened.error();
-    const auto size = (*opened)->size();
-    if (!size) return size.error();
-    if (*size == 0) continue;
-    const auto is_legacy = is_legacy_message(**opened, 0);
-    if (!is_legacy) return is_legacy.error();
-    return std::optional{oldest_segment{path, *is_legacy}};
+    const auto size = d.file_size(segment_path(directory, base, ".log"));
+    if (!size && size.error().code != errc::not_found) return size.error();  // a running broker can delete it
+    if (size && *size != 0) return true;
   }
-  return std::optional<oldest_segment>{};
+  return false;
 }
 
 std::string imported_log_line(const std::string& name, const uuid& topic_id, offset last_base) {

@@ -11,7 +11,6 @@
 #include "fuzz_input.hpp"
 #include "jackdaw/admin/schemas_topic.hpp"
 #include "jackdaw/base/crc32c.hpp"
-#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/migration/kafka_metadata.hpp"
@@ -19,6 +18,7 @@
 #include "jackdaw/migration/log_scan.hpp"
 #include "jackdaw/migration/metadata_export.hpp"
 #include "jackdaw/migration/state_import.hpp"
+#include "partitions/segment_conversion.hpp"
 #include "state/state_export.hpp"
 #include "support/sim_disk.hpp"
 #include "switch/rename_plan.hpp"
@@ -103,7 +103,7 @@ class migration_run {
   void fold_section(const std::string& topic) {
     const auto directory = '/' + topic;
     write_section(directory, first_segment);
-    log::find_oldest_segment(disk_, directory, {offset{0}}).value();
+    static_cast<void>(partitions::estimate_conversion(disk_, {directory}, directory + first_segment));
     const auto end = find_log_end(disk_, directory);
     const auto folded = fold(disk_, topic, directory);
     if (!folded) return;

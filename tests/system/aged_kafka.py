@@ -311,7 +311,12 @@ class AgedKafka(Cluster):
         self.write_history('4.4', clients)
         self.stop()
         for topic, magic in ((V0, 0), (V1, 1)):
-            assert (self.brokers[0].data / f'{topic}-0/{0:020}.log').read_bytes()[16] == magic, f'{topic} has another message format'
+            assert first_magic(self.brokers[0], topic) == magic, f'{topic} has another message format'
+
+
+def first_magic(node, topic):
+    """The message format at the start of partition 0."""
+    return (node.data / f'{topic}-0/{0:020}.log').read_bytes()[16]
 
 
 def commit(client, topic, index, offset):

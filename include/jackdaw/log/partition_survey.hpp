@@ -30,13 +30,8 @@ result<checkpoint_offsets> apply_side_files(disk& d, const std::string& director
 // Whether a valid message of format v0 or v1 starts at this position.
 result<bool> is_legacy_message(file& f, std::uint64_t position);
 
-// The first segment that is not empty. Old message formats precede v2, so only this segment needs to be checked.
-struct oldest_segment {
-  std::string path;
-  bool is_legacy = false;
-};
-result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::string& directory,
-                                                          const std::vector<offset>& segments);
+// Whether any of the segments is not empty.
+result<bool> has_stored_records(disk& d, const std::string& directory, const std::vector<offset>& segments);
 
 // A file in a data directory with one line per imported log that has several segments. Recovery accepts gaps between
 // the segments up to `last_base`. A zero topic ID matches any topic.

@@ -34,7 +34,8 @@ struct import_report {
   findings found;
 };
 
-// Surveys the node. With `execute` and no blocker, also converts it, which only adds files.
+// Surveys the node. With `execute` and no blocker, also converts it. That adds files, and rewrites the segments
+// that have messages of format v0 or v1. Kafka can still start on the directories.
 result<import_report> import_from_kafka(log::disk& d, const broker_config& config, bool execute);
 result<import_report> import_from_kafka(const locked_node& node, const broker_config& config, bool execute);
 

@@ -41,7 +41,7 @@ struct partition_plan {
 
 // `directories` is always log.dirs plus metadata.log.dir, without duplicates.
 
-// Read-only. Lists each partition directory and reads the first bytes of its oldest segment.
+// Read-only. Lists each partition directory.
 result<partition_plan> plan_partition_import(log::disk& d, const std::vector<std::string>& directories);
 // The same changes without the findings, for the cutover.
 result<std::vector<directory_changes>> partition_cutover_changes(log::disk& d,

@@ -13,6 +13,8 @@
 
 namespace jackdaw::protocol {
 
+class batch_builder;
+
 // One message; views point into the bytes that it was parsed from.
 struct legacy_message {
   jackdaw::offset offset;  // of a compressed message: its last record's
@@ -45,6 +47,11 @@ struct legacy_records {
   std::vector<legacy_record> records;
 };
 result<legacy_records> read_legacy_records(bytes_view message, std::size_t memory_limit_bytes);
+
+// One message, compressed or not, as one record batch without a leader epoch. The result depends on no other message,
+// so all replicas get the same batches. Omits the records below `from`. The view lasts until `builder` is used again.
+result<batch_view> convert_legacy_message(bytes_view message, std::size_t memory_limit_bytes, batch_builder& builder,
+                                          std::optional<jackdaw::offset> from = std::nullopt);
 
 // Appends an uncompressed message, whose fields crc and message_size are computed.
 void append_legacy_message(const legacy_message& message, std::vector<std::byte>& out);

@@ -24,6 +24,27 @@ result<conversion_file> open_current(const locked_node& node, const broker_confi
       "Run `jackdaw storage import-kafka --config FILE --execute` again");
 }
 
+// With `execute` and no blocker, also converts the segments that have messages of format v0 or v1.
+result<node_survey> survey_and_convert_segments(const locked_node& node, const broker_config& config, bool execute) {
+  const auto unreadable = [](const error& cause) {
+    return switching::with_next_step(cause, "Cannot read Kafka's files", "repeat the command");
+  };
+  auto survey = survey_node(node, config);
+  if (!survey) return unreadable(survey.error());
+  if (!execute || has_blockers(survey->report.found)) return survey;
+  if (auto converted = partitions::convert_legacy_segments(node.disk(), survey->legacy); !converted) {
+    return switching::with_next_step(converted.error(), "Message format conversion failed",
+                                     "repeat the command. Kafka can still start on the directories");
+  }
+  if (survey->legacy.segments.empty()) return survey;
+  // The search for the highest leader epoch of a segment stops at its first message of format v0 or v1.
+  auto repeated = survey_node(node, config);
+  if (!repeated) return unreadable(repeated.error());
+  survey->report.inventory.high_epochs = std::move(repeated->report.inventory.high_epochs);
+  if (has_blockers(repeated->report.found)) return repeated;
+  return survey;
+}
+
 result<void> convert_node(const locked_node& node, const broker_config& config, const node_survey& survey) {
   // The staged log must survive a repeated command, because the other nodes may already have cut over.
   const auto existing = load_inventory(node, config);
@@ -87,8 +108,8 @@ result<import_report> import_from_kafka(const locked_node& node, const broker_co
     report.inventory.node = node.meta().node;
     return report;
   }
-  auto survey = importing::survey_node(node, config);
-  if (!survey) return switching::with_next_step(survey.error(), "Cannot read Kafka's files", "repeat the command");
+  auto survey = importing::survey_and_convert_segments(node, config, execute);
+  if (!survey) return survey.error();
   if (execute && !has_blockers(survey->report.found)) {
     if (auto converted = importing::convert_node(node, config, *survey); !converted) {
       // Kafka may need the space.

@@ -39,6 +39,10 @@ class node_surveyor {
     add(plan->found);
     report_.local_partitions = plan->partitions;
     if (auto inspected = inspect_logs(); !inspected) return inspected;
+    auto legacy = partitions::plan_legacy_conversion(disk_, node_.directories());
+    if (!legacy) return legacy.error();
+    add(legacy->found);
+    out_.legacy = std::move(*legacy);
     check_empty_metadata();
     return check_space();
   }
@@ -227,7 +231,9 @@ class node_surveyor {
     for (const auto& directory : node_.directories()) {
       const auto entries = disk_.list(directory);
       if (!entries) return entries.error();
-      auto required = startup_bytes + (is_clean(directory) ? 0 : entries->size() * recovery_bytes);
+      const auto legacy_bytes = partitions::legacy_bytes_on_device(disk_, out_.legacy, directory);
+      if (!legacy_bytes) return legacy_bytes.error();
+      auto required = startup_bytes + *legacy_bytes + (is_clean(directory) ? 0 : entries->size() * recovery_bytes);
       if (directory == node_.metadata_directory()) {
         required += 3 * cluster_state_bytes();  // the conversion, the first snapshot and its successor
         report_.required_bytes = required;

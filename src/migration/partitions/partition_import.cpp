@@ -28,20 +28,14 @@ result<directory_changes> import_changes(log::disk& d, directory_listing& listin
 class import_check {
  public:
   result<void> add(log::disk& d, directory_listing& listing) {
-    std::vector<std::optional<log::oldest_segment>> oldest(listing.logs.size());
-    auto surveyed = for_each_log(d, listing, [&](listed_log& one, std::size_t i) -> result<void> {
-      if (auto listed = survey_log(d, one); !listed) return listed;
-      auto found = log::find_oldest_segment(d, one.path, one.files.segments);
-      if (!found) return found.error();
-      oldest[i] = std::move(*found);
-      return {};
-    });
-    if (!surveyed) return surveyed;
-    for (std::size_t i = 0; i < oldest.size(); ++i) {
-      const auto& one = listing.logs[i];
+    const auto survey = [&d](listed_log& one, std::size_t) { return survey_log(d, one); };
+    if (auto surveyed = for_each_log(d, listing, survey); !surveyed) return surveyed;
+    for (const auto& one : listing.logs) {
       if (!present_.insert(one.tp).second) duplicates_.push_back(one.path);
-      if (oldest[i] && oldest[i]->is_legacy) legacy_.push_back(oldest[i]->path);
-      if (oldest[i] && !one.files.has_metadata) without_id_.push_back(one.path);
+      if (one.files.has_metadata) continue;
+      const auto has_records = log::has_stored_records(d, one.path, one.files.segments);
+      if (!has_records) return has_records.error();
+      if (*has_records) without_id_.push_back(one.path);
     }
     for (const auto& name : listing.subdirectories) {
       if (name.ends_with("-stray")) strays_.push_back(listing.path + '/' + name);
@@ -57,12 +51,6 @@ class import_check {
       if (!present_.contains(tp)) only_futures.push_back(path);
     }
     findings out;
-    report_paths(out,
-                 {severity::blocker, "legacy_messages", "Segments use the unsupported message format v0 or v1",
-                  "Start Kafka and copy the records that you need to a new topic. Then delete the old topic, or run "
-                  "kafka-delete-records and wait until Kafka has removed these segments. An active segment must "
-                  "first roll: lower segment.ms and produce a record"},
-                 legacy_);
     report_paths(
         out,
         {severity::blocker, "future_without_source", "Future replicas are this node's only copy of their partitions",
@@ -89,7 +77,6 @@ class import_check {
  private:
   std::set<log::topic_partition> present_;
   std::vector<std::pair<log::topic_partition, std::string>> futures_;
-  std::vector<std::string> legacy_;
   std::vector<std::string> duplicates_;
   std::vector<std::string> without_id_;
   std::vector<std::string> strays_;

@@ -21,11 +21,10 @@ class batch_file {
   result<std::optional<protocol::batch_view>> batch_at(std::uint64_t position);
   // Whether a valid batch that could follow offset `next` starts anywhere after `position`.
   result<bool> has_batch_after(std::uint64_t position, offset next);
-
- private:
   // The range must be inside the file.
   result<bytes_view> read(std::uint64_t position, std::size_t length);
 
+ private:
   std::shared_ptr<log::file> file_;
   std::uint64_t size_ = 0;
   std::vector<std::byte> window_;

@@ -6,6 +6,7 @@
 
 #include "codecs.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/wire.hpp"
 
 namespace jackdaw::protocol {
@@ -100,6 +101,33 @@ result<legacy_records> read_legacy_records(bytes_view message, std::size_t memor
   if (auto done = read_all(unpack, memory_limit_bytes, out.storage); !done) return done.error();
   if (auto done = read_inner(*outer, out.storage, out.records); !done) return done.error();
   return out;
+}
+
+result<batch_view> convert_legacy_message(bytes_view message, std::size_t memory_limit_bytes, batch_builder& builder,
+                                          std::optional<jackdaw::offset> from) {
+  // The builder asserts that a batch stays below 2 GiB.
+  if (message.size() > INT32_MAX / 2) return fail(errc::too_large, "a message exceeds 1 GiB");
+  auto read = read_legacy_records(message, memory_limit_bytes);
+  if (!read) return read.error();
+  if (from) std::erase_if(read->records, [&from](const legacy_record& record) { return record.offset < *from; });
+  if (read->records.empty()) return damaged(read->outer, "offsets are out of order");
+  batch_options options;
+  options.base_offset = read->records.front().offset;
+  options.compression.type = static_cast<codec>(read->outer.codec_id());
+  if (read->outer.is_log_append_time()) {
+    options.timestamp_type = timestamp_type::log_append_time;
+    options.append_time = read->outer.timestamp;
+  }
+  builder.reset(options);
+  jackdaw::offset previous = no_offset;
+  for (const legacy_record& record : read->records) {
+    if (record.offset <= previous || record.offset - options.base_offset >= INT32_MAX)
+      return damaged(read->outer, "offsets are out of order");
+    builder.add_at(static_cast<std::int32_t>(record.offset - options.base_offset),
+                   {record.timestamp, record.key, record.value, {}});
+    previous = record.offset;
+  }
+  return builder.finish();
 }
 
 void append_legacy_message(const legacy_message& message, std::vector<std::byte>& out) {

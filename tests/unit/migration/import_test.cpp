@@ -9,6 +9,7 @@
 #include "fault_sweep.hpp"
 #include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/migration/switch_journal.hpp"
+#include "jackdaw/protocol/legacy_records.hpp"
 #include "support/source_path.hpp"
 
 namespace jackdaw::migration {
@@ -240,6 +241,25 @@ TEST_F(kafka_node, rejects_wrong_directories_without_changes) {
   expect_rejected("disk_space");
   config.is_broker = false;
   expect_rejected("role_mismatch");
+}
+
+TEST_F(kafka_node, old_message_formats_are_converted_only_if_the_import_proceeds) {
+  const std::vector<std::byte> value(4 << 20);
+  protocol::legacy_message message;
+  message.offset = offset{0};
+  message.value = bytes_view(value);
+  std::vector<std::byte> content;
+  protocol::append_legacy_message(message, content);
+  const auto path = "/b/old-0" + segment;
+  const auto required = import_from_kafka(disk, config, false).value().required_bytes;
+  write_tree(disk, {{path, std::string(as_text(content))}});
+  EXPECT_GT(import_from_kafka(disk, config, false).value().required_bytes, required + value.size());
+  disk.set_capacity_bytes(required + 2 * value.size());
+  expect_rejected("disk_space");
+  EXPECT_TRUE(disk.content(path) == content);
+  disk.set_capacity_bytes(1 << 30);
+  const auto imported = import_node();
+  EXPECT_EQ(imported.at(path).at(protocol::batch_field::magic), 2);
 }
 
 TEST_F(kafka_node, is_recognized_without_quorum_state) {

@@ -5,7 +5,6 @@
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "jackdaw/protocol/legacy_records.hpp"
 #include "unit/log/log_fixture.hpp"
 
 namespace jackdaw::migration {
@@ -49,15 +48,13 @@ class partition_plans : public log::log_fixture {
 };
 
 TEST_F(partition_plans, import_reports_obstacles_without_writing) {
-  std::vector<std::byte> legacy;
-  protocol::append_legacy_message({}, legacy);
   write("/data/old-0/00000000000000000000.log");
-  write("/data/old-0/00000000000000000005.log", as_text(legacy));
+  write("/data/old-0/00000000000000000005.log", "records");
   write("/more/t-0." + unique + "-future/partition.metadata");
   write("/more/gone-0." + unique + "-stray/partition.metadata");
   const auto writes = disk.operations(log::disk_operation::write);
   EXPECT_THAT(codes(plan_partition_import(disk, directories).value().found),
-              ElementsAre("legacy_messages!", "missing_topic_id", "stray_partitions"));
+              ElementsAre("missing_topic_id", "stray_partitions"));
   EXPECT_EQ(disk.operations(log::disk_operation::write), writes);
   ASSERT_TRUE(disk.remove_all("/data"));
   EXPECT_THAT(codes(plan_partition_import(disk, directories).value().found),
