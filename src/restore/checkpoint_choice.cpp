@@ -19,59 +19,19 @@ namespace {
 // A degraded checkpoint lacks samples, or its backups lack records that expired after it.
 enum class checkpoint_quality : bool { exact, degraded };
 
-// The leader could not open the log, so the epoch before `limit.epoch` can have transactions from after the checkpoint.
-bool has_unknown_end(const tier::log_sample& limit) { return limit.is_missing && limit.is_transactional; }
-
-// Whether the checkpoint's state proves that a committed transaction in the partition was decided before it.
-bool is_decided_in(const snapshot& state, const tier::log_sample& limit, const log::producer_description& producer) {
-  // A leader is sampled after the state is captured, so it can have records that the state does not show.
-  const bool has_all_transactions = limit.is_missing && limit.end == offset{0} && !has_unknown_end(limit);
-  for (const auto& r : state.records) {
-    const auto* t = std::get_if<metadata::transaction_stored>(&r);
-    if (t == nullptr || t->producer_id != producer.id) continue;
-    if (t->producer_epoch != producer.epoch) return producer.epoch < t->producer_epoch;
-    if (t->state == metadata::transaction_state::prepare_commit) return true;
-    // Below transaction.version 2, this can also be the producer's next transaction. Aborting is the safe choice.
-    const bool is_ongoing =
-        t->state == metadata::transaction_state::ongoing && std::ranges::any_of(t->partitions, [&limit](const auto& p) {
-          return p.topic_id == limit.topic && p.partition == limit.partition;
-        });
-    return has_all_transactions && !is_ongoing;
-  }
-  return has_all_transactions;
+bool has_transactional_ids(const snapshot& state) {
+  return std::ranges::any_of(state.records,
+                             [](const auto& r) { return std::holds_alternative<metadata::transaction_stored>(r); });
 }
 
-// Without a tail, the restored leader commits a transaction that is open at the end of the remote log, unless the last
-// index lists it as aborted. That is its real outcome, but it may have been decided after the checkpoint.
-result<restore_point> remote_log_at(tier::object_store& store, const tier::log_location& where, const snapshot& state,
-                                    const tier::log_sample& limit, const restore_point& uploaded) {
-  if (uploaded.log.ranges.empty()) return remote_log_before(store, where, limit, uploaded, false);
-  const auto last = tier::find_segment(store, where, uploaded.log.ranges, uploaded.log.end - 1);
-  const auto index = last ? tier::load_index(store, where, *last) : last.error();
-  const auto replica = index ? tier::load_replica_state(store, where, *index) : index.error();
-  if (!replica && !tier::is_lost(replica.error())) return replica.error();
-  std::vector<log::producer_description> open;
-  // If the state is unreadable, the leader commits nothing.
-  if (replica) {
-    if (auto producers = log::describe_snapshot(replica->producer_snapshot)) open = std::move(*producers);
-  }
-  std::erase_if(open, [&index](const auto& producer) {
-    return producer.transaction_start == no_offset || std::ranges::any_of(index->aborted, [&](const auto& aborted) {
-             return aborted.id == producer.id && aborted.first_offset == producer.transaction_start;
-           });
-  });
-  // Uploads end at or below the last stable offset, so an earlier leader uploaded only decided transactions.
-  const leader_epoch doubtful_epoch{limit.epoch.value() - (has_unknown_end(limit) ? 1 : 0)};
-  const auto later = std::erase_if(open, [&](const auto& producer) {
-    return !(limit.is_missing && last->upload_epoch < doubtful_epoch) &&
-           producer.transaction_start >= limit.last_stable && !is_decided_in(state, limit, producer);
-  });
-  auto point = remote_log_before(store, where, limit, uploaded, later > 0);
-  if (!point || !point->tail) return point;
-  for (const auto& producer : open) {
-    if (producer.transaction_start < point->tail->end) point->tail->committed.push_back(producer.id);
-  }
-  return point;
+std::string partition_name_in(const metadata::image& image, const partition_key& key) {
+  return fmt::format("{}-{}", image.find_topic(key.first)->name(), key.second.value());
+}
+
+std::span<const tier::backup_chain> chains_in(const survey& bucket, const partition_key& key) {
+  const auto found = bucket.backups.find(key);
+  if (found == bucket.backups.end()) return {};
+  return found->second;
 }
 
 class checkpoint_cut {
@@ -117,11 +77,10 @@ class checkpoint_cut {
     restore_point point;
     std::optional<tier::log_sample> sample;  // nothing: its end at the checkpoint is unknown
     bool is_at_checkpoint = false;
-    bool can_split_transactions = false;  // although its sample is not transactional
   };
 
   std::string name_of(const tier::log_sample& sample) const {
-    return fmt::format("{}-{}", image_.find_topic(sample.topic)->name(), sample.partition.value());
+    return partition_name_in(image_, {sample.topic, sample.partition});
   }
 
   error not_uploaded(const tier::log_sample& sample) const {
@@ -129,18 +88,12 @@ class checkpoint_cut {
                 fmt::format("{} is not uploaded up to offset {}", name_of(sample), sample.end.value()));
   }
 
-  std::span<const tier::backup_chain> chains_of(const partition_key& key) const {
-    const auto found = bucket_.backups.find(key);
-    if (found == bucket_.backups.end()) return {};
-    return found->second;
-  }
-
   // After an unclean election, an older backup chain can reach further than the latest.
   offset uploaded_end(const partition_key& key) const {
     const auto point = bucket_.partitions.find(key);
     if (point == bucket_.partitions.end()) return offset{0};
     auto end = point->second.end();
-    for (const auto& chain : chains_of(key)) end = std::max(end, chain.segments.back().range.end);
+    for (const auto& chain : chains_in(bucket_, key)) end = std::max(end, chain.segments.back().range.end);
     return end;
   }
 
@@ -167,13 +120,13 @@ class checkpoint_cut {
                                  } else if (sample && sample->is_backup) {
                                    partitions_.push_back({key, {}, sample});
                                  } else if (!sample || sample->start < sample->end) {
-                                   unrestored_.insert(topic.name());
+                                   unrestored_.push_back({key, {}, sample});
                                  }
                                });
   }
 
   std::optional<restore_point> backup_at(const partition_cut& p) const {
-    const auto chains = chains_of(p.key);
+    const auto chains = chains_in(bucket_, p.key);
     auto sample = *p.sample;
     auto point = cut_backup(chains, sample, p.point);
     // Offsets that are missing at the start were lost instead.
@@ -191,59 +144,32 @@ class checkpoint_cut {
     const auto* stored = samples_.find(key.first, key.second);
     auto missing = stored != nullptr ? *stored : tier::log_sample::missing(key.first, key.second);
     // No topic was tiered or backed up, so any record can be a later one.
-    if (stored == nullptr) {
-      missing.epoch = leader_epoch{0};
-      missing.is_local = true;
-    }
+    if (stored == nullptr) missing.is_local = true;
     // A leader can fail to sample a partition that it has sampled before. Those records precede the checkpoint.
     const auto* earlier = exact_ != nullptr ? exact_->samples_.find(key.first, key.second) : nullptr;
-    if (earlier != nullptr && earlier->epoch == missing.epoch) missing.end = std::max(missing.end, earlier->end);
+    if (earlier != nullptr && earlier->epoch == missing.epoch) {
+      missing.last_stable = std::max(missing.last_stable, earlier->last_stable);
+      missing.end = std::max(missing.end, earlier->end);
+    }
     return missing;
-  }
-
-  // An object at the sample's end is lost. The log ends before it, unless no later record is transactional.
-  result<void> cut_before_hole(partition_cut& p, const tier::log_location& where, tier::log_sample limit) const {
-    std::vector<offset> ends;
-    for (const auto& hole : p.point.missing) {
-      // An older hole is not the cause: the cut also fails at a corrupt index, which is no hole.
-      if (hole.base >= limit.end || hole.end < std::min(limit.last_stable, p.point.end())) continue;
-      ends.push_back(std::max(hole.base, p.point.start()));
-      if (hole.end > limit.end) ends.push_back(hole.end);  // succeeds if nothing after the hole needs truncation
-    }
-    std::ranges::sort(ends, std::greater{});
-    const bool has_open_transaction = limit.last_stable < limit.end;
-    for (const auto end : ends) {
-      limit.last_stable = has_open_transaction ? std::min(limit.last_stable, end) : end;
-      limit.end = end;
-      auto point = remote_log_at(store_, where, state_, limit, p.point);
-      if (!point && !tier::is_lost(point.error())) return point.error();
-      if (!point) continue;
-      p.can_split_transactions = point->tail.has_value();
-      p.point = std::move(*point);
-      return {};
-    }
-    p.can_split_transactions = true;  // everything is kept, because the checkpoint does not depend on this partition
-    return {};
   }
 
   // The partition cannot be restored to the checkpoint, but must not contribute parts of later transactions.
   result<void> cut_before(partition_cut& p, const tier::log_sample& limit) const {
-    if (p.point.is_inherited_tail || limit.epoch == leader_epoch{}) return {};
-    if (const auto where = p.point.tail ? std::nullopt : tier::location_of(image_, p.key.first, p.key.second)) {
-      auto point = remote_log_at(store_, *where, state_, limit, p.point);
-      if (point) {
-        p.point = std::move(*point);
-        return {};
-      }
-      if (limit.degrades_checkpoint() || !tier::is_lost(point.error())) return point.error();
-      if (!limit.is_local) return cut_before_hole(p, *where, limit);
-      // The brokers count the checkpoint as complete without this partition, and may have deleted all others.
-      const auto start = p.point.start();
-      p.point.log = {start, start, offset{0}};
-      p.point.tail = tier::tail_plan{start, start, {}, {}};
-    } else {
-      p.point = backup_before(chains_of(p.key), limit, std::move(p.point));
+    if (p.point.is_inherited_tail) return {};
+    const auto where = p.point.tail ? std::nullopt : tier::location_of(image_, p.key.first, p.key.second);
+    if (!where) {
+      p.point = backup_before(chains_in(bucket_, p.key), limit, std::move(p.point));
+      return {};
     }
+    auto point = remote_log_at(store_, *where, state_, limit, p.point);
+    if (!point) return point.error();
+    p.point = std::move(*point);
+    const bool ends_at_loss = std::ranges::any_of(p.point.missing, [&p](const offset_span& span) {
+      return p.point.tail && span.base <= p.point.end() && p.point.end() < span.end;
+    });
+    if (ends_at_loss && limit.degrades_checkpoint() && exact_ != nullptr)
+      return fail(errc::not_found, name_of(limit) + " has a missing or corrupt segment");
     return {};
   }
 
@@ -268,6 +194,8 @@ class checkpoint_cut {
     return p.is_at_checkpoint ? result<void>() : cut_before(p, sample);
   }
 
+  void report(const partition_cut& p, bool has_producers);
+
   tier::object_store& store_;
   const metadata::image& image_;
   survey& bucket_;
@@ -276,31 +204,42 @@ class checkpoint_cut {
   tier::checkpoint samples_;
   snapshot state_;
   std::vector<partition_cut> partitions_;
-  std::set<std::string> unrestored_;  // topics that had records, and have none in the bucket
+  std::vector<partition_cut> unrestored_;  // had records, and have none in the bucket
 };
+
+// Reports what a partition in the bucket lacks of the records that existed at the checkpoint.
+void checkpoint_cut::report(const partition_cut& p, bool has_producers) {
+  std::optional<offset> first_lacking;
+  if (!p.is_at_checkpoint) first_lacking = p.point.end();
+  for (const auto& span : p.point.missing) {
+    if (span.end > p.point.start() && span.base < first_lacking.value_or(p.point.end())) first_lacking = span.base;
+  }
+  if (first_lacking || (p.sample && p.sample->lacks_acknowledged))
+    bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
+  if (!first_lacking) return;
+  const bool is_truncated = !p.is_at_checkpoint && p.point.end() < p.point.uploaded_end;
+  // A sample that is not transactional can still have transactions among its uploaded records.
+  const bool has_transactions =
+      p.sample ? p.sample->is_transactional || (has_producers && *first_lacking < p.sample->stored_to)
+               : has_producers || missing_sample_of(p.key).degrades_checkpoint();
+  if (is_truncated || has_transactions) bucket_.torn_partitions.insert(partition_name_in(image_, p.key));
+}
 
 void checkpoint_cut::finish() {
   std::vector<producer_id> committed;
-  bool has_producers = false;
   for (const auto& r : state_.records) {
     const auto* transaction = std::get_if<metadata::transaction_stored>(&r);
-    if (transaction == nullptr) continue;
-    has_producers = true;
-    if (transaction->state == metadata::transaction_state::prepare_commit)
+    if (transaction != nullptr && transaction->state == metadata::transaction_state::prepare_commit)
       committed.push_back(transaction->producer_id);
   }
-  bucket_.can_split_transactions = has_producers && !unrestored_.empty();
-  bucket_.incomplete_topics = std::move(unrestored_);
+  const bool has_producers = has_transactional_ids(state_);
+  for (const auto& p : unrestored_) {
+    bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
+    if (has_producers && (!p.sample || p.sample->is_transactional))
+      bucket_.torn_partitions.insert(partition_name_in(image_, p.key));
+  }
   for (auto& p : partitions_) {
-    const bool has_hole = std::ranges::any_of(p.point.missing, [&p](const offset_span& span) {
-      return span.end > p.point.start() && span.base < p.point.end();
-    });
-    if (has_hole || !p.is_at_checkpoint) {
-      bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
-      if (!p.sample || p.sample->is_transactional || p.can_split_transactions) bucket_.can_split_transactions = true;
-    }
-    if (p.sample && p.sample->lacks_acknowledged)
-      bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
+    report(p, has_producers);
     if (p.is_at_checkpoint && p.point.tail && !p.point.is_inherited_tail) p.point.tail->committed = committed;
     bucket_.partitions[p.key] = std::move(p.point);
   }
@@ -341,6 +280,29 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
   bucket.skipped_checkpoints = std::move(best.skipped);
   if (best.found) best.found->finish();
   return {};
+}
+
+result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
+                                        survey& bucket) {
+  if (!metadata::has_remote_ownership(*source.image) || !has_transactional_ids(source)) return {};
+  std::vector<std::pair<partition_key, bool>> found;
+  for (const auto& entry : bucket.partitions) found.emplace_back(entry.first, false);
+  auto done = run_all(run, found.size(), [&](std::size_t i) -> result<void> {
+    const auto key = found[i].first;
+    const auto& point = bucket.partitions.at(key);
+    const auto where = point.tail ? std::nullopt : tier::location_of(*source.image, key.first, key.second);
+    // Every record follows this sample, so any transactional one causes a truncation.
+    const auto limit = tier::log_sample::missing(key.first, key.second);
+    const auto cut = where ? remote_log_before(store, *where, limit, point, false)
+                           : result<restore_point>(backup_before(chains_in(bucket, key), limit, point));
+    if (!cut) return cut.error();
+    found[i].second = cut->end() < point.end();
+    return {};
+  });
+  for (const auto& [key, is_transactional] : found) {
+    if (is_transactional) bucket.torn_partitions.insert(partition_name_in(*source.image, key));
+  }
+  return done;
 }
 
 }  // namespace jackdaw::restore

@@ -75,23 +75,24 @@ offset epoch_start_in(const tier::segment_index& index, leader_epoch epoch) {
   return found == index.epochs.end() ? index.range.base : std::max(index.range.base, found->start_offset);
 }
 
-// The first leader epoch that has only records from after the checkpoint, except below the end of a missing sample.
-leader_epoch later_epoch_of(tier::log_sample sample) { return sample.is_missing ? sample.epoch : ++sample.epoch; }
+leader_epoch epoch_after(leader_epoch epoch) { return ++epoch; }
 
-// After an unclean election, a later leader epoch can start below a sample's end.
-offset earlier_records_end(const tier::log_sample& sample, offset later_epoch_start) {
-  return sample.is_missing ? std::max(sample.end, later_epoch_start) : std::min(sample.end, later_epoch_start);
+// Where the records from before the checkpoint end, given the starts of the sample's leader epoch and of the next one.
+// After an unclean election, the next one can start below the sample's end.
+offset earlier_records_end(const tier::log_sample& sample, offset epoch_start, offset next_epoch_start) {
+  return std::min(sample.is_missing ? std::max(sample.end, epoch_start) : sample.end, next_epoch_start);
 }
 
-// Where the records from before the checkpoint end.
 offset end_before(const tier::backup_chain& chain, const tier::log_sample& limit) {
-  const auto end = chain.segments.back().range.end;
-  const auto epoch = later_epoch_of(limit);
-  const auto later =
-      std::ranges::find_if(chain.segments, [epoch](const auto& index) { return index.range.last_epoch >= epoch; });
-  return std::min(end, earlier_records_end(limit, later == chain.segments.end() ? end : epoch_start_in(*later, epoch)));
+  const auto start_of = [&chain](leader_epoch epoch) {
+    const auto later =
+        std::ranges::find_if(chain.segments, [epoch](const auto& index) { return index.range.last_epoch >= epoch; });
+    return later == chain.segments.end() ? chain.segments.back().range.end : epoch_start_in(*later, epoch);
+  };
+  return earlier_records_end(limit, start_of(limit.epoch), start_of(epoch_after(limit.epoch)));
 }
 
+// If the index that has the epoch's start is lost, the result is the lowest possible offset.
 result<offset> end_before(tier::object_store& store, const tier::log_location& where, const metadata::remote_log& log,
                           leader_epoch epoch) {
   std::vector<tier::remote_range> ranges(log.ranges.begin(), log.ranges.end());
@@ -101,8 +102,8 @@ result<offset> end_before(tier::object_store& store, const tier::log_location& w
     if (later == ranges.end()) return log.end;
     if (later->level == 0) {
       const auto index = tier::load_index(store, where, *later);
-      if (!index) return index.error();
-      return epoch_start_in(*index, epoch);
+      if (!index && !tier::is_lost(index.error())) return index.error();
+      return index ? epoch_start_in(*index, epoch) : later->base;
     }
     auto children = tier::load_manifest(store, where, *later);
     if (!children) return children.error();
@@ -139,18 +140,21 @@ std::optional<restore_point> latest_backup_before(std::span<const tier::backup_c
   return best;
 }
 
+// What a cut does if the tail needs a segment that is missing or corrupt.
+enum class lost_segment : bool { fail, end_before };
+
 // Removes segments from the end of a remote log.
 class remote_log_cutter {
  public:
   remote_log_cutter(tier::object_store& store, const tier::log_location& where, const tier::log_sample& sample,
-                    restore_point uploaded)
+                    restore_point uploaded, lost_segment on_loss)
       : store_(store),
         where_(where),
         sample_(sample),
         point_(std::move(uploaded)),
+        on_loss_(on_loss),
         is_needed_(has_transactions(sample)) {}
 
-  // Fails with a tier::is_lost() error if an object of the tail is missing or corrupt.
   result<void> run() {
     auto& log = point_.log;
     while (!log.ranges.empty()) {
@@ -212,24 +216,38 @@ class remote_log_cutter {
     });
     auto index = tier::load_index(store_, where_, segment);
     if (index && is_missing) index = fail(errc::not_found, "a remote segment is missing");
-    if (!index && (!tier::is_lost(index.error()) || segment.base < sample_.end)) return index.error();
+    if (!index && !tier::is_lost(index.error())) return index.error();
+    if (!index && segment.base < sample_.end) {
+      if (on_loss_ == lost_segment::fail) return index.error();
+      // A hole exposes no records, so it needs no truncation itself. A corrupt index counts as transactional.
+      if (is_missing && !is_needed_) return true;
+      end_before_segment(segment, is_missing);
+    }
     is_needed_ = is_needed_ || !index || has_transactions_after(*index, sample_.end);
     // A later index can list transactions that were aborted after the checkpoint, at offsets that will be reused.
     const bool was_uploaded = sample_.is_missing && segment.upload_epoch < sample_.epoch;
-    if (segment.end <= sample_.end && (was_uploaded || segment.end <= sample_.last_stable)) {
+    if (index && segment.end <= sample_.end && (was_uploaded || segment.end <= sample_.last_stable)) {
       const auto state = tier::load_replica_state(store_, where_, *index);
       if (state) return true;
       if (!tier::is_lost(state.error())) return state.error();
     }
-    if (segment.base < sample_.end) removed_.push_back(std::move(*index));
+    if (index && segment.base < sample_.end) removed_.push_back(std::move(*index));
     point_.log.ranges.pop_back();
     return false;
   }
 
+  // A tail cannot have a hole.
+  void end_before_segment(const tier::remote_range& lost, bool is_reported) {
+    sample_.end = std::max(lost.base, point_.log.start);
+    removed_.clear();
+    if (!is_reported) point_.missing.push_back({sample_.end, lost.end});
+  }
+
   tier::object_store& store_;
   const tier::log_location& where_;
-  const tier::log_sample& sample_;
+  tier::log_sample sample_;
   restore_point point_;
+  lost_segment on_loss_;
   bool is_needed_;
   std::vector<tier::segment_index> removed_;  // those with records of the tail, descending
 };
@@ -265,12 +283,13 @@ restore_point backup_before(std::span<const tier::backup_chain> chains, const ti
 
 result<restore_point> remote_log_before(tier::object_store& store, const tier::log_location& where,
                                         tier::log_sample limit, const restore_point& uploaded, bool needs_tail) {
-  const auto end = end_before(store, where, uploaded.log, later_epoch_of(limit));
-  if (!end) return end.error();
-  limit.end = std::max(std::min(earlier_records_end(limit, *end), uploaded.log.end), uploaded.log.start);
+  const auto next = end_before(store, where, uploaded.log, epoch_after(limit.epoch));
+  const auto own = next && limit.is_missing ? end_before(store, where, uploaded.log, limit.epoch) : next;
+  if (!own) return own.error();
+  limit.end = std::max(earlier_records_end(limit, *own, *next), uploaded.log.start);
   limit.is_transactional = false;
   if (limit.end >= uploaded.log.end && !has_transactions(limit) && !needs_tail) return uploaded;
-  remote_log_cutter cutter(store, where, limit, uploaded);
+  remote_log_cutter cutter(store, where, limit, uploaded, lost_segment::end_before);
   if (needs_tail) cutter.require();
   if (const auto done = cutter.run(); !done) return done.error();
   return cutter.is_needed() ? cutter.finish() : uploaded;
@@ -311,7 +330,7 @@ result<std::optional<restore_point>> cut_remote_log(tier::object_store& store, c
   const auto is_other_history = has_diverged(store, where, uploaded.log, sample);
   if (!is_other_history) return is_other_history.error();
   if (*is_other_history) return outcome();
-  remote_log_cutter cutter(store, where, sample, uploaded);
+  remote_log_cutter cutter(store, where, sample, uploaded, lost_segment::fail);
   const auto done = cutter.run();
   if (done) return outcome(cutter.is_needed() ? cutter.finish() : uploaded);
   if (tier::is_lost(done.error())) return outcome();

@@ -26,9 +26,12 @@ result<std::optional<restore_point>> cut_remote_log(tier::object_store& store, c
 // that is a missing sample. Both keep everything if no later record is transactional.
 restore_point backup_before(std::span<const tier::backup_chain> chains, const tier::log_sample& limit,
                             restore_point uploaded);
-// Blocks on the store. Fails with a tier::is_lost() error if an object that the cut needs is missing or corrupt.
+// Blocks on the store. If the cut needs a segment that is missing or corrupt, the prefix ends before that segment.
 // `needs_tail`: a transaction that is open at the end of the remote log was committed after the checkpoint.
 result<restore_point> remote_log_before(tier::object_store& store, const tier::log_location& where,
                                         tier::log_sample limit, const restore_point& uploaded, bool needs_tail);
+// Like remote_log_before(), and commits an open transaction only if it was decided before the checkpoint `state`.
+result<restore_point> remote_log_at(tier::object_store& store, const tier::log_location& where, const snapshot& state,
+                                    const tier::log_sample& limit, const restore_point& uploaded);
 
 }  // namespace jackdaw::restore

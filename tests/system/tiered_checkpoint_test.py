@@ -13,7 +13,7 @@ from tiered_restore_test import cli, end_offsets, jackdaw, restore
 
 PARTITIONS = range(3)
 PREPARE_COMMIT = 2
-IS_MISSING = 15   # a field of LogSample
+LEADER_EPOCH, IS_MISSING = 4, 15   # fields of LogSample; the epoch is ZigZag-encoded
 AGE = 'jackdaw_remote_checkpoint_age_seconds'
 
 
@@ -182,6 +182,22 @@ class Checkpoints(unittest.TestCase):
                  restore(cluster.store)['incomplete_topics'], [{'topic': 'single'}])
         plan = restore(cluster.store)
         self.assertEqual((end_offsets(plan, 'single'), plan['transactions_can_be_incomplete']), ([2], True))
+
+        # The log can open again in this leader epoch, so the sample must not count the epoch as earlier.
+        def sampled_epochs():
+            with contextlib.suppress(FileNotFoundError):
+                cut, = payloads(max(cluster.root().glob('metadata/*.checkpoint')))
+                return [sum(fields(sample)[LEADER_EPOCH]) // 2 for sample in cut[2] if fields(sample)[IS_MISSING]]
+        topic, = cluster.request('metadata', 12, allowed=['LEADER_NOT_AVAILABLE'], allow_auto_topic_creation=False,
+                                 topics=[{'name': 'single'}])['topics']
+        wait_for(sampled_epochs, [topic['partitions'][0]['leader_epoch']])
+
+        rejected = jackdaw('storage', 'restore', '--from', f'file://{cluster.store}', '--execute')
+        self.assertEqual((rejected.returncode, list(cluster.store.glob('restores/*'))), (1, []))
+        self.assertRegex(rejected.stderr, '(?s)single-0.*--allow-incomplete-transactions')
+        plan = restore(cluster.store, '--execute', '--allow-incomplete-transactions')
+        self.assertEqual(plan['incomplete_transaction_partitions'], [{'partition': 'single-0'}])
+        self.assertTrue(any(cluster.store.glob(f'restores/{plan["cluster_id"]}*')))
         directory = unreadable.parents[1]
         directory.rename(directory.with_suffix('.failed'))
         directory.touch()
@@ -212,7 +228,7 @@ class Checkpoints(unittest.TestCase):
         logs[0].unlink()
         indexes[0].unlink()
         indexes[1].write_bytes(bytes(len(saved[indexes[1]])))
-        self.assertEqual(end_offsets(restore(cluster.store), 'quiet'), [22], 'an older hole must not end the log')
+        self.assertEqual(end_offsets(restore(cluster.store), 'quiet'), [10], 'the log ends before the corrupt index')
         for path, content in saved.items():
             path.write_bytes(content)
         logs[1].unlink()

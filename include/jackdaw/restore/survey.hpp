@@ -65,8 +65,8 @@ struct survey {
   std::optional<snapshot> checkpoint;            // has the offsets and transactions to restore
   std::vector<std::string> skipped_checkpoints;  // why newer ones are incomplete
   std::set<std::string> incomplete_topics;       // records that existed at the checkpoint may not be restored
-  bool can_split_transactions = false;
-  std::int64_t checkpoint_objective_ms = 0;  // how far the checkpoint normally lags at most
+  std::set<std::string> torn_partitions;         // "orders-0": can lack part of a committed transaction
+  std::int64_t checkpoint_objective_ms = 0;      // how far the checkpoint normally lags at most
 };
 
 // Calls `job` with each number below `count`, on any threads, and returns when all calls have returned.
@@ -82,5 +82,10 @@ result<survey> survey_bucket(tier::object_store& store, const metadata::image& i
 // Moves the restore points back to the newest complete checkpoint, if there is one.
 result<void> apply_checkpoint(tier::object_store& store, const metadata::image& image, const job_runner& run,
                               survey& bucket);
+
+// For a cluster that takes checkpoints but has no complete one: adds the partitions with uploaded transactional records
+// to `torn_partitions`. Below feature level 4, a restore never had a checkpoint, and this does nothing.
+result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
+                                        survey& bucket);
 
 }  // namespace jackdaw::restore

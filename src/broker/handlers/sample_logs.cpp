@@ -69,22 +69,18 @@ std::vector<log::epoch_start> last_epochs_below(const log::partition_log& local,
   return {last - std::min(sampled_epochs_max, last - all.begin()), last};
 }
 
-// Tells a restore where the records after the checkpoint begin: at `epoch`, but not below `end`.
+// Records of `epoch` can be from after the checkpoint, except below `end`. A log that is not open can open again in the
+// same leader epoch, so the epoch's end is no limit.
 tier::log_sample missing_sample(const metadata::image& image, const hosted_partition* p, const sample_item& item) {
   auto sample = tier::log_sample::missing(item.topic_id, item.partition);
   const auto* state = image.find_partition(item.topic_id, item.partition);
   sample.epoch = item.epoch;
   sample.is_local = item.is_local;
-  if (state != nullptr && state->leader_epoch > item.epoch) {
-    ++sample.epoch;  // the requested epoch has ended
-  } else if (p == nullptr) {
-    const bool has_begun = state != nullptr && state->leader_epoch == item.epoch;
-    if (has_begun && !item.is_local) {
-      // The log is not open, and this epoch can have records from both before and after the checkpoint.
-      ++sample.epoch;
-      sample.is_transactional = true;
-    }
-  } else if (p->as_leading() != nullptr) {
+  // Uploads end at or below the last stable offset.
+  if (const auto* remote = image.find_remote_log(item.topic_id, item.partition))
+    sample.last_stable = sample.end = remote->end;
+  if (p == nullptr || (state != nullptr && state->leader_epoch > item.epoch)) return sample;
+  if (p->as_leading() != nullptr) {
     sample.epoch = std::min(item.epoch, p->epoch);
     sample.last_stable = p->last_stable_offset();
     sample.end = p->high_watermark();

@@ -107,7 +107,7 @@ table skipping_groups(const restore::plan& plan) {
 }
 
 bool has_incomplete_transactions(const restore_report& report) {
-  return !report.bucket.checkpoint || report.bucket.can_split_transactions;
+  return !report.bucket.checkpoint || !report.bucket.torn_partitions.empty();
 }
 
 // A checkpoint completes up to one objective after it is taken, and is used until the next one completes.
@@ -186,6 +186,8 @@ std::vector<restore_section> restore_sections(const restore_report& report) {
        missing_remote_offsets(report)},
       {"incomplete_topics", "Warning: topics that can lack records that existed at the checkpoint",
        one_column_table("topic", report.bucket.incomplete_topics)},
+      {"incomplete_transaction_partitions", "Warning: partitions that can lack part of a committed transaction",
+       one_column_table("partition", report.bucket.torn_partitions)},
       {"skipping_groups", "Warning: groups that can skip input. To process the restored input again, run the command",
        skipping_groups(plan)}};
 }
@@ -228,6 +230,7 @@ std::string restore_text(const restore_report& report) {
         "\nWarning: committed transactions can be incomplete, because {}.\n",
         report.bucket.checkpoint ? "some topics are not restored to the checkpoint" : "no checkpoint is used");
   }
+  if (!report.bucket.torn_partitions.empty()) text += "--execute requires --allow-incomplete-transactions.\n";
   if (const auto& roots = report.source.image->remote_roots(); !report.bucket.checkpoint && roots.size() > 1) {
     text += fmt::format(
         "\nThis cluster continued an earlier root. Unless it has taken that over, --root {} may give a consistent\n"

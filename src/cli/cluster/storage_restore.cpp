@@ -24,6 +24,7 @@ struct storage_restore_options {
   bool has_before = false;
   std::vector<std::int32_t> brokers;
   bool latest = false;
+  bool allow_incomplete_transactions = false;
   bool execute = false;
 };
 
@@ -78,6 +79,23 @@ std::string select_root(context& ctx, tier::object_store& bucket, const std::str
   throw usage(fmt::format("{} contains {} clusters; select one with --root", bucket.url(), roots.size()));
 }
 
+void reject_incomplete_transactions(const restore::survey& bucket) {
+  constexpr std::size_t listed_max = 20;
+  const auto& torn = bucket.torn_partitions;
+  if (torn.empty()) return;
+  std::vector<std::string> listed(torn.begin(), torn.end());
+  if (listed.size() > listed_max) {
+    listed.resize(listed_max);
+    listed.push_back(fmt::format("and {} more", torn.size() - listed_max));
+  }
+  throw failure{exit_status::failed,
+                fmt::format("cannot restore: committed transactions can be incomplete in {}, because {}; nothing was "
+                            "changed. To accept this, add --allow-incomplete-transactions",
+                            fmt::join(listed, ", "),
+                            bucket.checkpoint ? "these partitions cannot be restored to the checkpoint"
+                                              : "the bucket has no complete checkpoint")};
+}
+
 void restore_cluster(context& ctx, const storage_restore_options& o) {
   const timestamp_ms before{o.has_before ? need(admin::parse_time_ms(o.before, net::system_now().wall.value)) : 0};
   const auto bucket = open_remote_store(remote_settings(o.remote));
@@ -89,11 +107,14 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   report.source = from_bucket(restore::load_snapshot(source, select_root(ctx, *bucket, o.root)));
   report.bucket = from_bucket(restore::survey_bucket(source, *report.source.image, run_survey_jobs));
   if (!o.latest) from_bucket(restore::apply_checkpoint(source, *report.source.image, run_survey_jobs, report.bucket));
+  if (!o.latest && !report.bucket.checkpoint)
+    from_bucket(restore::find_transactional_uploads(source, report.source, run_survey_jobs, report.bucket));
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
   if (!ctx.is_json()) context::print(restore_text(report));
   std::string cluster_id;
   if (o.execute) {
+    if (!o.allow_incomplete_transactions) reject_incomplete_transactions(report.bucket);
     auto random = seeded_random();
     cluster_id = restore::make_cluster_id(random_uuid(random));
     from_bucket(restore::store_plan(*bucket, report.plan, report.bucket, cluster_id, run_survey_jobs));
@@ -122,6 +143,8 @@ void add_storage_restore(command noun, context& ctx) {
             .delimiter(',');
         verb.add_flag("--latest", o.latest,
                       "Restore all uploaded records instead of the last checkpoint; transactions can be incomplete");
+        verb.add_flag("--allow-incomplete-transactions", o.allow_incomplete_transactions,
+                      "Restore even if partitions can lack part of a committed transaction");
         verb.add_flag("--execute", o.execute,
                       "Store the new cluster's metadata in the bucket and print its cluster ID");
         verb.footer(

@@ -156,10 +156,12 @@ TEST_F(consistent_point, uses_a_partial_checkpoint_only_if_it_is_much_newer) {
   restore();
   EXPECT_EQ(point(orders) + " " + point(local), "+0-2/2 +0-2/2");
   entries += 600'000;  // also the time in milliseconds
-  checkpoint({sample(orders, 6, 6), tier::log_sample::missing(local, p0)});
+  auto offline = tier::log_sample::missing(local, p0);
+  offline.epoch = leader_epoch{1};
+  checkpoint({sample(orders, 6, 6), offline});
   restore();
   EXPECT_EQ(point(orders) + " " + point(local), "+0-6/6 +0-10/10");
-  EXPECT_TRUE(bucket.can_split_transactions && bucket.incomplete_topics.contains("local"));
+  EXPECT_TRUE(bucket.torn_partitions.contains("local-0") && bucket.incomplete_topics.contains("local"));
 }
 
 TEST_F(consistent_point, prefers_an_exact_checkpoint_after_an_idle_period) {
@@ -241,7 +243,7 @@ TEST_F(consistent_point, distinguishes_new_partitions_from_newly_backed_up_ones)
   restore();
   EXPECT_EQ(point(reused) + " " + point(local) + " " + offsets(), "  ") << "any of them can be a later transaction";
   EXPECT_EQ(bucket.incomplete_topics, std::set<std::string>{"local"});
-  EXPECT_TRUE(bucket.can_split_transactions);
+  EXPECT_EQ(bucket.torn_partitions, std::set<std::string>{"local-0"});
 }
 
 TEST_F(consistent_point, cuts_partitions_that_were_local_at_the_checkpoint) {

@@ -60,6 +60,24 @@ class restore_open_transactions : public source_cluster {
     return {orders, p0, leader_epoch{0}, offset{0}, offset{last_stable}, offset{15}, offset{0}, offset{0}, false, true};
   }
 
+  // Ten transactional records that leave no transaction open.
+  tier::remote_range upload_stable(int base, int epoch) {
+    tier::segment_index index;
+    index.range = {offset{base}, offset{base + 10}, 0, where.own_root(), leader_epoch{epoch}, leader_epoch{epoch}};
+    index.range.size_bytes = 10;
+    index.topic_name = "orders";
+    index.log_start = offset{0};
+    index.transactions_end = index.range.end;
+    index.chunks.push_back({index.range.end, 0, 10});
+    object(index.range, tier::object_kind::log).resize(10);
+    const auto range = tier::store_index(store, where, index, {}).value();
+    commit(range);
+    return range;
+  }
+  void corrupt_index(const tier::remote_range& range) {
+    std::ranges::fill(object(range, tier::object_kind::index), std::byte{0});
+  }
+
   // The end of the remote log, and that of the tail with the producers that it commits.
   std::string restore_with(const tier::log_sample& sample) {
     const job_runner in_order = [](std::size_t count, const auto& job) {
@@ -72,6 +90,7 @@ class restore_open_transactions : public source_cluster {
     auto bucket = survey_bucket(store, *image, in_order).value();
     EXPECT_TRUE(apply_checkpoint(store, *image, in_order, bucket));
     EXPECT_TRUE(bucket.incomplete_topics.contains("orders"));
+    EXPECT_TRUE(bucket.torn_partitions.contains("orders-0"));
     const auto& point = bucket.partitions.at({orders, p0});
     auto text = std::to_string(point.log.end.value());
     if (!point.tail) return text;
@@ -127,6 +146,43 @@ TEST_F(restore_open_transactions, follow_the_checkpoint_if_uploads_were_enabled_
   auto sample = beyond_uploads(3);
   sample.is_copy_disabled = true;
   EXPECT_EQ(restore_with(sample), "0+10 commit 1");
+}
+
+TEST_F(restore_open_transactions, are_omitted_after_a_corrupt_index_at_the_end_of_the_sample) {
+  upload_stable(0, 0);
+  corrupt_index(upload_stable(10, 0));
+  upload_stable(20, 0);
+  auto sample = beyond_uploads(15);
+  sample.is_copy_disabled = true;
+  EXPECT_EQ(restore_with(sample), "10+10");
+}
+
+TEST_F(restore_open_transactions, are_omitted_if_the_index_with_the_start_of_a_later_epoch_is_corrupt) {
+  upload_stable(0, 0);
+  corrupt_index(upload_stable(10, 1));
+  upload_stable(20, 1);
+  EXPECT_EQ(restore_with(offline()), "10+10");
+}
+
+TEST_F(restore_open_transactions, are_omitted_if_a_later_leader_overwrote_the_end_of_a_missing_sample) {
+  upload_stable(0, 1);
+  upload_stable(10, 2);
+  auto sample = offline();
+  sample.last_stable = sample.end = offset{15};
+  EXPECT_EQ(restore_with(sample), "10+10");
+}
+
+TEST_F(restore_open_transactions, are_reported_if_no_checkpoint_is_complete) {
+  const job_runner in_order = [](std::size_t count, const auto& job) {
+    for (std::size_t i = 0; i < count; ++i) job(i);
+  };
+  upload_stable(0, 0);
+  add_transaction(1, metadata::transaction_state::complete_commit, open_epoch);
+  ASSERT_TRUE(take_snapshot(next_image()));
+  auto bucket = run_survey().value();
+  ASSERT_TRUE(find_transactional_uploads(store, load_snapshot(store, "root").value(), in_order, bucket));
+  EXPECT_EQ(bucket.torn_partitions, std::set<std::string>{"orders-0"});
+  EXPECT_EQ(bucket.partitions.at({orders, p0}).end().value(), 10);
 }
 
 }  // namespace
