@@ -40,8 +40,8 @@ struct access_scope {
   std::string_view source_loss;
 };
 
-// Sets `plan.next.mirrored_acls`. False if the result would be too large.
-bool plan_acls(const metadata::image& image, const access_scope& scope, std::set<metadata::acl> of_source,
+// Sets `plan.next.mirrored_acls`.
+void plan_acls(const metadata::image& image, const access_scope& scope, std::set<metadata::acl> of_source,
                access_plan& plan);
 
 }  // namespace jackdaw::controller

@@ -87,11 +87,15 @@ std::map<quota_name, double> valid_source_quotas(const std::vector<link_request:
   return valid;
 }
 
-std::optional<double> local_quota(const metadata::image& image, const quota_name& name) {
-  const auto* values = image.quotas().find(name.first);
-  if (values == nullptr) return std::nullopt;
-  const auto found = (*values)->find(name.second);
-  return found != (*values)->end() ? std::optional(found->second) : std::nullopt;
+void report_local_quotas(const metadata::image& image, const std::map<quota_name, double>& wanted,
+                         const std::set<quota_name>& removed, access_plan& plan) {
+  for (const auto& [entity, values] : image.quotas()) {
+    for (const auto& [key, value] : *values) {
+      const quota_name name{entity, key};
+      if (!wanted.contains(name) && !removed.contains(name))
+        skip_quota(plan, name, "it exists only in this cluster. If it is obsolete, run `jackdaw quota unset`");
+    }
+  }
 }
 
 // A quota that the link's record has and the image lacks was deleted by an administrator, and stays deleted.
@@ -99,20 +103,25 @@ void plan_quotas(const metadata::image& image, const access_scope& scope, const 
                  access_plan& plan) {
   const auto keeps_removed = scope.frozen.empty() ? scope.source_loss : scope.frozen;
   std::map<quota_name, std::optional<double>> owned;
+  std::set<quota_name> removed;
   for (auto& old : std::exchange(plan.next.mirrored_quotas, {})) {
     quota_name name{std::move(old.entity), std::move(old.key)};
-    const auto local = local_quota(image, name);
-    if (local && local != old.value) continue;
+    const auto local = find_quota(image, name.first, name.second);
+    // After the last promotion, a failback needs the copied value to find what has changed here.
+    if (local && local != old.value && scope.frozen.empty()) continue;
     if (!wanted.contains(name) && keeps_removed.empty()) {
       plan.has_removals = true;
       if (local) plan.records.emplace_back(metadata::client_quota_changed{name.first, name.second, std::nullopt});
+      removed.insert(std::move(name));
       continue;
     }
     if (local && !wanted.contains(name)) skip_quota(plan, name, keeps_removed);
     owned.emplace(std::move(name), old.value);
   }
   for (const auto& [name, value] : wanted) {
-    const auto local = local_quota(image, name);
+    const auto local = find_quota(image, name.first, name.second);
+    // After a failback, this cluster's own quotas are the originals of the source's.
+    if (local == value && !scope.failed_back.empty()) owned[name] = value;
     if (local == value) continue;
     if (local.has_value() != owned.contains(name)) {
       skip_quota(plan, name, "it was changed or deleted in this cluster. To change it again, run `jackdaw quota set`");
@@ -123,6 +132,7 @@ void plan_quotas(const metadata::image& image, const access_scope& scope, const 
       plan.records.emplace_back(metadata::client_quota_changed{name.first, name.second, value});
     }
   }
+  if (!scope.failed_back.empty()) report_local_quotas(image, wanted, removed, plan);
   for (const auto& [name, value] : owned) plan.next.mirrored_quotas.push_back({name.first, name.second, value});
 }
 
@@ -137,26 +147,29 @@ bool has_room_for_quotas(const metadata::cluster_link& next) {
 
 }  // namespace
 
+std::optional<double> find_quota(const metadata::image& image, const metadata::quota_entity& entity,
+                                 const std::string& key) {
+  const auto* values = image.quotas().find(entity);
+  if (values == nullptr) return std::nullopt;
+  const auto found = (*values)->find(key);
+  return found != (*values)->end() ? std::optional(found->second) : std::nullopt;
+}
+
 access_plan plan_access(const metadata::image& image, const metadata::cluster_link& current,
                         const link_request& request, const std::set<std::string_view>& missing) {
   access_plan plan;
-  const auto entries = (request.acls ? request.acls->size() : 0) + (request.quotas ? request.quotas->size() : 0);
-  const auto bytes = request.encoded_size(0);
-  if (entries > mirrored_access_entries_max || bytes > mirrored_access_bytes_max) {
-    plan.outcome = refuse(protocol::error_code::policy_violation,
-                          fmt::format("Too many ACLs and quotas at the source: {} entries in {} bytes; the limits are "
-                                      "{} and {}. Disable sync.acls or sync.quotas.",
-                                      entries, bytes, mirrored_access_entries_max, mirrored_access_bytes_max));
-    return plan;
-  }
   plan.next = current;
   const access_scope scope(image, current, missing);
-  const bool fits = !request.acls || plan_acls(image, scope, valid_source_acls(image, *request.acls, plan), plan);
-  if (request.quotas) plan_quotas(image, scope, valid_source_quotas(*request.quotas, plan), plan);
+  if (request.acls) plan_acls(image, scope, valid_source_acls(image, *request.acls, plan), plan);
+  if (!request.quotas) return plan;
+  const bool fits =
+      request.quotas->size() <= mirrored_access_entries_max && request.encoded_size(0) <= mirrored_access_bytes_max;
+  if (fits) plan_quotas(image, scope, valid_source_quotas(*request.quotas, plan), plan);
   if (!fits || !has_room_for_quotas(plan.next)) {
     plan.outcome = refuse(protocol::error_code::policy_violation,
-                          "Too many ACLs and quotas, counting those kept for promoted and stopped mirrors. Delete "
-                          "stopped mirrors, add the source's prefixed and wildcard ACLs here, or disable sync.acls.");
+                          fmt::format("Too many quotas: the limits are {} entries and {} bytes, counting those kept "
+                                      "for stopped mirrors. Delete stopped mirrors, or disable sync.quotas.",
+                                      mirrored_access_entries_max, mirrored_access_bytes_max));
   }
   return plan;
 }

@@ -1,12 +1,14 @@
 // Makes ACLs follow a link's source, for the topics of which the source is the primary.
 //
 // The link's record lists the source's ACLs that it has seen here. One that the image lacks was deleted by an
-// administrator, and stays deleted.
+// administrator, and stays deleted. The record is bounded, and an ALLOW is copied only if it is recorded, so that the
+// link can always revoke it.
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "access_scope.hpp"
-#include "jackdaw/controller/cluster_links.hpp"
+#include "acl_limits.hpp"
 #include "jackdaw/link/settings.hpp"
 
 namespace jackdaw::controller {
@@ -18,6 +20,8 @@ constexpr std::string_view acl_copied_by_topic =
     "mirror. To apply it to the other topics, run `jackdaw acl add`";
 constexpr std::string_view acl_from_before_failback =
     "it exists only in this cluster, and applies again after a promotion. If it is obsolete, run `jackdaw acl remove`";
+constexpr std::string_view acl_revoked_only_at_source =
+    "the source has removed it, but the link did not create it here. To revoke it, run `jackdaw acl remove`";
 
 bool is_denial(const metadata::acl& entry) { return entry.permission == metadata::acl_permission::deny; }
 
@@ -31,9 +35,31 @@ metadata::acl narrowed_acl(metadata::acl entry, metadata::pattern_type pattern, 
   return entry;
 }
 
-std::size_t text_bytes_of(const metadata::acl& entry) {
-  return entry.name.size() + entry.principal.size() + entry.host.size();
+std::string_view topic_prefix_of(const metadata::acl& pattern) {
+  return pattern.pattern == metadata::pattern_type::prefixed ? std::string_view(pattern.name) : std::string_view();
 }
+
+// Finds the literal ACLs that are narrowed forms of some patterns, without generating all such forms.
+class acl_pattern_index {
+ public:
+  // It refers to `pattern`.
+  void add(const metadata::acl& pattern) { prefixes_[key_of(pattern)].insert(topic_prefix_of(pattern)); }
+
+  bool covers(const metadata::acl& literal) const {
+    const auto found = prefixes_.find(key_of(literal));
+    if (found == prefixes_.end()) return false;
+    for (std::size_t size = 0; size <= literal.name.size(); ++size) {
+      if (found->second.contains(std::string_view(literal.name).substr(0, size))) return true;
+    }
+    return false;
+  }
+
+ private:
+  using key = std::tuple<std::string_view, std::string_view, metadata::acl_permission, metadata::acl_operation>;
+  static key key_of(const metadata::acl& a) { return {a.principal, a.host, a.permission, a.operation}; }
+
+  std::map<key, std::set<std::string_view>> prefixes_;
+};
 
 class acl_planner {
  public:
@@ -41,6 +67,8 @@ class acl_planner {
               access_plan& plan)
       : image_(image), scope_(scope), plan_(plan), wanted_(std::move(of_source)) {
     for (const auto& copied : plan.next.mirrored_acls) known_.emplace(copied.entry, copied.is_there);
+    next_ = known_;
+    for (const auto& [entry, is_owned] : next_) recorded_ = recorded_.plus(entry);
     // Several sources can have the same ACL. Each of their links owns it, and the last to release it removes it.
     for (const auto& [name, other] : image.links()) {
       if (other->id == plan.next.id) continue;
@@ -50,12 +78,17 @@ class acl_planner {
     }
   }
 
-  bool run() {
+  void run() {
     narrow_new_patterns();
-    for (const auto& entry : wanted_) follow(entry);
-    for (const auto& [entry, is_owned] : known_) {
-      if (!wanted_.contains(entry)) revoke(entry, is_owned);
+    revoke_unwanted(metadata::acl_permission::allow);
+    const bool has_all_denials = follow_all(metadata::acl_permission::deny);
+    if (!has_all_denials) revoke_all_grants();
+    // Nothing widens access until every revocation is applied.
+    if (!plan_.is_partial) {
+      revoke_unwanted(metadata::acl_permission::deny);
+      if (has_all_denials && !follow_all(metadata::acl_permission::allow)) plan_.exceeded_limit = too_many_allow_acls;
     }
+    for (const auto* entry : unowned_) record(*entry, false, acl_limit::normal);
     if (!scope_.failed_back.empty()) report_local_acls();
     // No prefix of the records grants more than the state before or after them.
     for (const auto& [is_deny, is_added] : {std::pair{true, true}, {false, false}, {false, true}, {true, false}}) {
@@ -65,15 +98,12 @@ class acl_planner {
       }
     }
     plan_.next.mirrored_acls.clear();
-    std::size_t bytes = 0;
     const bool has_history = metadata::has_link_history(image_);
     for (const auto& [entry, is_owned] : next_) {
       // Release 0.2.0 would take it for the link's own.
       if (!is_owned && !has_history && exists(entry)) continue;
       plan_.next.mirrored_acls.push_back({entry, is_owned});
-      bytes += text_bytes_of(entry);
     }
-    return has_budget() && next_.size() <= mirrored_access_entries_max && bytes <= mirrored_access_bytes_max;
   }
 
  private:
@@ -85,39 +115,91 @@ class acl_planner {
     return known_.contains(entry) && !(is_denial(entry) && find_matching_topic(scope_.followed, entry) != nullptr);
   }
 
-  // Narrowing multiplies the source's ACLs by the number of topics.
-  bool has_budget() const { return narrowed_bytes_ <= mirrored_access_bytes_max; }
-  bool spend(const metadata::acl& entry) {
-    narrowed_bytes_ += text_bytes_of(entry);
-    return has_budget();
+  // False if the record has no space for it.
+  bool record(const metadata::acl& entry, bool is_owned, acl_limit limit) {
+    if (!next_.contains(entry)) {
+      if (!recorded_.plus(entry).is_within(limit)) return false;
+      recorded_ = recorded_.plus(entry);
+    }
+    next_[entry] |= is_owned;
+    return true;
+  }
+  void forget(const metadata::acl& entry) {
+    if (next_.erase(entry) != 0) recorded_ = recorded_.minus(entry);
   }
 
   // A new prefixed or wildcard ACL must not reach the kept topics, so each mirror gets a literal one.
   void narrow_new_patterns() {
     if (scope_.kept.empty() || !scope_.frozen.empty()) return;
-    std::set<metadata::acl> narrowed;
-    const auto add = [&](metadata::acl entry) { return spend(*narrowed.insert(std::move(entry)).first); };
-    std::set<std::pair<std::string_view, metadata::pattern_type>> granted;
-    for (const auto& entry : wanted_) {
-      if (entry.type == metadata::resource_type::topic && !is_denial(entry) &&
-          find_matching_topic(scope_.kept, entry) == nullptr)
-        granted.emplace(entry.name, entry.pattern);
-    }
+    std::vector<const metadata::acl*> grants;
+    std::vector<const metadata::acl*> denials;
     for (const auto& entry : wanted_) {
       if (names_one_resource(entry) || exists(entry) || stays_deleted(entry)) continue;
-      if (find_matching_topic(scope_.kept, entry) == nullptr) continue;
-      visit_matching_topics(scope_.followed, entry, [&](const topic_notes::value_type& topic) {
-        return add(narrowed_acl(entry, metadata::pattern_type::literal, topic.first));
-      });
-      if (!is_denial(entry)) continue;
-      // It must also restrict the copied grants for topics that do not exist here yet.
-      const bool is_prefix = entry.pattern == metadata::pattern_type::prefixed;
-      const auto prefix = is_prefix ? std::string_view(entry.name) : std::string_view();
-      auto at = granted.lower_bound({prefix, metadata::pattern_type::literal});
-      while (at != granted.end() && at->first.starts_with(prefix) && add(narrowed_acl(entry, at->second, at->first)))
-        ++at;
+      if (find_matching_topic(scope_.kept, entry) != nullptr) (is_denial(entry) ? denials : grants).push_back(&entry);
     }
-    wanted_.merge(narrowed);
+    narrow_denials(denials);
+    narrow_grants(grants);
+  }
+
+  std::vector<metadata::acl> literals_for_mirrors(const metadata::acl& pattern) const {
+    std::vector<metadata::acl> literals;
+    visit_matching_topics(scope_.followed, pattern, [&](const topic_notes::value_type& topic) {
+      literals.push_back(narrowed_acl(pattern, metadata::pattern_type::literal, topic.first));
+      return true;
+    });
+    return literals;
+  }
+
+  void narrow_denials(const std::vector<const metadata::acl*>& patterns) {
+    acl_usage usage;
+    std::set<std::pair<std::string_view, metadata::pattern_type>> granted;
+    for (const auto& entry : wanted_) {
+      if (is_denial(entry)) {
+        usage = usage.plus(entry);
+      } else if (entry.type == metadata::resource_type::topic && find_matching_topic(scope_.kept, entry) == nullptr) {
+        granted.emplace(entry.name, entry.pattern);
+      }
+    }
+    for (const auto* pattern : patterns) {
+      std::set<metadata::acl> narrowed;
+      if (usage.is_within(acl_limit::normal)) {
+        for (auto& literal : literals_for_mirrors(*pattern)) narrowed.insert(std::move(literal));
+        // It must also restrict the copied grants for topics that do not exist here yet.
+        const auto prefix = topic_prefix_of(*pattern);
+        auto at = granted.lower_bound({prefix, metadata::pattern_type::literal});
+        for (; at != granted.end() && at->first.starts_with(prefix); ++at)
+          narrowed.insert(narrowed_acl(*pattern, at->second, at->first));
+        for (const auto& entry : narrowed) usage = usage.plus(entry);
+      }
+      if (usage.is_within(acl_limit::normal)) {
+        wanted_.merge(narrowed);
+      } else {
+        unnarrowed_.insert(*pattern);
+        plan_.exceeded_limit = too_many_literal_denials;
+      }
+    }
+  }
+
+  void narrow_grants(const std::vector<const metadata::acl*>& patterns) {
+    acl_usage usage;
+    acl_pattern_index remaining;
+    for (const auto* pattern : patterns) {
+      if (!usage.is_within(acl_limit::normal)) {
+        remaining.add(*pattern);
+        plan_.exceeded_limit = too_many_allow_acls;
+        continue;
+      }
+      for (auto& literal : literals_for_mirrors(*pattern)) {
+        usage = usage.plus(literal);
+        wanted_.insert(std::move(literal));
+      }
+    }
+    // The source still grants what earlier rounds copied for the remaining patterns.
+    for (const auto& [entry, is_owned] : known_) {
+      if (names_one_resource(entry) && remaining.covers(entry) &&
+          find_matching_topic(scope_.followed, entry) != nullptr)
+        wanted_.insert(entry);
+    }
   }
 
   // After a failback, this cluster's own ACLs are the originals of the source's.
@@ -127,20 +209,50 @@ class acl_planner {
            find_matching_topic(scope_.failed_back, entry) != nullptr;
   }
 
-  void follow(const metadata::acl& entry) {
-    const auto known = known_.find(entry);
-    if (known != known_.end()) next_.insert(*known);
-    if (exists(entry)) {
-      if (shared_.contains(entry) || is_from_before_failback(entry)) next_[entry] = true;
-      next_.emplace(entry, false);
-      return;
+  // False if an ACL is left out because the record is full.
+  bool follow_all(metadata::acl_permission permission) {
+    bool is_complete = true;
+    for (const auto& entry : wanted_) {
+      if (entry.permission == permission && !follow(entry)) is_complete = false;
     }
-    if (stays_deleted(entry)) return skip(entry, acl_deleted_here);
-    if (!scope_.frozen.empty()) return skip(entry, scope_.frozen);
-    if (const auto* kept = find_matching_topic(scope_.kept, entry))
-      return skip(entry, find_matching_topic(scope_.followed, entry) != nullptr ? acl_copied_by_topic : kept->second);
-    changes_[entry] = true;
-    next_[entry] = true;
+    return is_complete;
+  }
+
+  bool follow(const metadata::acl& entry) {
+    if (exists(entry)) {
+      if (!shared_.contains(entry) && !is_from_before_failback(entry)) {
+        unowned_.push_back(&entry);
+        return true;
+      }
+      return record(entry, true, acl_limit::revocations) || is_denial(entry);
+    }
+    const auto* kept = unnarrowed_.contains(entry) ? nullptr : find_matching_topic(scope_.kept, entry);
+    if (stays_deleted(entry)) {
+      skip(entry, acl_deleted_here);
+    } else if (!scope_.frozen.empty()) {
+      skip(entry, scope_.frozen);
+    } else if (kept != nullptr) {
+      skip(entry, find_matching_topic(scope_.followed, entry) != nullptr ? acl_copied_by_topic : kept->second);
+    } else if (record(entry, true, is_denial(entry) ? acl_limit::revocations : acl_limit::normal)) {
+      changes_[entry] = true;
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  void revoke_unwanted(metadata::acl_permission permission) {
+    for (const auto& [entry, is_owned] : known_) {
+      if (entry.permission == permission && !wanted_.contains(entry)) revoke(entry, is_owned);
+    }
+  }
+
+  // Any of them could grant what a missing DENY forbids.
+  void revoke_all_grants() {
+    for (const auto& [entry, is_owned] : known_) {
+      if (!is_denial(entry) && is_owned && exists(entry) && wanted_.contains(entry)) revoke(entry, true);
+    }
+    plan_.exceeded_limit = too_many_deny_acls;
   }
 
   void revoke(const metadata::acl& entry, bool is_owned) {
@@ -149,22 +261,44 @@ class acl_planner {
       auto reason = kept != nullptr ? kept->second : scope_.frozen;
       if (reason.empty()) reason = scope_.source_loss;
       if (!reason.empty()) {
-        next_.emplace(entry, is_owned);
         if (is_owned && exists(entry)) skip(entry, reason);
         return;
       }
     }
+    const bool is_unshared = exists(entry) && !shared_.contains(entry);
+    if (is_unshared && !is_owned && !is_denial(entry)) return skip(entry, acl_revoked_only_at_source);
     plan_.has_removals = true;
-    if (!is_owned || !exists(entry) || shared_.contains(entry)) return;
+    if (!is_unshared || !is_owned) return forget(entry);
+    if (kept != nullptr && !replaced_.is_within(acl_limit::normal)) {
+      plan_.is_partial = true;
+      return;
+    }
+    if (kept != nullptr && !replace_for_kept_topics(entry)) {
+      plan_.exceeded_limit = too_many_replacements;
+      if (is_denial(entry)) return;
+    }
     changes_[entry] = false;
-    // The mirrors lose the pattern, and literal ACLs preserve its effect on the kept topics.
-    visit_matching_topics(scope_.kept, entry, [&](const topic_notes::value_type& topic) {
+    forget(entry);
+  }
+
+  // The mirrors lose the pattern, and literal ACLs preserve its effect on the kept topics. False if some do not fit.
+  bool replace_for_kept_topics(const metadata::acl& pattern) {
+    bool fits = image_.acls().size() < cluster_acls_max_for_replacements;
+    if (!fits) return false;
+    visit_matching_topics(scope_.kept, pattern, [&](const topic_notes::value_type& topic) {
       // A revoked wildcard must not leave access to every group's offsets or to the transaction log.
-      if (!is_denial(entry) && topic.first.starts_with("__") && !link::can_be_mirrored(topic.first)) return true;
-      const auto literal = narrowed_acl(entry, metadata::pattern_type::literal, topic.first);
-      if (!exists(literal)) changes_[literal] = next_[literal] = true;
-      return spend(literal);
+      if (!is_denial(pattern) && topic.first.starts_with("__") && !link::can_be_mirrored(topic.first)) return true;
+      const auto literal = narrowed_acl(pattern, metadata::pattern_type::literal, topic.first);
+      replaced_ = replaced_.plus(literal);
+      if (exists(literal)) return true;
+      // A stopped mirror can follow the source again, and the link must then be able to revoke its ACLs.
+      const auto* local = image_.find_topic(topic.first);
+      const bool is_mirror = local != nullptr && metadata::is_read_only_mirror(image_, local->id());
+      fits = record(literal, true, is_mirror ? acl_limit::revocations : acl_limit::optional_entries) || !is_mirror;
+      if (fits) changes_[literal] = true;
+      return fits;
     });
+    return fits;
   }
 
   void report_local_acls() {
@@ -183,15 +317,18 @@ class acl_planner {
   // The link's record before and after, with whether the link may remove the ACL.
   std::map<metadata::acl, bool> known_;
   std::map<metadata::acl, bool> next_;
-  std::map<metadata::acl, bool> changes_;  // true: added
-  std::size_t narrowed_bytes_ = 0;
+  std::map<metadata::acl, bool> changes_;      // true: added
+  std::set<metadata::acl> unnarrowed_;         // DENY patterns that apply to the kept topics too
+  std::vector<const metadata::acl*> unowned_;  // the entries of `wanted_` that exist here independently of the link
+  acl_usage recorded_;                         // by `next_`
+  acl_usage replaced_;
 };
 
 }  // namespace
 
-bool plan_acls(const metadata::image& image, const access_scope& scope, std::set<metadata::acl> of_source,
+void plan_acls(const metadata::image& image, const access_scope& scope, std::set<metadata::acl> of_source,
                access_plan& plan) {
-  return acl_planner(image, scope, std::move(of_source), plan).run();
+  acl_planner(image, scope, std::move(of_source), plan).run();
 }
 
 }  // namespace jackdaw::controller

@@ -127,6 +127,38 @@ class Access(LinkTest):
         standby.run('acl', 'remove', 'alice', 'read', *PREFIX)
         self.assert_acls(primary, {'alice offers', 'bob billing'})
 
+    def test_partial_failback_revokes_a_deleted_prefix_on_the_mirrors(self):
+        primary, standby = self.linked_with(('alice', *PREFIX))
+        standby.link('failover', '--execute')
+        standby.run('acl', 'remove', 'alice', 'read', *PREFIX)
+        primary.link_to(standby, '--acls', '--topics', 'orders')
+        primary.link('failback', '--execute')
+        self.assert_acls(primary, {'alice offers'})
+
+    def test_failback_carries_back_removed_and_changed_quotas(self):
+        primary, standby = self.linked_with()
+
+        def quotas(site):
+            listed = site.run('quota', 'describe').stdout
+            return {user for user in ('alice', 'bob', 'carol', 'dan') if user in listed}
+
+        for user in 'bob', 'carol':
+            primary.run('quota', 'set', '--user', user, 'producer_byte_rate=1000')
+        self.wait_for(standby, lambda: quotas(standby), {'alice', 'bob', 'carol'})
+        standby.link('failover', '--execute')
+        standby.run('quota', 'unset', '--user', 'alice', 'producer_byte_rate')
+        standby.run('quota', 'set', '--user', 'bob', 'producer_byte_rate=777')
+        primary.run('quota', 'set', '--user', 'dan', 'producer_byte_rate=1000')
+        primary.link_to(standby, '--quotas')
+        self.wait_for(primary, lambda: 'alice' in primary.link('failback', check=False).stderr)
+        self.assertTrue(has_quota(primary))
+        primary.link('failback', '--execute')
+        self.wait_for(primary, lambda: quotas(primary), {'bob', 'carol', 'dan'})
+        self.wait_for(primary, lambda: '777' in primary.run('quota', 'describe').stdout)
+        self.assert_reported(primary, 'dan', 'only in this cluster')
+        standby.run('quota', 'unset', '--user', 'carol', 'producer_byte_rate')
+        self.wait_for(primary, lambda: quotas(primary), {'bob', 'dan'})
+
     def test_acls_require_an_authorizer_and_what_is_not_copied_is_reported(self):
         source, target, enforcing = self.secured(), self.start(), self.secured()
         source.create('orders')

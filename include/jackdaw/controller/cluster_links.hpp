@@ -15,7 +15,7 @@
 namespace jackdaw::controller {
 
 inline constexpr std::size_t cluster_links_max = 100;
-// For the ACLs and quotas in one request, which become one metadata entry.
+// For the ACLs, and for the quotas, in a link's record. Revocations can use twice as much.
 inline constexpr std::size_t mirrored_access_entries_max = 100'000;
 inline constexpr std::size_t mirrored_access_bytes_max = 10 << 20;
 

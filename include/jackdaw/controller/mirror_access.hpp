@@ -2,6 +2,7 @@
 // and the link coordinator reports from it.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -23,7 +24,9 @@ struct access_plan {
   verdict outcome;
   std::vector<metadata::record> records;  // only acl_changed and client_quota_changed
   metadata::cluster_link next;
-  bool has_removals = false;  // also of what only the link's record holds
+  bool has_removals = false;        // also of what only the link's record holds
+  bool is_partial = false;          // more removals follow in the next request
+  std::string_view exceeded_limit;  // a constant: why ACLs are withheld. The plan must still be applied.
   std::vector<skipped_acl> skipped_acls;
   std::vector<link::omission> skipped_quotas;
 };
@@ -32,6 +35,10 @@ struct access_plan {
 access_plan plan_access(const metadata::image& image, const metadata::cluster_link& current,
                         const protocol::update_cluster_link_request& request,
                         const std::set<std::string_view>& missing = {});
+
+// Empty if the image has no such quota.
+std::optional<double> find_quota(const metadata::image& image, const metadata::quota_entity& entity,
+                                 const std::string& key);
 
 // For DeleteAcls. Rejects a DENY that a link's source has for a topic that is still its mirror.
 verdict check_mirror_acl_deletion(const metadata::image& image, const std::vector<metadata::acl>& entries);

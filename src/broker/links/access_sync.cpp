@@ -110,6 +110,7 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
 task<result<void>> access_sync::sync_acls(const link_session* session, std::vector<link::omission>* omitted) {
   auto read =
       co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any, omitted);
+  if (!read && read.error().code == errc::too_large) co_return co_await revoke_copied_grants(session, read.error());
   if (!read) co_return read.error();
   const auto image = session->shard.image;
   auto acls = link::acls_to_copy(*image, session->source.cluster_id(), *read);

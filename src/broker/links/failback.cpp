@@ -250,7 +250,7 @@ task<link_result> fail_back_topics(const link_session* session, const link_comma
   const auto source = co_await session->source.fetch_metadata(nullptr);
   if (!source) co_return source_failure(source.error().detail);
   protocol::describe_cluster_links_request request;
-  request.include_deleted_acls = session->source.settings().syncs_acls;
+  request.include_deleted_acls = session->source.settings().syncs_acls || session->source.settings().syncs_quotas;
   const auto origins = co_await call(to_source(session->source), request);
   if (!origins && origins.error().code == errc::unsupported)
     co_return source_failure("A failback requires a source that is a Jackdaw cluster with cluster links");
@@ -259,7 +259,7 @@ task<link_result> fail_back_topics(const link_session* session, const link_comma
     co_return source_failure(link::source_error("DescribeClusterLinks", origins->body.error_code));
   failback attempt(*session, *command, *source);
   auto out = co_await attempt.run(&origins->body.mirrors);
-  if (request.include_deleted_acls) co_await delete_acls_at_failback(session, command, &origins->body, &out);
+  if (request.include_deleted_acls) co_await carry_back_access_changes(session, command, &origins->body, &out);
   co_return out;
 }
 

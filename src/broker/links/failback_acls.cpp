@@ -4,6 +4,9 @@
 #include <set>
 
 #include "access_updates.hpp"
+#include "jackdaw/controller/mirror_access.hpp"
+#include "jackdaw/controller/quotas.hpp"
+#include "jackdaw/link/source_metadata.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
 
 namespace jackdaw::broker {
@@ -28,11 +31,18 @@ struct failback_scope {
     return topics.contains(entry.name) || (has_all_topics && link::can_be_mirrored(entry.name));
   }
 
+  bool has_topic_of_pattern(const metadata::acl& entry) const {
+    if (entry.type != metadata::resource_type::topic) return false;
+    if (entry.pattern != metadata::pattern_type::prefixed) return entry.name == metadata::any_name;
+    const auto first = topics.lower_bound(entry.name);
+    return first != topics.end() && first->starts_with(entry.name);
+  }
+
   std::set<std::string_view> topics;
   bool has_all_topics = true;
 };
 
-std::set<metadata::acl> acls_deleted_at_source(const metadata::image& image, const failback_scope& scope,
+std::set<metadata::acl> acls_deleted_at_source(const metadata::image& image,
                                                const protocol::describe_cluster_links_response& source) {
   std::set<metadata::acl> found;
   for (const auto& row : source.links) {
@@ -46,37 +56,49 @@ std::set<metadata::acl> acls_deleted_at_source(const metadata::image& image, con
                           metadata::acl_operation{a.operation},
                           std::string(a.host)};
       // A DENY stays: it can restrict an ALLOW that exists only here, or that this failback does not cover.
-      if (entry.permission == metadata::acl_permission::allow && image.acls().find(entry) != nullptr &&
-          scope.covers(entry))
+      if (entry.permission == metadata::acl_permission::allow && image.acls().find(entry) != nullptr)
         found.insert(std::move(entry));
     }
   }
   return found;
 }
 
-}  // namespace
-
-void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out) {
-  for (auto& row : out.links) {
-    for (const auto& copied : image.find_link(row.name)->mirrored_acls) {
-      if (image.acls().find(copied.entry) != nullptr) continue;
-      const auto a = source_acl_of(copied.entry);
-      row.deleted_acls.push_back(
-          {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
+// The quotas that still have here the value that the source copied, and has since removed or changed.
+std::vector<metadata::client_quota_changed> quotas_outdated_by_source(
+    const metadata::image& image, const protocol::describe_cluster_links_response& source) {
+  std::vector<metadata::client_quota_changed> found;
+  for (const auto& row : source.links) {
+    if (row.source_cluster_id != image.cluster_id()) continue;
+    for (const auto& q : row.outdated_quotas) {
+      metadata::client_quota_changed quota{{}, std::string(q.key), q.value};
+      for (const auto& part : q.entity)
+        quota.entity.parts.emplace(std::string(part.entity_type), std::optional<std::string>(part.entity_name));
+      if (controller::find_quota(image, quota.entity, quota.key) == quota.value) found.push_back(std::move(quota));
     }
   }
+  return found;
 }
 
-task<> delete_acls_at_failback(const link_session* session, const link_command* command,
-                               const protocol::describe_cluster_links_response* source, link_result* out) {
-  if (!out->outcome.ok() || out->has(link::topic_outcome::waiting) || out->has(link::topic_outcome::rejected))
-    co_return;
-  const auto image = session->shard.image;
-  const auto entries = acls_deleted_at_source(*image, failback_scope(*image, session->link.id, *out), *source);
-  if (entries.empty()) co_return;
+// The link takes over each of this cluster's entries that it receives after a failback. The next round then finds that
+// the source differs, and applies the change by the usual rules.
+task<> take_over_at_failback(const link_session* session, const link_command* command,
+                             protocol::update_cluster_link_request request, const std::vector<std::string>* names,
+                             link_result* out) {
+  if (names->empty()) co_return;
+  std::string warning = "The failback applies the source's removal or change of ";
+  if (!command->validate_only) {
+    const auto verdicts = co_await update_link(session->shard, asker(), std::move(request));
+    if (!verdicts.whole.ok()) warning = "Run the failback again. It could not apply the source's removal or change of ";
+  }
+  for (const auto& name : *names) out->warnings.push_back(warning + name);
+}
+
+task<> delete_acls_here(const link_session* session, const link_command* command,
+                        const std::vector<metadata::acl>* entries, link_result* out) {
+  if (entries->empty()) co_return;
   protocol::delete_acls_request request;
   std::vector<std::string> names;
-  for (const auto& entry : entries) {
+  for (const auto& entry : *entries) {
     const auto a = source_acl_of(entry);
     request.filters.push_back(
         {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
@@ -90,6 +112,67 @@ task<> delete_acls_at_failback(const link_session* session, const link_command* 
       warning = "This ACL was deleted at the source, but may still exist here. Run the failback again: ";
   }
   for (const auto& name : names) out->warnings.push_back(warning + name);
+}
+
+}  // namespace
+
+void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out) {
+  for (auto& row : out.links) {
+    for (const auto& copied : image.find_link(row.name)->mirrored_acls) {
+      if (image.acls().find(copied.entry) != nullptr) continue;
+      const auto a = source_acl_of(copied.entry);
+      row.deleted_acls.push_back(
+          {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
+    }
+    for (const auto& copied : image.find_link(row.name)->mirrored_quotas) {
+      if (controller::find_quota(image, copied.entity, copied.key) == copied.value) continue;
+      const auto quota = source_quota_of(copied);
+      auto& outdated = row.outdated_quotas.emplace_back();
+      for (const auto& part : quota.entity) outdated.entity.push_back({part.entity_type, part.entity_name, {}});
+      outdated.key = quota.key;
+      outdated.value = quota.value;
+    }
+  }
+}
+
+task<> carry_back_access_changes(const link_session* session, const link_command* command,
+                                 const protocol::describe_cluster_links_response* source, link_result* out) {
+  if (!out->outcome.ok() || out->has(link::topic_outcome::waiting) || out->has(link::topic_outcome::rejected))
+    co_return;
+  const auto image = session->shard.image;
+  const auto* stored = image->find_link(session->link.name);
+  if (stored == nullptr) co_return;
+  const failback_scope scope(*image, session->link.id, *out);
+  if (session->source.settings().syncs_acls) {
+    const auto deleted = acls_deleted_at_source(*image, *source);
+    auto request = session->request(link::action::update_access);
+    request.acls.emplace();
+    request_entries_of(*stored, request);
+    std::vector<metadata::acl> covered;
+    std::vector<std::string> names;
+    for (const auto& entry : deleted) {
+      if (scope.covers(entry)) {
+        covered.push_back(entry);
+      } else if (scope.has_topic_of_pattern(entry)) {
+        request.acls->push_back(source_acl_of(entry));
+        names.push_back("this ACL, for the mirrors only: " + omission_of(entry, {}).name);
+      }
+    }
+    co_await take_over_at_failback(session, command, std::move(request), &names, out);
+    co_await delete_acls_here(session, command, &covered, out);
+  }
+  // The clients of the topics that stay writable may need any quota.
+  if (!session->source.settings().syncs_quotas || !scope.has_all_topics) co_return;
+  const auto quotas = quotas_outdated_by_source(*image, *source);
+  auto request = session->request(link::action::update_access);
+  request.quotas.emplace();
+  request_entries_of(*stored, request);
+  std::vector<std::string> names;
+  for (const auto& quota : quotas) {
+    request.quotas->push_back(source_quota_of(quota));
+    names.push_back("this quota: " + link::sanitized(quota.key + " of " + controller::to_string(quota.entity)));
+  }
+  co_await take_over_at_failback(session, command, std::move(request), &names, out);
 }
 
 }  // namespace jackdaw::broker

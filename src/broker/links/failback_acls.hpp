@@ -1,4 +1,4 @@
-// Carries the ACL deletions of a standby back to the old primary.
+// Carries the ACL deletions and quota changes of a standby back to the old primary.
 #pragma once
 
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
@@ -6,11 +6,11 @@
 
 namespace jackdaw::broker {
 
-// On the standby. The links of `out` must be from `image`, and get views into it.
+// On the standby. Also adds the outdated quotas. The links of `out` must be from `image`, and get views into it.
 void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out);
 
-// On the old primary, after the attempt that gave `out`. A plan only lists the ACLs.
-task<> delete_acls_at_failback(const link_session* session, const link_command* command,
-                               const protocol::describe_cluster_links_response* source, link_result* out);
+// On the old primary, after the attempt that gave `out`. A plan only lists the changes.
+task<> carry_back_access_changes(const link_session* session, const link_command* command,
+                                 const protocol::describe_cluster_links_response* source, link_result* out);
 
 }  // namespace jackdaw::broker

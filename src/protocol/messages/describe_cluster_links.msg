@@ -48,6 +48,13 @@ response
       host: string
       operation: int8
       permission_type: int8
+    # Likewise: the copied quotas that were deleted or changed in this cluster, with the value that was copied.
+    outdated_quotas: [outdated_quota] tag 4
+      entity: [quota_entity_part]
+        entity_type: string
+        entity_name: string ?
+      key: string
+      value: float64
   # Also those of deleted links.
   mirrors: [mirror_description]
     name: string
