@@ -55,9 +55,7 @@ access_scope::access_scope(const metadata::image& image, const metadata::cluster
       newest_vanished = std::max(newest_vanished, mirror->since);
     } else {
       followed.emplace(name, std::string_view());
-      // A recopy also uses fork points.
-      if (!mirror->forks.empty() && mirror->state != metadata::mirror_state::recopying)
-        failed_back.emplace(name, std::string_view());
+      if (!mirror->failback_forks().empty()) failed_back.emplace(name, std::string_view());
       oldest_followed = std::min(oldest_followed, mirror->since);
     }
   }

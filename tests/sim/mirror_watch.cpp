@@ -57,7 +57,8 @@ const metadata::mirror_topic* mirror_watch::mirror_of(log_number log) const {
 
 bool mirror_watch::is_stopped() const {
   for (log_number log = 0; log < world_.log_count(); ++log) {
-    if (const auto* mirror = mirror_of(log); mirror != nullptr && metadata::is_stopped(mirror->state)) return true;
+    const auto* mirror = mirror_of(log);
+    if (mirror != nullptr && mirror->is_read_only() && mirror->state != metadata::mirror_state::mirroring) return true;
   }
   return false;
 }
@@ -92,7 +93,8 @@ void mirror_watch::sample() {
 
 void mirror_watch::check_state(log_number log, const metadata::mirror_topic& mirror,
                                const metadata::partition_state& state) {
-  if (metadata::is_stopped(mirror.state) && std::ranges::count(allowed_, mirror.state) == 0) {
+  const bool is_interrupted = mirror.is_read_only() && mirror.state != metadata::mirror_state::mirroring;
+  if (is_interrupted && std::ranges::count(allowed_, mirror.state) == 0) {
     world_.violated("a mirror stops only with cause", fmt::format("topic {} is {}: {}", world_.topic_of(log).name,
                                                                   metadata::name_of(mirror.state), mirror.detail));
   }
