@@ -125,17 +125,19 @@ bool fetch_state::needs_tail_check(const mirror_key& key, partition& p, const ro
   const auto diverges_at = std::max(data.diverging_epoch.end_offset, no_offset);
   const bool is_validated = broker.validates_epochs && point.last_epoch >= leader_epoch{0};
   const bool has_common_records =
-      point.from == mirror.log_end && point.from > std::max({mirror.log_start, p.source_start, data.log_start_offset});
+      point.from == mirror.log_end && point.from > std::max(mirror.log_start, p.source_start);
+  const verified_source here{p.session, broker.connection, point.source_epoch};
   // An accepted epoch is no proof: an earlier leader may have raised it, and some sources ignore the field.
-  const bool is_compared = (is_validated ? p.epochs.compared_in : p.epochs.verified_in) == point.source_epoch;
+  const bool is_compared = is_validated ? p.epochs.compared_in == point.source_epoch : p.epochs.verified_in == here;
   if (diverges_at == no_offset && (is_compared || !has_common_records)) {
-    p.epochs.compared_in = p.epochs.verified_in = point.source_epoch;
+    p.epochs.compared_in = point.source_epoch;
+    p.epochs.verified_in = here;
     p.epochs.shorter_since.reset();
     return false;
   }
   const auto& source = topics_.at(key.topic).source;
   out.tails.push_back({key, source.name, source.id, mirror.log_end, point.source_epoch, diverges_at,
-                       is_validated && diverges_at == no_offset});
+                       is_validated && diverges_at == no_offset, p.session});
   out.record_bytes += data.records ? data.records->size : 0;
   p.is_confirmed = false;
   return true;
@@ -165,10 +167,10 @@ void fetch_state::on_tail(const tail_check& check, const result<tail_match>& com
   p->epochs.compared_in = check.source_epoch;
   if (is_reported) p->epochs.unknown_at_source = p->position->last_epoch;
   // The source does not repeat the ignored response unless the partition joins the session again.
-  const broker_id checked_at = p->session;
   leave_session(check.key, *p);
   place(check.key, *p);
-  if (checked_at != broker_id{} && p->session == checked_at) p->epochs.verified_in = check.source_epoch;
+  if (const auto broker = brokers_.find(check.broker); broker != brokers_.end())
+    p->epochs.verified_in = verified_source{check.broker, broker->second.connection, check.source_epoch};
 }
 
 bool fetch_state::is_range_inconclusive(partition& p, const fetch_point& fetched, offset start, offset end,

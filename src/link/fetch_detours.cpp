@@ -8,6 +8,9 @@ namespace {
 
 // Well below fetch_lag::idle_fetch_time, because only the leader confirms that a mirror is up to date.
 constexpr duration read_replica_time = std::chrono::milliseconds(500);
+constexpr int unserved_redirects_max = 2;
+// Then the read replica is tried again, like a consumer's after metadata.max.age.ms.
+constexpr duration direct_fetch_time = std::chrono::minutes(5);
 
 }  // namespace
 
@@ -58,6 +61,12 @@ bool fetch_state::is_redirected(const mirror_key& key, partition& p, const row& 
     return true;
   }
   p.lag.source_ends_at(data.high_watermark, now);
+  if (p.unserved_redirects++ == unserved_redirects_max) {
+    p.unserved_redirects = 0;
+    brokers_.at(p.session).direct_until = now + direct_fetch_time;
+    back_off(key, p, std::chrono::milliseconds(2), now);
+    return true;
+  }
   p.read_replica = replica;
   place(key, p);
   return true;
@@ -67,10 +76,11 @@ void fetch_state::on_high_watermark(const mirror_key& key, partition& p, offset 
   if (p.read_replica == broker_id{}) {
     p.lag.source_ends_at(end, now);
     p.is_confirmed = true;
-  } else if (!p.due) {
-    // A follower's high watermark can be outdated, so the partition returns to the leader when it is due.
-    schedule(key, p, now + read_replica_time);
+    return;
   }
+  p.unserved_redirects = 0;
+  // A follower's high watermark can be outdated, so the partition returns to the leader when it is due.
+  if (!p.due) schedule(key, p, now + read_replica_time);
 }
 
 }  // namespace jackdaw::link

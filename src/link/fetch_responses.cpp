@@ -94,6 +94,7 @@ fetch_effects fetch_state::on_response(broker_id broker, const protocol::fetch_r
       } else if (auto* p = find(key); p != nullptr && p->session == broker) {
         // The source will not repeat what this row said, unless the partition joins the session again.
         p->is_confirmed = false;
+        if (data.error_code != error_code::none) p->epochs.verified_in.reset();
         leave_session(key, *p);
         place(key, *p);
       }
@@ -115,7 +116,9 @@ void fetch_state::on_row(const mirror_key& key, partition& p, const row& data, f
     needs_metadata_ = true;
     return fail(key, p, source_error("Fetch", data.error_code), now);
   }
-  if (is_redirected(key, p, data, out, now) || needs_tail_check(key, p, data, out)) return;
+  if (is_redirected(key, p, data, out, now) || waits_for_start(key, p, data, now) ||
+      needs_tail_check(key, p, data, out))
+    return;
   if (data.high_watermark < offset{0} || data.high_watermark > source_offset_max ||
       data.log_start_offset > data.high_watermark)
     return fail(key, p, "the source returned an invalid high watermark or log start offset", now);
@@ -138,7 +141,7 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   // A negative ID shows that the source only assumes removals, for example after an upgrade.
   const auto mark = protocol::removal_mark::from(data.unknown_tags);
   // The mirror follows the source's log start offset, so no deleted key can survive below it.
-  const bool has_records = mirror.log_end > std::max({mirror.log_start, p.source_start, data.log_start_offset});
+  const bool has_records = mirror.log_end > std::max(mirror.log_start, p.source_start);
   if (mark.end <= mirror.log_end || !has_records || mark.id < 0) p.has_passed_removals = mark.end <= mirror.log_end;
   auto stop = missed_removals(key, p, mirror.log_end, mark.end);
   if (!stop && usable.stop) stop = in_partition(key.partition, *usable.stop);
@@ -146,7 +149,7 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   if (stop || !usable.problem.empty()) return fail(key, p, stop ? stop->detail : usable.problem, now);
   // Records that the mirror lacks must not be skipped, so a start beyond the fetch offset waits for the next response.
   const auto [from, last_epoch, source_epoch] = brokers_.at(p.session).session.partitions().at(key);
-  p.source_start = std::max(p.source_start, std::min(data.log_start_offset, from));
+  report_start(key, p, {std::min(data.log_start_offset, from), data.high_watermark});
   // The response belongs to the fetcher, and the log does not change replicated batches.
   const mutable_bytes batches(const_cast<std::byte*>(usable.bytes.data()), usable.bytes.size());
   const mirror_write write{mirror.log_end, batches, p.source_start};
@@ -185,7 +188,7 @@ void fetch_state::on_failure(broker_id broker, const std::string& why, time_poin
 }
 
 std::optional<mirror_stop> fetch_state::on_range(const mirror_key& key, const fetch_point& fetched, offset start,
-                                                 offset end, time_point now, const metadata::mirror_skips& stored) {
+                                                 offset end, time_point now) {
   auto* p = find(key);
   if (p == nullptr || !p->position || !topics_.at(key.topic).source.is_active) return std::nullopt;
   if (is_range_inconclusive(*p, fetched, start, end, now)) return std::nullopt;
@@ -194,7 +197,7 @@ std::optional<mirror_stop> fetch_state::on_range(const mirror_key& key, const fe
   const bool is_current = is_known && fetched.from == p->fetch_offset();
   if (is_current && start > fetched.from) {
     if (mirror_end > offset{0} || p->has_begun) p->lag.source_ends_at(end, now);
-    on_later_start(key, *p, start, stored, now);
+    report_start(key, *p, {start, end, true});
     return std::nullopt;
   }
   // The source has less than when the mirror chose the offset to continue at.

@@ -11,6 +11,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr duration longest_backoff = milliseconds(1000);
+// Outside a fetch session, no error shows that the source has replaced the log.
+constexpr duration verified_pause_max = std::chrono::seconds(2);
 
 // Why the partition cannot be fetched, or an empty string.
 std::string obstacle_at_source(const source_metadata& metadata, const mirror_source& mirror, partition_id id) {
@@ -45,9 +47,11 @@ void fetch_state::add(const mirror_key& key, const mirror_source& source, time_p
     p.lag = fetch_lag(now);
     p.was_resumed = true;
     p.has_passed_removals = false;
+    p.starts = {};
   }
   if (!source.is_active) {
     p.source = {};
+    p.epochs.verified_in.reset();
     p.error.clear();
   }
   needs_metadata_ |= source.is_active && p.source.leader == broker_id{};
@@ -81,6 +85,7 @@ void fetch_state::restart(time_point now) {
     for (auto& [index, p] : t.partitions) {
       leave_session({id, index}, p);
       p.source = {};
+      p.epochs.verified_in.reset();
       p.read_replica = {};
       if (t.source.is_active) schedule({id, index}, p, now);
     }
@@ -93,7 +98,6 @@ void fetch_state::leave_session(const mirror_key& key, partition& p) {
   if (p.session == broker_id{}) return;
   auto& broker = brokers_.at(std::exchange(p.session, broker_id{}));
   broker.session.set(key, std::nullopt);
-  p.epochs.verified_in.reset();
   if (std::exchange(p.is_confirmed, false)) p.lag.confirm(broker.responded_at);
 }
 
@@ -121,6 +125,7 @@ void fetch_state::schedule(const mirror_key& key, partition& p, std::optional<ti
 void fetch_state::back_off(const mirror_key& key, partition& p, duration least, time_point now) {
   p.backoff = std::clamp(2 * p.backoff, least, longest_backoff);
   p.is_backing_off = true;
+  if (p.session != broker_id{}) p.paused_at = now;
   schedule(key, p, now + p.backoff);
   place(key, p);
 }
@@ -128,6 +133,7 @@ void fetch_state::back_off(const mirror_key& key, partition& p, duration least, 
 void fetch_state::fail(const mirror_key& key, partition& p, std::string why, time_point now) {
   p.error = std::move(why);
   p.is_confirmed = false;
+  p.epochs.verified_in.reset();
   back_off(key, p, milliseconds(20), now);
 }
 
@@ -154,6 +160,8 @@ void fetch_state::on_outcome(const mirror_key& key, const mirror_outcome& outcom
   if (!topics_.at(key.topic).source.is_active) return;
   if (!outcome.problem.empty()) return fail(key, *p, outcome.problem, now);
   if (has_grown) p->backoff = {};
+  if (!p->position || (p->session == broker_id{} && now - p->paused_at > verified_pause_max))
+    p->epochs.verified_in.reset();
   if (!p->position || p->position->is_backlogged) return back_off(key, *p, milliseconds(2), now);
   place(key, *p);
   // The log start offset cannot pass the high watermark, and the source may send no further row.
@@ -174,12 +182,18 @@ void fetch_state::on_metadata(const source_metadata& metadata) {
   for (auto& [id, t] : topics_) {
     if (!t.source.is_active) continue;
     for (auto& [index, p] : t.partitions) {
+      const broker_id former_leader = p.source.leader;
       if (auto obstacle = obstacle_at_source(metadata, t.source, index); obstacle.empty()) {
         p.source = metadata.find(t.source.name)->partitions[static_cast<std::size_t>(index.value())];
       } else {
         p.source = {};
         p.error = std::move(obstacle);
         needs_metadata_ = true;
+      }
+      if (p.source.leader != former_leader) p.epochs.verified_in.reset();
+      if (p.source.epoch >= p.starts.highest_epoch) {
+        p.starts.highest_epoch = p.source.epoch;
+        p.starts.lower_epoch_since.reset();
       }
       place({id, index}, p);
     }
@@ -201,6 +215,12 @@ std::vector<broker_id> fetch_state::busy_brokers() const {
     if (!broker.session.partitions().empty()) busy.push_back(id);
   }
   return busy;
+}
+
+void fetch_state::set_validates_epochs(broker_id broker, bool value) {
+  auto& to = brokers_.at(broker);
+  // The source keeps the LastFetchedEpoch of idle partitions, and rejects a session that mixes topic IDs and names.
+  if (std::exchange(to.validates_epochs, value) != value) to.session.reset();
 }
 
 bool fetch_state::has_partitions(broker_id broker) const {

@@ -17,6 +17,15 @@ std::vector<omission> skipped_records(std::string_view topic, const metadata::mi
                        total, last->first.value(), last->end.value() - 1, last - mirror.skips.begin())}};
 }
 
+std::vector<omission> unknown_skips(const metadata::image& image) {
+  if (metadata::has_link_history(image)) return {};
+  return {{omission_kind::source,
+           {},
+           fmt::format("records that the source deleted before they were copied may be missing. Below "
+                       "jackdaw.metadata.version {}, only the server log and jackdaw_link_skipped_offsets show them",
+                       metadata::link_history_level)}};
+}
+
 metadata::mirror_skips with_skip(metadata::mirror_skips before, offset first, offset end, timestamp_ms now) {
   if (!before.is_recorded()) return {end - first, first, end, now};
   const auto overlap = std::min(end, before.end) - std::max(first, before.first);

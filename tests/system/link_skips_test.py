@@ -9,6 +9,8 @@ from link_proxy import Proxy, fetched_partitions
 from links import LINK, LinkTest, Producer, ThreeNodes, now_ms, numbers
 from three_nodes import NODES
 
+OFFSET_OUT_OF_RANGE = 1
+
 
 def skips(target, topic='orders'):
     """(offsets, first offset, last offset) of each partition that has skipped any."""
@@ -99,6 +101,24 @@ class Skips(LinkTest):
             target.launch(node)
             target.wait_for_all()
 
+    def test_idempotent_producer_whose_last_batch_was_skipped_continues_after_the_promotion(self):
+        source, target = self.linked()
+        producer = Producer(source)
+        producer.send('orders', [b'copied'])
+        self.assert_mirrored(source, target, 'orders')
+        target.stop()
+        source.delete_records('orders', producer.send('orders', numbers(5)) + 5)
+        source.write('orders', [b'kept'])
+        target.broker.start()
+        self.assert_caught_up(source, target)
+        target.promote()
+        target.broker.kill()
+        target.broker.start()
+        self.wait_for(target, lambda: target.offset('orders'), 17)
+        producer.site = target
+        self.assertEqual(producer.send('orders', [b'moved']), 17)
+        self.assertEqual(target.values('orders')[-2:], [b'kept', b'moved'])
+
     def test_tiered_mirror_continues_after_a_skip(self):
         store = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-store-'))
         source, target = self.start(), self.start(f'jackdaw.remote.storage.url=file://{store}', *tiered.SETTINGS)
@@ -143,6 +163,41 @@ class Detours(LinkTest):
         self.source.write('orders', numbers(100))
         self.wait_for(self.target, lambda: self.target.mirror('orders')['lag_records'], 100)
         self.proxy.on_response.clear()
+        self.assert_mirrored(self.source, self.target, 'orders')
+
+    def test_one_false_log_start_offset_deletes_and_skips_nothing(self):
+        def raise_start(response):
+            for partition in fetched_partitions(response):
+                if partition['records']:
+                    partition['log_start_offset'] = 5
+                    del self.proxy.on_response['fetch']
+
+        def reject_offset(response):
+            for partition in fetched_partitions(response):
+                if partition['records']:
+                    partition.update(error_code=OFFSET_OUT_OF_RANGE, records=b'')
+                    del self.proxy.on_response['fetch']
+
+        def list_end(response):
+            for partition in (partition for topic in response['topics'] for partition in topic['partitions']):
+                partition['offset'] = 30
+        self.target.link_to(f'127.0.0.1:{self.proxy.port}')
+        self.assert_mirrored(self.source, self.target, 'orders')
+        self.proxy.on_response['fetch'] = raise_start
+        self.source.write('orders', numbers(10, 20))
+        self.wait_for(self.target, lambda: self.target.offset('orders'), 20)
+        self.proxy.on_response.update(fetch=reject_offset, list_offsets=list_end)
+        self.source.write('orders', numbers(20, 30))
+        self.wait_for(self.target, lambda: self.target.offset('orders'), 30)
+        self.assertEqual((self.target.values('orders'), skips(self.target)), (numbers(30), []))
+
+    def test_records_come_from_the_leader_if_the_preferred_read_replica_is_unreachable(self):
+        def redirect(response):
+            for partition in fetched_partitions(response):
+                if 'preferred_read_replica' in partition:   # from version 11
+                    partition.update(preferred_read_replica=2, records=b'')
+        self.proxy.on_response['fetch'] = redirect   # the source has no broker 2
+        self.target.link_to(f'127.0.0.1:{self.proxy.port}')
         self.assert_mirrored(self.source, self.target, 'orders')
 
     def test_records_come_from_the_preferred_read_replica(self):

@@ -12,14 +12,21 @@
 
 namespace jackdaw::link {
 
+struct verified_source {
+  broker_id broker;
+  std::uint64_t connection = 0;
+  leader_epoch epoch;
+  bool operator==(const verified_source&) const = default;
+};
+
 // What a fetcher knows about the leader epochs of one source partition.
 struct source_epochs {
   offset fetched_end = no_offset;  // of the last fetched batch
   leader_epoch fetched_epoch{};    // as the source sent it
   leader_epoch unknown_at_source{};
-  // The source's leader epoch under which the mirror is known to continue the source's log.
-  std::optional<leader_epoch> verified_in{};
-  // The same, but kept across fetch sessions. It suffices while the source accepts LastFetchedEpoch.
+  // Where the mirror is known to continue the source's log. An error or a long pause resets it.
+  std::optional<verified_source> verified_in{};
+  // The source's leader epoch at the last comparison. It suffices while the source accepts LastFetchedEpoch.
   std::optional<leader_epoch> compared_in{};
   std::optional<time_point> shorter_since{};  // a leader that may be outdated has had a shorter log
 
@@ -43,6 +50,7 @@ struct tail_check {
   leader_epoch source_epoch;
   offset diverges_at = no_offset;  // if the source reported a diverging epoch
   bool is_epoch_accepted = false;  // the source got LastFetchedEpoch, and reported no divergence
+  broker_id broker{};
 };
 
 // `unknown`: retention or compaction has removed the records on one side.

@@ -15,6 +15,7 @@
 #include "jackdaw/link/divergence.hpp"
 #include "jackdaw/link/fetch_lag.hpp"
 #include "jackdaw/link/fetch_session.hpp"
+#include "jackdaw/link/log_start.hpp"
 #include "jackdaw/link/missed_markers.hpp"
 #include "jackdaw/link/source_batches.hpp"
 #include "jackdaw/link/source_metadata.hpp"
@@ -134,14 +135,23 @@ class fetch_state {
   bool has_partitions(broker_id broker) const;
   bool has_topic_ids() const noexcept { return by_source_id_.size() == topics_.size(); }
   // False if its Fetch version lacks LastFetchedEpoch.
-  void set_validates_epochs(broker_id broker, bool value) { brokers_.at(broker).validates_epochs = value; }
+  void set_validates_epochs(broker_id broker, bool value);
+  // Of the next request. Each new connection to the source has another ID.
+  void set_connection(broker_id broker, std::uint64_t id) { brokers_.at(broker).connection = id; }
+  // If so, the next request must have a version without preferred read replicas.
+  bool avoids_read_replicas(broker_id broker, time_point now) const { return now < brokers_.at(broker).direct_until; }
   // The request has views into this object.
   protocol::fetch_request next_request(broker_id broker, std::int32_t max_bytes, time_point now);
   fetch_effects on_response(broker_id broker, const protocol::fetch_response& response, time_point now);
   void on_failure(broker_id broker, const std::string& why, time_point now);
   // The source's offsets for a fetch that was out of range; -1 if it did not return them.
   std::optional<mirror_stop> on_range(const mirror_key& key, const fetch_point& fetched, offset start, offset end,
-                                      time_point now, const metadata::mirror_skips& stored = {});
+                                      time_point now);
+  // The log start offsets that this broker must confirm before they delete or skip records.
+  std::vector<start_check> take_start_checks(broker_id leader, time_point now);
+  // `data` is from current_leader_entries(), or null if a request failed. May add a stop to `out`.
+  void on_start(const start_check& check, const protocol::fetch_response::partition_data* data,
+                const metadata::mirror_skips& stored, fetch_effects& out, time_point now);
   std::vector<mirror_key> partitions_at(broker_id broker) const;
   source_partition source_of(const mirror_key& key);
   // The high watermark that ListOffsets returned after a throttled response; -1 if it returned none.
@@ -157,6 +167,8 @@ class fetch_state {
 
   // ---- the controller. A partition passes a range only after on_skip().
   bool has_skips() const noexcept { return !unrecorded_.empty(); }
+  // Once the feature level allows it, take_skips() also returns the ranges that were only logged.
+  void store_logged_skips();
   std::vector<skipped_range> take_skips();
   void on_skip(const skipped_range& range, skip_outcome outcome, time_point now);
 
@@ -186,11 +198,15 @@ class fetch_state {
     source_epochs epochs;
     std::optional<time_point> due;
     duration backoff{};
-    offset source_start{0};
+    offset source_start{0};  // confirmed by the source's leader
+    source_start_reports starts;
+    time_point paused_at{};             // when a backoff last removed it from a session
     bool has_begun = false;             // the source's log start offset was known, so a later one means skipped records
     std::optional<skipped_range> skip;  // not recorded yet
     std::int64_t unstored_skips = 0;
-    broker_id read_replica;  // to which the source's leader has redirected it
+    std::optional<skipped_range> logged_skips;  // covers all of those
+    broker_id read_replica;                     // to which the source's leader has redirected it
+    int unserved_redirects = 0;                 // since a read replica last responded without an error
     time_point listed_at{};
     fetch_lag lag;
     std::string error;
@@ -211,6 +227,9 @@ class fetch_state {
   struct source_broker {
     fetch_session session;
     bool validates_epochs = true;
+    std::uint64_t connection = 0;
+    time_point direct_until{};  // a read replica that it preferred has failed
+    time_point starts_checked_at{};
     time_point responded_at{};
     std::optional<time_point> throttled_at;  // if its last response was withheld
   };
@@ -229,6 +248,12 @@ class fetch_state {
   bool needs_tail_check(const mirror_key& key, partition& p, const row& data, fetch_effects& out);
   // Whether a source log that is shorter than the mirror may only belong to an outdated leader.
   bool is_range_inconclusive(partition& p, const fetch_point& fetched, offset start, offset end, time_point now);
+  void report_start(const mirror_key& key, partition& p, const reported_start& reported);
+  // Whether the entry's log start offset would delete all records of the mirror. Whether the entry continues the
+  // mirror depends on that, so it is ignored until the offset is confirmed.
+  bool waits_for_start(const mirror_key& key, partition& p, const row& data, time_point now);
+  // Whether the leader may be outdated, or lead a re-created topic. May add a stop to `out`.
+  static bool has_lower_epoch(const start_check& check, partition& p, fetch_effects& out, time_point now);
   void on_later_start(const mirror_key& key, partition& p, offset start, const metadata::mirror_skips& stored,
                       time_point now);
   // Whether the entry sends the partition to a preferred read replica, or back to the leader.
@@ -250,6 +275,9 @@ class fetch_state {
   std::map<broker_id, source_broker> brokers_;
   std::set<std::pair<time_point, mirror_key>> due_;
   std::set<mirror_key> unrecorded_;
+  std::set<mirror_key> unconfirmed_starts_;
+  std::set<mirror_key> only_logged_;
+  bool stores_skips_ = false;
   bool needs_metadata_ = false;
 };
 

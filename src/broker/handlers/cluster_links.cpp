@@ -6,6 +6,7 @@
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
+#include "jackdaw/link/skipped_records.hpp"
 #include "jackdaw/protocol/messages/alter_cluster_link.hpp"
 #include "links/failback_acls.hpp"
 #include "links/link_report.hpp"
@@ -74,6 +75,7 @@ void complete_report(const metadata::image& image, const uuid& link_id, const li
                                         link::action::failover};
   if (std::ranges::count(reporting, command.what) == 0) return;
   add_stored_omissions(image, link_id, report);
+  report.add(link::unknown_skips(image));
   std::erase_if(report.entries,
                 [&command](const auto& entry) { return link::names_topic(entry) && !command.selects(entry.name); });
 }
@@ -182,6 +184,7 @@ void complete_reports(const request& r, const metadata::image& image, const std:
     if (name.value_or(link_name) != link_name) continue;
     auto& report = progress.syncs[link_name].report;
     add_stored_omissions(image, stored->id, report);
+    report.add(link::unknown_skips(image));
     add_fetch_failures(image, stored->id, progress.mirrors, report);
     if (!sees_all) hide_omissions(r, report);
   }

@@ -13,6 +13,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::int16_t fetch_with_epochs = 12;
+constexpr std::int16_t fetch_without_read_replicas = 10;
 constexpr std::size_t fetch_bytes_min = 4 << 10;
 constexpr std::size_t fair_fetch_bytes_max = 1 << 20;
 constexpr std::size_t backlog_fetch_bytes_max = 15 << 20;
@@ -60,6 +61,7 @@ void mirror_fetcher::resume() {
   if (!client_) return;
   if (state_.next_due() < owners_wake_at_) owners_due_.wake_all();
   if (state_.needs_metadata()) metadata_due_.wake_all();
+  if (metadata::has_link_history(*shard_.image)) state_.store_logged_skips();
   if (state_.has_skips()) skips_due_.wake_all();
   for (const auto broker : state_.busy_brokers()) {
     if (fetching_.insert(broker).second) tasks_.spawn(fetch_from(broker));
@@ -146,11 +148,19 @@ task<> mirror_fetcher::fetch_from(broker_id broker) {
   fetching_.erase(broker);
 }
 
+// Returns the version of the next request.
+std::int16_t mirror_fetcher::prepare_fetch(broker_id broker, std::int16_t offered) {
+  auto version = state_.has_topic_ids() ? offered : std::min(offered, fetch_with_epochs);
+  if (state_.avoids_read_replicas(broker, shard_.now.steady)) version = std::min(version, fetch_without_read_replicas);
+  state_.set_validates_epochs(broker, version >= fetch_with_epochs);
+  state_.set_connection(broker, client_->connection_id(broker));
+  return version;
+}
+
 task<result<mirror_fetcher::fetched>> mirror_fetcher::fetch_once(broker_id broker, std::size_t max_bytes) {
   const auto offered = co_await client_->negotiate(broker, protocol::api_key::fetch);
   if (!offered) co_return offered.error();
-  const auto version = state_.has_topic_ids() ? *offered : std::min(*offered, fetch_with_epochs);
-  state_.set_validates_epochs(broker, version >= fetch_with_epochs);
+  const auto version = prepare_fetch(broker, *offered);
   const auto request = state_.next_request(broker, static_cast<std::int32_t>(max_bytes), shard_.now.steady);
   const auto sent_at = shard_.now.steady;
   auto response = co_await call(to_source(*client_, broker), with_version(version, request));
@@ -176,6 +186,7 @@ task<result<mirror_fetcher::fetched>> mirror_fetcher::fetch_once(broker_id broke
   }
   if (!effects.out_of_range.empty()) co_await check_ranges(&effects);
   if (!effects.tails.empty()) co_await check_tails(broker, version, &effects);
+  if (!effects.is_throttled) co_await check_starts(broker, version, &effects);
   if (!effects.high_epochs.empty() && !std::exchange(is_raising_epochs_, true))
     tasks_.spawn(raise_epochs(std::move(effects.high_epochs)));
   std::erase_if(effects.stops, [this](const auto& stop) { return !stopping_.insert(stop.first).second; });

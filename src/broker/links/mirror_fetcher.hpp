@@ -34,10 +34,12 @@ class mirror_fetcher {
     bool is_throttled;
   };
   task<result<fetched>> fetch_once(broker_id broker, std::size_t max_bytes);
+  std::int16_t prepare_fetch(broker_id broker, std::int16_t offered);
   task<> call_owners(std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
   task<> call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
   source_partition_list source_leaders(const std::vector<link::mirror_key>& keys);
   task<> check_ranges(link::fetch_effects* effects);
+  task<> check_starts(broker_id broker, std::int16_t version, link::fetch_effects* effects);
   task<> list_throttled_ends(broker_id broker);
   task<> record_skips();
   task<> store_skips(std::vector<link::skipped_range> ranges);

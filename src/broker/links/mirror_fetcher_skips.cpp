@@ -1,4 +1,5 @@
-// Records the offsets that a source deleted before they were copied, and measures the lag under a source's quota.
+// Confirms a source's log start offsets, records the offsets that it deleted before they were copied, and measures the
+// lag under its quota.
 #include <fmt/format.h>
 
 #include "entry/shard_calls.hpp"
@@ -34,11 +35,29 @@ task<> mirror_fetcher::check_ranges(link::fetch_effects* effects) {
   const auto found = co_await list_source_offsets(client_.get(), &asked, offset_kinds::start_and_end);
   for (std::size_t i = 0; i < asked.size(); ++i) {
     const auto& [key, point] = effects->out_of_range[i];
-    const auto* mirror = shard_.image->find_mirror(key.topic);
-    if (mirror == nullptr) continue;
-    auto stop =
-        state_.on_range(key, point, found[i].start, found[i].end, shard_.now.steady, mirror->skips_of(key.partition));
+    auto stop = state_.on_range(key, point, found[i].start, found[i].end, shard_.now.steady);
     if (stop) effects->stops.emplace(key.topic, std::move(*stop));
+  }
+}
+
+task<> mirror_fetcher::check_starts(broker_id broker, std::int16_t version, link::fetch_effects* effects) {
+  const auto checks = state_.take_start_checks(broker, shard_.now.steady);
+  if (checks.empty()) co_return;
+  const auto request = link::start_request(checks);
+  const auto response = co_await call(to_source(*client_, broker), with_version(version, request));
+  std::vector<const protocol::fetch_response::partition_data*> entries(checks.size());
+  if (response) {
+    count_received(response->frame->size());
+    std::vector<std::string> names;
+    for (const auto& topic : request.topics) names.emplace_back(topic.topic);
+    // A replaced leader still accepts its own epoch, and a Fetch by topic name also reaches a re-created topic.
+    const auto current = co_await client_->fetch_metadata(&names);
+    if (current) entries = link::current_leader_entries(checks, response->body, *current);
+  }
+  for (std::size_t i = 0; i < checks.size(); ++i) {
+    const auto& key = checks[i].key;
+    if (const auto* mirror = shard_.image->find_mirror(key.topic))
+      state_.on_start(checks[i], entries[i], mirror->skips_of(key.partition), *effects, shard_.now.steady);
   }
 }
 

@@ -42,6 +42,11 @@ result<std::int16_t> source_client::channel::version_of(protocol::api_key key, v
                                              protocol::find_api(api_key)->name, wanted.min, wanted.max));
 }
 
+std::uint64_t source_client::connection_id(broker_id to) const {
+  const auto found = channels_.find(to);
+  return found != channels_.end() ? found->second->id : 0;
+}
+
 link::source_features source_client::features() const {
   using protocol::api_key;
   const auto has = [this](api_key key, std::int16_t min = 0) {
@@ -77,6 +82,7 @@ task<result<source_client::channel_ptr>> source_client::connect(broker_id to, li
   if (!current || current->at != at || !current->is_usable()) {
     const std::shared_ptr<shared_budget> memory(limits_, &limits_->memory);
     current = std::make_shared<channel>(channel{at, shard_.env.connect_source({at, settings_.security, memory})});
+    current->id = ++last_connection_id_;
     channels_[to] = current;
     tasks_.spawn(verify(to, current));
   }

@@ -59,6 +59,8 @@ class source_client {
 
   // Connects if necessary, so that a request can be built afterwards from the newest state and for that version.
   task<result<std::int16_t>> negotiate(broker_id to, protocol::api_key key);
+  // Changes with each new connection to the broker; 0 if there is none.
+  std::uint64_t connection_id(broker_id to) const;
   // As of the brokers that have been connected. Before the first, everything is treated as supported.
   link::source_features features() const;
   // The source has rejected a ListOffsets request for the log end offset.
@@ -71,6 +73,7 @@ class source_client {
   struct channel {
     link::source_endpoint at;
     std::shared_ptr<source_connection> connection;
+    std::uint64_t id = 0;
     std::map<std::int16_t, version_range> versions{};
     bool is_verified = false;
     std::optional<error> failure{};
@@ -136,6 +139,7 @@ class source_client {
   // The versions of each broker's last verified connection, which a reconnection does not forget.
   std::map<broker_id, std::map<std::int16_t, version_range>> offered_;
   std::size_t next_address_ = 0;
+  std::uint64_t last_connection_id_ = 0;
   bool hides_log_end_ = false;
   task_scope tasks_{shard_.tasks};
 };

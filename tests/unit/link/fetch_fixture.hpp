@@ -38,7 +38,8 @@ class link_fetching : public ::testing::Test {
     mirror_ends_at(10);
     source_has(source_id, leader_epoch{3});
     fetch_effects none;
-    state_.on_tail({key, "orders", source_id, offset{10}, leader_epoch{3}}, tail_match::same, none, now_);
+    state_.on_tail({key, "orders", source_id, offset{10}, leader_epoch{3}, no_offset, false, source_leader},
+                   tail_match::same, none, now_);
   }
 
   void mirror_ends_at(std::int64_t end, bool is_backlogged = false) {
@@ -47,10 +48,9 @@ class link_fetching : public ::testing::Test {
     state_.on_outcome(key, {mirror_position{leader_epoch{1003}, offset{0}, at, at, at, last, is_backlogged}}, now_);
   }
   void source_has(const uuid& id, leader_epoch epoch) {
-    source_metadata metadata;
-    metadata.brokers[source_leader] = {"source", 9092};
-    metadata.topics["orders"] = {error_code::none, id, 1, {{source_leader, epoch}}};
-    state_.on_metadata(metadata);
+    metadata_.brokers[source_leader] = {"source", 9092};
+    metadata_.topics["orders"] = {error_code::none, id, 1, {{source_leader, epoch}}};
+    state_.on_metadata(metadata_);
   }
   // A response with one row, which has `records_` and this high watermark.
   protocol::fetch_response::partition_data& row(std::int64_t high_watermark) {
@@ -127,13 +127,30 @@ class link_fetching : public ::testing::Test {
     state_.for_each_status(now_, [&out](const fetch_status& s) { out = s; });
     return out;
   }
+  // The leader's response to the pending checks has this log start offset.
+  fetch_effects confirm_start(std::int64_t start, error_code error = error_code::none) {
+    auto& data = row(1000);
+    data.log_start_offset = offset{start};
+    data.error_code = error;
+    fetch_effects out;
+    const auto checks = state_.take_start_checks(source_leader, now_);
+    const auto entries = current_leader_entries(checks, response_, metadata_);
+    for (std::size_t i = 0; i < checks.size(); ++i) state_.on_start(checks[i], entries[i], {}, out, now_);
+    return out;
+  }
   std::optional<mirror_stop> out_of_range(std::int64_t start, std::int64_t end) {
+    auto stop = list_range(start, end);
+    confirm_start(start);
+    return stop;
+  }
+  std::optional<mirror_stop> list_range(std::int64_t start, std::int64_t end) {
     row(-1).error_code = error_code::offset_out_of_range;
     return state_.on_range(key, fetch().out_of_range.at(0).second, offset{start}, offset{end}, now_);
   }
 
   time_point now_ = time_point{} + seconds(100);
   fetch_state state_;
+  source_metadata metadata_;
   tail_match tail_ = tail_match::unknown;
   std::vector<open_transaction> open_;
   mirror_history history_{hours_ago(0), hours_ago(0)};

@@ -202,7 +202,9 @@ TEST_F(link_fetching, a_response_without_a_usable_batch_is_an_error) {
 
 TEST_F(link_fetching, the_log_start_follows_without_new_records) {
   row(10).log_start_offset = offset{6};
-  EXPECT_EQ(fetch().writes.at(0).write->source_log_start, offset{6});
+  fetch();
+  confirm_start(6);
+  EXPECT_EQ(state_.take_due(now_).at(0).write->source_log_start, offset{6});
 }
 
 TEST_F(link_fetching, does_not_fetch_from_another_topic) {
