@@ -35,7 +35,7 @@ struct backup_removal_planner {
   }
 
   bool has_expired(const listed_object& mark) const {
-    return mark.info.modified.value >= 0 && rules.now >= add_ms(mark.info.modified, rules.grace_ms);
+    return mark.info.modified.value >= 0 && rules.store_time >= add_ms(mark.info.modified, rules.grace_ms);
   }
 
   // An index precedes its .log object. Without a readable index, the timestamps are unknown.

@@ -169,6 +169,14 @@ void backup_state::deleted(const backup_deletion& deletion, std::optional<timest
   for (const auto& chain : deletion.abandoned) std::erase(abandoned_, chain);
 }
 
+bool backup_state::has_expired_mark(timestamp_ms now, std::int64_t grace_ms) const noexcept {
+  const auto has_expired = [&](timestamp_ms marked_at) {
+    return marked_at.value >= 0 && now >= add_ms(marked_at, grace_ms);
+  };
+  return (oldest_range_mark_ && has_expired(*oldest_range_mark_)) ||
+         std::ranges::any_of(kept_, [&](const auto& entry) { return has_expired(entry.second); });
+}
+
 void backup_state::expire_kept(timestamp_ms now, std::int64_t grace_ms) {
   has_expired_range_mark_ = oldest_range_mark_ && now >= add_ms(*oldest_range_mark_, grace_ms);
   std::erase_if(kept_, [&](const auto& entry) {

@@ -70,15 +70,20 @@ result<void> store_claim(object_store& store, const std::string& root, const rem
   return put_bytes(store, claim_key(root, claim), as_bytes(root + '\n'));
 }
 
-result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root, std::string* disputes) {
+result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root, std::string* disputes,
+                                              timestamp_ms* store_time) {
   const auto marker = marker_key(root);
   auto page = store.list(marker, {});
   if (!page) return page.error();
   if (page->objects.empty() || page->objects.front().key != marker) return missing_marker_error(store, root);
   std::vector<remote_claim> claims;
+  timestamp_ms latest{-1};
   while (true) {
     for (const auto& object : page->objects) {
-      if (const auto claim = parse_claim_key(root, object.key)) claims.push_back(*claim);
+      if (const auto claim = parse_claim_key(root, object.key)) {
+        claims.push_back(*claim);
+        latest = std::max(latest, object.modified);
+      }
       if (disputes != nullptr && object.key.starts_with(disputes_prefix(root)))
         disputes->append(disputes->empty() ? "" : ",").append(object.key);
     }
@@ -86,6 +91,7 @@ result<std::vector<remote_claim>> list_claims(object_store& store, const std::st
     page = store.list(marker, page->objects.back().key);
     if (!page) return page.error();
   }
+  if (store_time != nullptr) *store_time = latest;
   std::ranges::reverse(claims);
   return claims;
 }

@@ -123,6 +123,28 @@ class Backups(unittest.TestCase):
         self.assertGreaterEqual(time.time(), expires_at)
         wait_for(mark.exists, False)
 
+    def test_broker_clock_does_not_end_the_grace_period(self):
+        cluster = TieredCluster(['jackdaw.remote.storage.snapshot.interval.ms=200',
+                                 f'jackdaw.remote.storage.orphan.grace.ms={HOUR}'])
+        clock_ahead = preload.build('clock_ahead.c', cluster.folder)
+        for process in cluster.each_process():
+            process.environment |= clock_ahead
+
+        def delete(name):
+            topic = cluster.topic(name, jackdaw_remote_backup='all', **LOCAL).write_tail()
+            wait_for(lambda: backed_up(topic), topic.written)
+            topic.delete()
+            mark = cluster.root() / 'obsolete-backups' / cluster.root().name / topic.id
+            wait_for(mark.exists)
+            return topic, mark
+
+        with cluster:
+            recent, _ = delete('recent')
+            _, mark = delete('expired')
+            os.utime(mark, (1, 1))
+            wait_for(mark.exists, False)   # so a complete sweep has seen both marks
+            self.assertEqual(backed_up(recent), recent.written)
+
 
 class NewCluster(unittest.TestCase):
     def test_backups_start_in_an_idle_cluster_with_a_slow_voter(self):

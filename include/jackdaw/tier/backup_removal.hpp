@@ -17,7 +17,8 @@ struct backup_removal_rules {
   offset first_start{0};
   std::int64_t retention_ms = -1;
   bool exceeds_retention_bytes = false;  // so retention would have deleted all records below the log start offset
-  timestamp_ms now{};
+  timestamp_ms now{};                    // for retention
+  timestamp_ms store_time{-1};           // for the grace period; -1 if unknown
   std::int64_t grace_ms = 0;
 };
 

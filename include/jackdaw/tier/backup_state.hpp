@@ -73,6 +73,8 @@ class backup_state {
   void deleted(const backup_deletion& deletion, std::optional<timestamp_ms> oldest_range_mark = {});
   // Stops keeping the chains and ranges whose grace period has ended. Not while a deletion is running.
   void expire_kept(timestamp_ms now, std::int64_t grace_ms);
+  // Whether expire_kept() would end a grace period.
+  bool has_expired_mark(timestamp_ms now, std::int64_t grace_ms) const noexcept;
 
  private:
   struct sampled_range {

@@ -27,9 +27,9 @@ std::string claim_key(std::string_view root, const remote_claim& claim);
 result<void> store_claim(object_store& store, const std::string& root, const remote_claim& claim);
 // In ascending order, with the fields of the key: all claims with the highest sequence number, and the older ones on
 // the same page. errc::not_found if the root's marker is missing. `disputes` gets the keys of all disputes, separated
-// by commas.
+// by commas. `store_time` gets the latest modification time of a claim, or -1: the store's clock has reached it.
 result<std::vector<remote_claim>> list_claims(object_store& store, const std::string& root,
-                                              std::string* disputes = nullptr);
+                                              std::string* disputes = nullptr, timestamp_ms* store_time = nullptr);
 // ROOT/cluster-dispute-RESTARTED_FROM-RESTART_TOKEN-TOKEN, which is listed before the claims (tier/restart_grace.hpp).
 // It identifies the rival's restart and the disputing cluster's claim, so that a dismissal covers no other dispute.
 std::string dispute_key(std::string_view root, const remote_claim& own, const remote_claim& rival);

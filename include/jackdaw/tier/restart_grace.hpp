@@ -5,6 +5,7 @@
 // The period is measured in running time, because the wall clock of a copy can be wrong at startup, or jump later.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 
 #include "jackdaw/base/time.hpp"
@@ -16,10 +17,12 @@ inline bool is_in_restart_grace(const remote_claim& claim, std::int64_t grace_ms
   return claim.restarted_from != 0 && claim.since_restart_ms < grace_ms;
 }
 
-// `elapsed` is the time for which the renewing broker has known the previous claim, by its steady clock.
+// `elapsed` is the time for which the renewing broker has known the previous claim, by its steady clock. Most of a
+// long gap does not count: it can be a store outage, during which the original could not store a dispute.
 inline void record_running_time(remote_claim& next, duration elapsed) noexcept {
-  if (next.restarted_from != 0)
-    next.since_restart_ms += std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
+  if (next.restarted_from == 0) return;
+  const auto elapsed_ms = std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
+  next.since_restart_ms += std::min<std::int64_t>(elapsed_ms, std::int64_t{claim_expiry_intervals} * next.interval_ms);
 }
 
 // `next` follows the claim that was found at startup. Every restart begins a full grace period, because a copy can be

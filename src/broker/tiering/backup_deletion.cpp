@@ -18,6 +18,7 @@ tier::backup_removal_rules removal_rules_of(const led_backup& led, const hosted_
           .exceeds_retention_bytes = config.cleanup_delete && config.retention_bytes >= 0 &&
                                      p.log->size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
           .now = led.shard.now.wall,
+          .store_time = store_time(led.shard),
           .grace_ms = led.shard.config().remote.orphan_grace_ms};
 }
 

@@ -152,7 +152,7 @@ task<result<void>> backup_sweeper::sweep_topic(std::size_t root, uuid topic, mar
     const store_job put = [&](tier::object_store& store) { return tier::put_bytes(store, key, as_bytes(prefix)); };
     co_return co_await run_upkeep_job(shard_, put);
   }
-  if (mark->second.value < 0 || shard_.now.wall < add_ms(mark->second, grace_ms)) {
+  if (mark->second.value < 0 || store_time(shard_) < add_ms(mark->second, grace_ms)) {
     unneeded->erase(mark);
     co_return result<void>();
   }

@@ -99,16 +99,29 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard) 
   const auto store = shard.server().remote_store;
   const auto root = shard.pools().remote_root.lock()->view.root;
   std::string dispute;
-  auto listed =
-      co_await on_worker(shard, work_class::remote_control, [&] { return tier::list_claims(*store, root, &dispute); });
+  timestamp_ms claimed_at{-1};
+  auto listed = co_await on_worker(shard, work_class::remote_control,
+                                   [&] { return tier::list_claims(*store, root, &dispute, &claimed_at); });
   const auto status = shard.pools().remote_root.lock();
   if (status->view.root != root) co_return fail(errc::closed, "the cluster has moved to another root");
   if (!listed) co_return listed;
   status->dispute = std::move(dispute);
+  status->store_time = claimed_at;
+  status->needs_store_time = false;
   status->has_seen_rival = tier::find_rival(status->view.claim, *listed) != nullptr;
   status->verified_until =
       status->view.permits_writes(*listed) ? shard.now.steady + 2 * claim_interval(shard) : time_point::min();
   co_return listed;
+}
+
+timestamp_ms store_time(const shard_context& shard) {
+  const auto status = shard.pools().remote_root.lock();
+  return std::min(shard.now.wall, status->store_time);
+}
+
+void request_store_time(shard_context& shard) {
+  const auto status = shard.pools().remote_root.lock();
+  status->needs_store_time = status->view.claim.sequence != 0;
 }
 
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job, const job_report* report) {

@@ -35,6 +35,11 @@ task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t
 inline constexpr std::size_t backup_listing_headroom = 1;
 // Lists the claims to the root, and lets jobs rely on the result for a while if it permits writes.
 task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard);
+// The time to compare with modification times: the store's clock had reached it at the last read_claims(), and so has
+// this broker's. A broker clock that is ahead therefore ends no grace period. -1 if unknown, as below feature level 4.
+timestamp_ms store_time(const shard_context& shard);
+// Refreshes store_time() within a claim interval. A broker that runs no jobs does not list the claims otherwise.
+void request_store_time(shard_context& shard);
 // How often the maintenance broker renews the claim.
 duration claim_interval(const shard_context& shard);
 

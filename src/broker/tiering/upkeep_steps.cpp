@@ -230,7 +230,7 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   const auto where = led->location();
   // Without ownership, another cluster's objects would look like orphans.
   const bool has_owner = led->shard.image->claim().sequence != 0;
-  const auto written_before = subtract_ms(led->shard.now.wall, led->shard.config().remote.orphan_grace_ms);
+  const auto written_before = subtract_ms(store_time(led->shard), led->shard.config().remote.orphan_grace_ms);
   const tier::sweep_view view{led->remote(), led->epoch, local_start, high_watermark,
                               has_owner ? written_before : timestamp_ms{0}};
   tier::sweep_remainder kept;

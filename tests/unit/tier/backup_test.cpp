@@ -64,7 +64,7 @@ struct backups : stored_log {
   std::vector<std::int64_t> delete_due(const backup_removal_rules& rules) {
     sample(state.stored().to.value());
     sample(state.stored().to.value(), checkpoints);
-    state.expire_kept(rules.now, rules.grace_ms);
+    state.expire_kept(rules.store_time, rules.grace_ms);
     if (const auto deletion = state.due_deletion()) {
       const auto removal = plan_backup_removal(store, where, *deletion, rules).value();
       for (const auto& range : removal.to_mark)
@@ -243,6 +243,18 @@ TEST_F(backups, unexplained_log_start_keeps_objects_and_continues_the_chain) {
   rules.own_epoch = own_epoch;
   rules.first_start = offset{40};
   EXPECT_EQ(delete_due(rules), (backup_ends{20, 30, 70}));  // although their chain is replaced
+}
+
+TEST_F(backups, range_mark_expires_by_the_time_of_the_store) {
+  const auto chain = back_up(10);
+  store.now = timestamp_ms{1000};
+  ASSERT_TRUE(put_bytes(store, range_mark_key(where, chain, offset{0}, offset{10}), {}));
+  for (const std::int64_t time : {-1, 1099, 1100}) {
+    const backup_removal_rules rules{.own_epoch = own_epoch, .now = {1'000'000}, .store_time = {time}, .grace_ms = 100};
+    const auto removal = plan_backup_removal(store, where, {}, rules).value();
+    EXPECT_EQ(removal.objects.empty(), time < 1100);
+    EXPECT_EQ(removal.expired_marks.empty(), time < 1100);
+  }
 }
 
 TEST_F(backups, retention_bytes_explains_the_log_start) {

@@ -102,6 +102,7 @@ TEST_F(remote_cleanup, only_one_of_two_clusters_continues_from_a_claim) {
 TEST_F(remote_cleanup, only_a_cluster_with_as_much_history_disputes_a_restart) {
   const remote_claim original{7, 1};
   remote_claim copy{8, 2};
+  copy.interval_ms = 1000;
   record_restart(copy, 100);
   const auto first_restart = copy;
   copy.sequence = 20;
@@ -125,6 +126,27 @@ TEST_F(remote_cleanup, only_a_cluster_with_as_much_history_disputes_a_restart) {
   EXPECT_TRUE(may_be_copy_of(first_restart, listed[0]));
   EXPECT_FALSE(may_be_copy_of({5, 1}, listed[0]));  // older disks
   EXPECT_FALSE(may_be_copy_of(copy, listed[0]));    // disks from after the restart
+}
+
+TEST_F(remote_cleanup, a_store_outage_does_not_end_the_restart_grace_period) {
+  remote_claim copy{8, 2};
+  copy.interval_ms = 1000;
+  record_restart(copy, 60'000);
+  record_running_time(copy, std::chrono::hours(48));
+  EXPECT_TRUE(is_in_restart_grace(copy, 60'000));
+}
+
+TEST_F(remote_cleanup, only_claims_give_the_time_of_the_store) {
+  const std::string root = "new";
+  timestamp_ms time{1};
+  ASSERT_TRUE(store_marker(store, root) && list_claims(store, root, nullptr, &time));
+  EXPECT_EQ(time, timestamp_ms{-1});
+  for (const std::int64_t sequence : {1, 2}) {
+    store.now = timestamp_ms{sequence * 1000};
+    ASSERT_TRUE(store_claim(store, root, {sequence, 1}));
+  }
+  ASSERT_TRUE(list_claims(store, root, nullptr, &time));
+  EXPECT_EQ(time, timestamp_ms{2000});
 }
 
 TEST_F(remote_cleanup, a_dismissal_covers_no_other_dispute) {
