@@ -90,8 +90,7 @@ bool fetch_state::waits_for_start(const mirror_key& key, partition& p, const row
 
 std::vector<start_check> fetch_state::take_start_checks(broker_id leader, time_point now) {
   std::vector<start_check> checks;
-  auto& checked_at = brokers_.at(leader).starts_checked_at;
-  const bool is_due = now - checked_at >= start_check_interval;
+  const bool is_due = now - brokers_.at(leader).starts_checked_at >= start_check_interval;
   std::erase_if(unconfirmed_starts_, [&](const mirror_key& key) {
     const auto* p = find(key);
     if (p == nullptr || !p->starts.unconfirmed || !topics_.at(key.topic).source.is_active) return true;
@@ -103,7 +102,6 @@ std::vector<start_check> fetch_state::take_start_checks(broker_id leader, time_p
     checks.push_back({key, source.name, source.id, p->source, reported, at});
     return false;
   });
-  if (is_due && !checks.empty()) checked_at = now;
   return checks;
 }
 
@@ -128,6 +126,9 @@ bool fetch_state::has_lower_epoch(const start_check& check, partition& p, fetch_
 
 void fetch_state::on_start(const start_check& check, const row* data, const metadata::mirror_skips& stored,
                            fetch_effects& out, time_point now) {
+  // The interval starts after the check. Otherwise every Fetch from a distant source would be followed by one.
+  if (const auto leader = brokers_.find(check.source.leader); leader != brokers_.end() && !check.reported.is_blocking)
+    leader->second.starts_checked_at = now;
   auto* p = find(check.key);
   if (p == nullptr || !p->position || !topics_.at(check.key.topic).source.is_active) return;
   const bool is_usable = data != nullptr && !has_lower_epoch(check, *p, out, now);

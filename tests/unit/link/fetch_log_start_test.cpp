@@ -56,6 +56,16 @@ TEST_F(link_log_start, a_failed_check_is_repeated) {
   EXPECT_EQ(deleted_below(), offset{6});
 }
 
+TEST_F(link_log_start, a_slow_check_leaves_time_for_fetching) {
+  row(10).log_start_offset = offset{6};
+  auto effects = fetch();
+  const auto check = state_.take_start_checks(source_leader, now_).at(0);
+  now_ += seconds(1);
+  state_.on_start(check, nullptr, {}, effects, now_);
+  EXPECT_TRUE(state_.take_start_checks(source_leader, now_).empty());
+  EXPECT_EQ(state_.take_start_checks(source_leader, now_ + seconds(1)).size(), 1U);
+}
+
 TEST_F(link_log_start, a_replaced_leader_or_a_recreated_topic_confirms_nothing) {
   row(10).log_start_offset = offset{6};
   fetch();
