@@ -29,6 +29,18 @@ bool has_lost_source_topic(const metadata::mirror_topic& mirror) {
          (mirror.state == source_truncated && mirror.source_topic_id.is_zero());
 }
 
+// It denies nothing to any real user, but its resource has an ACL.
+metadata::acl placeholder_of(metadata::resource_type type, metadata::pattern_type pattern, std::string_view name) {
+  using namespace metadata;
+  return {type,
+          pattern,
+          std::string(name),
+          "User:jackdaw-link-placeholder",
+          acl_permission::deny,
+          acl_operation::describe,
+          std::string(any_name)};
+}
+
 }  // namespace
 
 const topic_notes::value_type* find_matching_topic(const topic_notes& topics, const metadata::acl& entry) {
@@ -41,7 +53,10 @@ const topic_notes::value_type* find_matching_topic(const topic_notes& topics, co
 }
 
 access_scope::access_scope(const metadata::image& image, const metadata::cluster_link& current,
-                           const std::set<std::string_view>& missing) {
+                           const std::set<std::string_view>& missing, const mirror_updates& new_mirrors) {
+  for (const auto& mirror : new_mirrors) {
+    if (image.find_topic(mirror.name) == nullptr) followed.emplace(mirror.name, std::string_view());
+  }
   bool has_promoted = !current.deleted_topics.empty();
   timestamp_ms oldest_followed{INT64_MAX};
   timestamp_ms newest_vanished{INT64_MIN};
@@ -71,6 +86,43 @@ access_scope::access_scope(const metadata::image& image, const metadata::cluster
   for (const auto& name : current.deleted_topics) {
     if (!followed.contains(name)) kept.emplace(name, kept_as_writable);
   }
+}
+
+void add_placeholder_acls(const metadata::image& image, const metadata::cluster_link& current,
+                          const mirror_updates& new_mirrors, std::vector<metadata::acl>& acls) {
+  using enum metadata::resource_type;
+  std::set<metadata::acl> resources;
+  std::set<metadata::acl> placeholders;
+  for (const auto& entry : acls) resources.insert(placeholder_of(entry.type, entry.pattern, entry.name));
+  for (const auto& [entry, is_owned] : current.mirrored_acls) {
+    if (image.acls().find(entry) == nullptr) continue;
+    const auto& placeholder = *resources.insert(placeholder_of(entry.type, entry.pattern, entry.name)).first;
+    // A promoted topic keeps its placeholder.
+    if (entry == placeholder && entry.type == topic && image.find_topic(entry.name) != nullptr)
+      placeholders.insert(entry);
+  }
+  const access_scope scope(image, current, {}, new_mirrors);
+  for (const auto& resource : resources) {
+    if (resource.type == group || resource.type == transactional_id) placeholders.insert(resource);
+    visit_matching_topics(scope.followed, resource, [&](const topic_notes::value_type& mirror) {
+      placeholders.insert(placeholder_of(topic, metadata::pattern_type::literal, mirror.first));
+      return true;
+    });
+  }
+  placeholders.insert(std::make_move_iterator(acls.begin()), std::make_move_iterator(acls.end()));
+  acls.assign(placeholders.begin(), placeholders.end());
+}
+
+std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
+                                                      const metadata::cluster_link& current) {
+  const access_scope scope(image, current, {});
+  std::vector<metadata::acl> acls;
+  for (const auto& [entry, is_owned] : current.mirrored_acls) {
+    const bool is_copied_grant =
+        entry.permission == metadata::acl_permission::allow && is_owned && image.acls().find(entry) != nullptr;
+    if (!is_copied_grant || find_matching_topic(scope.followed, entry) == nullptr) acls.push_back(entry);
+  }
+  return acls;
 }
 
 verdict check_mirror_acl_deletion(const metadata::image& image, const std::vector<metadata::acl>& entries) {

@@ -9,7 +9,7 @@
 
 namespace jackdaw::controller {
 
-// Topic names, each with a constant. The views refer to an image and its link.
+// Topic names, each with a constant. The views refer to an image, its link or a request.
 using topic_notes = std::map<std::string_view, std::string_view>;
 
 // Calls `visit` with each entry of `topics` that the ACL applies to, until it returns false.
@@ -29,8 +29,9 @@ void visit_matching_topics(const topic_notes& topics, const metadata::acl& entry
 const topic_notes::value_type* find_matching_topic(const topic_notes& topics, const metadata::acl& entry);
 
 struct access_scope {
+  // The topics in `new_mirrors` count as mirrors before they exist.
   access_scope(const metadata::image& image, const metadata::cluster_link& current,
-               const std::set<std::string_view>& missing);
+               const std::set<std::string_view>& missing, const mirror_updates& new_mirrors = {});
 
   topic_notes followed;     // the mirrors whose source topic exists
   topic_notes failed_back;  // those of them that were once writable here

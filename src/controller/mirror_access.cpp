@@ -159,7 +159,7 @@ access_plan plan_access(const metadata::image& image, const metadata::cluster_li
                         const link_request& request, const std::set<std::string_view>& missing) {
   access_plan plan;
   plan.next = current;
-  const access_scope scope(image, current, missing);
+  const access_scope scope(image, current, missing, request.mirrors);
   if (request.acls) plan_acls(image, scope, valid_source_acls(image, *request.acls, plan), plan);
   if (!request.quotas) return plan;
   const bool fits =

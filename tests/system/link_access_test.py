@@ -71,6 +71,49 @@ class Access(LinkTest):
         source.run('acl', 'remove', 'carol', 'read', '--topic', '*')
         self.assert_acls(target, {'carol orders'})
 
+    def add_long_acls(self, site, count, topic):
+        """Long principals reach the limits with few ACLs."""
+        for first in range(0, count, 10):
+            site.request('create_acls', 2, creations=[
+                {'resource_type': 2, 'resource_name': topic, 'resource_pattern_type': 3, 'principal': f'User:{i}' + 'u' * 30_000,
+                 'host': '*', 'operation': 3, 'permission_type': 3} for i in range(first, first + 10)])
+
+    def test_acls_above_the_memory_limit_close_the_mirrors_but_not_the_promoted_topics(self):
+        source, target = self.linked_with(('alice', *ORDERS), ('alice', *OFFERS), ('alice', *GROUP))
+        self.promote(target, 'orders')
+        target.link('alter', '--memory', '4M')
+        self.add_long_acls(source, 150, 'absent')
+        self.wait_for(target, lambda: {acl for acl in acls(target) if 'alice' in acl}, {'alice orders', 'alice billing'})
+        source.create('payroll')
+        self.assert_reported(target, 'payroll', 'cannot copy its ACLs')
+        self.assertNotIn('payroll', target.topics())
+        target.link('alter', '--memory', '64M')
+        self.wait_for(target, lambda: ('alice offers' in acls(target), target.state('payroll')), (True, 'mirroring'))
+
+    def test_one_round_revokes_wildcards_that_need_several_requests(self):
+        source, target = self.secured(), self.secured()
+        for i in range(21):
+            source.create(f'topic-{i}')
+        self.add_long_acls(source, 20, '*')
+        target.link_to(source, '--acls', '--sync-interval', '60s')
+        target.link('sync')
+        self.promote(target, 'topic-1?[0-9]')
+        source.request('delete_acls', 2, filters=[
+            {'resource_type_filter': 2, 'resource_name_filter': '*', 'pattern_type_filter': 3, 'principal_filter': None,
+             'host_filter': None, 'operation': 1, 'permission_type': 1}])
+        target.link('sync')
+        self.assertEqual({acl['name'] for acl in target.json('acl', 'list')}, {f'topic-{i}' for i in range(20)})
+
+    def test_revoking_the_last_acl_does_not_open_a_mirror_to_everyone(self):
+        source, target = self.secured(), self.start(AUTHORIZER, 'allow.everyone.if.no.acl.found=true')
+        source.create('orders')
+        source.run('acl', 'add', 'ANONYMOUS', 'read', *ORDERS)
+        target.link_to(source, '--acls')
+        self.wait_for(target, target.topics, ['orders'])
+        source.run('acl', 'remove', 'ANONYMOUS', 'read', *ORDERS)
+        self.assert_acls(target, {'!jackdaw-link-placeholder orders'})
+        self.assertEqual(target.topics(), [])
+
     def test_deletion_here_stays_or_is_rejected(self):
         source, target = self.linked_with(('alice', *GROUP), ('bob', *GROUP), ('mallory', '--deny', *ORDERS))
         target.run('acl', 'remove', 'alice', 'read', *GROUP)

@@ -15,6 +15,8 @@
 
 namespace jackdaw::controller {
 
+using mirror_updates = decltype(protocol::update_cluster_link_request::mirrors);
+
 struct skipped_acl {
   metadata::acl entry;
   std::string_view reason;  // a constant
@@ -32,9 +34,19 @@ struct access_plan {
 };
 
 // `missing` has the mirrors that the source does not list, although their state may not show it.
+// `request.mirrors` names the mirrors that are about to be created, whose ACLs must exist first.
 access_plan plan_access(const metadata::image& image, const metadata::cluster_link& current,
                         const protocol::update_cluster_link_request& request,
                         const std::set<std::string_view>& missing = {});
+
+// For a cluster with allow.everyone.if.no.acl.found, where withholding or removing a resource's last ALLOW would open
+// it to everyone. Adds a DENY without effect to the source's `acls`, for each mirror, group and transactional ID that
+// has or had an ACL at the source. Sorts `acls`.
+void add_placeholder_acls(const metadata::image& image, const metadata::cluster_link& current,
+                          const mirror_updates& new_mirrors, std::vector<metadata::acl>& acls);
+// The link's recorded ACLs, except the copied ALLOW ACLs that apply to a mirror.
+std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
+                                                      const metadata::cluster_link& current);
 
 // Empty if the image has no such quota.
 std::optional<double> find_quota(const metadata::image& image, const metadata::quota_entity& entity,

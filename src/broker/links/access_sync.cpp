@@ -6,6 +6,7 @@
 
 #include "access_updates.hpp"
 #include "context/node_pools.hpp"
+#include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 
 namespace jackdaw::broker {
@@ -108,6 +109,9 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
 }  // namespace
 
 task<result<void>> access_sync::sync_acls(const link_session* session, std::vector<link::omission>* omitted) {
+  // Connect first. A port with another protocol also seems to send too large a response, which must revoke nothing.
+  const auto version = co_await session->source.negotiate(source_client::any_broker, protocol::api_key::describe_acls);
+  if (!version) co_return version.error();
   auto read =
       co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any, omitted);
   if (!read && read.error().code == errc::too_large) co_return co_await revoke_copied_grants(session, read.error());
@@ -120,13 +124,24 @@ task<result<void>> access_sync::sync_acls(const link_session* session, std::vect
                                    "If clients need it, run `jackdaw acl add`"));
   }
   auto request = session->request(link::action::update_access);
+  for (const auto& name : new_mirrors_) request.mirrors.emplace_back().name = name;
+  const auto* current = image->find_link(session->link.name);
+  if (current != nullptr && session->shard.access.is_open_without_acls)
+    controller::add_placeholder_acls(*image, *current, request.mirrors, acls);
   request.acls.emplace();
   for (const auto& a : acls) request.acls->push_back(source_acl_of(a));
-  const bool has_changed = acls_ != acls;
+  const bool has_changed = acls_ != acls || !new_mirrors_.empty();
   const auto stored = co_await update_access(session, std::move(request), has_changed, omitted);
   acls_.reset();
   if (stored) acls_ = std::move(acls);
   co_return stored;
+}
+
+task<result<void>> access_sync::prepare_mirrors(const link_session* session, std::vector<std::string> names) {
+  new_mirrors_ = std::move(names);
+  if (new_mirrors_.empty()) co_return result<void>();
+  std::vector<link::omission> ignored;  // run() reports them
+  co_return co_await sync_acls(session, &ignored);
 }
 
 // A check that fails makes the report unknown. It does not fail the round, because the link does not copy these.

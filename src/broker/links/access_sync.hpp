@@ -14,6 +14,9 @@ class access_sync {
  public:
   // Copies ACLs and quotas, if the link's settings ask for them. A dry run only fills omissions().
   task<result<void>> run(const link_session* session);
+  // Copies the ACLs of the mirrors that this round will create, because a prefixed or wildcard ALLOW applies to a topic
+  // as soon as it exists. If it fails, they must not be created.
+  task<result<void>> prepare_mirrors(const link_session* session, std::vector<std::string> names);
   // After a failback, this cluster still has its own ACLs from before the failover, which the link does not remove.
   void warn_of_local_acls(const link_session& session, link_result& out) const;
   // The ACLs and quotas that the last round did not copy.
@@ -24,6 +27,7 @@ class access_sync {
   task<> look_for_uncopied(const link_session* session);
 
   std::vector<link::omission> omissions_;
+  std::vector<std::string> new_mirrors_;            // of this round
   std::optional<std::vector<metadata::acl>> acls_;  // what the source had when they were last copied
   std::vector<link::omission> uncopied_;            // of the parts that are turned off
   std::optional<time_point> looked_at_;

@@ -124,13 +124,13 @@ task<result<void>> revoke_copied_grants(const link_session* session, error cause
   if (session->is_dry_run || stored == nullptr) co_return cause;
   auto request = session->request(link::action::update_access);
   request.acls.emplace();
-  for (const auto& [entry, is_owned] : stored->mirrored_acls) {
-    if (entry.permission == metadata::acl_permission::deny || !is_owned || image->acls().find(entry) == nullptr)
-      request.acls->push_back(source_acl_of(entry));
-  }
+  // Mirrors keep receiving records that a revoked ALLOW would expose. Promoted applications need the other ACLs.
+  auto acls = controller::acls_without_mirror_grants(*image, *stored);
+  if (session->shard.access.is_open_without_acls) controller::add_placeholder_acls(*image, *stored, {}, acls);
+  for (const auto& entry : acls) request.acls->push_back(source_acl_of(entry));
   std::vector<link::omission> ignored;
   const auto revoked = co_await update_access(session, std::move(request), false, &ignored);
-  cause.detail += revoked ? ". Until then, the link removes the ALLOW ACLs that it copied"
+  cause.detail += revoked ? ". Until then, the link removes the ALLOW ACLs that it copied for mirrors"
                           : ". The link cannot remove the ALLOW ACLs that it copied: " + revoked.error().detail;
   co_return cause;
 }

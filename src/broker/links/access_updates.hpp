@@ -21,8 +21,8 @@ link::omission omission_of(const metadata::acl& entry, std::string_view reason);
 // exceeded, it fails after it has applied the revocations.
 task<result<void>> update_access(const link_session* session, protocol::update_cluster_link_request request,
                                  bool must_send, std::vector<link::omission>* omitted);
-// Fails closed when the source's ACLs are too large to read, because any of them may have been revoked. Returns
-// `cause`.
+// Fails closed for the mirrors when the source's ACLs are too large to read, because any of them may have been revoked.
+// Returns `cause`.
 task<result<void>> revoke_copied_grants(const link_session* session, error cause);
 
 }  // namespace jackdaw::broker

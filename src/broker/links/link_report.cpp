@@ -95,7 +95,7 @@ std::vector<link::omission> unlinked_schemas(const link::settings& settings, con
 
 task<link_result> run_dry_round(const link_session* session, const link_command* command, link::comparison* into) {
   sync_parts parts;
-  const auto source = co_await parts.topics.run(session, command);
+  const auto source = co_await parts.topics.run(session, command, &parts.access);
   if (!source) co_return source_failure(source.error().detail);
   co_await finish_round(session, &*source, &parts, into);
   link_result out;

@@ -138,7 +138,7 @@ task<link_result> link_sync::promote(const link_command* command) {
 }
 
 task<link_result> link_sync::sync_round(const link_command* command) {
-  const auto source = co_await parts_.topics.run(&*session_, command);
+  const auto source = co_await parts_.topics.run(&*session_, command, &parts_.access);
   auto problem = source ? std::string() : source.error().detail;
   if (!source) compared_.record_failure(link::comparison::part::topics, {}, problem);
   if (source) problem = co_await finish_round(&*session_, &*source, &parts_, &compared_);

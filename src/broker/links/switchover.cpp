@@ -230,7 +230,7 @@ class promotion {
 }  // namespace
 
 task<link_result> promote_mirrors(const link_session* session, sync_parts* parts, const link_command* command) {
-  const auto source = co_await parts->topics.run(session, command);
+  const auto source = co_await parts->topics.run(session, command, &parts->access);
   if (!source) {
     co_return link_failure(
         protocol::error_code::coordinator_not_available,

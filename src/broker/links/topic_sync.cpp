@@ -115,7 +115,8 @@ std::vector<std::string> topic_sync::topics_to_describe(const link_session& sess
   return names;
 }
 
-task<result<link::source_metadata>> topic_sync::run(const link_session* session, const link_command* complete) {
+task<result<link::source_metadata>> topic_sync::run(const link_session* session, const link_command* complete,
+                                                    access_sync* access) {
   std::map<std::string, std::string> recopying;
   if (!session->is_dry_run) recopying = co_await continue_recopies(session);
   auto source = co_await read_source_topics(session);
@@ -139,21 +140,20 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
     if (const auto own = configs->find(name); own != configs->end() && !own->second && theirs->is_usable())
       failed_[std::string(name)] = own->second.error().detail;
   }
+  std::vector<link::mirror_update> creations;
   for (const auto& name : selection.added) {
     if (const auto& own = configs->at(name)) {
-      updates.push_back(
+      creations.push_back(
           link::update_from_source(link::mirror_change::create, name, *source->find(name), &own->configs));
     } else {
       failed_[name] = skipped_[name] = own.error().detail;
     }
   }
   if (!session->is_dry_run) co_await send_updates(session, std::move(updates));
+  if (!session->is_dry_run) co_await create_mirrors(session, std::move(creations), access);
   for (const auto& [name, own] : *configs) {
-    if (own && !failed_.contains(name)) {
-      config_notes_[name] = own->notes;
-    } else {
-      config_notes_.erase(name);
-    }
+    config_notes_.erase(name);
+    if (own && !failed_.contains(name)) config_notes_[name] = own->notes;
   }
   list_omissions(*session, selection.added, recopying);
   co_return source;
@@ -192,12 +192,28 @@ void topic_sync::list_omissions(const link_session& session, const std::vector<s
   }
 }
 
-task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates) {
+task<> topic_sync::create_mirrors(const link_session* session, std::vector<link::mirror_update> creations,
+                                  access_sync* access) {
+  std::vector<std::string> names;
+  if (session->source.settings().syncs_acls) {
+    // A topic that cannot become a mirror must not change which ACLs follow the source.
+    co_await send_updates(session, creations, true);
+    std::erase_if(creations, [this](const auto& update) { return failed_.contains(std::string(update.name)); });
+    for (const auto& update : creations) names.emplace_back(update.name);
+  }
+  const auto prepared = co_await access->prepare_mirrors(session, names);
+  if (prepared) co_return co_await send_updates(session, std::move(creations));
+  for (const auto& name : names) failed_[name] = skipped_[name] = "cannot copy its ACLs: " + prepared.error().detail;
+}
+
+task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates,
+                                bool validate_only) {
   const auto requests =
       link::split_updates(*session->shard.image, std::move(updates), controller::partitions_per_request_max);
   for (const auto& part : requests) {
     auto request = session->request(link::action::update_mirrors);
     request.mirrors = part;
+    request.validate_only = validate_only;
     const auto verdicts = co_await update_link(session->shard, asker(), std::move(request));
     for (std::size_t i = 0; i < part.size(); ++i) {
       const auto& update = part[i];

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "access_sync.hpp"
 #include "jackdaw/link/omissions.hpp"
 #include "link_command.hpp"
 
@@ -19,7 +20,8 @@ class topic_sync {
  public:
   // One round. It reads the configs of new topics and of a rotating part of the others, or of those that `complete`
   // selects. It fails only if the source does not respond; failed() has the problems of single topics.
-  task<result<link::source_metadata>> run(const link_session* session, const link_command* complete);
+  task<result<link::source_metadata>> run(const link_session* session, const link_command* complete,
+                                          access_sync* access);
 
   const std::map<std::string, std::string>& failed() const noexcept { return failed_; }
   // Of one such topic, or empty.
@@ -30,7 +32,9 @@ class topic_sync {
 
  private:
   std::vector<std::string> topics_to_describe(const link_session& session, const link_command* complete);
-  task<> send_updates(const link_session* session, std::vector<link::mirror_update> updates);
+  task<> create_mirrors(const link_session* session, std::vector<link::mirror_update> creations, access_sync* access);
+  task<> send_updates(const link_session* session, std::vector<link::mirror_update> updates,
+                      bool validate_only = false);
   void list_omissions(const link_session& session, const std::vector<std::string>& added,
                       const std::map<std::string, std::string>& recopying);
 

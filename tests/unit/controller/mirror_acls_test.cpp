@@ -41,8 +41,21 @@ class mirror_acls : public linked_cluster_test {
   void promote(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) ASSERT_TRUE(update(link::mirror_change::promote, topics_[i]).ok());
   }
-  access_plan copy(const std::vector<acl>& acls) {
+  const metadata::cluster_link& current() { return *c_.image().find_link("dr"); }
+  // As in a cluster with allow.everyone.if.no.acl.found.
+  access_plan copy_with_placeholders(std::vector<acl> acls) {
+    add_placeholder_acls(c_.image(), current(), {}, acls);
+    return copy(acls);
+  }
+  bool has_acl_on(const std::string& name) {
+    for (const auto& [entry, present] : c_.image().acls()) {
+      if (entry.name == name) return true;
+    }
+    return false;
+  }
+  access_plan copy(const std::vector<acl>& acls, const mirror_updates& new_mirrors = {}) {
     auto request = request_for(link::action::update_access);
+    request.mirrors = new_mirrors;
     request.acls.emplace();
     for (const auto& a : acls) {
       auto& entry = request.acls->emplace_back();
@@ -117,6 +130,50 @@ TEST_F(mirror_acls, a_revocation_of_an_acl_that_the_link_did_not_create_stays_in
   copy({allow("ann", "k")});
   copy({});
   EXPECT_EQ(copy({}).skipped_acls.at(0).entry, allow("ann", "k"));
+  EXPECT_TRUE(has(allow("ann", "k")));
+}
+
+TEST_F(mirror_acls, a_new_mirror_has_its_acls_before_it_exists) {
+  copy({allow("*", "*")});
+  promote(topics_.size());
+  const std::vector<acl> source{allow("*", "*"), deny("bob", "*"), deny("eve", "new")};
+  EXPECT_TRUE(copy(source).records.empty());
+  copy(source, {update_of(link::mirror_change::create, "new")});
+  EXPECT_TRUE(has(deny("bob", "new")));
+  EXPECT_TRUE(has(deny("eve", "new")));
+  EXPECT_FALSE(has(deny("bob", "*")));
+  ASSERT_TRUE(update(link::mirror_change::create, "new").ok());
+  EXPECT_TRUE(copy(source).records.empty());
+}
+
+TEST_F(mirror_acls, a_withheld_or_revoked_grant_leaves_a_placeholder) {
+  auto source = for_long_names(400, allow, "a");
+  source.push_back(allow(long_name(0), "k"));
+  EXPECT_FALSE(copy_with_placeholders(source).exceeded_limit.empty());
+  EXPECT_FALSE(has(source.back()));
+  EXPECT_TRUE(has_acl_on("k"));
+  copy_with_placeholders({});
+  EXPECT_EQ(count_present(source), 0);
+  EXPECT_TRUE(has_acl_on("a"));
+  EXPECT_FALSE(has_acl_on("b")) << "it never had an ACL";
+  promote(1);
+  const auto plan = copy_with_placeholders({});
+  EXPECT_TRUE(plan.records.empty());
+  EXPECT_TRUE(plan.skipped_acls.empty());
+}
+
+TEST_F(mirror_acls, an_unreadable_source_list_revokes_only_access_to_mirrors) {
+  auto group = allow("ann", "billing");
+  group.type = metadata::resource_type::group;
+  const std::vector<acl> kept{group, allow("ann", "a"), allow("ann", "future"), deny("bob", "k")};
+  auto source = kept;
+  source.push_back(allow("ann", "k"));
+  copy(source);
+  promote(1);
+  copy(acls_without_mirror_grants(c_.image(), current()));
+  EXPECT_EQ(count_present(kept), std::ssize(kept));
+  EXPECT_FALSE(has(allow("ann", "k")));
+  copy(source);
   EXPECT_TRUE(has(allow("ann", "k")));
 }
 
