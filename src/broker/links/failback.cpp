@@ -5,6 +5,7 @@
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
+#include "recopy_offsets.hpp"
 #include "source_offsets.hpp"
 #include "switchover.hpp"
 
@@ -35,8 +36,11 @@ class failback {
     co_await compare_with_local_logs();
     // The controller decides each topic separately, so all are validated first.
     co_await attach(&*configs, true);
-    const bool is_ready = out_.outcome.ok() && !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected);
-    if (is_ready && !command_.validate_only) co_await attach(&*configs, false);
+    if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), true, &out_);
+    if (command_.validate_only) co_return std::move(out_);
+    // If the rest fails, the groups only repeat records.
+    if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), false, &out_);
+    if (are_all_ready()) co_await attach(&*configs, false);
     co_return std::move(out_);
   }
 
@@ -124,6 +128,19 @@ class failback {
 
   bool is_ready(const attached_topic& topic) const {
     return out_.topics[topic.row].verdict.outcome == topic_outcome::ready;
+  }
+
+  bool are_all_ready() const {
+    return out_.outcome.ok() && !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected);
+  }
+
+  protocol::mirror_offsets_request fork_limits() const {
+    protocol::mirror_offsets_request request;
+    for (const auto& [name, topic] : attached_) {
+      std::int32_t p = 0;
+      for (const auto& fork : topic.forks) request.rewinds.push_back({topic.local->id(), p++, fork.common_end(), {}});
+    }
+    return request;
   }
 
   task<> compare_with_local_logs() {

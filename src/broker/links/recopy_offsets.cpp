@@ -130,7 +130,7 @@ link::topic_verdict rewind_verdict(const protocol::mirror_offsets_response& resp
   if (!response.skipped_groups.empty()) {
     const std::vector<std::string> running(response.skipped_groups.begin(), response.skipped_groups.end());
     return {topic_outcome::rejected,
-            "these groups have read records that the source lost, and must be rewound. Stop their members and "
+            "these groups have read records that the source lacks, and must be rewound. Stop their members and "
             "transactions in this cluster: " +
                 some_names(running)};
   }
@@ -140,8 +140,21 @@ link::topic_verdict rewind_verdict(const protocol::mirror_offsets_response& resp
                                   c.offset_at_source.value()));
   }
   if (!rewound.empty())
-    before.message = "the source lost records and reuses their offsets. Groups to rewind: " + some_names(rewound);
+    before.message = "the source lacks records and reuses their offsets. Groups to rewind: " + some_names(rewound);
   return before;
+}
+
+task<link::topic_verdict> send_rewinds(const link_session* session, protocol::mirror_offsets_request request,
+                                       bool validate_only, link::topic_verdict before) {
+  request.name = session->link.name;
+  request.link_id = validate_only ? uuid() : session->link.id;
+  request.coordinator_id = session->shard.node_id();
+  request.validate_only = validate_only;
+  const auto response = co_await call(session->shard, to_this_node(), request);
+  const auto code = response ? response->body.error_code : protocol::error_code::not_controller;
+  if (code == protocol::error_code::none) co_return rewind_verdict(response->body, std::move(before));
+  co_return link::topic_verdict{topic_outcome::waiting,
+                                fmt::format("rewinding group offsets failed with {}", protocol::name_of(code))};
 }
 
 }  // namespace
@@ -182,19 +195,19 @@ task<> rewind_group_offsets(const link_session* session, const offset_rewinds* r
   for (auto& topic : recopy->topics) {
     const auto found = rewinds->find(topic.name);
     if (found == rewinds->end() || topic.verdict.outcome != topic_outcome::ready) continue;
-    auto request = found->second;
-    request.name = session->link.name;
-    request.link_id = validate_only ? uuid() : session->link.id;
-    request.coordinator_id = session->shard.node_id();
-    request.validate_only = validate_only;
-    const auto response = co_await call(session->shard, to_this_node(), request);
-    const auto code = response ? response->body.error_code : protocol::error_code::not_controller;
-    if (code == protocol::error_code::none) {
-      topic.verdict = rewind_verdict(response->body, topic.verdict);
-    } else {
-      topic.verdict = {topic_outcome::waiting,
-                       fmt::format("rewinding group offsets failed with {}", protocol::name_of(code))};
-    }
+    topic.verdict = co_await send_rewinds(session, found->second, validate_only, topic.verdict);
+  }
+}
+
+task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets_request forks, bool validate_only,
+                           link_result* failback) {
+  if (forks.rewinds.empty() || !metadata::has_link_history(*session->shard.image)) co_return;
+  const link::topic_verdict unchanged{topic_outcome::ready, ""};
+  const auto verdict = co_await send_rewinds(session, std::move(forks), validate_only, unchanged);
+  if (verdict.outcome != topic_outcome::ready) {
+    failback->hold_ready_topics(verdict);
+  } else if (validate_only && !verdict.message.empty()) {
+    failback->warnings.push_back("Share groups: " + verdict.message);
   }
 }
 

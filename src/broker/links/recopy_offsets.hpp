@@ -19,5 +19,9 @@ task<offset_rewinds> find_offset_rewinds(const link_session* session, const meta
 // Adds the groups to the messages of their topics. Rejects a topic if one of these groups is running.
 task<> rewind_group_offsets(const link_session* session, const offset_rewinds* rewinds, bool validate_only,
                             link_result* recopy);
+// Before a failback truncates the logs. Share groups have no commit times, so fork points cannot rewind them later.
+// Rejects all ready topics if one of these groups is running.
+task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets_request forks, bool validate_only,
+                           link_result* failback);
 
 }  // namespace jackdaw::broker

@@ -10,6 +10,7 @@
 #include "jackdaw/coordinator/runtime/sweep.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/offset_conflict_cause.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 namespace {
@@ -95,6 +96,30 @@ void rewind_to_forks(const metadata::image& image, const uuid& link_id, const gr
   stamp_mirrored(image, &group, record, now);
 }
 
+// Adds a record for each partition in which the group has state at or beyond the limit, and returns one of them.
+std::optional<offset_mirroring::conflict> rewind_share_group(const protocol::mirror_offsets_request& request,
+                                                             const std::string& name, const stored_share_group& group,
+                                                             std::vector<metadata::record>& records) {
+  std::optional<offset_mirroring::conflict> example;
+  for (const auto& limit : request.rewinds) {
+    const auto* old = group.find(share_partition_key{limit.topic_id, partition_id{limit.index}});
+    if (old == nullptr) continue;
+    const offset reached = old->batches.empty() ? old->start : old->batches.back().last + 1;
+    if (reached <= limit.end_offset) continue;
+    auto next = *old;
+    next.what = metadata::share_partition_change::kind::begun_anew;
+    ++next.state_epoch;  // fences the writes of a leader that has the old state
+    next.start = std::min(old->start, limit.end_offset);
+    next.complete_count = 0;
+    next.batches.clear();
+    const auto cause = static_cast<std::int8_t>(offset_conflict_cause::share_group);
+    if (!example) example = offset_mirroring::conflict{{}, limit.topic_id, limit.index, cause, reached, next.start, {}};
+    if (!request.validate_only && group.members().empty())
+      records.push_back(changed_record(name, metadata::share_group_change{{group.head(), {}, {}}, {std::move(next)}}));
+  }
+  return example;
+}
+
 std::optional<offset_conflict_cause> conflict_of_group(const group_runtime& runtime, std::string_view group) {
   if (stored_as<stored_share_group>(runtime.newest().find(group)) != nullptr) return offset_conflict_cause::share_group;
   const auto* live = runtime.find(group);
@@ -121,6 +146,15 @@ std::vector<metadata::record> propose_in_batches(group_runtime& runtime, std::ve
   std::vector<metadata::record> batch;
   sweep_budget budget;
   for (auto& r : records) {
+    if (const auto* share = std::get_if<metadata::group_changed>(&r)) {
+      if (budget.is_spent()) {
+        runtime.propose(std::exchange(batch, {}), out);
+        budget = {};
+      }
+      budget.visit_group(share->change->group);
+      batch.push_back(std::move(r));
+      continue;
+    }
     auto& whole = std::get<metadata::offsets_committed>(r);
     metadata::offsets_committed* part = nullptr;
     for (auto& o : whole.offsets) {
@@ -165,12 +199,24 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
                                    std::vector<metadata::record>& records) {
   const auto& image = *runtime.around().image;
   const auto& groups = runtime.newest().groups();
+  // The topics of a failback are still writable. Their consumer groups are rewound later, by the fork points.
+  const bool is_recopy = std::ranges::any_of(
+      request_.rewinds, [&image](const auto& limit) { return metadata::is_read_only_mirror(image, limit.topic_id); });
   auto at = groups.lower_bound(next_to_rewind_);
   for (std::size_t count = 0; count < mirrored_groups_per_step && at != groups.end(); ++count, ++at) {
     metadata::offsets_committed record{at.key(), {}};
     if (request_.rewinds.empty()) {
       rewind_to_forks(image, request_.link_id, *at.value(), record, now);
-    } else {
+    } else if (const auto* share = stored_as<stored_share_group>(at.value().get())) {
+      auto example = rewind_share_group(request_, record.group, *share, records);
+      if (!example) continue;
+      example->group_id = names_->emplace_back(record.group);
+      if (share->members().empty()) {
+        conflicts_.push_back(*example);
+      } else {
+        skipped_.push_back(example->group_id);
+      }
+    } else if (is_recopy) {
       rewind_for_recopy(runtime, *at.value(), record);
     }
     if (!record.offsets.empty()) records.emplace_back(std::move(record));

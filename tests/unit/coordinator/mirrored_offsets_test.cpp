@@ -2,6 +2,7 @@
 #include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
 
 #include "coordinator_fixture.hpp"
+#include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 
@@ -167,6 +168,46 @@ TEST_F(mirrored_offsets, a_recopy_rewinds_offsets_beyond_a_truncation_and_keeps_
   }
   EXPECT_EQ(committed("below", 0), 30);
   EXPECT_EQ(copy(10), group_names{"g"});
+}
+
+TEST_F(mirrored_offsets, a_share_group_is_rewound_before_a_recopy_or_a_failback) {
+  const auto state = [this] {
+    return *stored_as<stored_share_group>(table.find("s"))->find(share_partition_key{mirror_id, partition_id{0}});
+  };
+  const auto rewind_to = [this](std::int64_t end, bool validate_only) {
+    auto rewinding = source_offset(0);
+    rewinding.groups.clear();
+    rewinding.rewinds.push_back({mirror_id, 0, offset{end}, {}});
+    rewinding.validate_only = validate_only;
+    EXPECT_TRUE(send(rewinding).empty());
+    store();
+    return conflicts.size();
+  };
+  coordinator_effects out;
+  core->share.alter_offsets("s", {{mirror_id, partition_id{0}, offset{50}}}, ++last, now, out);
+  take(out);
+  store();
+  const auto before = state();
+  EXPECT_EQ(rewind_to(50, false), 0U);
+  EXPECT_EQ(rewind_to(40, true), 1U);
+  EXPECT_TRUE(state() == before);
+  rewind_to(40, false);
+  EXPECT_EQ(state().start.value(), 40);
+  EXPECT_GT(state().state_epoch, before.state_epoch);
+
+  // An acknowledgment beyond the limit would hide the new record at that offset.
+  auto written = state();
+  written.what = metadata::share_partition_change::kind::written;
+  written.batches = {{offset{45}, offset{45}, metadata::share_record_state::acknowledged, 1}};
+  coordinator_effects acknowledged;
+  core->share.write("s", {written}, ++last, acknowledged);
+  take(acknowledged);
+  store();
+  mirror.state = metadata::mirror_state::promoted;
+  publish();
+  EXPECT_EQ(rewind_to(45, false), 1U);
+  EXPECT_EQ(state().start.value(), 40);
+  EXPECT_TRUE(state().batches.empty());
 }
 
 TEST_F(mirrored_offsets, a_failback_rewinds_and_replaces_only_earlier_local_commits) {
