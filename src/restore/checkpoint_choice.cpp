@@ -235,8 +235,12 @@ void checkpoint_cut::finish() {
   const bool has_producers = has_transactional_ids(state_);
   for (const auto& p : unrestored_) {
     bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
-    if (has_producers && (!p.sample || p.sample->is_transactional))
+    if (p.sample ? p.sample->is_local : missing_sample_of(p.key).is_local) {
+      // Every restore omits it by configuration. An option that is always required would hide real losses.
+      if (p.sample ? p.sample->is_transactional : has_producers) bucket_.omits_transactional_topics = true;
+    } else if (!p.sample || p.sample->is_transactional) {
       bucket_.torn_partitions.insert(partition_name_in(image_, p.key));
+    }
   }
   for (auto& p : partitions_) {
     report(p, has_producers);
@@ -284,7 +288,8 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
                                         survey& bucket) {
-  if (!metadata::has_remote_ownership(*source.image) || !has_transactional_ids(source)) return {};
+  if (!metadata::has_remote_ownership(*source.image)) return {};
+  const bool has_producers = has_transactional_ids(source);
   std::vector<std::pair<partition_key, bool>> found;
   for (const auto& entry : bucket.partitions) found.emplace_back(entry.first, false);
   auto done = run_all(run, found.size(), [&](std::size_t i) -> result<void> {
@@ -292,7 +297,15 @@ result<void> find_transactional_uploads(tier::object_store& store, const snapsho
     const auto& point = bucket.partitions.at(key);
     const auto where = point.tail ? std::nullopt : tier::location_of(*source.image, key.first, key.second);
     // Every record follows this sample, so any transactional one causes a truncation.
-    const auto limit = tier::log_sample::missing(key.first, key.second);
+    auto limit = tier::log_sample::missing(key.first, key.second);
+    if (where && !has_producers) {
+      // The first transaction can be newer than the snapshot. Older indexes are skipped, because those of 0.2.0 count
+      // as transactional.
+      const auto* known = source.image->find_remote_log(key.first, key.second);
+      limit.is_missing = false;
+      limit.epoch = point.highest_epoch;
+      limit.last_stable = limit.end = std::max(point.start(), metadata::log_or_empty(known).end);
+    }
     const auto cut = where ? remote_log_before(store, *where, limit, point, false)
                            : result<restore_point>(backup_before(chains_in(bucket, key), limit, point));
     if (!cut) return cut.error();

@@ -217,13 +217,15 @@ class remote_log_cutter {
     auto index = tier::load_index(store_, where_, segment);
     if (index && is_missing) index = fail(errc::not_found, "a remote segment is missing");
     if (!index && !tier::is_lost(index.error())) return index.error();
+    // A corrupt index counts as transactional. A hole exposes no records, but can have the commit marker of an earlier
+    // one, unless the sample shows that no transaction was open.
+    is_needed_ =
+        is_needed_ || (index ? has_transactions_after(*index, sample_.end) : !is_missing || sample_.is_missing);
     if (!index && segment.base < sample_.end) {
       if (on_loss_ == lost_segment::fail) return index.error();
-      // A hole exposes no records, so it needs no truncation itself. A corrupt index counts as transactional.
-      if (is_missing && !is_needed_) return true;
+      if (!is_needed_) return true;
       end_before_segment(segment, is_missing);
     }
-    is_needed_ = is_needed_ || !index || has_transactions_after(*index, sample_.end);
     // A later index can list transactions that were aborted after the checkpoint, at offsets that will be reused.
     const bool was_uploaded = sample_.is_missing && segment.upload_epoch < sample_.epoch;
     if (index && segment.end <= sample_.end && (was_uploaded || segment.end <= sample_.last_stable)) {

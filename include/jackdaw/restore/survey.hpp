@@ -66,6 +66,7 @@ struct survey {
   std::vector<std::string> skipped_checkpoints;  // why newer ones are incomplete
   std::set<std::string> incomplete_topics;       // records that existed at the checkpoint may not be restored
   std::set<std::string> torn_partitions;         // "orders-0": can lack part of a committed transaction
+  bool omits_transactional_topics = false;       // that were neither tiered nor backed up
   std::int64_t checkpoint_objective_ms = 0;      // how far the checkpoint normally lags at most
 };
 

@@ -107,7 +107,8 @@ table skipping_groups(const restore::plan& plan) {
 }
 
 bool has_incomplete_transactions(const restore_report& report) {
-  return !report.bucket.checkpoint || !report.bucket.torn_partitions.empty();
+  return !report.bucket.checkpoint || !report.bucket.torn_partitions.empty() ||
+         report.bucket.omits_transactional_topics;
 }
 
 // A checkpoint completes up to one objective after it is taken, and is used until the next one completes.

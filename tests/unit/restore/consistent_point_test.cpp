@@ -214,6 +214,15 @@ TEST_F(consistent_point, cuts_a_plain_partition_only_if_transactions_follow) {
   EXPECT_EQ(point(orders) + " " + point(local), "+0-5/5 +0-5/5");
 }
 
+TEST_F(consistent_point, keeps_plain_records_after_a_hole) {
+  for (const int base : {0, 10, 20}) commit(segment(orders, base, base + 10));
+  lose(builder.current().find_remote_log(orders, p0)->ranges[1]);
+  checkpoint({sample(orders, 5, 5, false)});
+  restore();
+  EXPECT_EQ(point(orders), "0-30");
+  EXPECT_TRUE(bucket.torn_partitions.empty());
+}
+
 TEST_F(consistent_point, cuts_inside_a_manifest_but_not_across_a_hole) {
   std::vector<tier::remote_range> children;
   for (const int base : {0, 10, 20, 30}) children.push_back(segment(orders, base, base + 10, base + 10));
@@ -293,8 +302,10 @@ TEST_F(consistent_point, names_groups_that_can_skip_input) {
   auto unrestored = sample(local, 5, 5);
   unrestored.is_local = true;
   unrestored.is_backup = false;
+  others.emplace_back(transaction(1, metadata::transaction_state::complete_commit));
   checkpoint({sample(orders, 20, 20), unrestored});
   restore();
+  EXPECT_TRUE(bucket.omits_transactional_topics && bucket.torn_partitions.empty()) << "it is local by configuration";
   EXPECT_TRUE(planned.skipping_groups.contains({"g", skip_reason::records_not_restored}));
 }
 

@@ -172,6 +172,36 @@ TEST_F(restore_open_transactions, are_omitted_if_a_later_leader_overwrote_the_en
   EXPECT_EQ(restore_with(sample), "10+10");
 }
 
+TEST_F(restore_open_transactions, are_omitted_if_a_hole_can_have_their_commit_markers) {
+  upload_stable(0, 1);
+  lose(upload_stable(10, 1));
+  tier::segment_index plain;
+  plain.range = {offset{20}, offset{30}, 0, where.own_root(), leader_epoch{1}, leader_epoch{1}};
+  plain.range.size_bytes = 10;
+  plain.topic_name = "orders";
+  plain.previous_epoch = leader_epoch{1};
+  plain.log_start = offset{0};
+  plain.transactions_end = offset{0};
+  plain.chunks.push_back({plain.range.end, 0, 10});
+  object(plain.range, tier::object_kind::log).resize(10);
+  commit(tier::store_index(store, where, plain, {}).value());
+  auto sample = offline();
+  sample.last_stable = offset{5};
+  sample.end = offset{15};
+  EXPECT_EQ(restore_with(sample), "0+10");
+}
+
+TEST_F(restore_open_transactions, are_reported_if_the_first_one_follows_the_last_snapshot) {
+  const job_runner in_order = [](std::size_t count, const auto& job) {
+    for (std::size_t i = 0; i < count; ++i) job(i);
+  };
+  ASSERT_TRUE(take_snapshot(next_image()));
+  upload_stable(0, 0);
+  auto bucket = run_survey().value();
+  ASSERT_TRUE(find_transactional_uploads(store, load_snapshot(store, "root").value(), in_order, bucket));
+  EXPECT_EQ(bucket.torn_partitions, std::set<std::string>{"orders-0"});
+}
+
 TEST_F(restore_open_transactions, are_reported_if_no_checkpoint_is_complete) {
   const job_runner in_order = [](std::size_t count, const auto& job) {
     for (std::size_t i = 0; i < count; ++i) job(i);
