@@ -1,5 +1,6 @@
 // Reads that wait for the disk (read.hpp).
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/read.hpp"
 #include "segment_view.hpp"
 
@@ -22,7 +23,10 @@ result<void> check(read_slice& slice, offset from) {
       next = batches.batch().next_offset();
       continue;
     }
-    slice.damaged_at = slice.end = next;
+    const auto is_legacy = is_legacy_message(*slice.file, at);  // then the next read fails in find_batch()
+    if (!is_legacy) return is_legacy.error();
+    if (!*is_legacy) slice.damaged_at = next;
+    slice.end = next;
     slice.size_bytes = static_cast<std::uint32_t>(at - slice.position);
     slice.more = true;
     return {};

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 
 namespace jackdaw::log {
 
@@ -123,6 +124,25 @@ result<std::optional<slice_end>> cut_at_batch(const segment_view& s, std::uint64
   }
 }
 
+// A message of format v0 or v1 is not corruption. All replicas have it, so none may truncate its log to copy it again.
+result<std::optional<batch_place>> reject_unreadable_batch(const segment_view& s, std::uint64_t position,
+                                                           wait_mode wait) {
+  const auto where = "the segment with base offset " + std::to_string(s.base.value());
+  const auto corrupt = [&] {
+    return fail(errc::corrupt, where + " is corrupt at position " + std::to_string(position));
+  };
+  if (wait == wait_mode::no_wait) {
+    std::array<std::byte, protocol::batch_peek_bytes> head{};
+    const bool is_cached = s.log_file->try_read_at(head, position).has_value();
+    if (is_cached && (head.back() > std::byte{1} || !protocol::peek_batch_size(head))) return corrupt();
+    return std::optional<batch_place>{};
+  }
+  const auto is_legacy = is_legacy_message(*s.log_file, position);
+  if (!is_legacy) return is_legacy.error();
+  if (!*is_legacy) return corrupt();
+  return fail(errc::unsupported, "Unsupported message format: " + where + " has messages of format v0 or v1");
+}
+
 }  // namespace
 
 std::unique_ptr<segment_view> segment_view::owned() const {
@@ -164,9 +184,7 @@ result<std::optional<batch_place>> find_batch(const segment_view& s, offset targ
       case scan_step::would_block: return std::optional<batch_place>{};
       case scan_step::end: return std::optional<batch_place>{{s.size_bytes, 0, s.end}};
       case scan_step::incomplete:
-      case scan_step::damaged:
-        return fail(errc::corrupt, "the segment with base offset " + std::to_string(s.base.value()) +
-                                       " is corrupt at position " + std::to_string(headers.next_position()));
+      case scan_step::damaged: return reject_unreadable_batch(s, headers.next_position(), wait);
     }
   }
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::tier {
@@ -38,6 +39,8 @@ class chunk_builder {
   }
 
   std::uint64_t position() const noexcept { return position_; }
+  // After an invalid header, the position of that header.
+  std::uint64_t batch_end() const noexcept { return batch_end_; }
   offset verified_to() const noexcept { return verified_to_; }
   offset transactions_end() const noexcept { return transactions_end_; }
   bool has_gaps() const noexcept { return has_gaps_ || verified_to_ < end_; }
@@ -131,6 +134,10 @@ result<segment_index> segment_upload::run(object_store& store, const log_locatio
     const auto size = source.file->read_at(into, source.position + position);
     if (!size) return size.error();
     if (builder.add(into.first(*size)) && *size == into.size()) return {};
+    // All replicas have such a message, so none may truncate its log to copy it again.
+    const auto is_legacy = log::is_legacy_message(*source.file, source.position + builder.batch_end());
+    if (is_legacy && *is_legacy)
+      return fail(errc::unsupported, "Unsupported message format: the local segment has messages of format v0 or v1");
     corrupt_at = std::min(builder.verified_to(), offset{source.end.value() - 1});
     return fail(errc::corrupt, fmt::format("The local batch at offset {} is corrupt", corrupt_at->value()));
   };

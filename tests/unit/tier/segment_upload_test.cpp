@@ -3,6 +3,7 @@
 #include <array>
 
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/protocol/legacy_records.hpp"
 #include "stored_log.hpp"
 #include "support/sim_disk.hpp"
 #include "support/test_batch.hpp"
@@ -121,6 +122,17 @@ TEST_F(segment_uploads, incomplete_batch_creates_no_object) {
     source.size_bytes = content.size();
     expect_corrupt_at(2);
   }
+}
+
+TEST_F(segment_uploads, an_old_message_format_is_not_local_corruption) {
+  add_batch(0);
+  protocol::legacy_message message;
+  message.offset = offset{2};
+  protocol::append_legacy_message(message, content);
+  add_batch(3);
+  EXPECT_EQ(run(store).error().code, errc::unsupported);
+  EXPECT_FALSE(job.corrupt_at);
+  EXPECT_TRUE(store.objects.empty());
 }
 
 TEST_F(segment_uploads, cancellation_and_store_errors_are_not_local_corruption) {
