@@ -202,7 +202,11 @@ class partition_step {
     const log_extent& own = extents_->at(id);
     log_extent ranked{own.last, own.end};
     for (const auto& [replica, other] : *extents_) {
-      const bool is_in_prefix = own.end <= other.superseded.end && own.last <= other.superseded.highest;
+      // Without a highest epoch, the prefix is only a log start offset. A shorter log with a higher epoch could then be
+      // from a later unclean election, unless the prefix is the last leader's.
+      const bool is_older = other.superseded.highest != leader_epoch{} ? own.last <= other.superseded.highest
+                                                                       : before_.last_known_elr == broker_list{replica};
+      const bool is_in_prefix = own.end <= other.superseded.end && is_older;
       if (is_in_prefix && own.end < other.end && other.last != leader_epoch{})
         ranked.last = std::min(ranked.last, other.last);
     }

@@ -46,6 +46,8 @@ result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, c
   const auto decrease = log::read_epoch_decrease(owner.disk(), p.log->directory());
   if (!decrease) return decrease.error();
   if (*decrease && (*decrease)->at > prefix.end) prefix = {(*decrease)->at, (*decrease)->highest};
+  // This replica may have been created after retention deleted a decrease.
+  if (prefix.end < offset{0}) prefix.end = p.log->log_start_offset();
   return prefix;
 }
 

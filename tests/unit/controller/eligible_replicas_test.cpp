@@ -105,6 +105,23 @@ TEST_F(eligible_replicas, a_partial_copy_that_ends_before_an_epoch_decrease_is_n
   EXPECT_EQ(winner_against(902, 5), 1) << "it has records from after the import";
 }
 
+TEST_F(eligible_replicas, a_copy_that_ends_before_the_last_leaders_log_start_is_not_elected) {
+  c_.broker(4);
+  c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(2).unfence(1);
+  const auto partitions = partitions_to_measure(c_.image(), c_.config_, 10);
+  ASSERT_EQ(partitions.size(), 1u);
+  const auto winner = [&](log_extent last_leader, log_extent other) {
+    log_extents found;
+    found[partitions[0]] = {{broker_id(1), last_leader}, {broker_id(2), other}};
+    const auto records = elect_longest(c_.image(), c_.config_, found).records;
+    return std::get<metadata::partition_changed>(records.at(0)).state.leader.value();
+  };
+  const log_extent from_8_to_10{leader_epoch(1), offset(10), {offset(8), leader_epoch{}}};
+  EXPECT_EQ(winner(from_8_to_10, {leader_epoch(900), offset(6)}), 1);
+  EXPECT_EQ(winner(from_8_to_10, {leader_epoch(2), offset(9)}), 2) << "the last leader lost its latest epoch";
+  EXPECT_EQ(winner({leader_epoch(2), offset(6)}, from_8_to_10), 1) << "an unclean election replaced the longer log";
+}
+
 TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_missing) {
   c_.broker(4);
   c_.fence(1).fence(3).fence(2).restart(2, false).unfence(1).unfence(2);
