@@ -115,7 +115,7 @@ result<import_report> import_from_kafka(const locked_node& node, const broker_co
       // Kafka may need the space.
       if (node.state() != node_state::converted) static_cast<void>(discard_staging(node));
       return switching::with_next_step(converted.error(), "Kafka conversion failed",
-                                       "repeat the command. Kafka's files are unchanged");
+                                       "repeat the command. Kafka can still start on the directories");
     }
     survey->report.outcome = import_outcome::converted;
   }
@@ -130,7 +130,13 @@ result<std::optional<findings>> check_running_node(log::disk& d, const broker_co
   // Kafka's cleaner and retention can replace files while they are read.
   for (int attempts_left = 2;; --attempts_left) {
     auto report = import_from_kafka(**node, config, false);
-    if (report && (attempts_left == 0 || !has_blockers(report->found))) return std::optional(std::move(report->found));
+    if (report && !has_blockers(report->found)) {
+      const auto missed = partitions::check_unscanned_segments(d, (*node)->directories());
+      if (!missed) return missed.error();
+      report->found.insert(report->found.end(), missed->begin(), missed->end());
+      return std::optional(std::move(report->found));
+    }
+    if (report && attempts_left == 0) return std::optional(std::move(report->found));
     if (attempts_left == 0) return report.error();
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "../state/batch_file.hpp"
 #include "../switch/switch_files.hpp"
 #include "directory_listing.hpp"
 #include "jackdaw/base/endian.hpp"
@@ -12,6 +13,9 @@
 
 namespace jackdaw::migration::partitions {
 namespace {
+
+// An operator creates this file in a partition directory, to have all of its segments scanned.
+constexpr const char* scan_all_name = "convert-all-segments";
 
 struct segment_start {
   offset base;
@@ -52,13 +56,45 @@ result<std::vector<kafka_segment>> select_candidate_segments(log::disk& d, const
   const auto first_epoch = first_epoch_start(d, one);
   if (!first_epoch) return first_epoch.error();
   const auto lacks_epoch = [&](std::size_t i) { return i < starts->size() && (*starts)[i].lacks_epoch; };
+  const bool scans_all = d.exists(one.path + '/' + scan_all_name);
   std::vector<kafka_segment> selected;
   for (std::size_t i = 0; i < starts->size(); ++i) {
     const offset base = (*starts)[i].base;
-    if (base < *first_epoch || (i > 0 && lacks_epoch(i - 1)) || lacks_epoch(i) || lacks_epoch(i + 1))
+    if (scans_all || base < *first_epoch || (i > 0 && lacks_epoch(i - 1)) || lacks_epoch(i) || lacks_epoch(i + 1))
       selected.push_back({one.path, base, i == 0, !is_clean && base == one.files.segments.back()});
   }
   return selected;
+}
+
+result<bool> has_legacy_header(log::disk& d, const std::string& path) {
+  auto input = batch_file::open(d, path);
+  if (!input) return input.error();
+  for (std::uint64_t position = 0; position + protocol::batch_peek_bytes <= input->size();) {
+    const auto head = input->read(position, protocol::batch_peek_bytes);
+    if (!head) return head.error();
+    const auto size = protocol::peek_batch_size(*head);
+    if (!size) break;
+    if (head->back() < std::byte{2}) return true;
+    position += *size;
+  }
+  return false;
+}
+
+// A running broker can delete or truncate the files.
+bool is_concurrent_change(const error& cause) { return cause.code == errc::not_found || cause.code == errc::busy; }
+
+result<void> find_unscanned_legacy_segments(log::disk& d, listed_log& one, std::vector<std::string>& paths) {
+  if (auto listed = survey_log(d, one); !listed) return listed;
+  const auto candidates = select_candidate_segments(d, one, false);
+  if (!candidates) return candidates.error();
+  for (const offset base : one.files.segments) {
+    if (std::ranges::binary_search(*candidates, base, {}, &kafka_segment::base)) continue;
+    const auto path = kafka_segment{one.path, base}.path(".log");
+    const auto found = has_legacy_header(d, path);
+    if (!found && !is_concurrent_change(found.error())) return found.error();
+    if (found && *found) paths.push_back(path);
+  }
+  return {};
 }
 
 struct legacy_log {
@@ -182,6 +218,26 @@ result<legacy_plan> plan_legacy_conversion(log::disk& d, const std::vector<std::
     if (auto added = planner.add(*listing); !added) return added.error();
   }
   return planner.finish();
+}
+
+result<findings> check_unscanned_segments(log::disk& d, const std::vector<std::string>& directories) {
+  std::vector<std::string> paths;
+  for (const auto& directory : directories) {
+    auto listing = list_data_directory(d, directory);
+    if (!listing) return listing.error();
+    // One log at a time, to leave disk bandwidth to Kafka.
+    for (auto& one : listing->logs) {
+      const auto searched = find_unscanned_legacy_segments(d, one, paths);
+      if (!searched && !is_concurrent_change(searched.error())) return searched.error();
+    }
+  }
+  findings found;
+  report_paths(found,
+               {severity::blocker, "legacy_messages", "The import would miss segments with message format v0 or v1",
+                std::string("Create an empty file named ") + scan_all_name +
+                    " in each of these partition directories, then repeat the command"},
+               paths);
+  return found;
 }
 
 result<std::uint64_t> legacy_bytes_on_device(log::disk& d, const legacy_plan& plan, const std::string& directory) {

@@ -23,6 +23,10 @@ struct legacy_plan {
 result<legacy_plan> plan_legacy_conversion(log::disk& d, const std::vector<std::string>& directories,
                                            std::uint64_t segment_bytes_max = INT32_MAX);
 
+// Reads the batch headers of all segments that a plan does not scan, so it is for the check while Kafka runs. A blocker
+// lists the segments that have old messages.
+result<findings> check_unscanned_segments(log::disk& d, const std::vector<std::string>& directories);
+
 // The free space that the conversion needs on the file system of `directory`, which data directories can share.
 result<std::uint64_t> legacy_bytes_on_device(log::disk& d, const legacy_plan& plan, const std::string& directory);
 

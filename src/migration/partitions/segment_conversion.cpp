@@ -9,6 +9,7 @@
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
+#include "jackdaw/protocol/record_reader.hpp"
 
 namespace jackdaw::migration::partitions {
 namespace {
@@ -160,6 +161,48 @@ class segment_rewriter {
   std::vector<std::byte> unwritten_;
 };
 
+// Whether a consumer gets the same records from both, starting at offset `from`.
+bool has_same_records(const protocol::batch_view& old, const protocol::batch_view& converted, offset from,
+                      protocol::record_reader& reader) {
+  if (old.magic() == protocol::batch_magic) return std::ranges::equal(old.bytes(), converted.bytes());
+  const auto expected = protocol::read_legacy_records(old.bytes(), protocol::record_reader::memory_limit_bytes_default);
+  if (!expected || converted.magic() != protocol::batch_magic || !reader.open(converted)) return false;
+  const auto is_same = [](std::optional<bytes_view> a, std::optional<bytes_view> b) {
+    return a && b ? as_text(*a) == as_text(*b) : !a && !b;
+  };
+  protocol::record_view record;
+  for (const auto& one : expected->records) {
+    if (one.offset < from) continue;
+    const auto found = reader.next(record);
+    if (!found || !*found || record.offset != one.offset || record.timestamp != one.timestamp ||
+        !is_same(record.key, one.key) || !is_same(record.value, one.value))
+      return false;
+  }
+  if (record.offset != converted.last_offset()) return false;
+  const auto has_more = reader.next(record);
+  return has_more && !*has_more;
+}
+
+// The rename destroys the original, so the new file is first read back and decoded.
+result<void> verify_converted_segment(log::disk& d, const kafka_segment& segment) {
+  auto old = batch_file::open(d, segment.path(".log"));
+  auto converted = batch_file::open(d, segment.temporary_path());
+  if (!old || !converted) return old ? converted.error() : old.error();
+  protocol::record_reader reader;
+  for (std::uint64_t from = 0, to = 0;;) {
+    const auto expected = old->batch_at(from);
+    const auto found = converted->batch_at(to);
+    if (!expected || !found) return expected ? found.error() : expected.error();
+    if (!*expected && !*found && old->size() - from == converted->size() - to) return {};
+    if (!*expected || !*found || !has_same_records(**expected, **found, segment.base, reader)) {
+      return fail(errc::corrupt, fmt::format("the converted copy of {} differs from the original at position {}",
+                                             segment.path(".log"), from));
+    }
+    from += (*expected)->size_bytes();
+    to += (*found)->size_bytes();
+  }
+}
+
 // Kafka and Jackdaw rebuild missing indexes, but trust existing ones, so the old ones are removed first. The .txnindex
 // stays: it has offsets but no positions, and without it read_committed consumers would get aborted records.
 result<void> swap_converted_segment(log::disk& d, const kafka_segment& segment, const converted_indexes& indexes) {
@@ -194,6 +237,7 @@ result<void> convert_segment(log::disk& d, const kafka_segment& segment) {
   segment_rewriter rewriter(segment, output->get());
   auto done = rewriter.run(d, segment.path(".log"));
   if (done) done = (*output)->sync();
+  if (done) done = verify_converted_segment(d, segment);
   if (done) done = swap_converted_segment(d, segment, rewriter.indexes());
   if (!done) static_cast<void>(d.remove(segment.temporary_path()));  // Kafka may need the space
   return done;

@@ -92,6 +92,9 @@ class legacy_segments : public log::log_fixture {
       {path(12, ".txnindex"), ""},
       {path(17), batch(17)},
       {dir + "/leader-epoch-checkpoint", "0\n1\n1 16\n"}};
+  testing::file_tree hidden_downgrade{{path(0), batch(0) + message(1, 1) + batch(2)},
+                                      {path(3), batch(3)},
+                                      {dir + "/leader-epoch-checkpoint", "0\n1\n1 0\n"}};
   std::vector<std::string> mixed_records{"0 -1 k0 v0",      "2 -1 k2 v2",      "5 -1 k5 v5",      "6 1006 k6 v6",
                                          "9 1009 k9 v9",    "12 1012 k12 v12", "13 5000 k13 v13", "14 5000 k14 v14",
                                          "15 1015 k15 v15", "16 1016 k16 v16", "17 1017 k17 v17"};
@@ -167,6 +170,42 @@ TEST_F(legacy_segments, finds_a_downgraded_format_despite_the_epoch_checkpoint) 
   EXPECT_EQ(plan(disk).segments.size(), 3U);
   convert_segment(disk, {dir, offset{3}}).value();
   EXPECT_EQ(plan(disk).segments.size(), 2U);
+}
+
+TEST_F(legacy_segments, the_check_finds_a_downgrade_within_one_segment) {
+  write_tree(disk, hidden_downgrade);
+  EXPECT_TRUE(plan(disk).segments.empty());
+  EXPECT_THAT(check_unscanned_segments(disk, {"/data"}).value().at(0).message, HasSubstr(path(0)));
+  write_tree(disk, {{dir + "/convert-all-segments", ""}});
+  EXPECT_TRUE(check_unscanned_segments(disk, {"/data"}).value().empty());
+  EXPECT_EQ(plan(disk).segments.size(), 1U);
+}
+
+TEST_F(legacy_segments, a_read_does_not_report_an_unconverted_message_as_corrupt) {
+  write_tree(disk, hidden_downgrade);
+  write_tree(disk, {{path(0, ".index"), ""}, {path(0, ".timeindex"), ""}, {dir + "/imported-end", "4 exact\n"}});
+  write_tree(disk, {{path(4, ".snapshot"), std::string("\0\1\x48\x67\x4b\xc7\0\0\0\0", 10)}});  // no producers
+  open(false, true, offset{4});
+  auto unconverted = log->read(offset{1}, 1 << 20, offset{4}, true).value();
+  EXPECT_EQ(unconverted.cold.value().run().error().code, errc::unsupported);
+  disk.set_cached(false);
+  const auto before = read(0);
+  EXPECT_EQ(before.end, offset{1});
+  EXPECT_EQ(before.damaged_at, no_offset);
+}
+
+TEST_F(legacy_segments, a_corrupt_copy_does_not_replace_the_segment) {
+  write_tree(disk, mixed);
+  const kafka_segment segment{dir, offset{0}};
+  int opens = 0;
+  disk.set_fault_hook([&](log::disk_operation operation, const std::string& name) -> std::optional<errc> {
+    if (operation == log::disk_operation::open && name == path(0) && ++opens == 2)
+      disk.flip_bit(segment.temporary_path(), 7, 0);  // the base offset, which no CRC covers
+    return std::nullopt;
+  });
+  EXPECT_FALSE(convert_segment(disk, segment));
+  disk.set_fault_hook({});
+  EXPECT_TRUE(read_tree(disk, "") == mixed);
 }
 
 TEST_F(legacy_segments, a_log_can_start_inside_a_compressed_message) {
