@@ -19,10 +19,10 @@ std::vector<omission> skipped_records(std::string_view topic, const metadata::mi
 
 std::vector<omission> unknown_skips(const metadata::image& image) {
   if (metadata::has_link_history(image)) return {};
-  return {{omission_kind::source,
+  return {{omission_kind::unchecked,
            {},
-           fmt::format("records that the source deleted before they were copied may be missing. Below "
-                       "jackdaw.metadata.version {}, only the server log and jackdaw_link_skipped_offsets show them",
+           fmt::format("whether the source deleted records before they were copied. Below "
+                       "jackdaw.metadata.version {}, only the server log and jackdaw_link_skipped_offsets show that",
                        metadata::link_history_level)}};
 }
 
