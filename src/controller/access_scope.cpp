@@ -6,6 +6,7 @@
 
 #include "jackdaw/controller/cluster_links.hpp"
 #include "jackdaw/link/settings.hpp"
+#include "jackdaw/link/sync_plan.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -39,6 +40,16 @@ metadata::acl placeholder_of(metadata::resource_type type, metadata::pattern_typ
           acl_permission::deny,
           acl_operation::describe,
           std::string(any_name)};
+}
+
+void add_literal_acls(const topic_notes& topics, const metadata::acl& entry, std::set<metadata::acl>& out) {
+  visit_matching_topics(topics, entry, [&](const topic_notes::value_type& topic) {
+    auto literal = entry;
+    literal.pattern = metadata::pattern_type::literal;
+    literal.name = topic.first;
+    out.insert(std::move(literal));
+    return true;
+  });
 }
 
 }  // namespace
@@ -123,6 +134,44 @@ std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& ima
     if (!is_copied_grant || find_matching_topic(scope.followed, entry) == nullptr) acls.push_back(entry);
   }
   return acls;
+}
+
+failback_acl_plan plan_failback_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
+                                     const std::vector<metadata::acl>& of_source,
+                                     const std::set<metadata::acl>& revoked, bool is_open_without_acls) {
+  using enum metadata::resource_type;
+  topic_notes followed;
+  topic_notes others;
+  topic_notes writable;
+  for (const auto& [id, local] : image.topics()) {
+    const std::string_view name = local->name();
+    if (!link::can_be_mirrored(name)) continue;
+    (mirrors.contains(name) ? followed : others).emplace(name, std::string_view());
+    if (others.contains(name) && !metadata::is_read_only_mirror(image, id)) writable.emplace(name, std::string_view());
+  }
+  failback_acl_plan plan;
+  for (const auto& entry : of_source) {
+    if (entry == link::fence_of(entry.name) || entry == link::fence_marker_of(entry.name)) continue;
+    if (find_matching_topic(followed, entry) == nullptr) continue;
+    if (is_open_without_acls) add_literal_acls(followed, placeholder_of(topic, entry.pattern, entry.name), plan.added);
+    if (entry.permission != metadata::acl_permission::deny || image.acls().find(entry) != nullptr) continue;
+    if (find_matching_topic(others, entry) != nullptr) {
+      add_literal_acls(followed, entry, plan.added);
+    } else {
+      plan.added.insert(entry);
+    }
+  }
+  for (const auto& entry : revoked) {
+    const bool is_copyable =
+        entry.type == topic ? link::can_be_mirrored(entry.name) : entry.type == group || entry.type == transactional_id;
+    // The clients of the other topics may need any ACL that applies to no mirror.
+    if (find_matching_topic(followed, entry) == nullptr && !(others.empty() && is_copyable)) continue;
+    plan.removed.insert(entry);
+    add_literal_acls(writable, entry, plan.added);
+    if (is_open_without_acls) plan.added.insert(placeholder_of(entry.type, entry.pattern, entry.name));
+  }
+  std::erase_if(plan.added, [&image](const metadata::acl& entry) { return image.acls().find(entry) != nullptr; });
+  return plan;
 }
 
 verdict check_mirror_acl_deletion(const metadata::image& image, const std::vector<metadata::acl>& entries) {

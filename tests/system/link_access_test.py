@@ -86,6 +86,8 @@ class Access(LinkTest):
         self.wait_for(target, lambda: {acl for acl in acls(target) if 'alice' in acl}, {'alice orders', 'alice billing'})
         source.create('payroll')
         self.assert_reported(target, 'payroll', 'cannot copy its ACLs')
+        plan = target.link('failover')
+        self.assertRegex(plan.stdout + plan.stderr, r'(?s)payroll.*--reset\s+acls')
         self.assertNotIn('payroll', target.topics())
         target.link('alter', '--memory', '64M')
         self.wait_for(target, lambda: ('alice offers' in acls(target), target.state('payroll')), (True, 'mirroring'))
@@ -158,6 +160,20 @@ class Access(LinkTest):
         for resource in ORDERS, GROUP:
             standby.run('acl', 'remove', 'alice', 'read', *resource)
         self.assert_acls(primary, {'!carol orders', 'erin orders'})
+
+    def test_failback_waits_until_it_can_apply_the_acls(self):
+        primary, standby = self.linked_with(('alice', *ORDERS), ('bob', *ORDERS))
+        standby.link('failover', '--execute')
+        standby.run('acl', 'remove', 'alice', 'read', *ORDERS)
+        standby.run('acl', 'add', 'bob', 'read', '--deny', *ORDERS)
+        primary.link_to(standby, '--acls', '--memory', '4M')
+        self.add_long_acls(standby, 150, 'orders')
+        attempt = ('failback', '--execute', '--wait', '1s')
+        self.wait_for(primary, lambda: "cannot apply the source's ACLs" in primary.link(*attempt, check=False).stderr)
+        self.assertFalse(primary.is_read_only('orders'))
+        primary.link('alter', '--memory', '64M')
+        primary.link('failback', '--execute')
+        self.assertEqual({acl for acl in acls(primary) if len(acl) < 100}, {'bob orders', '!bob orders'})
 
     def test_partial_failback_keeps_access_to_the_writable_topics(self):
         primary, standby = self.linked_with(('alice', *PREFIX), ('bob', *GROUP), ('bob', *ORDERS))

@@ -48,6 +48,17 @@ void add_placeholder_acls(const metadata::image& image, const metadata::cluster_
 std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
                                                       const metadata::cluster_link& current);
 
+struct failback_acl_plan {
+  std::set<metadata::acl> added;  // must be applied first
+  std::set<metadata::acl> removed;
+};
+
+// The changes after which the old primary's ACLs no longer grant on `mirrors` what the source has revoked or denied.
+// `revoked` has the ALLOW ACLs that were deleted at the source. Writable topics keep their access.
+failback_acl_plan plan_failback_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
+                                     const std::vector<metadata::acl>& of_source,
+                                     const std::set<metadata::acl>& revoked, bool is_open_without_acls);
+
 // Empty if the image has no such quota.
 std::optional<double> find_quota(const metadata::image& image, const metadata::quota_entity& entity,
                                  const std::string& key);

@@ -27,23 +27,6 @@ constexpr std::string_view no_source_authorizer = "the source has no authorizer 
 
 using source_quotas = call_response<protocol::describe_client_quotas_response>;
 
-task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
-                                                          metadata::resource_type type,
-                                                          std::vector<link::omission>* omitted = nullptr) {
-  protocol::describe_acls_request request;
-  request.resource_type_filter = static_cast<std::int8_t>(type);
-  request.pattern_type_filter = request.operation = request.permission_type = any_in_filter;
-  request.resource_name_filter = request.principal_filter = request.host_filter = std::nullopt;
-  const auto response = co_await call(to_source(*source, broker), request);
-  if (!response) co_return response.error();
-  const auto code = response->body.error_code;
-  if (omitted != nullptr) link::add_long_acl_names(response->body, *omitted);
-  if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
-  if (code == error_code::security_disabled) co_return fail(errc::unsupported, std::string(no_source_authorizer));
-  co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
-                 link::source_error("DescribeAcls", code));
-}
-
 task<result<source_quotas>> read_source_quotas(source_client* source) {
   const protocol::describe_client_quotas_request request;
   auto response = co_await call(to_source(*source), request);
@@ -107,6 +90,23 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
 }
 
 }  // namespace
+
+task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
+                                                          metadata::resource_type type,
+                                                          std::vector<link::omission>* omitted) {
+  protocol::describe_acls_request request;
+  request.resource_type_filter = static_cast<std::int8_t>(type);
+  request.pattern_type_filter = request.operation = request.permission_type = any_in_filter;
+  request.resource_name_filter = request.principal_filter = request.host_filter = std::nullopt;
+  const auto response = co_await call(to_source(*source, broker), request);
+  if (!response) co_return response.error();
+  const auto code = response->body.error_code;
+  if (omitted != nullptr) link::add_long_acl_names(response->body, *omitted);
+  if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
+  if (code == error_code::security_disabled) co_return fail(errc::unsupported, std::string(no_source_authorizer));
+  co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
+                 link::source_error("DescribeAcls", code));
+}
 
 task<result<void>> access_sync::sync_acls(const link_session* session, std::vector<link::omission>* omitted) {
   // Connect first. A port with another protocol also seems to send too large a response, which must revoke nothing.

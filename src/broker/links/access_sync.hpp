@@ -33,6 +33,10 @@ class access_sync {
   std::optional<time_point> looked_at_;
 };
 
+// Adds the ACLs that it cannot represent to `omitted`.
+task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
+                                                          metadata::resource_type type,
+                                                          std::vector<link::omission>* omitted = nullptr);
 // Does nothing without a registry URL.
 task<result<void>> sync_schemas(shard_state& shard, link::registry_settings from, bool validate_only);
 // Only reads what access_sync would copy.

@@ -23,8 +23,8 @@ class failback {
   failback(const link_session& session, const link_command& command, const link::source_metadata& source)
       : session_(session), command_(command), source_(source), image_(session.shard.image) {}
 
-  task<link_result> run(const std::vector<source_mirror>* origins) {
-    select(*origins);
+  task<link_result> run(const protocol::describe_cluster_links_response* origins) {
+    select(origins->mirrors);
     if (out_.topics.empty()) {
       co_return source_failure("No local topic matches a topic that the source has mirrored from this cluster");
     }
@@ -37,6 +37,7 @@ class failback {
     // The controller decides each topic separately, so all are validated first.
     co_await attach(&*configs, true);
     if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), true, &out_);
+    if (are_all_ready()) co_await carry_back_acl_changes(&session_, &command_, origins, &out_);
     if (command_.validate_only) co_return std::move(out_);
     // If the rest fails, the groups only repeat records.
     if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), false, &out_);
@@ -275,8 +276,8 @@ task<link_result> fail_back_topics(const link_session* session, const link_comma
   if (origins->body.error_code != protocol::error_code::none)
     co_return source_failure(link::source_error("DescribeClusterLinks", origins->body.error_code));
   failback attempt(*session, *command, *source);
-  auto out = co_await attempt.run(&origins->body.mirrors);
-  if (request.include_deleted_acls) co_await carry_back_access_changes(session, command, &origins->body, &out);
+  auto out = co_await attempt.run(&origins->body);
+  co_await carry_back_quota_changes(session, command, &origins->body, &out);
   co_return out;
 }
 

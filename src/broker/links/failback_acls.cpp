@@ -1,16 +1,22 @@
 #include "failback_acls.hpp"
 
-#include <algorithm>
+#include <fmt/format.h>
+
 #include <set>
 
+#include "access_sync.hpp"
 #include "access_updates.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/controller/quotas.hpp"
 #include "jackdaw/link/source_metadata.hpp"
+#include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
 
 namespace jackdaw::broker {
 namespace {
+
+// Below the controller's limit on the records of one request.
+constexpr std::size_t failback_acls_per_request = 1000;
 
 // The topics that follow the source after the failback.
 struct failback_scope {
@@ -21,21 +27,6 @@ struct failback_scope {
       if (mirror != nullptr && mirror->is_read_only() && mirror->link_id == link_id) topics.insert(topic->name());
       if (link::can_be_mirrored(topic->name()) && !topics.contains(topic->name())) has_all_topics = false;
     }
-  }
-
-  // The clients of the other topics may need any ACL that does not name a single topic.
-  bool covers(const metadata::acl& entry) const {
-    using enum metadata::resource_type;
-    if (entry.type != topic) return has_all_topics && (entry.type == group || entry.type == transactional_id);
-    if (entry.pattern == metadata::pattern_type::prefixed || entry.name == metadata::any_name) return has_all_topics;
-    return topics.contains(entry.name) || (has_all_topics && link::can_be_mirrored(entry.name));
-  }
-
-  bool has_topic_of_pattern(const metadata::acl& entry) const {
-    if (entry.type != metadata::resource_type::topic) return false;
-    if (entry.pattern != metadata::pattern_type::prefixed) return entry.name == metadata::any_name;
-    const auto first = topics.lower_bound(entry.name);
-    return first != topics.end() && first->starts_with(entry.name);
   }
 
   std::set<std::string_view> topics;
@@ -93,25 +84,68 @@ task<> take_over_at_failback(const link_session* session, const link_command* co
   for (const auto& name : *names) out->warnings.push_back(warning + name);
 }
 
-task<> delete_acls_here(const link_session* session, const link_command* command,
-                        const std::vector<metadata::acl>* entries, link_result* out) {
-  if (entries->empty()) co_return;
-  protocol::delete_acls_request request;
-  std::vector<std::string> names;
-  for (const auto& entry : *entries) {
-    const auto a = source_acl_of(entry);
-    request.filters.push_back(
-        {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
-    names.push_back(omission_of(entry, {}).name);
+template <class Rows>
+result<void> check_acl_results(const Rows& rows) {
+  for (const auto& row : rows) {
+    if (row.error_code != protocol::error_code::none)
+      return fail(errc::busy, std::string(protocol::name_of(row.error_code)));
   }
-  std::string warning = "The failback deletes this ACL here, because it was deleted at the source: ";
+  return {};
+}
+
+task<result<void>> create_acls_here(shard_state& shard, asker sender, const std::set<metadata::acl>* entries) {
+  for (auto next = entries->begin(); next != entries->end();) {
+    protocol::create_acls_request request;
+    while (next != entries->end() && request.creations.size() < failback_acls_per_request) {
+      const auto a = source_acl_of(*next++);
+      request.creations.push_back(
+          {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
+    }
+    const auto response = co_await call(shard, to_this_node(sender), with_version(3, request));
+    if (!response) co_return fail(errc::busy, "the controller did not respond");
+    if (auto created = check_acl_results(response->body.results); !created) co_return created;
+  }
+  co_return result<void>();
+}
+
+task<result<void>> delete_acls_here(shard_state& shard, asker sender, const std::set<metadata::acl>* entries) {
+  for (auto next = entries->begin(); next != entries->end();) {
+    protocol::delete_acls_request request;
+    while (next != entries->end() && request.filters.size() < failback_acls_per_request) {
+      const auto a = source_acl_of(*next++);
+      request.filters.push_back(
+          {a.resource_type, a.resource_name, a.pattern_type, a.principal, a.host, a.operation, a.permission_type, {}});
+    }
+    const auto response = co_await call(shard, to_this_node(sender), with_version(3, request));
+    if (!response) co_return fail(errc::busy, "the controller did not respond");
+    if (auto deleted = check_acl_results(response->body.filter_results); !deleted) co_return deleted;
+  }
+  co_return result<void>();
+}
+
+// The link does not own these changes yet. Otherwise it would undo them if the topics stay writable after all.
+task<result<void>> apply_failback_acls(const link_session* session, const link_command* command,
+                                       const protocol::describe_cluster_links_response* source, link_result* out) {
+  const auto of_source =
+      co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::topic);
+  if (!of_source) co_return of_source.error();
+  const auto image = session->shard.image;
+  const failback_scope scope(*image, session->link.id, *out);
+  const auto plan =
+      controller::plan_failback_acls(*image, scope.topics, *of_source, acls_deleted_at_source(*image, *source),
+                                     session->shard.access.is_open_without_acls);
   if (!command->validate_only) {
-    const auto response = co_await call(session->shard, to_this_node(command->sender), with_version(3, request));
-    const auto is_deleted = [](const auto& row) { return row.error_code == protocol::error_code::none; };
-    if (!response || !std::ranges::all_of(response->body.filter_results, is_deleted))
-      warning = "This ACL was deleted at the source, but may still exist here. Run the failback again: ";
+    const auto created = co_await create_acls_here(session->shard, command->sender, &plan.added);
+    if (!created) co_return created;
+    const auto deleted = co_await delete_acls_here(session->shard, command->sender, &plan.removed);
+    if (!deleted) co_return deleted;
   }
-  for (const auto& name : names) out->warnings.push_back(warning + name);
+  for (const auto& entry : plan.removed) {
+    out->warnings.push_back(
+        fmt::format("The failback deletes this ACL here{}, because it was deleted at the source: {}",
+                    scope.has_all_topics ? "" : " for the mirrors", omission_of(entry, {}).name));
+  }
+  co_return result<void>();
 }
 
 }  // namespace
@@ -135,32 +169,24 @@ void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_l
   }
 }
 
-task<> carry_back_access_changes(const link_session* session, const link_command* command,
-                                 const protocol::describe_cluster_links_response* source, link_result* out) {
+task<> carry_back_acl_changes(const link_session* session, const link_command* command,
+                              const protocol::describe_cluster_links_response* source, link_result* out) {
+  if (!session->source.settings().syncs_acls) co_return;
+  const auto applied = co_await apply_failback_acls(session, command, source, out);
+  if (applied) co_return;
+  const auto reason = "cannot apply the source's ACLs: " + applied.error().detail;
+  if (!out->has(link::topic_outcome::ready)) out->warnings.push_back("Run the failback again. It " + reason);
+  out->hold_ready_topics({link::topic_outcome::waiting, reason});
+}
+
+task<> carry_back_quota_changes(const link_session* session, const link_command* command,
+                                const protocol::describe_cluster_links_response* source, link_result* out) {
   if (!out->outcome.ok() || out->has(link::topic_outcome::waiting) || out->has(link::topic_outcome::rejected))
     co_return;
   const auto image = session->shard.image;
   const auto* stored = image->find_link(session->link.name);
   if (stored == nullptr) co_return;
   const failback_scope scope(*image, session->link.id, *out);
-  if (session->source.settings().syncs_acls) {
-    const auto deleted = acls_deleted_at_source(*image, *source);
-    auto request = session->request(link::action::update_access);
-    request.acls.emplace();
-    request_entries_of(*stored, request);
-    std::vector<metadata::acl> covered;
-    std::vector<std::string> names;
-    for (const auto& entry : deleted) {
-      if (scope.covers(entry)) {
-        covered.push_back(entry);
-      } else if (scope.has_topic_of_pattern(entry)) {
-        request.acls->push_back(source_acl_of(entry));
-        names.push_back("this ACL, for the mirrors only: " + omission_of(entry, {}).name);
-      }
-    }
-    co_await take_over_at_failback(session, command, std::move(request), &names, out);
-    co_await delete_acls_here(session, command, &covered, out);
-  }
   // The clients of the topics that stay writable may need any quota.
   if (!session->source.settings().syncs_quotas || !scope.has_all_topics) co_return;
   const auto quotas = quotas_outdated_by_source(*image, *source);

@@ -9,8 +9,12 @@ namespace jackdaw::broker {
 // On the standby. Also adds the outdated quotas. The links of `out` must be from `image`, and get views into it.
 void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out);
 
+// On the old primary, before the topics of `out` become mirrors, so that outdated ACLs never apply to copied records.
+// If it fails, the ready topics wait. A plan only lists the deletions.
+task<> carry_back_acl_changes(const link_session* session, const link_command* command,
+                              const protocol::describe_cluster_links_response* source, link_result* out);
 // On the old primary, after the attempt that gave `out`. A plan only lists the changes.
-task<> carry_back_access_changes(const link_session* session, const link_command* command,
-                                 const protocol::describe_cluster_links_response* source, link_result* out);
+task<> carry_back_quota_changes(const link_session* session, const link_command* command,
+                                const protocol::describe_cluster_links_response* source, link_result* out);
 
 }  // namespace jackdaw::broker

@@ -203,7 +203,10 @@ task<> topic_sync::create_mirrors(const link_session* session, std::vector<link:
   }
   const auto prepared = co_await access->prepare_mirrors(session, names);
   if (prepared) co_return co_await send_updates(session, std::move(creations));
-  for (const auto& name : names) failed_[name] = skipped_[name] = "cannot copy its ACLs: " + prepared.error().detail;
+  const auto reason =
+      fmt::format("cannot copy its ACLs: {}. Fix that, or stop copying ACLs with: jackdaw link alter {} --reset acls",
+                  prepared.error().detail, session->link.name);
+  for (const auto& name : names) failed_[name] = skipped_[name] = reason;
 }
 
 task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates,

@@ -177,5 +177,21 @@ TEST_F(mirror_acls, an_unreadable_source_list_revokes_only_access_to_mirrors) {
   EXPECT_TRUE(has(allow("ann", "k")));
 }
 
+TEST_F(mirror_acls, a_failback_restricts_the_mirrors_and_not_the_writable_topics) {
+  promote(2);
+  const auto plan = plan_failback_acls(c_.image(), {"a"}, {deny("eve", "*"), deny("bob", "b"), allow("ann", "a")},
+                                       {allow("joe", "*"), allow("kim", "a"), allow("kim", "b")}, false);
+  EXPECT_EQ(plan.added, (std::set{deny("eve", "a"), allow("joe", "b")}));
+  EXPECT_EQ(plan.removed, (std::set{allow("joe", "*"), allow("kim", "a")}));
+}
+
+TEST_F(mirror_acls, a_failback_closes_a_topic_that_has_an_acl_only_at_the_source) {
+  promote(2);
+  const auto plan = plan_failback_acls(c_.image(), {"a", "b"}, {allow("ann", "a")}, {}, true);
+  ASSERT_EQ(plan.added.size(), 1U);
+  EXPECT_EQ(plan.added.begin()->name, "a");
+  EXPECT_EQ(plan.added.begin()->permission, acl_permission::deny);
+}
+
 }  // namespace
 }  // namespace jackdaw::controller::mirror_acls_test
