@@ -22,7 +22,8 @@ bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
 // place, and only the metadata shows which topic is current. So those logs keep their start offsets in their own
 // directories.
 result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::log_directory& directory,
-                                                          std::vector<log::found_partition> logs) {
+                                                          std::vector<log::found_partition> logs,
+                                                          std::vector<log::topic_partition>& moved) {
   std::map<std::string, uuid> by_name;
   for (auto& one : logs) {
     const auto id = log::read_topic_id(disk, one.path);
@@ -44,6 +45,7 @@ result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::
     } else if (start.topic.is_zero() && start.value > offset{0} && one.path == directory.partition_path(one.tp)) {
       const auto kept = log::hand_over_log_start(disk, one.path, start.value);
       if (!kept && kept.error().code == errc::io) return kept.error();  // a broker must start with a full disk
+      if (kept) moved.push_back(one.tp);
     }
   }
   return ids;
@@ -51,12 +53,15 @@ result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::
 
 }  // namespace
 
-result<void> add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& directory,
-                                          const std::function<std::vector<log::found_partition>()>& list_logs) {
+result<std::vector<log::topic_partition>> add_topic_ids_to_checkpoints(
+    log::disk& disk, log::log_directory& directory,
+    const std::function<std::vector<log::found_partition>()>& list_logs) {
   const auto all = {&directory.log_starts(), &directory.recovery_points(), &directory.high_watermarks(),
                     &directory.cleaned()};
-  if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); })) return {};
-  const auto ids = topic_ids_of(disk, directory, list_logs());
+  std::vector<log::topic_partition> moved;
+  if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); }))
+    return moved;
+  const auto ids = topic_ids_of(disk, directory, list_logs(), moved);
   if (!ids) return ids.error();
   for (auto* checkpoint : all) {
     // A recovery point or high watermark without a log is the evidence that records were lost.
@@ -72,7 +77,7 @@ result<void> add_topic_ids_to_checkpoints(log::disk& disk, log::log_directory& d
     // A broker must start with a full disk. The changes remain for the next write.
     if (!checkpoint->write_now(disk) && checkpoint == &directory.log_starts()) directory.note_starts_without_id();
   }
-  return {};
+  return moved;
 }
 
 }  // namespace jackdaw::broker

@@ -196,13 +196,21 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     const auto known = checkpoints_of({o.name.topic, o.name.partition});
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
-  return add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
+  const auto moved = add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
     auto logs = *partitions;
     for (const auto& o : orphans_) {
       if (o.log.directory + 1 == directories_.size()) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
     }
     return logs;
   });
+  if (!moved) return moved.error();
+  // A log that is opened with its start offset assumes that the checkpoint has it, and deletes its own copy.
+  for (const auto& tp : *moved) {
+    const auto found = found_.find(tp);
+    if (found != found_.end() && found->second.directory + 1 == directories_.size())
+      found->second.log_start_offset = {};
+  }
+  return {};
 }
 
 storage::found_log storage::checkpoints_of(const log::topic_partition& tp) {
