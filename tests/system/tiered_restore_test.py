@@ -189,7 +189,8 @@ class Restore(unittest.TestCase):
 
         self.orders.write_segments(2).wait_for_offset(LATEST_TIERED, 22 * SEGMENT - 1)
         wait_for(lambda: any(cluster.root().glob('metadata/*.snapshot')))
-        self.trial('--root', cluster.root().name)
+        # The last transaction in the ledger is not uploaded, so this cluster may have no complete checkpoint.
+        self.trial('--root', cluster.root().name, '--allow-incomplete-transactions')
         self.assertEqual(contents(root), original)
 
     def test_hole_after_the_snapshot_is_not_skipped(self):
