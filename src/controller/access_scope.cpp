@@ -124,6 +124,32 @@ void add_placeholder_acls(const metadata::image& image, const metadata::cluster_
   acls.assign(placeholders.begin(), placeholders.end());
 }
 
+std::vector<metadata::acl> placeholders_without_grants(const metadata::image& image) {
+  std::set<metadata::acl> placeholders;
+  for (const auto& [entry, present] : image.acls()) {
+    if (entry.permission == metadata::acl_permission::deny &&
+        entry == placeholder_of(entry.type, entry.pattern, entry.name))
+      placeholders.insert(entry);
+  }
+  if (placeholders.empty()) return {};
+  for (const auto& [entry, present] : image.acls()) {
+    if (entry.permission == metadata::acl_permission::allow)
+      placeholders.erase(placeholder_of(entry.type, entry.pattern, entry.name));
+  }
+  // A mirror's placeholder is literal even if its ALLOW is a pattern.
+  const auto is_on_one_topic = [](const metadata::acl& entry) {
+    return entry.type == metadata::resource_type::topic && entry.pattern == metadata::pattern_type::literal;
+  };
+  std::vector<std::string> topics;
+  for (const auto& entry : placeholders) {
+    if (is_on_one_topic(entry)) topics.push_back(entry.name);
+  }
+  const auto granted = accessible_topic_names(image, topics, false);
+  std::erase_if(placeholders,
+                [&](const auto& entry) { return is_on_one_topic(entry) && granted.contains(entry.name); });
+  return {placeholders.begin(), placeholders.end()};
+}
+
 std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
                                                       const metadata::cluster_link& current) {
   const access_scope scope(image, current, {});
@@ -134,6 +160,42 @@ std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& ima
     if (!is_copied_grant || find_matching_topic(scope.followed, entry) == nullptr) acls.push_back(entry);
   }
   return acls;
+}
+
+std::set<std::string_view> accessible_topic_names(const metadata::image& image, const std::vector<std::string>& names,
+                                                  bool is_open_without_acls) {
+  topic_notes without_grant;
+  for (const auto& name : names) without_grant.emplace(name, std::string_view());
+  auto open = is_open_without_acls ? without_grant : topic_notes();
+  // Erasing keeps the cost linear when many wildcard ACLs match many names.
+  const auto erase_matching = [](topic_notes& topics, const metadata::acl& entry) {
+    while (const auto* found = find_matching_topic(topics, entry)) topics.erase(topics.find(found->first));
+  };
+  for (const auto& [entry, present] : image.acls()) {
+    erase_matching(open, entry);
+    if (entry.permission == metadata::acl_permission::allow) erase_matching(without_grant, entry);
+  }
+  std::set<std::string_view> accessible;
+  for (const auto& name : names) {
+    if (open.contains(name) || !without_grant.contains(name)) accessible.insert(name);
+  }
+  return accessible;
+}
+
+std::set<metadata::acl> revoked_local_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
+                                           const std::vector<metadata::acl>& of_source,
+                                           const std::set<metadata::acl>& deleted) {
+  topic_notes followed;
+  for (const auto name : mirrors) followed.emplace(name, std::string_view());
+  std::set<metadata::acl> revoked;
+  for (const auto& entry : deleted) {
+    std::set<metadata::acl> forms{entry};
+    add_literal_acls(followed, entry, forms);
+    std::erase_if(forms, [&image](const metadata::acl& form) { return image.acls().find(form) == nullptr; });
+    revoked.merge(forms);
+  }
+  for (const auto& entry : of_source) revoked.erase(entry);
+  return revoked;
 }
 
 failback_acl_plan plan_failback_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,

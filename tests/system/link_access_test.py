@@ -3,7 +3,7 @@
 import shutil
 import unittest
 
-from links import AUTHORIZER, LinkTest
+from links import AUTHORIZER, LinkTest, numbers
 
 ORDERS, OFFERS, PREFIX, GROUP = ('--topic', 'orders'), ('--topic', 'offers'), ('--topic', 'o', '--prefix'), ('--group', 'billing')
 
@@ -84,13 +84,30 @@ class Access(LinkTest):
         target.link('alter', '--memory', '4M')
         self.add_long_acls(source, 150, 'absent')
         self.wait_for(target, lambda: {acl for acl in acls(target) if 'alice' in acl}, {'alice orders', 'alice billing'})
-        source.create('payroll')
+        target.run('acl', 'add', 'bob', 'read', '--topic', 'pay', '--prefix')
+        for topic in 'payroll', 'invoices':
+            source.create(topic)
+        source.write('invoices', numbers(3))
+        self.wait_for(target, lambda: target.state('invoices'), 'mirroring')  # no ALLOW matches it
+        self.assert_mirrored(source, target, 'invoices')
         self.assert_reported(target, 'payroll', 'cannot copy its ACLs')
         plan = target.link('failover')
         self.assertRegex(plan.stdout + plan.stderr, r'(?s)payroll.*--reset\s+acls')
         self.assertNotIn('payroll', target.topics())
         target.link('alter', '--memory', '64M')
         self.wait_for(target, lambda: ('alice offers' in acls(target), target.state('payroll')), (True, 'mirroring'))
+
+    def test_source_without_an_authorizer_gets_new_mirrors(self):
+        source, target = self.linked_with(('alice', *PREFIX))
+        source.stop()
+        at = source.broker.arguments.index(AUTHORIZER)
+        del source.broker.arguments[at - 1:at + 1]
+        source.broker.start()
+        self.assert_reported(target, '', 'the source has no authorizer')
+        source.create('options')
+        source.write('options', numbers(3))
+        self.wait_for(target, lambda: target.state('options'), 'mirroring')
+        self.assert_mirrored(source, target, 'options')
 
     def test_one_round_revokes_wildcards_that_need_several_requests(self):
         source, target = self.secured(), self.secured()
@@ -115,6 +132,8 @@ class Access(LinkTest):
         source.run('acl', 'remove', 'ANONYMOUS', 'read', *ORDERS)
         self.assert_acls(target, {'!jackdaw-link-placeholder orders'})
         self.assertEqual(target.topics(), [])
+        plan = target.link('failover')
+        self.assertRegex(plan.stdout + plan.stderr, r'(?s)jackdaw-link-placeholder.*TOPIC\s+orders')
 
     def test_deletion_here_stays_or_is_rejected(self):
         source, target = self.linked_with(('alice', *GROUP), ('bob', *GROUP), ('mallory', '--deny', *ORDERS))
@@ -193,6 +212,10 @@ class Access(LinkTest):
         primary.link_to(standby, '--acls', '--topics', 'orders')
         primary.link('failback', '--execute')
         self.assert_acls(primary, {'alice offers'})
+        primary.link('alter', '--topics', '.*')
+        self.wait_for(primary, lambda: (primary.link('failback', '--execute', check=False).returncode, primary.state('offers')),
+                      (0, 'mirroring'))
+        self.assertEqual(acls(primary), set())
 
     def test_failback_carries_back_removed_and_changed_quotas(self):
         primary, standby = self.linked_with()

@@ -44,15 +44,27 @@ access_plan plan_access(const metadata::image& image, const metadata::cluster_li
 // has or had an ACL at the source. Sorts `acls`.
 void add_placeholder_acls(const metadata::image& image, const metadata::cluster_link& current,
                           const mirror_updates& new_mirrors, std::vector<metadata::acl>& acls);
+// The placeholders that close a resource because no ALLOW is left for it.
+std::vector<metadata::acl> placeholders_without_grants(const metadata::image& image);
 // The link's recorded ACLs, except the copied ALLOW ACLs that apply to a mirror.
 std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
                                                       const metadata::cluster_link& current);
+
+// Those of `names` that an ALLOW or the open default would let a client access, if they were topics. The result has
+// views into `names`.
+std::set<std::string_view> accessible_topic_names(const metadata::image& image, const std::vector<std::string>& names,
+                                                  bool is_open_without_acls);
 
 struct failback_acl_plan {
   std::set<metadata::acl> added;  // must be applied first
   std::set<metadata::acl> removed;
 };
 
+// The image's ACLs that the source revoked by deleting the ALLOW ACLs in `deleted`. They include the literal ACLs on
+// `mirrors` with which an earlier, partial failback replaced a deleted pattern.
+std::set<metadata::acl> revoked_local_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
+                                           const std::vector<metadata::acl>& of_source,
+                                           const std::set<metadata::acl>& deleted);
 // The changes after which the old primary's ACLs no longer grant on `mirrors` what the source has revoked or denied.
 // `revoked` has the ALLOW ACLs that were deleted at the source. Writable topics keep their access.
 failback_acl_plan plan_failback_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,

@@ -141,7 +141,11 @@ task<result<void>> access_sync::prepare_mirrors(const link_session* session, std
   new_mirrors_ = std::move(names);
   if (new_mirrors_.empty()) co_return result<void>();
   std::vector<link::omission> ignored;  // run() reports them
-  co_return co_await sync_acls(session, &ignored);
+  const auto synced = co_await sync_acls(session, &ignored);
+  // ACLs protect nothing unless both clusters enforce them.
+  if (!synced && (synced.error().detail == no_source_authorizer || !session->shard.access.is_enforced))
+    co_return result<void>();
+  co_return synced;
 }
 
 // A check that fails makes the report unknown. It does not fail the round, because the link does not copy these.

@@ -15,7 +15,7 @@ class access_sync {
   // Copies ACLs and quotas, if the link's settings ask for them. A dry run only fills omissions().
   task<result<void>> run(const link_session* session);
   // Copies the ACLs of the mirrors that this round will create, because a prefixed or wildcard ALLOW applies to a topic
-  // as soon as it exists. If it fails, they must not be created.
+  // as soon as it exists. If it fails, those that a client could access must not be created.
   task<result<void>> prepare_mirrors(const link_session* session, std::vector<std::string> names);
   // After a failback, this cluster still has its own ACLs from before the failover, which the link does not remove.
   void warn_of_local_acls(const link_session& session, link_result& out) const;

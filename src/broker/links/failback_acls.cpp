@@ -47,8 +47,7 @@ std::set<metadata::acl> acls_deleted_at_source(const metadata::image& image,
                           metadata::acl_operation{a.operation},
                           std::string(a.host)};
       // A DENY stays: it can restrict an ALLOW that exists only here, or that this failback does not cover.
-      if (entry.permission == metadata::acl_permission::allow && image.acls().find(entry) != nullptr)
-        found.insert(std::move(entry));
+      if (entry.permission == metadata::acl_permission::allow) found.insert(std::move(entry));
     }
   }
   return found;
@@ -131,9 +130,10 @@ task<result<void>> apply_failback_acls(const link_session* session, const link_c
   if (!of_source) co_return of_source.error();
   const auto image = session->shard.image;
   const failback_scope scope(*image, session->link.id, *out);
-  const auto plan =
-      controller::plan_failback_acls(*image, scope.topics, *of_source, acls_deleted_at_source(*image, *source),
-                                     session->shard.access.is_open_without_acls);
+  const auto revoked =
+      controller::revoked_local_acls(*image, scope.topics, *of_source, acls_deleted_at_source(*image, *source));
+  const auto plan = controller::plan_failback_acls(*image, scope.topics, *of_source, revoked,
+                                                   session->shard.access.is_open_without_acls);
   if (!command->validate_only) {
     const auto created = co_await create_acls_here(session->shard, command->sender, &plan.added);
     if (!created) co_return created;

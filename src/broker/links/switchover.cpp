@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "jackdaw/controller/mirror_access.hpp"
+#include "jackdaw/security/acl_words.hpp"
 #include "link_progress.hpp"
 #include "link_report.hpp"
 #include "promotion_checks.hpp"
@@ -52,6 +54,20 @@ void warn_of_local_fences(const metadata::image& image, link_result& out) {
       "An ACL in this cluster denies WRITE to User:* on these topics. Remove it for producers to "
       "write here: " +
       some_names(fenced));
+}
+
+// The link cannot tell whether the source opens a resource that has lost its last ACL.
+void warn_of_placeholder_acls(const metadata::image& image, link_result& out) {
+  std::vector<std::string> closed;
+  for (const auto& entry : controller::placeholders_without_grants(image)) {
+    closed.push_back(fmt::format("{} {}{}", security::word_of(entry.type), entry.name,
+                                 entry.pattern == metadata::pattern_type::prefixed ? " (prefix)" : ""));
+  }
+  if (closed.empty()) return;
+  out.warnings.push_back(
+      "A DENY ACL for User:jackdaw-link-placeholder keeps allow.everyone.if.no.acl.found from applying to these "
+      "resources. If the source allows everyone to use them, add an ALLOW ACL here: " +
+      some_names(closed));
 }
 
 class promotion {
@@ -104,6 +120,7 @@ class promotion {
     if (!left_behind.empty())
       out_.warnings.push_back("These source topics match, but are not mirrored: " + some_names(left_behind));
     warn_of_local_fences(*image_, out_);
+    warn_of_placeholder_acls(*session_.shard.image, out_);
   }
 
   // This shard's image may not yet have the mirrors that were just created.
@@ -255,6 +272,7 @@ task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, cons
   if (const auto sync = progress.syncs.find(link.name); sync != progress.syncs.end()) out.report = sync->second.report;
   add_fetch_failures(*image, link.id, progress.mirrors, out.report);
   warn_of_local_fences(*image, out);
+  warn_of_placeholder_acls(*image, out);
   auto request = link_request(shard, link, command->topics ? link::action::update_mirrors : link::action::failover);
   add_switches(request, link::mirror_change::fail_over, selected, out);
   co_await apply_to_ready_topics(shard, command, std::move(request), &out);

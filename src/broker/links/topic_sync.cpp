@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/config_translation.hpp"
 #include "recopy.hpp"
@@ -202,11 +203,18 @@ task<> topic_sync::create_mirrors(const link_session* session, std::vector<link:
     for (const auto& update : creations) names.emplace_back(update.name);
   }
   const auto prepared = co_await access->prepare_mirrors(session, names);
-  if (prepared) co_return co_await send_updates(session, std::move(creations));
-  const auto reason =
-      fmt::format("cannot copy its ACLs: {}. Fix that, or stop copying ACLs with: jackdaw link alter {} --reset acls",
-                  prepared.error().detail, session->link.name);
-  for (const auto& name : names) failed_[name] = skipped_[name] = reason;
+  if (!prepared) {
+    // A standby that lacks a topic loses it in a disaster, so only those that could be exposed wait.
+    const auto withheld =
+        controller::accessible_topic_names(*session->shard.image, names, session->shard.access.is_open_without_acls);
+    const auto reason = fmt::format(
+        "cannot copy its ACLs: {}. This cluster could allow access that the source denies. Fix the error, or stop "
+        "copying ACLs with: jackdaw link alter {} --reset acls",
+        prepared.error().detail, session->link.name);
+    for (const auto name : withheld) failed_[std::string(name)] = skipped_[std::string(name)] = reason;
+    std::erase_if(creations, [&withheld](const auto& update) { return withheld.contains(update.name); });
+  }
+  co_await send_updates(session, std::move(creations));
 }
 
 task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates,

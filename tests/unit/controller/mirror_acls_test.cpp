@@ -185,6 +185,29 @@ TEST_F(mirror_acls, a_failback_restricts_the_mirrors_and_not_the_writable_topics
   EXPECT_EQ(plan.removed, (std::set{allow("joe", "*"), allow("kim", "a")}));
 }
 
+TEST_F(mirror_acls, only_an_allow_or_the_open_default_makes_a_new_topic_accessible) {
+  copy({allow("ann", "granted"), deny("eve", "denied")});
+  const std::vector<std::string> names{"denied", "granted", "other"};
+  using views = std::set<std::string_view>;
+  EXPECT_EQ(accessible_topic_names(c_.image(), names, false), (views{"granted"}));
+  EXPECT_EQ(accessible_topic_names(c_.image(), names, true), (views{"granted", "other"}));
+  copy({allow("ann", "*")});
+  EXPECT_EQ(accessible_topic_names(c_.image(), names, false).size(), names.size());
+}
+
+TEST_F(mirror_acls, a_placeholder_is_reported_once_no_allow_is_left) {
+  copy_with_placeholders({allow("ann", "*")});
+  EXPECT_TRUE(placeholders_without_grants(c_.image()).empty());
+  copy_with_placeholders({allow("ann", "a")});
+  EXPECT_EQ(placeholders_without_grants(c_.image()).size(), topics_.size() - 1);
+}
+
+TEST_F(mirror_acls, a_deleted_pattern_revokes_its_literal_forms_that_the_source_lacks) {
+  copy({allow("joe", "a"), allow("joe", "b"), allow("joe", "c"), allow("kim", "a")});
+  EXPECT_EQ(revoked_local_acls(c_.image(), {"a", "b"}, {allow("joe", "b")}, {allow("joe", "*")}),
+            (std::set{allow("joe", "a")}));
+}
+
 TEST_F(mirror_acls, a_failback_closes_a_topic_that_has_an_acl_only_at_the_source) {
   promote(2);
   const auto plan = plan_failback_acls(c_.image(), {"a", "b"}, {allow("ann", "a")}, {}, true);
