@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <memory>
 
@@ -16,8 +17,9 @@
 namespace jackdaw::restore {
 namespace {
 
-// A degraded checkpoint lacks samples, or its backups lack records that expired after it.
-enum class checkpoint_quality : bool { exact, degraded };
+// A degraded checkpoint lacks samples, or its backups lack records that expired after it. The records of a damaged
+// one were uploaded, but some of them are now missing or corrupt.
+enum class checkpoint_quality : std::uint8_t { exact, degraded, damaged };
 
 bool has_transactional_ids(const snapshot& state) {
   return std::ranges::any_of(state.records,
@@ -94,6 +96,9 @@ class checkpoint_cut {
     if (point == bucket_.partitions.end()) return offset{0};
     auto end = point->second.end();
     for (const auto& chain : chains_in(bucket_, key)) end = std::max(end, chain.segments.back().range.end);
+    if (quality_ == checkpoint_quality::damaged) {
+      for (const auto& span : point->second.missing) end = std::max(end, span.end);
+    }
     return end;
   }
 
@@ -131,7 +136,7 @@ class checkpoint_cut {
     auto point = cut_backup(chains, sample, p.point);
     // Offsets that are missing at the start were lost instead.
     const bool has_expired = p.point.missing.empty() || p.point.missing.front().end > p.point.start();
-    if (!point && quality_ == checkpoint_quality::degraded && has_expired && !chains.empty()) {
+    if (!point && quality_ != checkpoint_quality::exact && has_expired && !chains.empty()) {
       sample.start = std::max(sample.start, std::min(p.point.start(), sample.end));
       point = cut_backup(chains, sample, p.point);
     }
@@ -188,7 +193,7 @@ class checkpoint_cut {
     auto point =
         where ? cut_remote_log(store_, *where, sample, p.point) : result<std::optional<restore_point>>(backup_at(p));
     if (!point) return point.error();
-    if (!*point && sample.is_required()) return not_uploaded(sample);
+    if (!*point && sample.is_required() && quality_ != checkpoint_quality::damaged) return not_uploaded(sample);
     p.is_at_checkpoint = point->has_value() || (sample.start == sample.end && p.point.end() <= sample.end);
     if (*point) p.point = std::move(**point);
     return p.is_at_checkpoint ? result<void>() : cut_before(p, sample);
@@ -247,6 +252,7 @@ void checkpoint_cut::finish() {
     if (p.is_at_checkpoint && p.point.tail && !p.point.is_inherited_tail) p.point.tail->committed = committed;
     bucket_.partitions[p.key] = std::move(p.point);
   }
+  bucket_.is_checkpoint_damaged = quality_ == checkpoint_quality::damaged;
   bucket_.checkpoint_objective_ms = samples_.objective_ms;
   bucket_.checkpoint = std::move(state_);
 }
@@ -266,7 +272,9 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
   // Kafka Streams deletes the repartition records that it has processed, and needs them again after a restore. So an
   // exact checkpoint is better than a degraded one, unless it is much older.
   checkpoint_search best;
-  for (const auto quality : {checkpoint_quality::exact, checkpoint_quality::degraded}) {
+  for (const auto quality : {checkpoint_quality::exact, checkpoint_quality::degraded, checkpoint_quality::damaged}) {
+    // The last resort. Without a checkpoint, one lost object would split transactions in all partitions.
+    if (quality == checkpoint_quality::damaged && best.found) break;
     checkpoint_search search;
     for (const auto& stored : *checkpoints) {
       if (search.found || (best.found && stored.taken_at <= best.found->preferred_until(*checkpoints))) break;

@@ -129,7 +129,8 @@ bool store_audit::has_complete_checkpoint() const {
     for (std::size_t i = 0; i < count; ++i) job(i);
   };
   auto found = restore::survey_bucket(bucket, *newest->image, in_order);
-  return found && restore::apply_checkpoint(bucket, *newest->image, in_order, *found) && found->checkpoint.has_value();
+  return found && restore::apply_checkpoint(bucket, *newest->image, in_order, *found) &&
+         found->checkpoint.has_value() && !found->is_checkpoint_damaged;
 }
 
 std::optional<violation> store_audit::pending_root_work() const {

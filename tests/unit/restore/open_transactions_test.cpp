@@ -157,6 +157,14 @@ TEST_F(restore_open_transactions, are_omitted_after_a_corrupt_index_at_the_end_o
   EXPECT_EQ(restore_with(sample), "10+10");
 }
 
+TEST_F(restore_open_transactions, are_omitted_if_the_only_checkpoint_needs_a_lost_segment) {
+  upload_stable(0, 0);
+  lose(upload_stable(10, 0));
+  EXPECT_EQ(restore_with(beyond_uploads(15)), "10");
+  upload_stable(20, 0);
+  EXPECT_EQ(restore_with(beyond_uploads(15)), "10+10");
+}
+
 TEST_F(restore_open_transactions, are_omitted_if_the_index_with_the_start_of_a_later_epoch_is_corrupt) {
   upload_stable(0, 0);
   corrupt_index(upload_stable(10, 1));
