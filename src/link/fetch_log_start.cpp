@@ -32,10 +32,10 @@ offset start_shown_by(const start_check& check, const protocol::fetch_response::
 
 }  // namespace
 
-protocol::fetch_request start_request(std::span<const start_check> checks) {
+protocol::fetch_request start_request(std::span<const start_check> checks, std::int32_t max_bytes) {
   protocol::fetch_request request;
   request.max_wait_ms = request.min_bytes = 0;
-  request.max_bytes = 1;
+  request.max_bytes = max_bytes;
   for (const auto& check : checks) {
     if (request.topics.empty() || request.topics.back().topic != check.topic) {
       request.topics.emplace_back().topic = check.topic;
@@ -45,7 +45,7 @@ protocol::fetch_request start_request(std::span<const start_check> checks) {
     entry.partition = check.key.partition;
     entry.current_leader_epoch = check.source.epoch;
     entry.fetch_offset = check.fetch_offset;
-    entry.partition_max_bytes = 1;
+    entry.partition_max_bytes = max_bytes;
   }
   return request;
 }

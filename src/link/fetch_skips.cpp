@@ -21,6 +21,38 @@ void fetch_state::on_later_start(const mirror_key& key, partition& p, offset sta
   unrecorded_.insert(key);
 }
 
+std::vector<start_check> fetch_state::plan_prefetches(std::span<const start_check> checks) {
+  std::vector<start_check> prefetches;
+  for (const auto& check : checks) {
+    const auto* p = find(check.key);
+    const offset start = check.reported.start;
+    if (p != nullptr && p->position && p->fetch_offset() < start && start < check.reported.high_watermark)
+      prefetches.emplace_back(check).fetch_offset = start;
+  }
+  return prefetches;
+}
+
+bool fetch_state::awaits_skip(const start_check& prefetch) {
+  const auto* p = find(prefetch.key);
+  return p != nullptr && p->skip && p->skip->end == prefetch.fetch_offset;
+}
+
+void fetch_state::on_prefetch(const start_check& prefetch, const row& data, fetch_effects& out,
+                              time_point received_at) {
+  const auto& key = prefetch.key;
+  auto* p = find(key);
+  if (p == nullptr || !p->position || !topics_.at(key.topic).source.is_active || out.stops.contains(key.topic)) return;
+  if (p->source.leader != prefetch.source.leader || p->source.epoch != prefetch.source.epoch) return;
+  if (p->skip || p->source_start != prefetch.fetch_offset || p->position->log_end >= p->source_start ||
+      p->position->is_backlogged)
+    return;
+  p->is_backing_off = false;
+  p->read_replica = {};
+  place(key, *p);
+  on_row(key, *p, data, out, received_at);
+  p->is_confirmed = false;  // the session has not returned an entry yet
+}
+
 void fetch_state::store_logged_skips() {
   stores_skips_ = true;
   unrecorded_.merge(only_logged_);

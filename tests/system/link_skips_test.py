@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A link continues, and reports its true state, when the source deletes records first, throttles or redirects it."""
 import tempfile
+import threading
 import unittest
 
 import tiered
@@ -190,6 +191,27 @@ class Detours(LinkTest):
         self.source.write('orders', numbers(20, 30))
         self.wait_for(self.target, lambda: self.target.offset('orders'), 30)
         self.assertEqual((self.target.values('orders'), skips(self.target)), (numbers(30), []))
+
+    def test_mirror_catches_up_with_a_source_that_deletes_records_during_every_skip(self):
+        starts, lock = list(range(1000, 15, -1)), threading.Lock()
+
+        def delete_one_more(_):
+            with lock:
+                if starts:
+                    self.source.delete_records('orders', starts.pop())
+        self.target.link_to(f'127.0.0.1:{self.proxy.port}')
+        self.assert_mirrored(self.source, self.target, 'orders')
+        self.target.stop()
+        self.source.write('orders', numbers(10, 2000))
+        self.source.delete_records('orders', 15)
+        self.proxy.on_request['metadata'] = delete_one_more   # each confirmation of a log start offset ends with one
+        self.target.broker.start()
+        self.wait_for(self.target, lambda: self.target.offset('orders'), 2000)
+        with lock:
+            self.assertTrue(starts)
+            starts.clear()
+        self.assert_mirrored(self.source, self.target, 'orders')
+        self.assertEqual(skips(self.target)[0][1], 10)
 
     def test_records_come_from_the_leader_if_the_preferred_read_replica_is_unreachable(self):
         def redirect(response):

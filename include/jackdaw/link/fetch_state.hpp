@@ -152,6 +152,13 @@ class fetch_state {
   // `data` is from current_leader_entries(), or null if a request failed. May add a stop to `out`.
   void on_start(const start_check& check, const protocol::fetch_response::partition_data* data,
                 const metadata::mirror_skips& stored, fetch_effects& out, time_point now);
+  // For the checks that would skip offsets, the fetches at the reported log start offset. The source may delete those
+  // records before the skip is confirmed and recorded, so they are fetched first and held.
+  std::vector<start_check> plan_prefetches(std::span<const start_check> checks);
+  bool awaits_skip(const start_check& prefetch);
+  // `data` is from current_leader_entries(). It is ignored unless the partition now continues at its fetch offset.
+  void on_prefetch(const start_check& prefetch, const protocol::fetch_response::partition_data& data,
+                   fetch_effects& out, time_point received_at);
   std::vector<mirror_key> partitions_at(broker_id broker) const;
   source_partition source_of(const mirror_key& key);
   // The high watermark that ListOffsets returned after a throttled response; -1 if it returned none.

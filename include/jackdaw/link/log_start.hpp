@@ -39,7 +39,7 @@ struct start_check {
 };
 
 // A Fetch outside the session. It has views into `checks`.
-protocol::fetch_request start_request(std::span<const start_check> checks);
+protocol::fetch_request start_request(std::span<const start_check> checks, std::int32_t max_bytes = 1);
 
 // For each check, its entry in the response. Null if there is none, or if `metadata`, which must be newer than the
 // response, has another leader, leader epoch or topic ID.

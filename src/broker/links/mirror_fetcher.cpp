@@ -178,15 +178,10 @@ task<result<mirror_fetcher::fetched>> mirror_fetcher::fetch_once(broker_id broke
       sent_at + (effects.is_throttled ? throttled_pause_min : milliseconds(effects.record_bytes == 0 ? 5 : 0));
   const auto throttle = milliseconds(std::clamp(response->body.throttle_time_ms, 0, 30'000));
   const auto next_at = std::max(idle_until, shard_.now.steady + throttle);
-  co_await call_owners(std::move(effects.writes), response->frame);
-  if (!effects.gaps.empty()) {
-    effects.writes.clear();
-    co_await check_gaps(broker, version, &effects);
-    co_await call_owners(std::move(effects.writes), response->frame);
-  }
+  co_await write_fetched(broker, version, response->frame, &effects);
   if (!effects.out_of_range.empty()) co_await check_ranges(&effects);
   if (!effects.tails.empty()) co_await check_tails(broker, version, &effects);
-  if (!effects.is_throttled) co_await check_starts(broker, version, &effects);
+  if (!effects.is_throttled) co_await check_starts(broker, version, max_bytes, &effects);
   if (!effects.high_epochs.empty() && !std::exchange(is_raising_epochs_, true))
     tasks_.spawn(raise_epochs(std::move(effects.high_epochs)));
   std::erase_if(effects.stops, [this](const auto& stop) { return !stopping_.insert(stop.first).second; });
@@ -196,6 +191,18 @@ task<result<mirror_fetcher::fetched>> mirror_fetcher::fetch_once(broker_id broke
   // After the pause, because the source does not read from the connection during it.
   if (effects.is_throttled) co_await list_throttled_ends(broker);
   co_return fetched{effects.record_bytes, effects.is_throttled};
+}
+
+// Takes the writes and gaps out of `effects`. They have views into `frame`.
+task<> mirror_fetcher::write_fetched(broker_id broker, std::int16_t version, std::shared_ptr<buffer> frame,
+                                     link::fetch_effects* effects) {
+  co_await call_owners(std::move(effects->writes), frame);
+  effects->writes.clear();
+  if (effects->gaps.empty()) co_return;
+  co_await check_gaps(broker, version, effects);
+  co_await call_owners(std::move(effects->writes), frame);
+  effects->writes.clear();
+  effects->gaps.clear();
 }
 
 task<> mirror_fetcher::call_owners(std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame) {

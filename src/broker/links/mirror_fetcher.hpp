@@ -39,7 +39,17 @@ class mirror_fetcher {
   task<> call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
   source_partition_list source_leaders(const std::vector<link::mirror_key>& keys);
   task<> check_ranges(link::fetch_effects* effects);
-  task<> check_starts(broker_id broker, std::int16_t version, link::fetch_effects* effects);
+  task<> check_starts(broker_id broker, std::int16_t version, std::size_t max_bytes, link::fetch_effects* effects);
+  struct prefetched {
+    std::vector<link::start_check> fetches;
+    std::optional<call_response<protocol::fetch_response>> response{};
+    time_point received_at{};
+  };
+  task<> prefetch(broker_id broker, std::int16_t version, std::size_t max_bytes, prefetched* held);
+  task<> write_prefetched(broker_id broker, std::int16_t version, const prefetched* held,
+                          const link::source_metadata* current, link::fetch_effects* effects);
+  task<> write_fetched(broker_id broker, std::int16_t version, std::shared_ptr<buffer> frame,
+                       link::fetch_effects* effects);
   task<> list_throttled_ends(broker_id broker);
   task<> record_skips();
   task<> store_skips(std::vector<link::skipped_range> ranges);

@@ -10,6 +10,8 @@ namespace {
 
 // Each commit rewrites the mirror's whole entry. The partitions that wait meanwhile share the next one.
 constexpr duration skip_commit_interval = std::chrono::milliseconds(500);
+// The other partitions of the source broker are not fetched meanwhile.
+constexpr duration skip_wait_max = 2 * skip_commit_interval;
 constexpr std::size_t skipping_topics_max = 500;  // per request
 
 }  // namespace
@@ -40,18 +42,53 @@ task<> mirror_fetcher::check_ranges(link::fetch_effects* effects) {
   }
 }
 
-task<> mirror_fetcher::check_starts(broker_id broker, std::int16_t version, link::fetch_effects* effects) {
+task<> mirror_fetcher::prefetch(broker_id broker, std::int16_t version, std::size_t max_bytes, prefetched* held) {
+  if (held->fetches.empty()) co_return;
+  const auto request = link::start_request(held->fetches, static_cast<std::int32_t>(max_bytes));
+  auto response = co_await call(to_source(*client_, broker), with_version(version, request));
+  if (!response) co_return;
+  held->received_at = shard_.now.steady;
+  count_received(response->frame->size());
+  co_await convert_legacy(&*response);
+  held->response.emplace(std::move(*response));
+}
+
+task<> mirror_fetcher::write_prefetched(broker_id broker, std::int16_t version, const prefetched* held,
+                                        const link::source_metadata* current, link::fetch_effects* effects) {
+  auto entries = link::current_leader_entries(held->fetches, held->response->body, *current);
+  const auto deadline = shard_.now.steady + skip_wait_max;
+  resume();
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    auto& entry = entries[i];
+    if (entry &&
+        (entry->error_code != protocol::error_code::none || !entry->records || entry->records->bytes().empty()))
+      entry = nullptr;
+    while (entry && state_.awaits_skip(held->fetches[i]) && shard_.now.steady < deadline)
+      co_await pause(shard_, std::chrono::milliseconds(5));
+  }
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (entries[i]) state_.on_prefetch(held->fetches[i], *entries[i], *effects, held->received_at);
+  }
+  co_await write_fetched(broker, version, held->response->frame, effects);
+}
+
+task<> mirror_fetcher::check_starts(broker_id broker, std::int16_t version, std::size_t max_bytes,
+                                    link::fetch_effects* effects) {
   const auto checks = state_.take_start_checks(broker, shard_.now.steady);
   if (checks.empty()) co_return;
+  prefetched held{state_.plan_prefetches(checks)};
+  co_await prefetch(broker, version, max_bytes, &held);
   const auto request = link::start_request(checks);
   const auto response = co_await call(to_source(*client_, broker), with_version(version, request));
   std::vector<const protocol::fetch_response::partition_data*> entries(checks.size());
+  std::optional<link::source_metadata> current;
   if (response) {
     count_received(response->frame->size());
     std::vector<std::string> names;
     for (const auto& topic : request.topics) names.emplace_back(topic.topic);
     // A replaced leader still accepts its own epoch, and a Fetch by topic name also reaches a re-created topic.
-    const auto current = co_await client_->fetch_metadata(&names);
+    auto found = co_await client_->fetch_metadata(&names);
+    if (found) current = std::move(*found);
     if (current) entries = link::current_leader_entries(checks, response->body, *current);
   }
   for (std::size_t i = 0; i < checks.size(); ++i) {
@@ -59,6 +96,7 @@ task<> mirror_fetcher::check_starts(broker_id broker, std::int16_t version, link
     if (const auto* mirror = shard_.image->find_mirror(key.topic))
       state_.on_start(checks[i], entries[i], mirror->skips_of(key.partition), *effects, shard_.now.steady);
   }
+  if (held.response && current) co_await write_prefetched(broker, version, &held, &*current, effects);
 }
 
 // A byte rate quota does not apply to ListOffsets.
