@@ -101,7 +101,8 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
   if (*is_legacy) {
     return fail(errc::unsupported,
                 "Unsupported message format: " + segment_path(log.directory_, s.base(), ".log") +
-                    " contains messages of format v0 or v1. Use Apache Kafka to copy or delete them");
+                    " contains messages of format v0 or v1. To convert them, see \"Old message formats\" in "
+                    "docs/operations/migrating-from-kafka.md");
   }
   if (is_last && log.config_->preallocate && !options.clean_shutdown && s.end() >= options.recovery_point) {
     auto reserved = only_zeros(**f, checked.valid_bytes, file_size);
