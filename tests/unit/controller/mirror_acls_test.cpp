@@ -181,7 +181,7 @@ TEST_F(mirror_acls, a_failback_restricts_the_mirrors_and_not_the_writable_topics
   promote(2);
   const auto plan = plan_failback_acls(c_.image(), {"a"}, {deny("eve", "*"), deny("bob", "b"), allow("ann", "a")},
                                        {allow("joe", "*"), allow("kim", "a"), allow("kim", "b")}, false);
-  EXPECT_EQ(plan.added, (std::set{deny("eve", "a"), allow("joe", "b")}));
+  EXPECT_EQ(plan.added, (std::set{deny("eve", "a"), allow("joe", "b"), allow("joe", "t")}));
   EXPECT_EQ(plan.removed, (std::set{allow("joe", "*"), allow("kim", "a")}));
 }
 
