@@ -196,7 +196,7 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     const auto known = checkpoints_of({o.name.topic, o.name.partition});
     orphans_.push_back({std::move(o.name), std::move(o.path), known});
   }
-  const auto moved = add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
+  auto moved = add_topic_ids_to_checkpoints(disk_, *directories_.back(), [&] {
     auto logs = *partitions;
     for (const auto& o : orphans_) {
       if (o.log.directory + 1 == directories_.size()) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
@@ -204,12 +204,18 @@ result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened)
     return logs;
   });
   if (!moved) return moved.error();
+  std::sort(moved->begin(), moved->end());
   // A log that is opened with its start offset assumes that the checkpoint has it, and deletes its own copy.
-  for (const auto& tp : *moved) {
-    const auto found = found_.find(tp);
-    if (found != found_.end() && found->second.directory + 1 == directories_.size())
-      found->second.log_start_offset = {};
-  }
+  const auto forget_moved_starts = [&](auto& logs) {
+    for (auto& [tp, found] : logs) {
+      if (found.directory + 1 == directories_.size() && std::binary_search(moved->begin(), moved->end(), tp))
+        found.log_start_offset = {};
+    }
+  };
+  forget_moved_starts(found_);
+  // The metadata can still select one of these instead.
+  forget_moved_starts(namesakes_);
+  forget_moved_starts(older_copies_);
   return {};
 }
 
