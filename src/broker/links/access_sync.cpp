@@ -142,9 +142,9 @@ task<result<void>> access_sync::prepare_mirrors(const link_session* session, std
   if (new_mirrors_.empty()) co_return result<void>();
   std::vector<link::omission> ignored;  // run() reports them
   const auto synced = co_await sync_acls(session, &ignored);
-  // ACLs protect nothing unless both clusters enforce them.
-  if (!synced && (synced.error().detail == no_source_authorizer || !session->shard.access.is_enforced))
-    co_return result<void>();
+  // ACLs protect nothing unless both clusters enforce them. During a rolling restart, only some brokers may do so.
+  const bool is_enforced_here = session->shard.access.is_enforced || session->shard.has_authorizer();
+  if (!synced && (synced.error().detail == no_source_authorizer || !is_enforced_here)) co_return result<void>();
   co_return synced;
 }
 
