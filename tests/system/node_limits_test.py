@@ -7,6 +7,7 @@ import signal
 import time
 import unittest
 
+import api
 import kafka
 from broker import PROGRAM, Broker, free_port
 from http_test import get
@@ -53,6 +54,18 @@ class NodeLimits(unittest.TestCase):
             nodes.signal(follower, signal.SIGCONT)
             self.assertEqual(set(errors), {0})
         self.assertEqual(list(clients[0].read('t', 0, 32, 33)), [(32, VALUE)])
+
+    def test_default_client_quotas_do_not_throttle_replication(self):
+        nodes = self.enterContext(Jackdaws(['replica.lag.time.max.ms=120000']))
+        client = self.enterContext(nodes.client(1))
+        client.create_topic('t', 1, nodes=[1, 2])
+        with api.Connection(nodes.ports[1]) as admin:
+            admin.ask('alter_client_quotas', 0, validate_only=False, entries=[
+                {'entity': [{'entity_type': 'client-id', 'entity_name': None}],
+                 'ops': [{'key': 'consumer_byte_rate', 'value': 1000.0, 'remove': False}]}])
+        # With acks=all, each response shows that the follower has the batch.
+        self.assertEqual([produce(client) for _ in range(3)], [0, 0, 0])
+        self.assertEqual(client.list_offset('t', 0), 3)
 
     def test_a_follower_connects_when_clients_have_reached_a_limit(self):
         for setting in ('max.connections', 'max.connections.per.ip'):

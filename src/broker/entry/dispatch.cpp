@@ -27,7 +27,11 @@ bool is_from_relay_lane(const request& r, const connection& from) {
 void dispatch(request_ptr r, const api_entry& entry) {
   const auto* from = r->client();
   if (from == nullptr) return;
-  if (is_from_relay_lane(*r, *from)) r->let_others_pass();
+  if (is_from_relay_lane(*r, *from)) {
+    r->let_others_pass();
+    // A throttled lane would delay transaction markers. The relaying broker has charged a producer's quota.
+    r->skip_quotas();
+  }
   // On a controller's listener no request is forwarded: a controller that isn't the active one says so, as Kafka's do.
   const bool is_ours = entry.by == answerer::this_broker || from->is_for_controller ||
                        (entry.stays_here != nullptr && entry.stays_here(*r));

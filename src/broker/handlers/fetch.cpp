@@ -25,6 +25,12 @@ void fetch_operation::start(request_ptr r) {
 
 void fetch_operation::begin() {
   if (!is_consumer()) r_->be_of_follower();
+  // A default client quota would otherwise throttle replication, and shrink the ISR.
+  if (is_replica() && r_->home().quotas.are_set() &&
+      is_allowed(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
+    r_->skip_quotas();
+    r_->home().quotas.end_request();
+  }
   if (!open_session()) return;
   // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
   if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
