@@ -67,6 +67,26 @@ class NodeLimits(unittest.TestCase):
         self.assertEqual([produce(client) for _ in range(3)], [0, 0, 0])
         self.assertEqual(client.list_offset('t', 0), 3)
 
+    def test_only_nodes_are_exempt_from_client_quotas(self):
+        nodes = self.enterContext(Jackdaws())
+        nodes.create_topic('t', 1)
+        leader = nodes.leaders('t')[0]
+        with api.Connection(nodes.ports[leader]) as admin:
+            admin.ask('alter_client_quotas', 0, validate_only=False, entries=[
+                {'entity': [{'entity_type': 'client-id', 'entity_name': None}],
+                 'ops': [{'key': 'request_percentage', 'value': 1e-9, 'remove': False}]}])
+
+        def is_throttled(client_id, key, version, body):
+            with nodes.client(leader) as client:
+                client.client_id = client_id
+                response = client.call(key, version, body)
+                # throttle_time_ms is the last field of ApiVersions v1, and the first field of ListOffsets v2.
+                return any(response.data[-4:] if key == kafka.API_VERSIONS else response.take(4))
+        self.wait_until('the quota applies', lambda: is_throttled('app', kafka.API_VERSIONS, 1, b''))
+        self.assertFalse(any(is_throttled('node', kafka.API_VERSIONS, 1, b'') for _ in range(3)))
+        for client_id in ('node', 'jackdaw-relay'):
+            self.wait_until(f'{client_id} is throttled', lambda name=client_id: is_throttled(name, 2, 2, b'\xff' * 4 + bytes(5)))
+
     def test_a_follower_connects_when_clients_have_reached_a_limit(self):
         for setting in ('max.connections', 'max.connections.per.ip'):
             with self.subTest(setting), Jackdaws([f'{setting}=8']) as nodes, nodes.client(1) as writer:

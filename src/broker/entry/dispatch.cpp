@@ -3,6 +3,7 @@
 #include "admission.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -22,15 +23,28 @@ bool is_from_relay_lane(const request& r, const connection& from) {
          key == api_key::get_replica_log_info || key == api_key::describe_producers || key == api_key::sample_logs;
 }
 
+// Throttling mutes the whole connection, so one throttled request of a node would delay replication or transaction
+// markers. A broker that relays a client's request has charged that client's quota.
+bool is_inter_node_request(const request& r, const connection& from) {
+  if (!r.came_directly()) return false;
+  const auto key = r.api().key;
+  const bool is_handshake =
+      r.client_id() == "node" && (key == protocol::api_key::api_versions || client_login::is_part_of(key));
+  // The principal is still unknown. Kafka applies no request quota before authentication either.
+  if (is_handshake && from.is_for_nodes && from.login && !from.login->is_in()) return true;
+  const bool claims_node = from.software_name == protocol::own_software_name && from.software_version == "node";
+  return (is_handshake || claims_node) && why_no_node(r.home(), from, r.home().now.steady).empty();
+}
+
 }  // namespace
 
 void dispatch(request_ptr r, const api_entry& entry) {
   const auto* from = r->client();
   if (from == nullptr) return;
-  if (is_from_relay_lane(*r, *from)) {
-    r->let_others_pass();
-    // A throttled lane would delay transaction markers. The relaying broker has charged a producer's quota.
+  if (is_from_relay_lane(*r, *from)) r->let_others_pass();
+  if (is_inter_node_request(*r, *from)) {
     r->skip_quotas();
+    r->home().quotas.end_request();
   }
   // On a controller's listener no request is forwarded: a controller that isn't the active one says so, as Kafka's do.
   const bool is_ours = entry.by == answerer::this_broker || from->is_for_controller ||

@@ -26,7 +26,7 @@ void fetch_operation::start(request_ptr r) {
 void fetch_operation::begin() {
   if (!is_consumer()) r_->be_of_follower();
   // A default client quota would otherwise throttle replication, and shrink the ISR.
-  if (is_replica() && r_->home().quotas.are_set() &&
+  if (is_replica() &&
       is_allowed(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
     r_->skip_quotas();
     r_->home().quotas.end_request();
