@@ -45,7 +45,7 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
       controller::log_extents logs;
       for (const auto& node : nodes) {
         start(node.node, node.was_clean_shutdown);
-        logs[{topic_id, partition_id{0}}][node.node] = {leader_epoch{5}, offset{node.node.value()}};
+        logs[{topic_id, partition_id{0}}][node.node] = extents.at(node.node.value());
         image = with_records(image, controller::elect_longest(*image, config, logs).records);
       }
       EXPECT_GT(state_in(*image).leader_epoch, partition.leader_epoch);
@@ -64,6 +64,8 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
     return eligible_leaders(state_in(*image));
   }
 
+  std::map<int, controller::log_extent> extents{
+      {1, {leader_epoch{5}, offset{1}}}, {2, {leader_epoch{5}, offset{2}}}, {3, {leader_epoch{5}, offset{3}}}};
   broker_config config;
   metadata::image_ptr image;
 };
@@ -84,6 +86,15 @@ TEST_P(first_leaders, out_of_sync_replica_does_not_replace_a_missing_one) {
   EXPECT_EQ(elected("cmc"), std::set{-1});
   start(broker_id{2}, true);
   EXPECT_EQ(state_in(*image).leader, broker_id{2});
+}
+
+TEST_P(first_leaders, out_of_sync_replica_does_not_win_with_an_epoch_from_before_a_restore) {
+  partition.isr = ids({2, 1});
+  const controller::log_extent from_8_to_10{leader_epoch{1}, offset{10}, {offset{8}, leader_epoch{}}};
+  extents = {{1, from_8_to_10}, {2, from_8_to_10}, {3, {leader_epoch{900}, offset{6}}}};
+  for (const char* shutdowns : {"kkk", "kkc"}) {
+    for (const int leader : elected(shutdowns)) EXPECT_TRUE(leader == 1 || leader == 2) << shutdowns << ": " << leader;
+  }
 }
 
 TEST_P(first_leaders, sole_replica_leads_after_a_crash) {
