@@ -25,8 +25,9 @@ void fetch_operation::start(request_ptr r) {
 
 void fetch_operation::begin() {
   if (!is_consumer()) r_->be_of_follower();
-  // A default client quota would otherwise throttle replication, and shrink the ISR.
-  if (is_replica() &&
+  // dispatch() exempts nodes only on this broker's inter-node listeners. During a rolling change of
+  // inter.broker.listener.name, followers use another listener, and a client quota would shrink the ISR.
+  if (is_replica() && r_->quota_client() != nullptr &&
       is_allowed(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
     r_->skip_quotas();
     r_->home().quotas.end_request();

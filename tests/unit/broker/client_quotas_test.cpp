@@ -304,5 +304,21 @@ TEST_F(client_quotas, time_on_a_partition_s_shard_is_charged) {
   }
 }
 
+// The connection has no node handshake, so only the Fetch request identifies the follower.
+TEST_F(client_quotas, a_follower_is_exempt_on_any_connection) {
+  test_broker b;
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  produce(b, "t", 0, {"x"});
+  set_quota(b, client, "request_percentage", 0.01);
+  b.clock_step = std::chrono::milliseconds(5);
+  send_bytes_of(b, b.connection(), 10, 0);
+  b.clock_step = {};
+  b.advance(20);
+  auto request = fetch_request("t", 0, 0);
+  ASSERT_GT(b.call<protocol::fetch_response>(fetch_version, request).throttle_time_ms, 0);
+  request.replica_id = broker_id{2};
+  EXPECT_EQ(b.call<protocol::fetch_response>(fetch_version, request).throttle_time_ms, 0);
+}
+
 }  // namespace
 }  // namespace jackdaw::testing
