@@ -46,15 +46,16 @@ struct mutating_change : change<Request, Reply> {
   std::optional<mutation_budget> budget;
 
   void prepare(shard_state& control_shard) {
-    budget = control_shard.quotas.mutations_of(user, this->r->client_id(), this->r->version() >= strict_since);
+    const auto& sender = this->r->from().identity;
+    // Brokers create internal and dead-letter topics with a node principal, which forwarding preserves.
+    if (sender.type == node_principal_type) return;
+    budget = control_shard.quotas.mutations_of(sender.name, this->r->client_id(), this->r->version() >= strict_since);
   }
   controller::mutation_quota* quota() noexcept { return budget ? &*budget : nullptr; }
   // Runs at home, after the decision.
   void throttle() {
     if (budget) this->r->throttle(budget->wait_ms());
   }
-
-  std::string user;  // the request's sender; set before prepare() runs
 };
 
 // Null: the request can't be decoded, and request::decode has dealt with it.
@@ -121,7 +122,6 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
     answer(*c);
   };
   if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller responded; try again"));
-  if constexpr (with_quota<Change>) raw->user = raw->r->from().identity.name;
   // Requests between nodes carry their connection's principal, but they are not admin changes.
   const bool is_from_node = entry.callers == audience::nodes;
   submit_metadata(

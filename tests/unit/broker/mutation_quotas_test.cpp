@@ -2,6 +2,7 @@
 #include "broker_fixture.hpp"
 #include "jackdaw/protocol/messages/alter_client_quotas.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
+#include "jackdaw/protocol/messages/find_coordinator.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -88,6 +89,19 @@ TEST_F(mutation_quotas, other_clients_are_not_held_back) {
   test_broker b;
   set_quota(b, "client-id", "someone", "controller_mutation_rate", 0.001);
   EXPECT_EQ(create(b, 7, {"a", "b"}, 10), (outcome{0, {none, none}}));
+}
+
+TEST_F(mutation_quotas, a_default_quota_does_not_apply_to_internal_topics) {
+  test_broker b;
+  set_quota(b, "user", std::nullopt, "controller_mutation_rate", 0.001);
+  // The first topic would exhaust the quota, and the second topic would be rejected.
+  for (const std::int8_t key_type : {std::int8_t{0}, std::int8_t{1}}) {
+    protocol::find_coordinator_request request;
+    request.key = "k";
+    request.key_type = key_type;
+    EXPECT_EQ(b.call<protocol::find_coordinator_response>(3, request).error_code, none) << int{key_type};
+  }
+  EXPECT_EQ(create(b, 7, {"a", "b"}, 1).codes, (std::vector{none, spent}));
 }
 
 TEST_F(mutation_quotas, the_shell_is_told_of_connection_rates) {
