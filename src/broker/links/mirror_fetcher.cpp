@@ -59,6 +59,7 @@ void mirror_fetcher::connect(std::unique_ptr<source_client> client) {
 
 void mirror_fetcher::resume() {
   if (!client_) return;
+  skips_recorded_.wake_all();
   if (state_.next_due() < owners_wake_at_) owners_due_.wake_all();
   if (state_.needs_metadata()) metadata_due_.wake_all();
   if (metadata::has_link_history(*shard_.image)) state_.store_logged_skips();

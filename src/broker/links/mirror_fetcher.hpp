@@ -82,6 +82,7 @@ class mirror_fetcher {
   time_point owners_wake_at_ = time_point::min();  // while the task waits
   wait_list metadata_due_;
   wait_list skips_due_;
+  wait_list skips_recorded_;
   time_point quiet_until_{};  // of the log
   task_scope tasks_{shard_.tasks};
 };

@@ -64,7 +64,7 @@ task<> mirror_fetcher::write_prefetched(broker_id broker, std::int16_t version, 
         (entry->error_code != protocol::error_code::none || !entry->records || entry->records->bytes().empty()))
       entry = nullptr;
     while (entry && state_.awaits_skip(held->fetches[i]) && shard_.now.steady < deadline)
-      co_await pause(shard_, std::chrono::milliseconds(5));
+      co_await skips_recorded_.wait_until(shard_, deadline);
   }
   for (std::size_t i = 0; i < entries.size(); ++i) {
     if (entries[i]) state_.on_prefetch(held->fetches[i], *entries[i], *effects, held->received_at);
