@@ -112,6 +112,42 @@ TEST_F(reconciled_storage, of_two_logs_with_one_name_the_topic_id_says_which_cou
   }
 }
 
+// A log that is opened with a checkpointed log start offset deletes the offset from its own directory.
+TEST_F(reconciled_storage, every_copy_of_a_partition_keeps_its_handed_over_log_start_offset) {
+  config.log_dirs = {"/data", "/more"};
+  for (const bool is_same_topic : {true, false}) {
+    ASSERT_TRUE(disk.remove_all("/data"));
+    ASSERT_TRUE(disk.remove_all("/more"));
+    // t-0 supplies the topic ID of the checkpoint in /more, so the offset of t-1 moves to the log's directory.
+    make("t-0", other);
+    make("t-1", topic);
+    for (const std::string name : {"t-0", "t-1"}) ASSERT_TRUE(disk.rename("/data/" + name, "/more/" + name));
+    ASSERT_TRUE(log::replace_file(disk, "/more/t-1/00000000000000000007.log", {}, true));
+    const std::string entries = "0\n1\nt 1 7\n";
+    ASSERT_TRUE(log::replace_file(disk, "/more/log-start-offset-checkpoint", as_bytes(entries), true));
+    // The broker prefers this log until it has read the metadata.
+    make("t-1", is_same_topic ? topic : other);
+    ASSERT_TRUE(log::replace_file(disk, std::string("/data/t-1") + log::moved_here_marker, {}, true));
+    const auto s = open();
+    ASSERT_NE(s, nullptr) << why;
+    const log::topic_partition tp{"t", partition_id{1}};
+    ASSERT_EQ(s->find(tp)->directory, 0u);
+
+    metadata::image_builder builder(image_with({{"t", topic}}, broker_id{1}));
+    metadata::partition_created p;
+    p.topic = topic;
+    p.partition = tp.partition;
+    p.state.replicas = p.state.isr = metadata::broker_list{broker_id{1}};
+    p.state.leader = broker_id{1};
+    p.state.directories.set(broker_id{1}, s->directory_id(1));
+    ASSERT_TRUE(builder.apply(p));
+    reconcile(*s, *builder.finish({raft_index{2}, raft_term{1}}).after, {{"t", other}});
+    ASSERT_EQ(s->find(tp)->directory, 1u) << is_same_topic;
+    EXPECT_EQ(s->find(tp)->log_start_offset.value, log::checkpointed{}.value) << is_same_topic;
+    EXPECT_THAT(text("/more/t-1/handed-over"), ::testing::StartsWith("0\n7\n")) << is_same_topic;
+  }
+}
+
 TEST_F(reconciled_storage, a_log_goes_only_if_the_state_says_so_of_its_topic_id) {
   make("t-0", topic);
   auto s = open();
