@@ -152,8 +152,8 @@ class fetch_state {
   // `data` is from current_leader_entries(), or null if a request failed. May add a stop to `out`.
   void on_start(const start_check& check, const protocol::fetch_response::partition_data* data,
                 const metadata::mirror_skips& stored, fetch_effects& out, time_point now);
-  // For the checks that would skip offsets, the fetches at the reported log start offset. The source may delete those
-  // records before the skip is confirmed and recorded, so they are fetched first and held.
+  // Returns a fetch at the reported log start offset for each check that would skip offsets. The source may delete the
+  // records at that offset before the skip is confirmed and recorded, so the caller fetches and holds them first.
   std::vector<start_check> plan_prefetches(std::span<const start_check> checks);
   bool awaits_skip(const start_check& prefetch);
   // `data` is from current_leader_entries(). It is ignored unless the partition now continues at its fetch offset.

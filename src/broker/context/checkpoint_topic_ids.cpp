@@ -17,10 +17,10 @@ bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
   });
 }
 
-// The topic ID of each partition's entries. A checkpoint has one ID per topic name, so the first readable log decides,
-// and the logs of other topics with that name are left out. Older Kafka releases can leave a deleted topic's log in
-// place, and only the metadata shows which topic is current. So those logs keep their start offsets in their own
-// directories.
+// Returns the topic ID for each partition's checkpoint entries. A checkpoint stores one ID per topic name, so the first
+// readable log of a name supplies the ID. Older Kafka releases can leave a deleted topic's log in place, and only the
+// metadata shows which topic is current. A log with a different ID therefore keeps its log start offset in its own
+// directory, and its partition is added to `moved`.
 result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::log_directory& directory,
                                                           std::vector<log::found_partition> logs,
                                                           std::vector<log::topic_partition>& moved) {
@@ -36,7 +36,7 @@ result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::
   for (const auto& one : logs) {
     const auto id = by_name.find(one.tp.topic);
     if (id == by_name.end()) continue;
-    // After a crash, a start beyond the log's end can be an earlier topic's.
+    // After a crash, a log start offset beyond the log end offset can belong to an earlier topic with this name.
     const auto start = directory.log_starts().find(one.tp).value_or(log::checkpointed{});
     const bool is_uncertain = !directory.was_clean() && start.topic.is_zero() && start.value > offset{0};
     if (is_uncertain && !log::reaches(disk, one.path, start.value)) continue;
@@ -74,7 +74,7 @@ result<std::vector<log::topic_partition>> add_topic_ids_to_checkpoints(
         checkpoint->remove(tp);
       }
     }
-    // A broker must start with a full disk. The changes remain for the next write.
+    // A broker must start with a full disk. The next checkpoint write stores the changes.
     if (!checkpoint->write_now(disk) && checkpoint == &directory.log_starts()) directory.note_starts_without_id();
   }
   return moved;
