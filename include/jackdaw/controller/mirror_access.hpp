@@ -1,5 +1,5 @@
-// How a link changes this cluster's ACLs and quotas, and what it leaves out. Pure. The controller applies the plan,
-// and the link coordinator reports from it.
+// Plans a link's changes to this cluster's ACLs and quotas, and lists the entries that it skips. The functions are
+// pure. The controller applies the plan, and the link coordinator builds its report from the plan.
 #pragma once
 
 #include <optional>
@@ -19,21 +19,21 @@ using mirror_updates = decltype(protocol::update_cluster_link_request::mirrors);
 
 struct skipped_acl {
   metadata::acl entry;
-  std::string_view reason;  // a constant
+  std::string_view reason;  // a string constant
 };
 
 struct access_plan {
   verdict outcome;
   std::vector<metadata::record> records;  // only acl_changed and client_quota_changed
   metadata::cluster_link next;
-  bool has_removals = false;        // also of what only the link's record holds
+  bool has_removals = false;        // includes entries that exist only in the link's record
   bool is_partial = false;          // more removals follow in the next request
-  std::string_view exceeded_limit;  // a constant: why ACLs are withheld. The plan must still be applied.
+  std::string_view exceeded_limit;  // the reason for withheld ACLs, as a string constant; the plan still applies
   std::vector<skipped_acl> skipped_acls;
   std::vector<link::omission> skipped_quotas;
 };
 
-// `missing` has the mirrors that the source does not list, although their state may not show it.
+// `missing` names the mirrors whose topics the source no longer lists, even if their state does not show that yet.
 // `request.mirrors` names the mirrors that are about to be created, whose ACLs must exist first.
 access_plan plan_access(const metadata::image& image, const metadata::cluster_link& current,
                         const protocol::update_cluster_link_request& request,
@@ -50,8 +50,8 @@ std::vector<metadata::acl> placeholders_without_grants(const metadata::image& im
 std::vector<metadata::acl> acls_without_mirror_grants(const metadata::image& image,
                                                       const metadata::cluster_link& current);
 
-// Those of `names` that an ALLOW or the open default would let a client access, if they were topics. The result has
-// views into `names`.
+// Returns the topic names that an ALLOW ACL or allow.everyone.if.no.acl.found would let a client access. The topics
+// need not exist. The result contains views into `names`.
 std::set<std::string_view> accessible_topic_names(const metadata::image& image, const std::vector<std::string>& names,
                                                   bool is_open_without_acls);
 
@@ -65,13 +65,25 @@ struct failback_acl_plan {
 std::set<metadata::acl> revoked_local_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
                                            const std::vector<metadata::acl>& of_source,
                                            const std::set<metadata::acl>& deleted);
-// The changes after which the old primary's ACLs no longer grant on `mirrors` what the source has revoked or denied.
-// `revoked` has the ALLOW ACLs that were deleted at the source. Writable topics keep their access.
+// Plans the ACL changes that remove from `mirrors` the permissions that the source has revoked or denied. `revoked`
+// is the set of ALLOW ACLs that were deleted at the source. Permissions on writable topics do not change.
 failback_acl_plan plan_failback_acls(const metadata::image& image, const std::set<std::string_view>& mirrors,
                                      const std::vector<metadata::acl>& of_source,
                                      const std::set<metadata::acl>& revoked, bool is_open_without_acls);
 
-// Empty if the image has no such quota.
+struct grant_check {
+  std::set<std::string_view> topics;  // the topics of a failback, or of a promotion after a failback
+  std::set<metadata::acl> accepted;   // the source's ACLs, and local ACLs that are about to be deleted
+  std::vector<std::string> super_users{};
+  std::string link_principal{};  // empty if unknown
+};
+// Returns the local ALLOW ACLs on the topics that the source lacks. An equivalent ACL at the source is not enough,
+// because the link takes over, and can later revoke, only identical ACLs. If the cluster has no topics besides these
+// and the link's mirrors, the check covers all ACLs on topics, groups and transactional IDs.
+std::vector<metadata::acl> unmatched_grants(const metadata::image& image, const metadata::cluster_link& current,
+                                            const grant_check& check);
+
+// Returns no value if the image has no such quota.
 std::optional<double> find_quota(const metadata::image& image, const metadata::quota_entity& entity,
                                  const std::string& key);
 

@@ -33,8 +33,9 @@ enum class topic_outcome : std::int8_t {
   done = 3,      // by this request or an earlier one
 };
 
-// The checks of a promotion that an operator can override: the bits of `skipped_checks`.
-enum class promotion_check : std::int32_t { stale_offsets = 1, mirror_source = 2, deleted_records = 4 };
+// The checks of a promotion that an operator can override: the bits of `skipped_checks`. A failback also
+// checks `local_acls`.
+enum class promotion_check : std::int32_t { stale_offsets = 1, mirror_source = 2, deleted_records = 4, local_acls = 8 };
 
 enum class mirror_change : std::int8_t {
   create = 0,

@@ -6,6 +6,7 @@
 
 #include "access_updates.hpp"
 #include "context/node_pools.hpp"
+#include "failback_acls.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 
@@ -23,7 +24,6 @@ constexpr duration uncopied_check_interval = std::chrono::minutes(10);
 constexpr std::string_view missing_authorizer =
     "this cluster has no authorizer, so it does not enforce ACLs and any client can read the mirrors. Set "
     "authorizer.class.name on every node";
-constexpr std::string_view no_source_authorizer = "the source has no authorizer for ACLs";
 
 using source_quotas = call_response<protocol::describe_client_quotas_response>;
 
@@ -89,11 +89,13 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
   }
 }
 
-}  // namespace
+// Has no value if the source has no authorizer.
+using described_source_acls = std::optional<std::vector<metadata::acl>>;
 
-task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
-                                                          metadata::resource_type type,
-                                                          std::vector<link::omission>* omitted) {
+// Adds the ACLs that this cluster cannot represent to `omitted`.
+task<result<described_source_acls>> describe_source_acls(source_client* source, broker_id broker,
+                                                         metadata::resource_type type,
+                                                         std::vector<link::omission>* omitted = nullptr) {
   protocol::describe_acls_request request;
   request.resource_type_filter = static_cast<std::int8_t>(type);
   request.pattern_type_filter = request.operation = request.permission_type = any_in_filter;
@@ -102,20 +104,42 @@ task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source,
   if (!response) co_return response.error();
   const auto code = response->body.error_code;
   if (omitted != nullptr) link::add_long_acl_names(response->body, *omitted);
-  if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
-  if (code == error_code::security_disabled) co_return fail(errc::unsupported, std::string(no_source_authorizer));
-  co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
-                 link::source_error("DescribeAcls", code));
+  if (code == error_code::security_disabled) co_return described_source_acls();
+  if (code != error_code::none) {
+    co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
+                   link::source_error("DescribeAcls", code));
+  }
+  auto acls = link::acls_in(response->body, source->limits().memory.limit());
+  if (!acls) co_return acls.error();
+  co_return described_source_acls(std::move(*acls));
 }
 
-task<result<void>> access_sync::sync_acls(const link_session* session, std::vector<link::omission>* omitted) {
+error source_authorizer_error() { return {errc::unsupported, "the source has no authorizer for ACLs"}; }
+
+}  // namespace
+
+task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
+                                                          metadata::resource_type type) {
+  auto described = co_await describe_source_acls(source, broker, type);
+  if (!described) co_return described.error();
+  if (!described->has_value()) co_return source_authorizer_error();
+  co_return std::move(**described);
+}
+
+task<result<access_sync::source_authorizer>> access_sync::sync_acls(const link_session* session,
+                                                                    std::vector<link::omission>* omitted) {
   // Connect first. A port with another protocol also seems to send too large a response, which must revoke nothing.
   const auto version = co_await session->source.negotiate(source_client::any_broker, protocol::api_key::describe_acls);
   if (!version) co_return version.error();
-  auto read =
-      co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any, omitted);
-  if (!read && read.error().code == errc::too_large) co_return co_await revoke_copied_grants(session, read.error());
-  if (!read) co_return read.error();
+  const auto described =
+      co_await describe_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any, omitted);
+  if (!described && described.error().code == errc::too_large) {
+    const auto reported = co_await revoke_copied_grants(session, described.error());
+    co_return reported ? described.error() : reported.error();
+  }
+  if (!described) co_return described.error();
+  const auto& read = *described;
+  if (!read) co_return source_authorizer::absent;
   const auto image = session->shard.image;
   auto acls = link::acls_to_copy(*image, session->source.cluster_id(), *read);
   for (const auto& a : link::acls_of_local_topics(*image, session->source.cluster_id(), *read, acls)) {
@@ -133,8 +157,9 @@ task<result<void>> access_sync::sync_acls(const link_session* session, std::vect
   const bool has_changed = acls_ != acls || !new_mirrors_.empty();
   const auto stored = co_await update_access(session, std::move(request), has_changed, omitted);
   acls_.reset();
-  if (stored) acls_ = std::move(acls);
-  co_return stored;
+  if (!stored) co_return stored.error();
+  acls_ = std::move(acls);
+  co_return source_authorizer::present;
 }
 
 task<result<void>> access_sync::prepare_mirrors(const link_session* session, std::vector<std::string> names) {
@@ -144,8 +169,8 @@ task<result<void>> access_sync::prepare_mirrors(const link_session* session, std
   const auto synced = co_await sync_acls(session, &ignored);
   // ACLs protect nothing unless both clusters enforce them. During a rolling restart, only some brokers may do so.
   const bool is_enforced_here = session->shard.access.is_enforced || session->shard.has_authorizer();
-  if (!synced && (synced.error().detail == no_source_authorizer || !is_enforced_here)) co_return result<void>();
-  co_return synced;
+  if (synced || !is_enforced_here) co_return result<void>();
+  co_return synced.error();
 }
 
 // A check that fails makes the report unknown. It does not fail the round, because the link does not copy these.
@@ -162,10 +187,10 @@ task<> access_sync::look_for_uncopied(const link_session* session) {
   };
   if (!session->source.settings().syncs_acls) {
     const auto read =
-        co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
-    if (read && !read->empty())
+        co_await describe_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
+    if (read && read->has_value() && !(*read)->empty())
       found.push_back({link::omission_kind::acl, "", "the source has ACLs. To copy them, use --acls"});
-    if (!read && read.error().detail != no_source_authorizer) add_unchecked("ACLs", "DESCRIBE", read.error());
+    if (!read) add_unchecked("ACLs", "DESCRIBE", read.error());
   }
   if (!session->source.settings().syncs_quotas) {
     const auto read = co_await read_source_quotas(&session->source);
@@ -187,6 +212,26 @@ void access_sync::warn_of_local_acls(const link_session& session, link_result& o
                          some_names(own));
 }
 
+void access_sync::check_promotion(const link_session& session, const link_command& command, link_result& out) const {
+  const auto& image = *session.shard.image;
+  const auto* current = image.find_link(session.link.name);
+  if (!acls_ || current == nullptr) return;
+  std::set<std::string_view> failed_back;
+  for (const auto& topic : out.topics) {
+    const auto* local = image.find_topic(topic.name);
+    const auto* mirror = local != nullptr ? image.find_mirror(local->id()) : nullptr;
+    if (mirror != nullptr && mirror->is_read_only() && !mirror->failback_forks().empty())
+      failed_back.insert(topic.name);
+  }
+  if (failed_back.empty()) return;
+  std::set<metadata::acl> accepted(acls_->begin(), acls_->end());
+  // The link has just synchronized the ACLs that it owns, but this shard's image may not show the removals yet.
+  for (const auto& [entry, is_owned] : current->mirrored_acls) {
+    if (is_owned) accepted.insert(entry);
+  }
+  reject_unmatched_grants(session, command, std::move(failed_back), std::move(accepted), out);
+}
+
 task<result<void>> access_sync::run(const link_session* session) {
   co_await look_for_uncopied(session);
   auto omitted = uncopied_;
@@ -195,7 +240,9 @@ task<result<void>> access_sync::run(const link_session* session) {
   if (session->source.settings().syncs_acls) {
     if (!session->shard.access.is_enforced)
       omitted.push_back({link::omission_kind::acl, "", std::string(missing_authorizer)});
-    acls = co_await sync_acls(session, &omitted);
+    const auto synced = co_await sync_acls(session, &omitted);
+    if (!synced) acls = synced.error();
+    if (synced && *synced == source_authorizer::absent) acls = source_authorizer_error();
   }
   if (session->source.settings().syncs_quotas) quotas = co_await sync_quotas(session, &omitted);
   if (!acls) omitted.push_back({link::omission_kind::acl, "", acls.error().detail});

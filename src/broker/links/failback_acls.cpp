@@ -2,21 +2,27 @@
 
 #include <fmt/format.h>
 
+#include <boost/algorithm/string/case_conv.hpp>
 #include <set>
 
 #include "access_sync.hpp"
 #include "access_updates.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/controller/quotas.hpp"
 #include "jackdaw/link/source_metadata.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
+#include "jackdaw/security/acl_words.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 // Below the controller's limit on the records of one request.
 constexpr std::size_t failback_acls_per_request = 1000;
+// These limits bound the size of the response, which repeats the first command for each topic.
+constexpr std::size_t unmatched_grants_listed_max = 100;
+constexpr std::size_t acl_command_bytes_max = 2000;
 
 // The topics that follow the source after the failback.
 struct failback_scope {
@@ -122,11 +128,27 @@ task<result<void>> delete_acls_here(shard_state& shard, asker sender, const std:
   co_return result<void>();
 }
 
+std::string acl_removal_command(const metadata::acl& entry) {
+  using enum metadata::resource_type;
+  const char* option = entry.type == topic ? "topic" : entry.type == group ? "group" : "transactional-id";
+  auto command =
+      fmt::format("jackdaw acl remove {} {} --{} {}{}{}", word_for_shell(entry.principal),
+                  boost::algorithm::to_lower_copy(std::string(security::word_of(entry.operation))), option,
+                  word_for_shell(entry.name), entry.pattern == metadata::pattern_type::prefixed ? " --prefix" : "",
+                  entry.host == metadata::any_name ? std::string() : " --host " + word_for_shell(entry.host));
+  if (command.size() > acl_command_bytes_max) return "jackdaw acl remove";
+  return command;
+}
+
+std::string describe_unmatched_grant(const metadata::acl& entry) {
+  return fmt::format("{}. To remove it, run `{}`", omission_of(entry, {}).name, acl_removal_command(entry));
+}
+
 // The link does not own these changes yet. Otherwise it would undo them if the topics stay writable after all.
 task<result<void>> apply_failback_acls(const link_session* session, const link_command* command,
                                        const protocol::describe_cluster_links_response* source, link_result* out) {
   const auto of_source =
-      co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::topic);
+      co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
   if (!of_source) co_return of_source.error();
   const auto image = session->shard.image;
   const failback_scope scope(*image, session->link.id, *out);
@@ -134,6 +156,14 @@ task<result<void>> apply_failback_acls(const link_session* session, const link_c
       controller::revoked_local_acls(*image, scope.topics, *of_source, acls_deleted_at_source(*image, *source));
   const auto plan = controller::plan_failback_acls(*image, scope.topics, *of_source, revoked,
                                                    session->shard.access.is_open_without_acls);
+  std::set<std::string_view> attached;
+  for (const auto& topic : out->topics) {
+    if (topic.verdict.outcome == link::topic_outcome::ready) attached.insert(topic.name);
+  }
+  auto accepted = plan.removed;
+  accepted.insert(of_source->begin(), of_source->end());
+  if (reject_unmatched_grants(*session, *command, std::move(attached), std::move(accepted), *out))
+    co_return result<void>();
   if (!command->validate_only) {
     const auto created = co_await create_acls_here(session->shard, command->sender, &plan.added);
     if (!created) co_return created;
@@ -167,6 +197,32 @@ void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_l
       outdated.value = quota.value;
     }
   }
+}
+
+bool reject_unmatched_grants(const link_session& session, const link_command& command,
+                             std::set<std::string_view> topics, std::set<metadata::acl> accepted, link_result& out) {
+  const auto* current = session.shard.image->find_link(session.link.name);
+  if (topics.empty() || current == nullptr || command.skips(link::promotion_check::local_acls)) return false;
+  controller::grant_check check{std::move(topics), std::move(accepted), session.shard.access.super_users};
+  // With other kinds of authentication, only the source knows the link's principal.
+  const auto& client = *session.source.settings().security;
+  if (client.mechanism == "PLAIN" || client.mechanism.starts_with("SCRAM-"))
+    check.link_principal = "User:" + client.user;
+  const auto unmatched = controller::unmatched_grants(*session.shard.image, *current, check);
+  if (unmatched.empty()) return false;
+  out.hold_ready_topics(
+      {link::topic_outcome::rejected,
+       fmt::format(
+           "{} ALLOW ACL(s) exist only in this cluster and can grant access that the source has revoked: {}. "
+           "If other topics need a prefixed or wildcard ACL, first add literal ACLs for them.{} To keep the "
+           "ACLs, add them at the source or use --allow-local-acls",
+           unmatched.size(), describe_unmatched_grant(unmatched.front()),
+           session.shard.access.is_open_without_acls
+               ? " Do not remove a resource's last ACL: allow.everyone.if.no.acl.found would open it to everyone."
+               : "")});
+  for (std::size_t i = 1; i < unmatched.size() && i < unmatched_grants_listed_max; ++i)
+    out.warnings.push_back("This ACL also exists only in this cluster: " + describe_unmatched_grant(unmatched[i]));
+  return true;
 }
 
 task<> carry_back_acl_changes(const link_session* session, const link_command* command,

@@ -174,6 +174,7 @@ class promotion {
     const auto access = co_await parts->access.run(&session_);
     if (!access)
       out_.hold_ready_topics({topic_outcome::waiting, "cannot copy ACLs or quotas: " + access.error().detail});
+    if (access) parts->access.check_promotion(session_, command_, out_);
     if (std::ranges::any_of(selected_,
                             [](const auto& entry) { return !entry.second.mirror->failback_forks().empty(); }))
       parts->access.warn_of_local_acls(session_, out_);

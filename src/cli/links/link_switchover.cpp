@@ -19,6 +19,7 @@ struct switchover_options {
   bool allow_stale_offsets = false;
   bool allow_mirror_source = false;
   bool allow_deleted_records = false;
+  bool allow_local_acls = false;
   std::string quiet_period = "2s";
   std::string wait = "10s";
   bool execute = false;
@@ -48,7 +49,7 @@ std::int32_t skipped_promotion_checks(const switchover_options& o) {
   using check = link::promotion_check;
   const auto bit = [](bool is_set, check which) { return is_set ? static_cast<std::int32_t>(which) : 0; };
   return bit(o.allow_stale_offsets, check::stale_offsets) | bit(o.allow_mirror_source, check::mirror_source) |
-         bit(o.allow_deleted_records, check::deleted_records);
+         bit(o.allow_deleted_records, check::deleted_records) | bit(o.allow_local_acls, check::local_acls);
 }
 
 // Sends the request until it settles, and prints the topics of the last response.
@@ -208,6 +209,8 @@ void add_promote_options(command verb, switchover_options& o) {
                 "Promote even if the source topic is itself a mirror that is not up to date");
   verb.add_flag("--allow-deleted-records", o.allow_deleted_records,
                 "Promote even if the mirror still has records that the source has deleted");
+  verb.add_flag("--allow-local-acls", o.allow_local_acls,
+                "Promote after a failback even if this cluster has ALLOW ACLs that the source lacks");
   verb.footer("Promotes all selected topics or none. It is safe to run the command again.");
 }
 
@@ -221,6 +224,8 @@ void add_failover_options(command verb, switchover_options& o) {
 void add_failback_options(command verb, switchover_options& o) {
   add_switchover_options(verb, o, "Topics: a regular expression that matches whole names (default: all)");
   verb.add_option("--wait", o.wait, "How long to retry topics that are not ready").show_default();
+  verb.add_flag("--allow-local-acls", o.allow_local_acls,
+                "Fail back even if this cluster has ALLOW ACLs that the source lacks");
   verb.footer(
       "Run it on the old primary, after creating a link there from the new primary. Records that the new primary\n"
       "never received are quarantined; see: jackdaw log orphans");

@@ -216,5 +216,32 @@ TEST_F(mirror_acls, a_failback_closes_a_topic_that_has_an_acl_only_at_the_source
   EXPECT_EQ(plan.added.begin()->permission, acl_permission::deny);
 }
 
+TEST_F(mirror_acls, a_pattern_is_unmatched_even_if_the_source_has_its_literal_form) {
+  copy({allow("ann", "*"), allow("bob", "a"), allow("joe", "a"), deny("eve", "a")});
+  const grant_check check{{"a"}, {allow("ann", "a"), allow("bob", "a"), allow("joe", "*")}};
+  EXPECT_EQ(unmatched_grants(c_.image(), current(), check), std::vector<acl>{allow("ann", "*")});
+  // The link cannot revoke a literal ACL that it does not own.
+  auto without_record = current();
+  without_record.mirrored_acls.clear();
+  EXPECT_EQ(unmatched_grants(c_.image(), without_record, check), (std::vector{allow("ann", "*"), allow("joe", "a")}));
+}
+
+TEST_F(mirror_acls, super_users_and_the_reads_of_the_link_need_no_acl_at_the_source) {
+  auto write = allow("link", "a");
+  write.operation = metadata::acl_operation::write;
+  copy({allow("admin", "*"), allow("link", "*"), write});
+  const grant_check check{{"a"}, {}, {"User:admin"}, "User:link"};
+  EXPECT_EQ(unmatched_grants(c_.image(), current(), check), std::vector<acl>{write});
+}
+
+TEST_F(mirror_acls, acls_on_other_resources_are_unmatched_only_if_no_topic_stays_writable) {
+  auto on_group = allow("ann", "billing");
+  on_group.type = metadata::resource_type::group;
+  copy({on_group});
+  promote(2);
+  EXPECT_TRUE(unmatched_grants(c_.image(), current(), {{"a", "t"}, {}}).empty());
+  EXPECT_EQ(unmatched_grants(c_.image(), current(), {{"a", "b", "t"}, {}}), std::vector<acl>{on_group});
+}
+
 }  // namespace
 }  // namespace jackdaw::controller::mirror_acls_test

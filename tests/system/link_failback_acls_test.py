@@ -1,0 +1,94 @@
+#!/usr/bin/env python3
+"""An ALLOW ACL that the current primary lacks does not grant access on the old primary, unless the operator accepts it."""
+import re
+import shlex
+import unittest
+
+from links import AUTHORIZER, LinkTest, ThreeNodes, numbers
+
+SECURED = (AUTHORIZER, 'super.users=User:ANONYMOUS')
+ORDERS, PREFIX = ('--topic', 'orders'), ('--topic', 'o', '--prefix')
+
+
+def grants(site):
+    return {(acl['principal'], acl['name']) for acl in site.json('acl', 'list')}
+
+
+class Failback(LinkTest):
+    def linked_pair(self, *topics):
+        primary, standby = self.start(*SECURED), self.start(*SECURED)
+        for topic in topics:
+            primary.create(topic)
+        standby.link_to(primary, '--acls')
+        self.wait_for(standby, lambda: {standby.state(topic) for topic in topics}, {'mirroring'})
+        return primary, standby
+
+    def rejection(self, site, *command):
+        """Returns the arguments of the `jackdaw` command that the error suggests."""
+        self.wait_for(site, lambda: 'Rejected' in site.link(*command, '--execute', check=False).stderr)
+        error = ' '.join(site.link(*command, '--execute', check=False).stderr.split())
+        return shlex.split(re.search(r'`jackdaw (acl remove [^`]*)`', error)[1])
+
+    def test_prefix_whose_literal_copy_was_deleted_rejects_the_failback(self):
+        primary, standby = self.linked_pair('offers', 'orders')
+        standby.link('promote', '--topics', 'offers', '--quiet-period', '100ms', '--execute')
+        primary.run('acl', 'add', 'alice', 'read', *PREFIX)
+        self.wait_for(standby, lambda: grants(standby), {('User:alice', 'orders')})
+        standby.link('failover', '--execute')
+        primary.link_to(standby, '--acls', '--topics', 'orders')
+        # The link could not apply a later deletion of the literal ACL to the prefixed ACL.
+        self.rejection(primary, 'failback')
+        standby.run('acl', 'remove', 'alice', 'read', *ORDERS)
+        fix = self.rejection(primary, 'failback')
+        self.assertIn(('User:alice', 'o'), grants(primary))
+        self.assertFalse(primary.is_read_only('orders'))
+        primary.run(*fix)
+        self.wait_for(primary, lambda: primary.link('failback', '--execute', check=False).returncode, 0)
+        self.wait_for(primary, lambda: (primary.state('orders'), grants(primary)), ('mirroring', set()))
+
+    def test_accepted_acl_must_be_accepted_again_for_the_promotion(self):
+        primary, standby = self.linked_pair('orders')
+        standby.link('failover', '--execute')
+        for user in 'alice', 'ANONYMOUS':
+            primary.run('acl', 'add', user, 'read', *ORDERS)
+        primary.link_to(standby, '--acls')
+        primary.link('failback', '--execute', '--allow-local-acls')
+        fix = self.rejection(primary, 'promote', '--topics', 'orders', '--quiet-period', '100ms')
+        self.assertEqual(fix, ['acl', 'remove', 'User:alice', 'read', *ORDERS])
+        self.assertEqual(primary.state('orders'), 'mirroring')
+        primary.promote('--allow-local-acls')
+        self.wait_for(primary, lambda: primary.state('orders'), 'promoted')
+
+
+class RollingRestart(LinkTest):
+    def test_coordinator_without_an_authorizer_withholds_mirrors_if_other_brokers_have_one(self):
+        source, target = self.start(*SECURED), self.enterContext(ThreeNodes(SECURED))
+        target.run('acl', 'add', 'bob', 'read', '--topic', 'pay', '--prefix')
+        target.link_to(source, '--acls', '--memory', '4M')
+        target.stop(1)  # The broker with the lowest ID is the link coordinator.
+        for process in target.processes(1):
+            at = process.arguments.index(AUTHORIZER)
+            del process.arguments[at - 1:at + 1]
+        target.launch(1)
+
+        def is_reported(name, reason):
+            omissions = target.link_status()['links'][0]['omissions']
+            return any(name in entry['name'] and reason in entry['reason'] for entry in omissions)
+
+        self.wait_for(target, lambda: is_reported('', 'this cluster has no authorizer'))
+        # These ACLs exceed the link's memory, so it cannot copy any ACL.
+        for first in range(0, 150, 10):
+            source.request('create_acls', 2, creations=[
+                {'resource_type': 2, 'resource_name': 'absent', 'resource_pattern_type': 3, 'principal': f'User:{i}' + 'u' * 30_000,
+                 'host': '*', 'operation': 3, 'permission_type': 3} for i in range(first, first + 10)])
+        for topic in 'payroll', 'invoices':
+            source.create(topic)
+        source.write('invoices', numbers(3))
+        self.wait_for(target, lambda: target.state('invoices'), 'mirroring')
+        self.assert_mirrored(source, target, 'invoices')
+        self.wait_for(target, lambda: is_reported('payroll', 'cannot copy its ACLs'))
+        self.assertNotIn('payroll', target.topics())
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')
