@@ -67,8 +67,19 @@ verdict recopy_mirror(const metadata::image& image, const link_request& request,
   if (!next.kept_forks.empty()) next.kept_since = old->failback_time();
   if (static_cast<link::mirror_change>(u.change) == link::mirror_change::discard) {
     if (auto v = check_discard(image, *topic); !v.ok()) return v;
+    // After a repeated command, the old copy is gone, so only the stored divergences show which groups to rewind.
+    if (old->state == metadata::mirror_state::recopying) next.divergences = old->divergences;
+    for (const auto& d : u.divergences) {
+      if (!topic->has(d.partition) || d.end_offset < offset{0})
+        return reject_update("Invalid divergence for partition {}.", d.partition.value());
+      next.divergences.push_back({d.partition, d.end_offset});
+    }
+    // Each partition keeps its lowest offset.
+    std::ranges::sort(next.divergences, {}, [](const auto& d) { return std::pair(d.partition, d.end); });
+    const auto duplicates = std::ranges::unique(next.divergences, {}, &metadata::mirror_divergence::partition);
+    next.divergences.erase(duplicates.begin(), duplicates.end());
     next.state = metadata::mirror_state::recopying;
-    // Fork points rewind the offsets that were committed before `since`, and a recopy must rewind none.
+    // Fork points rewind the offsets that were committed before `since`, and these must rewind no offset.
     next.since = timestamp_ms{0};
     next.fork_epoch = highest_leader_epoch(*topic) + 1;
     next.forks.assign(static_cast<std::size_t>(topic->partition_count()), {leader_epoch{}, offset{0}});

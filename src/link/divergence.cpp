@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/link/batch_fetch.hpp"
 #include "jackdaw/link/fetch_state.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 
@@ -66,21 +67,10 @@ const protocol::fetch_response::partition_data* find_tail_row(const tail_check& 
 
 protocol::fetch_request tail_request(std::span<const tail_check> checks, std::int32_t max_bytes,
                                      std::int32_t partition_max_bytes) {
-  protocol::fetch_request request;
-  request.max_wait_ms = request.min_bytes = 0;
-  request.max_bytes = max_bytes;
-  for (const auto& check : checks) {
-    if (request.topics.empty() || request.topics.back().topic != check.topic) {
-      request.topics.emplace_back().topic = check.topic;
-      request.topics.back().topic_id = check.topic_id;
-    }
-    auto& entry = request.topics.back().partitions.emplace_back();
-    entry.partition = check.key.partition;
-    entry.current_leader_epoch = check.source_epoch;
-    entry.fetch_offset = check.mirror_end - 1;
-    entry.partition_max_bytes = partition_max_bytes;
-  }
-  return request;
+  const auto position_of = [](const tail_check& c) {
+    return batch_position{c.topic, c.topic_id, c.key.partition, c.source_epoch, c.mirror_end - 1};
+  };
+  return batch_fetch_request(checks, position_of, max_bytes, partition_max_bytes);
 }
 
 result<std::optional<bytes_view>> source_tail(const tail_check& check, const protocol::fetch_response& response) {

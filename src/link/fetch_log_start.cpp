@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "jackdaw/link/batch_fetch.hpp"
 #include "jackdaw/link/fetch_state.hpp"
 
 namespace jackdaw::link {
@@ -33,21 +34,10 @@ offset start_shown_by(const start_check& check, const protocol::fetch_response::
 }  // namespace
 
 protocol::fetch_request start_request(std::span<const start_check> checks, std::int32_t max_bytes) {
-  protocol::fetch_request request;
-  request.max_wait_ms = request.min_bytes = 0;
-  request.max_bytes = max_bytes;
-  for (const auto& check : checks) {
-    if (request.topics.empty() || request.topics.back().topic != check.topic) {
-      request.topics.emplace_back().topic = check.topic;
-      request.topics.back().topic_id = check.topic_id;
-    }
-    auto& entry = request.topics.back().partitions.emplace_back();
-    entry.partition = check.key.partition;
-    entry.current_leader_epoch = check.source.epoch;
-    entry.fetch_offset = check.fetch_offset;
-    entry.partition_max_bytes = max_bytes;
-  }
-  return request;
+  const auto position_of = [](const start_check& c) {
+    return batch_position{c.topic, c.topic_id, c.key.partition, c.source.epoch, c.fetch_offset};
+  };
+  return batch_fetch_request(checks, position_of, max_bytes, max_bytes);
 }
 
 std::vector<const protocol::fetch_response::partition_data*> current_leader_entries(

@@ -79,7 +79,8 @@ std::size_t roughly_bytes(const record& r) noexcept {
   if (const auto* c = std::get_if<link_changed>(&r); c != nullptr && c->link) bytes += link_bytes(*c->link);
   if (const auto* c = std::get_if<mirror_changed>(&r)) {
     bytes += small + sizeof(fork_point) * (c->mirror->forks.size() + c->mirror->kept_forks.size()) +
-             sizeof(mirror_checkpoint) * c->mirror->checkpoints.size() + sizeof(mirror_skips) * c->mirror->skips.size();
+             sizeof(mirror_checkpoint) * c->mirror->checkpoints.size() +
+             sizeof(mirror_skips) * c->mirror->skips.size() + sizeof(mirror_divergence) * c->mirror->divergences.size();
   }
   if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
   if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);

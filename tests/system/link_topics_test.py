@@ -1,10 +1,27 @@
 #!/usr/bin/env python3
 """Which topics a cluster link mirrors, with which configs, and how it copies one again."""
 import shutil
+import tarfile
 import unittest
 
+import older_data_test
+from broker import Broker
 from link_groups_test import member, read
-from links import LinkTest, ThreeNodes, now_ms, numbers
+from links import SETTINGS, LinkTest, OneNode, ThreeNodes, now_ms, numbers
+
+
+def output(done):
+    return done.stdout + done.stderr
+
+
+def reset_share_group(site, group, offset):
+    site.request('alter_share_group_offsets', 0, group_id=group,
+                 topics=[{'topic_name': 'orders', 'partitions': [{'partition_index': 0, 'start_offset': offset}]}])
+
+
+def share_start_offset(site, group):
+    response = site.request('describe_share_group_offsets', 0, groups=[{'group_id': group, 'topics': None}])
+    return response['groups'][0]['topics'][0]['partitions'][0]['start_offset']
 
 
 class Topics(LinkTest):
@@ -63,15 +80,14 @@ class Topics(LinkTest):
         self.wait_for(target, lambda: target.values('orders'), numbers(20))
         self.assertIn('billing', target.run('topic', 'delete', 'orders').stderr)
 
-    def test_recopy_rewinds_groups_that_have_read_records_that_the_source_lost(self):
+    def truncated_source(self):
+        """(source, target). The target has ten records, and the source has replaced the records from offset 5."""
         source, target = self.linked(records=5)
         source.stop()
         backup = shutil.copytree(source.broker.data, source.broker.folder / 'backup')
         source.broker.start()
         source.write('orders', numbers(5, 10))
         self.assert_mirrored(source, target, 'orders')
-        target.commit('billing', 'orders', 8)
-        target.commit('shipping', 'orders', 3)
         target.link('pause')
         source.stop()
         shutil.rmtree(source.broker.data)
@@ -80,6 +96,12 @@ class Topics(LinkTest):
         source.write('orders', numbers(5, 12, prefix=b'new'))
         target.link('resume')
         self.wait_for(target, lambda: target.state('orders'), 'source_truncated')
+        return source, target
+
+    def test_recopy_rewinds_groups_that_have_read_records_that_the_source_lost(self):
+        source, target = self.truncated_source()
+        target.commit('billing', 'orders', 8)
+        target.commit('shipping', 'orders', 3)
 
         def plan():
             done = target.link('recopy', '--topics', 'orders', check=False)
@@ -92,6 +114,51 @@ class Topics(LinkTest):
         self.recopy(target)
         self.assert_mirrored(source, target, 'orders')
         self.assertEqual([target.committed(group, 'orders') for group in ('billing', 'shipping')], [5, 3])
+
+    def test_recopy_is_rejected_while_a_member_has_an_uncommitted_position(self):
+        _, target = self.truncated_source()
+        with member(target, 'billing') as consumer:
+            self.assertEqual(read(consumer, 10), numbers(10))
+            self.wait_for(target, lambda: 'Stop their members' in output(target.link('recopy', '--topics', 'orders', check=False)))
+
+    def test_recopy_rewinds_offsets_that_are_committed_after_the_command(self):
+        source, target = self.truncated_source()
+        target.link('alter', '--sync-interval', '60s')
+        self.wait_for(target, lambda: target.link('recopy', '--topics', 'orders', '--execute', check=False).returncode, 0)
+        target.link('pause')
+        if target.state('orders') != 'recopying':
+            self.skipTest('a round finished the recopy before the pause')
+        target.commit('billing', 'orders', 8)
+        reset_share_group(target, 'workers', 9)
+        target.restart()
+        target.link('alter', '--sync-interval', '100ms')
+        target.link('resume')
+        self.assert_mirrored(source, target, 'orders')
+        self.assertEqual((target.committed('billing', 'orders'), share_start_offset(target, 'workers')), (5, 5))
+
+    def test_failback_rewinds_share_groups_below_feature_level_4(self):
+        # A cluster that an earlier release created does not raise its feature level to 4 automatically.
+        primary = OneNode()
+        primary.broker.__exit__()
+        primary.broker = Broker((*older_data_test.SETTINGS, *SETTINGS), port=primary.ports[1])
+        with tarfile.open(older_data_test.RELEASES / 'format-3-stopped.tar.xz') as archive:
+            archive.extractall(primary.broker.folder)
+        primary, standby = self.enterContext(primary), self.start()
+        primary.run('cluster', 'features', 'jackdaw.metadata.version=3')
+        primary.create('orders')
+        primary.write('orders', numbers(10))
+        standby.link_to(primary, '--topics', 'orders')
+        self.assert_mirrored(primary, standby, 'orders')
+        standby.link('failover', '--execute')
+        primary.write('orders', numbers(3, prefix=b'diverged'))
+        standby.write('orders', numbers(10, 20))
+        primary.link_to(standby)
+        reset_share_group(primary, 'workers', 13)
+        primary.link('failback', '--execute')
+        self.assert_mirrored(standby, primary, 'orders')
+        self.assertEqual(share_start_offset(primary, 'workers'), 10)
+        features = primary.request('api_versions', 3, client_software_name='test', client_software_version='1')['finalized_features']
+        self.assertEqual([f['max_version_level'] for f in features if f['name'] == 'jackdaw.metadata.version'], [3])
 
     def test_failover_during_a_recopy_says_where_the_records_are(self):
         source, target = self.start(), self.start()

@@ -14,14 +14,15 @@ class common_prefix_search {
   // `is_suspect`: the source is known to have lost records of this topic, in some partition.
   common_prefix_search(const source_offsets& source, offset mirror_end, bool is_suspect) noexcept;
 
-  // The offset whose batches the caller must compare. Nothing: the search is complete.
+  // Returns the offset at which the caller must compare the batches, or nullopt when the search is complete.
   std::optional<offset> next() const noexcept;
   void observe(tail_match match) noexcept;
-  // Nothing if the logs do not diverge. Batches that cannot be compared make it too low, never too high.
+  // Returns the first offset that differs, or nullopt if the logs do not diverge. If some batches cannot be compared,
+  // the result can be too low, but never too high.
   std::optional<offset> diverges_at() const noexcept;
 
  private:
-  offset low_;  // the offsets below it are common, or deleted at the source
+  offset low_;  // lower offsets are equal in both logs, or deleted at the source
   offset high_;
   bool has_diverged_;
   bool is_suspect_;

@@ -57,6 +57,13 @@ struct fork_point {
   bool operator==(const fork_point&) const = default;
 };
 
+// The offset from which the old copy of a partition differs from the source. A recopy rewinds the groups to it.
+struct mirror_divergence {
+  partition_id partition;
+  offset end;
+  bool operator==(const mirror_divergence&) const = default;
+};
+
 // When a partition of a compacted mirror was last known to be complete. A new leader measures its lag from here.
 struct mirror_checkpoint {
   offset end{0};                         // it applies only to a log that ends at or above this offset
@@ -100,6 +107,7 @@ struct mirror_topic {
   // ACLs.
   std::vector<fork_point> kept_forks{};
   timestamp_ms kept_since{0};
+  std::vector<mirror_divergence> divergences{};  // stored until a recopy has rewound the groups
 
   // Empty unless the topic became a mirror by a failback.
   const std::vector<fork_point>& failback_forks() const noexcept {

@@ -97,11 +97,15 @@ task<link_result> start_recopy(const link_session* session, const link_command* 
   };
   if (!is_ready()) co_return out;
   const auto rewinds = co_await find_offset_rewinds(session, image.get(), &*source, &out);
-  co_await rewind_group_offsets(session, &rewinds, true, &out);
+  co_await plan_group_rewinds(session, &rewinds, &out);
   if (!is_ready() || command->validate_only) co_return out;
-  // First, because only the old copy shows where the logs diverge. If the rest fails, the groups only repeat records.
-  co_await rewind_group_offsets(session, &rewinds, false, &out);
-  if (is_ready()) co_await apply_to_ready_topics(session->shard, command, std::move(request), &out);
+  // Only the old copy shows where the logs diverge, so the controller stores the divergences when it discards the copy.
+  for (auto& update : request.mirrors) {
+    const auto found = rewinds.find(update.name);
+    if (found == rewinds.end()) continue;
+    for (const auto& r : found->second.rewinds) update.divergences.push_back({partition_id{r.index}, r.end_offset, {}});
+  }
+  co_await apply_to_ready_topics(session->shard, command, std::move(request), &out);
   co_return out;
 }
 
@@ -129,6 +133,12 @@ task<std::map<std::string, std::string>> continue_recopies(const link_session* s
   for (const auto& [replica, check] : checks)
     parts.push_back(confirm_empty_replicas(session->shard, replica, check, &obstacles));
   co_await when_all(std::move(parts));
+  for (const auto& update : request.mirrors) {
+    const std::string name(update.name);
+    if (obstacles.contains(name)) continue;
+    const auto reason = co_await rewind_to_divergences(session, update.topic_id, image->find_mirror(update.topic_id));
+    if (reason) obstacles[name] = *reason;
+  }
   std::erase_if(request.mirrors, [&obstacles](const auto& u) { return obstacles.contains(std::string(u.name)); });
   // After a failure, the next round tries again.
   if (!request.mirrors.empty()) co_await update_link(session->shard, asker(), std::move(request));

@@ -1,8 +1,9 @@
-// A source that lost records reuses their offsets. A group that has committed beyond them here would skip the new
-// records after a recopy, so it is rewound first, while the old copy still shows where the logs diverge.
+// A source that lost records reuses their offsets. A group whose offset in this cluster is beyond the divergence would
+// skip the new records after a recopy or a failback, so the link rewinds the group.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "jackdaw/protocol/messages/mirror_offsets.hpp"
@@ -10,17 +11,21 @@
 
 namespace jackdaw::broker {
 
-// By topic name; only the topics that diverge from the source.
+// The key is the topic name. A topic has an entry only if it diverges from the source.
 using offset_rewinds = std::map<std::string, protocol::mirror_offsets_request, std::less<>>;
 
-// For the ready mirrors of `recopy`. A topic that cannot be compared waits.
+// Compares the ready mirrors of `recopy` with the source. If a comparison fails, the topic gets the outcome `waiting`.
 task<offset_rewinds> find_offset_rewinds(const link_session* session, const metadata::image* image,
                                          const link::source_metadata* source, link_result* recopy);
-// Adds the groups to the messages of their topics. Rejects a topic if one of these groups is running.
-task<> rewind_group_offsets(const link_session* session, const offset_rewinds* rewinds, bool validate_only,
-                            link_result* recopy);
-// Before a failback truncates the logs. Share groups have no commit times, so fork points cannot rewind them later.
-// Rejects all ready topics if one of these groups is running.
+// Lists the groups to rewind in each topic's message, and changes no offset. Rejects a topic that a running group
+// reads.
+task<> plan_group_rewinds(const link_session* session, const offset_rewinds* rewinds, link_result* recopy);
+// Rewinds the groups to the mirror's stored divergences. All replicas must be empty, so that no consumer can pass a
+// divergence again. Returns the reason if the recopy must wait.
+task<std::optional<std::string>> rewind_to_divergences(const link_session* session, uuid topic,
+                                                       const metadata::mirror_topic* mirror);
+// Rewinds the share groups to the fork points before a failback truncates the logs. Rejects all ready topics if a
+// share group that must be rewound is running.
 task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets_request forks, bool validate_only,
                            link_result* failback);
 

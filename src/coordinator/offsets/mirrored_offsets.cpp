@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/coordinator/offsets/offset_requests.hpp"
@@ -11,6 +12,7 @@
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/offset_conflict_cause.hpp"
 #include "runtime/group_draft.hpp"
+#include "share/share_rewind.hpp"
 
 namespace jackdaw::coordinator {
 namespace {
@@ -96,28 +98,42 @@ void rewind_to_forks(const metadata::image& image, const uuid& link_id, const gr
   stamp_mirrored(image, &group, record, now);
 }
 
-// Adds a record for each partition in which the group has state at or beyond the limit, and returns one of them.
-std::optional<offset_mirroring::conflict> rewind_share_group(const protocol::mirror_offsets_request& request,
+// Adds a record for each partition in which the group has state at or beyond the limit, and returns one of these
+// partitions. In a recopy, a group with members is also returned, because a member may hold unacknowledged records.
+std::optional<offset_mirroring::conflict> rewind_share_group(const metadata::image& image,
+                                                             const protocol::mirror_offsets_request& request,
                                                              const std::string& name, const stored_share_group& group,
                                                              std::vector<metadata::record>& records) {
   std::optional<offset_mirroring::conflict> example;
+  const bool has_members = !group.members().empty();
   for (const auto& limit : request.rewinds) {
-    const auto* old = group.find(share_partition_key{limit.topic_id, partition_id{limit.index}});
+    const partition_id partition{limit.index};
+    const auto* old = group.find(share_partition_key{limit.topic_id, partition});
     if (old == nullptr) continue;
-    const offset reached = old->batches.empty() ? old->start : old->batches.back().last + 1;
-    if (reached <= limit.end_offset) continue;
+    const auto* current = image.find_partition(limit.topic_id, partition);
+    const bool is_recopy = current != nullptr && metadata::is_read_only_mirror(image, limit.topic_id);
+    const offset reached = end_of_share_state(*old);
     auto next = *old;
-    next.what = metadata::share_partition_change::kind::begun_anew;
-    ++next.state_epoch;  // fences the writes of a leader that has the old state
-    next.start = std::min(old->start, limit.end_offset);
-    next.complete_count = 0;
-    next.batches.clear();
+    // The new leader epoch fences delayed acknowledgments of the old copy.
+    if (is_recopy) next.leader_epoch = std::max(old->leader_epoch, current->leader_epoch);
+    if (reached > limit.end_offset) rewind_share_state(next, limit.end_offset);
     const auto cause = static_cast<std::int8_t>(offset_conflict_cause::share_group);
-    if (!example) example = offset_mirroring::conflict{{}, limit.topic_id, limit.index, cause, reached, next.start, {}};
-    if (!request.validate_only && group.members().empty())
-      records.push_back(changed_record(name, metadata::share_group_change{{group.head(), {}, {}}, {std::move(next)}}));
+    if (!example && (reached > limit.end_offset || (is_recopy && has_members)))
+      example = offset_mirroring::conflict{{}, limit.topic_id, limit.index, cause, reached, next.start, {}};
+    if (request.validate_only || has_members || next == *old) continue;
+    next.what = metadata::share_partition_change::kind::begun_anew;
+    records.push_back(changed_record(name, metadata::share_group_change{{group.head(), {}, {}}, {std::move(next)}}));
   }
   return example;
+}
+
+// A member's position can be beyond its committed offset, and the member may commit that position later.
+bool may_be_reading(const group_kind* group, const std::string& topic, bool has_offset) {
+  if (group == nullptr) return false;
+  const auto use = std::visit([](const auto& g) { return use_of_offsets(g); }, *group);
+  if (!use.has_members) return false;
+  if (use.is_by_topic && use.topics && use.topics->contains(topic)) return true;
+  return has_offset && (!use.is_by_topic || !use.is_settled || !use.topics);
 }
 
 std::optional<offset_conflict_cause> conflict_of_group(const group_runtime& runtime, std::string_view group) {
@@ -208,7 +224,7 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
     if (request_.rewinds.empty()) {
       rewind_to_forks(image, request_.link_id, *at.value(), record, now);
     } else if (const auto* share = stored_as<stored_share_group>(at.value().get())) {
-      auto example = rewind_share_group(request_, record.group, *share, records);
+      auto example = rewind_share_group(image, request_, record.group, *share, records);
       if (!example) continue;
       example->group_id = names_->emplace_back(record.group);
       if (share->members().empty()) {
@@ -239,6 +255,7 @@ void offset_mirroring::rewind_for_recopy(const group_runtime& runtime, const gro
     o.partition = partition_id{limit.index};
     is_running = is_running || group.newest_pending(offset_key_view{o.topic, o.partition}).has_value();
     const auto* old = find_local_offset(&group, o);
+    is_running = is_running || may_be_reading(runtime.find(record.group), o.topic, old != nullptr);
     if (old == nullptr || old->offset <= limit.end_offset) continue;
     is_running = is_running || conflict_of_group(runtime, record.group).has_value();
     const auto cause = static_cast<std::int8_t>(offset_conflict_cause::local_commit);

@@ -6,7 +6,9 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "runtime/group_draft.hpp"
+#include "share_rewind.hpp"
 #include "simple_assignor.hpp"
 
 namespace jackdaw::coordinator {
@@ -98,6 +100,27 @@ void share_requests::initialize_partitions(const std::string& group,
 
 // ---- leaders
 
+namespace {
+
+// Returns the mirror if a failback has truncated the partition. Leader epochs below its `fork_epoch` precede the
+// truncation.
+const metadata::mirror_topic* failback_of(const metadata::image& image, const share_partition_change& state) {
+  const auto* mirror = image.find_mirror(state.topic);
+  const bool has_fork = mirror != nullptr && mirror->state != metadata::mirror_state::recopying &&
+                        static_cast<std::size_t>(state.partition.value()) < mirror->forks.size();
+  return has_fork ? mirror : nullptr;
+}
+
+// A failback rewinds the share groups before it truncates, but a member can pass the fork point between the two steps.
+void rewind_to_fork_point(const metadata::image& image, share_partition_change& state, leader_epoch new_leader) {
+  const auto* mirror = failback_of(image, state);
+  if (mirror == nullptr || state.leader_epoch >= mirror->fork_epoch || new_leader < mirror->fork_epoch) return;
+  const offset fork = mirror->forks[static_cast<std::size_t>(state.partition.value())].common_end();
+  if (end_of_share_state(state) > fork) rewind_share_state(state, fork);
+}
+
+}  // namespace
+
 // A state epoch that no other beginning has, of this group or of one that had its name before: positions of images only
 // rise, and a partition's leader knows only committed ones.
 std::int32_t share_requests::next_state_epoch(const share_partition_change* before) const noexcept {
@@ -126,6 +149,7 @@ void share_requests::begin_to_lead(const std::string& group, const std::vector<s
       row.state = known ? *known : p;
       row.state.what = share_partition_change::kind::begun_anew;
       if (!known) row.state.state_epoch = next_state_epoch(nullptr);
+      if (known) rewind_to_fork_point(*runtime_.around().image, row.state, p.leader_epoch);
       const bool is_news = !known || known->leader_epoch != p.leader_epoch;
       row.state.leader_epoch = p.leader_epoch;
       if (is_news) changed.push_back(row.state);
@@ -192,6 +216,9 @@ void share_requests::alter_offsets(const std::string& group, const std::vector<s
     p.what = share_partition_change::kind::begun_anew;
     p.state_epoch = next_state_epoch(known);
     p.leader_epoch = known ? known->leader_epoch : leader_epoch{0};
+    // An offset that is set after a failback refers to the new log, so the next leader must not rewind it.
+    if (const auto* mirror = failback_of(*runtime_.around().image, p))
+      p.leader_epoch = std::max(p.leader_epoch, mirror->fork_epoch);
     p.start = o.start;
     changed.push_back(std::move(p));
     response.rows.push_back(error_code::none);

@@ -19,8 +19,8 @@ request
       metadata: string
   # Only reports conflicts. The link ID is zero, so that a controller that ignores this field rejects the request.
   validate_only: boolean tag 0
-  # Before a recopy, instead of `groups`: moves the offsets beyond these back to them. `conflicts` lists the groups that
-  # are rewound, and `skipped_groups` those that are running. Requires feature level 4.
+  # For a recopy or a failback, instead of `groups`: rewinds higher group offsets to these limits. `conflicts` lists the
+  # rewound groups, and `skipped_groups` the running groups. Release 0.2.0 ignores this field.
   rewinds: [partition_rewind] tag 1
     topic_id: uuid
     index: int32

@@ -57,6 +57,10 @@ request
       partition: int32 as partition_id
       first_offset: int64 as offset
       end_offset: int64 as offset
+    # For discard: the partitions whose old copy diverges from the source.
+    divergences: [divergence] tag 2
+      partition: int32 as partition_id
+      end_offset: int64 as offset
   # For the action update_access: all entries of the source that are to be copied. Null: no change.
   acls: [source_acl] ? = null
     resource_type: int8

@@ -98,6 +98,23 @@ TEST_F(mirror_topics, only_the_confirmation_of_the_latest_discard_ends_a_recopy)
   EXPECT_EQ(epochs(), (epoch_list{1010, 1010}));
 }
 
+TEST_F(mirror_topics, keep_their_lowest_divergences_until_a_recopy_finishes) {
+  const auto discard = [this](std::int32_t partition, std::int64_t end) {
+    auto step = update_of(mirror_change::discard);
+    step.divergences.push_back({partition_id{partition}, offset{end}, {}});
+    return update({step}, link::action::recopy).ok();
+  };
+  EXPECT_FALSE(discard(2, 5));
+  ASSERT_TRUE(discard(1, 5) && discard(1, 9) && discard(0, 7));
+  ASSERT_TRUE(update({update_of(mirror_change::discard)}, link::action::recopy).ok());
+  const std::vector<metadata::mirror_divergence> lowest{{partition_id{0}, offset{7}}, {partition_id{1}, offset{5}}};
+  EXPECT_TRUE(mirror().divergences == lowest);
+  auto restart = update_of(mirror_change::restart);
+  restart.fork_epoch = mirror().fork_epoch;
+  ASSERT_TRUE(update({restart}, link::action::recopy).ok());
+  EXPECT_TRUE(mirror().divergences.empty());
+}
+
 TEST_F(mirror_topics, keep_their_failback_through_a_recopy) {
   ASSERT_TRUE(update({failback_of_t()}).ok());
   const auto before = mirror("t");

@@ -55,6 +55,17 @@ class mirrored_offsets : public coordinator_fixture {
   }
   stored_offset stored() const { return *table.find("g")->offsets().find(offset_key{"t", partition_id{0}}); }
 
+  // The state of the share group "s".
+  metadata::share_partition_change share_state() const {
+    return *stored_as<stored_share_group>(table.find("s"))->find(share_partition_key{mirror_id, partition_id{0}});
+  }
+  void reset_share_group(std::int64_t start) {
+    coordinator_effects out;
+    core->share.alter_offsets("s", {{mirror_id, partition_id{0}, offset{start}}}, ++last, now, out);
+    take(out);
+    store();
+  }
+
   metadata::mirror_topic mirror{"dr", link_id, "source", {}};
   std::vector<offset_mirroring::conflict> conflicts;
 };
@@ -187,8 +198,9 @@ TEST_F(mirrored_offsets, a_share_group_is_rewound_before_a_recopy_or_a_failback)
   core->share.alter_offsets("s", {{mirror_id, partition_id{0}, offset{50}}}, ++last, now, out);
   take(out);
   store();
-  const auto before = state();
   EXPECT_EQ(rewind_to(50, false), 0U);
+  const auto before = state();
+  EXPECT_EQ(before.start.value(), 50);
   EXPECT_EQ(rewind_to(40, true), 1U);
   EXPECT_TRUE(state() == before);
   rewind_to(40, false);
@@ -208,6 +220,45 @@ TEST_F(mirrored_offsets, a_share_group_is_rewound_before_a_recopy_or_a_failback)
   EXPECT_EQ(rewind_to(45, false), 1U);
   EXPECT_EQ(state().start.value(), 40);
   EXPECT_TRUE(state().batches.empty());
+}
+
+TEST_F(mirrored_offsets, a_recopy_fences_delayed_acknowledgments_of_the_old_copy) {
+  reset_share_group(30);
+  auto delayed = share_state();
+  delayed.what = metadata::share_partition_change::kind::written;
+  delayed.start = offset{50};
+  auto rewinding = source_offset(0);
+  rewinding.groups.clear();
+  rewinding.rewinds.push_back({mirror_id, 0, offset{40}, {}});
+  send(rewinding);
+  store();
+  coordinator_effects out;
+  core->share.write("s", {delayed}, ++last, out);
+  take(out);
+  store();
+  EXPECT_EQ(share_state().start.value(), 30);
+}
+
+TEST_F(mirrored_offsets, the_first_leader_after_a_failback_rewinds_only_earlier_share_state) {
+  const auto start_for_leader = [this](std::int32_t epoch) {
+    auto partition = share_state();
+    partition.leader_epoch = leader_epoch{epoch};
+    coordinator_effects out;
+    core->share.begin_to_lead("s", {partition}, ++last, out);
+    take(out);
+    store();
+    return share_state().start.value();
+  };
+  reset_share_group(50);
+  mirror.fork_epoch = leader_epoch{900};
+  mirror.forks.push_back({leader_epoch{0}, offset{40}});
+  publish();
+  EXPECT_EQ(start_for_leader(899), 50);
+  EXPECT_EQ(start_for_leader(1000), 40);
+  mirror.fork_epoch = leader_epoch{2000};
+  publish();
+  reset_share_group(60);
+  EXPECT_EQ(start_for_leader(3000), 60);
 }
 
 TEST_F(mirrored_offsets, a_failback_rewinds_and_replaces_only_earlier_local_commits) {

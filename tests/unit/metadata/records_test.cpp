@@ -199,6 +199,7 @@ std::vector<record> of_links() {
   mirror.earlier_delete_retention_ms = 0;
   mirror.kept_forks = {{leader_epoch{2}, offset{40}, 1}};
   mirror.kept_since = timestamp_ms{3};
+  mirror.divergences = {{partition_id{0}, offset{0}}, {partition_id{2}, offset{5'000'000'000}}};
   committed_offset copied{"orders", id, partition_id{3}, offset{1}, leader_epoch{2}, "", timestamp_ms{9}};
   copied.is_mirrored = true;
   return {link_changed{"dr", std::make_shared<const cluster_link>(link)},
