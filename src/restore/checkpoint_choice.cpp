@@ -217,7 +217,9 @@ void checkpoint_cut::report(const partition_cut& p, bool has_producers) {
   std::optional<offset> first_lacking;
   if (!p.is_at_checkpoint) first_lacking = p.point.end();
   for (const auto& span : p.point.missing) {
-    if (span.end > p.point.start() && span.base < first_lacking.value_or(p.point.end())) first_lacking = span.base;
+    // The survey omits expired offsets, so a span at the start is a loss too, unless the sample starts after it.
+    const auto start = p.sample ? std::min(p.sample->start, p.point.start()) : offset{0};
+    if (span.end > start && span.base < first_lacking.value_or(p.point.end())) first_lacking = span.base;
   }
   if (first_lacking || (p.sample && p.sample->lacks_acknowledged))
     bucket_.incomplete_topics.insert(image_.find_topic(p.key.first)->name());
@@ -317,7 +319,7 @@ result<void> find_transactional_uploads(tier::object_store& store, const snapsho
     const auto cut = where ? remote_log_before(store, *where, limit, point, false)
                            : result<restore_point>(backup_before(chains_in(bucket, key), limit, point));
     if (!cut) return cut.error();
-    found[i].second = cut->end() < point.end();
+    found[i].second = cut->end() < point.end() || (has_producers && !point.missing.empty());
     return {};
   });
   for (const auto& [key, is_transactional] : found) {

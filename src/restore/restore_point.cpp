@@ -29,6 +29,7 @@ class partition_survey {
     if (!rolled) return rolled.error();
     include_last_upload(own);
     std::erase_if(segments_, [this](const remote_range& segment) { return segment.end <= start_; });
+    skip_expired_offsets(own);
     if (const auto checked = drop_unusable_tail(); !checked) return checked.error();
     return restore_point{build_log(), missing_spans(), highest_epoch()};
   }
@@ -99,6 +100,15 @@ class partition_survey {
       const auto name = object.key.starts_with(prefix) ? tier::parse_object_name(object.key) : std::nullopt;
       if (name && name->kind == tier::object_kind::index && name->base >= end_ && name->upload_epoch >= epoch)
         end_ = name->end;
+    }
+  }
+
+  // A start mark only explains missing objects, and never drops a segment: a quorum recovery can have lost its commit.
+  void skip_expired_offsets(const std::string& prefix) {
+    const auto first_stored = segments_.empty() ? end_ : segments_.front().base;
+    for (const auto& object : listed_) {
+      const auto mark = object.key.starts_with(prefix) ? tier::parse_start_mark(object.key) : std::nullopt;
+      if (mark) start_ = std::max(start_, std::min(*mark, first_stored));
     }
   }
 

@@ -48,6 +48,13 @@ cleanup_job cleanup_job::of_expired(const log_location& where, metadata::root_in
   cleanup_job job;
   job.prefix_ = partition_prefix(where, root);
   job.until_ = key_after(where, root, start);
+  job.deletes_marks_below_ = start;
+  return job;
+}
+
+cleanup_job cleanup_job::of_expired_with_mark(const log_location& where, offset start) {
+  auto job = of_expired(where, where.own_root(), start);
+  job.unstored_mark_ = start_mark_key(where, start);
   return job;
 }
 
@@ -81,6 +88,7 @@ cleanup_job cleanup_job::of_generation(std::string_view root, const uuid& topic,
   cleanup_job job;
   job.prefix_ = generation_prefix(root, topic, generation);
   job.has_partitions_ = true;
+  job.deletes_marks_below_ = offset{INT64_MAX};
   job.reason_ = "topic deleted or tiering disabled";
   return job;
 }
@@ -109,8 +117,11 @@ result<void> cleanup_job::select_page(object_store& store) {
       has_more = false;
       break;
     }
+    if (!is_in_partition_directory(object.key)) continue;
+    if (const auto mark = parse_start_mark(object.key); mark && *mark < deletes_marks_below_)
+      keys.push_back(object.key);
     const auto name = parse_object_name(object.key);
-    if (!name || !is_in_partition_directory(object.key)) continue;
+    if (!name) continue;
     const auto selected = selects_ ? selects_(store, *name, object.modified) : result<bool>(true);
     if (!selected) return selected.error();
     if (*selected) keys.push_back(object.key);
@@ -123,6 +134,12 @@ result<void> cleanup_job::select_page(object_store& store) {
 
 result<std::uint64_t> cleanup_job::run_page(object_store& store) {
   selected_.clear();
+  if (!unstored_mark_.empty()) {
+    const auto stored = put_bytes(store, unstored_mark_, as_bytes(unstored_mark_));
+    // Retention must be able to free a full store. Without the mark, a restore only reports too much as lost.
+    if (!stored && stored.error().code != errc::no_space) return stored.error();
+    unstored_mark_.clear();
+  }
   if (pending_.empty()) {
     if (const auto listed = select_page(store); !listed) return listed.error();
   }

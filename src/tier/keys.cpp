@@ -18,6 +18,8 @@ std::string format_object_name(const object_name& name) {
                      kind_extensions.at(static_cast<std::size_t>(name.kind)));
 }
 
+std::string format_start_mark(offset start) { return fmt::format("{:020}.start", start.value()); }
+
 // Also skips the separator. The caller detects invalid input by formatting the result again.
 template <class Number>
 Number take_name_field(std::string_view& text, int base = 10) {
@@ -95,6 +97,18 @@ std::optional<object_name> parse_object_name(std::string_view key) {
   name.kind = static_cast<object_kind>(extension - kind_extensions.begin());
   if (format_object_name(name) != text) return std::nullopt;
   return name;
+}
+
+std::string start_mark_key(const log_location& where, offset start) {
+  return partition_prefix(where, where.own_root()) + format_start_mark(start);
+}
+
+std::optional<offset> parse_start_mark(std::string_view key) {
+  const auto text = key.substr(key.rfind('/') + 1);
+  auto rest = text;
+  const offset start{take_name_field<std::int64_t>(rest)};
+  if (start < offset{0} || format_start_mark(start) != text) return std::nullopt;
+  return start;
 }
 
 }  // namespace jackdaw::tier

@@ -158,6 +158,7 @@ void store_audit::before_remove(const std::string& key, process_id by) {
   refresh();
   check_root(key);
   if (key.find("/topics/") == std::string::npos) return check_other_removal(key);
+  if (tier::parse_start_mark(key)) return check_start_mark_removal(key);
   if (const auto old = before_recovery_.find(key); old != before_recovery_.end() && is_unexpired(old->second))
     return world_.violated("committed objects exist", key + " was committed before a quorum recovery, but was deleted");
   if (is_referenced(key)) return world_.violated("committed objects exist", key + " is committed, but was deleted");

@@ -77,6 +77,8 @@ class store_audit {
   std::optional<committed_object> locate(const std::string& key) const;
   void check_root(const std::string& key);
   void check_grace_period(const std::string& key, process_id by);
+  void check_start_mark_removal(const std::string& key);
+  bool may_keep_start_mark(const std::string& key) const;
   void check_other_removal(const std::string& key);
   bool is_never_swept(const std::string& key, const committed_object& object) const;
   bool may_stay_unreferenced(const std::string& key) const;

@@ -46,12 +46,13 @@ std::int64_t store_audit::stored_claim() {
 // Nothing if the key is not in the current generation of a partition with a remote log.
 std::optional<store_audit::committed_object> store_audit::locate(const std::string& key) const {
   const auto name = tier::parse_object_name(key);
-  if (!name) return std::nullopt;
+  const auto end = name ? std::optional(name->end) : tier::parse_start_mark(key);
+  if (!end) return std::nullopt;
   for (const auto& [id, remote] : image_->remote_topics()) {
     const auto prefix = tier::generation_prefix(root_of_key(key), id, remote.generation);
     if (!key.starts_with(prefix)) continue;
     const partition_id p{std::stoi(key.substr(prefix.size()))};
-    if (image_->find_remote_log(id, p) != nullptr) return committed_object{id, p, remote.generation, name->end};
+    if (image_->find_remote_log(id, p) != nullptr) return committed_object{id, p, remote.generation, *end};
   }
   return std::nullopt;
 }
@@ -74,6 +75,32 @@ void store_audit::check_grace_period(const std::string& key, process_id by) {
   const auto age = world_.time().now() - put.at;
   if (age < orphan_grace)
     world_.violated("orphans have a grace period", fmt::format("{} is deleted after {} s", key, in_seconds(age)));
+}
+
+// A restore needs the highest mark. A successor's root needs none, because its snapshots are newer.
+void store_audit::check_start_mark_removal(const std::string& key) {
+  puts_.erase(key);
+  const auto mark = locate(key);
+  if (!mark || !image_->is_tiered(mark->topic) || root_of_key(key) != image_->remote_roots().back()) return;
+  const auto& objects = world_.store()->bucket().objects;
+  const auto prefix = key.substr(0, key.rfind('/') + 1);
+  for (auto at = objects.upper_bound(key); at != objects.end() && at->first.starts_with(prefix); ++at) {
+    if (tier::parse_start_mark(at->first)) return;
+  }
+  if (mark->end >= image_->find_remote_log(mark->topic, mark->partition)->start)
+    world_.violated("the current start mark stays", key + " is deleted");
+}
+
+// A completed deletion removes the lower marks, except those that a late write stored after its own.
+bool store_audit::may_keep_start_mark(const std::string& key) const {
+  const auto mark = locate(key);
+  if (!mark) return false;
+  const auto deleted_to = image_->find_remote_log(mark->topic, mark->partition)->deleted_to;
+  const tier::log_location where{{root_of_key(key)}, mark->topic, mark->generation, mark->partition};
+  const auto current = puts_.find(tier::start_mark_key(where, deleted_to));
+  const auto own = puts_.find(key);
+  return mark->end >= deleted_to || current == puts_.end() ||
+         (own != puts_.end() && own->second.at >= current->second.at);
 }
 
 void store_audit::check_other_removal(const std::string& key) {
@@ -115,6 +142,7 @@ bool store_audit::may_stay_unreferenced(const std::string& key) const {
   // A copy's root, or one whose commit a quorum recovery lost.
   if (root == roots.end()) return world_.scenario().clone.has_value() || roots_.contains(root_of_key(key));
   if (*root != roots.back() && !image_->claim().owns_inherited) return true;  // only the owner deletes
+  if (tier::parse_start_mark(key)) return may_keep_start_mark(key);
   if (is_lost_tail(key)) return true;
   const auto object = locate(key);
   return object && is_unexpired(*object) && is_never_swept(key, *object);

@@ -215,7 +215,8 @@ class TieredTopic:
         wait_for(self.leader, replicas[0])
 
     def objects(self, suffix: str = '') -> list[pathlib.Path]:
-        """The topic's files in the store, sorted by end offset."""
+        """The topic's files in the store, sorted by end offset. Start marks are listed only for the suffix '.start'."""
         # Unlike glob, walk tolerates directories that a broker removes meanwhile.
         return sorted(pathlib.Path(folder, name) for folder, _, names in os.walk(self.cluster.store)
-                      for name in names if self.id in folder and name.endswith(suffix))
+                      for name in names if self.id in folder and name.endswith(suffix)
+                      and name.endswith('.start') == (suffix == '.start'))

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """docs/operations/restore.md: an exactly-once application loses all disks, and a bucket of release 0.2.0 is restored."""
+import contextlib
 import itertools
 import pathlib
+import shutil
 import tarfile
 import tempfile
 import time
@@ -10,8 +12,8 @@ import unittest
 import group
 import kafka
 from broker import Broker
-from tiered import ENVIRONMENT, SETTINGS, TieredCluster, wait_for
-from tiered_restore_test import SNAPSHOTS, cli, destroy, end_offsets, launch, restore
+from tiered import ENVIRONMENT, LATEST_TIERED, SETTINGS, TieredCluster, wait_for
+from tiered_restore_test import SNAPSHOTS, cli, destroy, end_offsets, jackdaw, launch, restore
 
 ORDERS = 5000
 GROUPS = ('east', 'west')
@@ -117,6 +119,38 @@ class ConsistentRestore(unittest.TestCase):
         wait_for(lambda: [checkpoint_ends(cluster.store, topic, '--root', root.name) for topic in ('invoices', 'state')], ends)
         self.assertIsNotNone(self.restore_all(cluster, '--root', root.name)['checkpoint_time'])
         self.check_exact(cluster, [Application(cluster, name) for name in GROUPS])
+
+    def test_lost_objects_at_the_start_differ_from_deleted_records(self):
+        cluster = self.enterContext(TieredCluster([SNAPSHOTS]))
+        topic, metadata = cluster.topic('orders', jackdaw_remote_max_local_only_ms=200), cluster.root() / 'metadata'
+        topic.write_segments(3).wait_for_offset(LATEST_TIERED, 29)
+        # A checkpoint with this open transaction follows the uploads.
+        producer = cluster.request('init_producer_id', 1, transactional_id='teller', transaction_timeout_ms=600_000)
+        cluster.request('add_offsets_to_txn', 1, group_id='billing', transactional_id='teller',
+                        producer_id=producer['producer_id'], producer_epoch=producer['producer_epoch'])
+
+        def has_checkpoint():
+            plan = restore(cluster.store)
+            return bool(plan['checkpoint_time'] and plan['open_transactions'])
+        wait_for(lambda: any(metadata.glob('*.checkpoint')) and has_checkpoint())
+        earlier = cluster.folder / 'earlier'
+        earlier.mkdir()
+        for path in [*metadata.glob('*.checkpoint'), *metadata.glob('*.snapshot')]:
+            with contextlib.suppress(FileNotFoundError):   # a broker deletes old snapshots
+                shutil.copy(path, earlier)
+        topic.delete_records(10)
+        wait_for(lambda: (len(topic.objects('.log')), len(topic.objects('.start'))), (2, 1))
+        destroy(cluster.each_process())
+        shutil.rmtree(metadata)
+        earlier.rename(metadata)
+
+        plan = restore(cluster.store, '--execute')
+        self.assertEqual((plan['partitions'][0]['start'], plan['missing_offsets']), (10, []))
+        topic.objects('.log')[0].unlink()
+        rejected = jackdaw('storage', 'restore', '--from', f'file://{cluster.store}', '--execute')
+        self.assertEqual((rejected.returncode, 'incomplete in orders-0' in rejected.stderr), (1, True))
+        plan = restore(cluster.store, '--execute', '--allow-incomplete-transactions')
+        self.assertEqual(plan['missing_offsets'], [{'topic': 'orders', 'partition': 0, 'start': 10, 'end': 20, 'position': 'start'}])
 
     def test_bucket_of_release_0_2_0(self):
         store = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-store-'))

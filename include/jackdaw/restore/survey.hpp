@@ -28,7 +28,7 @@ using partition_key = std::pair<uuid, partition_id>;
 
 struct restore_point {
   metadata::remote_log log{};  // has no ranges for a backup
-  // Uploaded offsets whose objects are missing or corrupt. Those at the start may have expired after the snapshot. A
+  // Uploaded offsets whose objects are missing or corrupt. Only below feature level 4 can they have expired instead. A
   // span between the log's start and end stays in the log, so that consumers fail there instead of skipping it.
   std::vector<offset_span> missing{};
   leader_epoch highest_epoch{};           // of any upload, committed or not

@@ -1,4 +1,4 @@
-// Deletes segments and manifests by listing them. Objects with other names are never deleted.
+// Deletes segments, manifests and start marks by listing them. Objects with other names are never deleted.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,10 @@ bool is_orphan(const object_name& name, const sweep_view& view) noexcept;
 // Works in steps of at most one page and one removal batch, so that a large deletion doesn't hold a worker.
 class cleanup_job {
  public:
-  // `start` must be committed.
+  // `start` must be committed. Keeps the start mark of `start`, and deletes lower ones.
   static cleanup_job of_expired(const log_location& where, metadata::root_index root, offset start);
+  // The same in the cluster's own root, but first stores that mark.
+  static cleanup_job of_expired_with_mark(const log_location& where, offset start);
   // Examines the objects in the cluster's own root that end above `from`. Uncommitted segments from before a quorum
   // recovery may be the only copy of acknowledged records. They stay until they expire, and are noted in `kept`,
   // which must outlive the job.
@@ -60,6 +62,8 @@ class cleanup_job {
   std::string after_;
   std::string until_;  // empty: no limit
   selector selects_;   // empty: all
+  std::string unstored_mark_;
+  offset deletes_marks_below_{0};
   std::string reason_ = "expired";
   std::vector<std::string> selected_;
   std::vector<std::string> pending_;  // listed and selected, but not deleted yet

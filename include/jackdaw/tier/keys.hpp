@@ -2,8 +2,8 @@
 //
 //   ROOT/cluster                                                            shows that a broker sees the right bucket
 //   ROOT/metadata/...                                                       snapshots for a restore
-//   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/END-BASE-EPOCH-UPLOAD.KIND    sorted by end offset: expired ones are
-//   first
+//   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/END-BASE-EPOCH-UPLOAD.KIND    sorted by end offset: expired ones first
+//   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/OFFSET.start                  explains the deletion of expired objects
 #pragma once
 
 #include <cstdint>
@@ -65,7 +65,12 @@ std::string partition_prefix(const log_location& where, metadata::root_index roo
 std::string key_of(const log_location& where, const remote_range& range, object_kind kind);
 // Sorts after every key of the partition whose range ends at or below `end`, and before the others.
 std::string key_after(const log_location& where, metadata::root_index root, offset end);
-// Nothing unless key_of() can produce that name. Other objects are never deleted.
+// Nothing unless key_of() can produce that name.
 std::optional<object_name> parse_object_name(std::string_view key);
+
+// A start mark records a committed log start offset in the cluster's own root, so that a restore from an older snapshot
+// can distinguish expired objects from lost ones. It sorts after the objects that it explains, and before key_after().
+std::string start_mark_key(const log_location& where, offset start);
+std::optional<offset> parse_start_mark(std::string_view key);
 
 }  // namespace jackdaw::tier

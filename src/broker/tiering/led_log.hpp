@@ -85,6 +85,7 @@ struct led_log {
   time_point next_transfer = time_point::min();
   segment_totals undeleted;  // expired in this leader epoch
   offset inherited_deleted_to{0};
+  offset marked_start{0};  // a retry of the commit must not store a start mark again, because the topic may be deleted
   time_point sweep_at = time_point::max();
   std::optional<offset> sweep_from;
   time_point late_writes_until{};  // a failed write can still create its object

@@ -210,9 +210,14 @@ task<result<void>> delete_expired_objects(led_log* led) {
   const auto where = led->location();
   const auto roots = writable_roots(led->shard);
   for (const auto root : roots) {
-    const auto job = tier::cleanup_job::of_expired(where, root, mark.deleted_to);
+    // Every snapshot at level 4 has the log start offsets that were committed below that level.
+    const bool needs_mark = root == where.own_root() && led->marked_start < mark.deleted_to &&
+                            metadata::has_remote_ownership(*led->shard.image);
+    const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, mark.deleted_to)
+                                : tier::cleanup_job::of_expired(where, root, mark.deleted_to);
     const auto deleted = co_await run_partition_cleanup(led, job);
     if (!deleted) co_return deleted;
+    if (needs_mark) led->marked_start = mark.deleted_to;
   }
   if (roots.size() == where.roots.size()) led->inherited_deleted_to = mark.deleted_to;
   led->undeleted.bytes -= counted.bytes;
@@ -226,6 +231,11 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   // Objects above the tiered end can become orphans later.
   led->sweep_from = led->remote().end;
   led->sweep_at = time_point::max();
+  // A sweep would delete the expired segments too, possibly before their start mark is stored.
+  if (metadata::has_remote_ownership(*led->shard.image) && tier::has_expired_objects(led->remote())) {
+    led->request_sweep(from);
+    co_return result<void>();
+  }
   if (led->shard.now.steady < led->late_writes_until) led->request_sweep(from);
   const auto where = led->location();
   // Without ownership, another cluster's objects would look like orphans.

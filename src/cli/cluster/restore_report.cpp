@@ -182,8 +182,8 @@ std::vector<restore_section> restore_sections(const restore_report& report) {
        one_column_table("error", report.source.skipped)},
       {"unknown_objects", "Warning: objects that the snapshot does not describe are not restored", unknown},
       {"missing_offsets",
-       "Warning: objects are missing or corrupt. Those at the start may have expired. Consumers cannot read past a "
-       "hole",
+       "Warning: objects are missing or corrupt. Below feature level 4, those at the start may have expired. "
+       "Consumers cannot read past a hole",
        missing_remote_offsets(report)},
       {"incomplete_topics", "Warning: topics that can lack records that existed at the checkpoint",
        one_column_table("topic", report.bucket.incomplete_topics)},

@@ -210,6 +210,23 @@ TEST_F(restore_open_transactions, are_reported_if_the_first_one_follows_the_last
   EXPECT_EQ(bucket.torn_partitions, std::set<std::string>{"orders-0"});
 }
 
+TEST_F(restore_open_transactions, are_reported_if_objects_at_the_start_are_lost_but_not_if_they_expired) {
+  const job_runner in_order = [](std::size_t count, const auto& job) {
+    for (std::size_t i = 0; i < count; ++i) job(i);
+  };
+  const std::vector ranges{upload_stable(0, 0), upload_stable(10, 0)};
+  auto sample = beyond_uploads(20);
+  sample.end = offset{20};
+  for (const auto& range : ranges) {
+    lose(range);
+    restore_with(sample);  // expects the report
+    store.objects[tier::start_mark_key(where, range.end)] = {};
+    auto bucket = run_survey().value();
+    ASSERT_TRUE(apply_checkpoint(store, *next_image(), in_order, bucket));
+    EXPECT_TRUE(bucket.checkpoint && bucket.torn_partitions.empty() && bucket.incomplete_topics.empty());
+  }
+}
+
 TEST_F(restore_open_transactions, are_reported_if_no_checkpoint_is_complete) {
   const job_runner in_order = [](std::size_t count, const auto& job) {
     for (std::size_t i = 0; i < count; ++i) job(i);

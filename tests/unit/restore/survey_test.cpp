@@ -83,6 +83,18 @@ TEST_F(restore_survey, skips_what_expired_after_the_snapshot) {
   EXPECT_EQ(point(), "30: (0) !0-30");
 }
 
+TEST_F(restore_survey, a_start_mark_explains_missing_objects_but_drops_none) {
+  commit_manifest();
+  lose(children[0]);
+  lose(children[1]);
+  store.objects[tier::start_mark_key(where, offset{10})] = {};
+  EXPECT_EQ(point(), "20: 0-30 (10) !10-20");
+  store.objects[tier::start_mark_key(where, offset{90})] = {};
+  EXPECT_EQ(point(), "20: 0-30 (10)");
+  lose(children[2]);
+  EXPECT_EQ(point(), "30: (0)");
+}
+
 TEST_F(restore_survey, reports_a_hole_inside_a_manifest) {
   commit_manifest();
   lose(children[1]);
