@@ -163,6 +163,7 @@ class SameAddresses(unittest.TestCase):
         started_ms = int(time.time() * 1000)
         self.start_block_copy()
         wait_for(self.suspended, 1)
+        wait_for(lambda: 'Remote deletions postponed' in jackdaw('-b', self.cluster.servers(), 'cluster', 'explain').stderr)
         self.topic.configure(jackdaw_remote_max_local_only_ms=100)
         self.topic.wait_for_offset(LATEST_TIERED, 3 * SEGMENT - 1)
         self.topic.delete()

@@ -37,6 +37,7 @@ node_problem remote_root_not_owned(const std::string& root);
 node_problem remote_root_unprotected();
 node_problem remote_checkpoint_stale(const std::string& cause);
 node_problem remote_root_disputed(const std::string& key, bool is_owner);
+node_problem remote_deletions_postponed();
 node_problem remote_root_undecided(const std::string& root);
 // Cordoned and empty brokers. `replicas` has the replica count of every live broker.
 std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,

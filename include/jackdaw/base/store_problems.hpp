@@ -17,6 +17,7 @@ struct store_problems {
   std::string stale_checkpoint_cause;  // empty unless the newest complete checkpoint is too old
   std::string undecided_root;          // an earlier root of this cluster ID that is neither taken over nor read-only
   std::string root_dispute;            // the key of a dispute that stops deletions in this cluster's root
+  bool is_in_restart_grace = false;    // deletions are postponed after a restart of all brokers
 };
 
 // Between store_problems and the protocol message, in either direction.
@@ -32,6 +33,7 @@ void copy_store_problems(const From& from, To& to) {
   to.stale_checkpoint_cause = from.stale_checkpoint_cause;
   to.undecided_root = from.undecided_root;
   to.root_dispute = from.root_dispute;
+  to.is_in_restart_grace = from.is_in_restart_grace;
 }
 
 }  // namespace jackdaw

@@ -129,6 +129,15 @@ node_problem remote_root_disputed(const std::string& key, bool is_owner) {
                        root, key)}};
 }
 
+node_problem remote_deletions_postponed() {
+  return {"remote_deletions_postponed",
+          {"Remote deletions postponed after a restart of all brokers",
+           "the cluster cannot distinguish that restart from the start of a copy of its disks",
+           "no action is needed. Deletions resume when the cluster has run for "
+           "jackdaw.remote.storage.restart.grace.ms. See Copies of a cluster in docs/operations/tiered-storage.md"},
+          true};
+}
+
 node_problem remote_root_undecided(const std::string& root) {
   return {"remote_root_undecided",
           {fmt::format("Expired records and deleted topics stay in an earlier root in tiered storage ({})", root),

@@ -140,6 +140,7 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
   }
   bool has_root_problem = false;
   bool has_dispute = false;
+  bool has_restart_grace = false;
   for (const auto& [id, activity] : read_activity(client, brokers, omitted)) {
     for (const auto& [listener, until_ms] : activity.certificates)
       add(id, certificate_ends(id, listener, timestamp_ms{until_ms}, timestamp_ms{wall_clock_ms()}));
@@ -153,6 +154,7 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
       add(id, remote_root_not_owned(store.root_of_other_cluster));
     if (!store.root_dispute.empty() && !std::exchange(has_dispute, true))
       add(id, remote_root_disputed(store.root_dispute, store.root_of_other_cluster.empty()));
+    if (store.is_in_restart_grace && !std::exchange(has_restart_grace, true)) add(id, remote_deletions_postponed());
     if (store.is_root_unprotected && !std::exchange(has_root_problem, true)) add(id, remote_root_unprotected());
     if (!store.undecided_root.empty() && !std::exchange(has_root_problem, true))
       add(id, remote_root_undecided(store.undecided_root));

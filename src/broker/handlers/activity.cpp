@@ -5,6 +5,7 @@
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
+#include "jackdaw/tier/restart_grace.hpp"
 #include "tiering/store_jobs.hpp"
 #include "tiering/upload_status.hpp"
 
@@ -32,6 +33,8 @@ void add_store_problems(shard_state& s, activity_report& r) {
   r.store.is_root_unprotected = !metadata::has_remote_ownership(*s.image);
   r.store.undecided_root = undecided_root(s);
   r.store.root_dispute = open_dispute(s);
+  r.store.is_in_restart_grace =
+      tier::is_in_restart_grace(pools.remote_root.lock()->view.claim, s.dynamic.remote.restart_grace_ms);
   const auto known = pools.bad_objects.lock();
   const auto& failures = known->current(*s.image, s.now.steady);
   r.store.bad_objects = static_cast<std::int32_t>(failures.size());

@@ -39,3 +39,4 @@ fields
   stale_checkpoint_cause: string tag 9
   undecided_root: string tag 8
   root_dispute: string tag 10
+  is_in_restart_grace: boolean tag 11
