@@ -1,6 +1,7 @@
 #include "jackdaw/controller/longest_logs.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "partition_change.hpp"
 #include "partition_visits.hpp"
@@ -13,16 +14,31 @@ bool has_nobody_with_rights(const metadata::partition_state& s) {
   return s.isr.empty() && s.elr.empty() && s.last_known_elr.empty();
 }
 
-// Without the last leader's log the longest one may be any.
-bool compares_with_last_leader(const cluster_rules& rules, const metadata::partition_state& s) {
-  return s.elr.empty() && is_last_leader_in_doubt(s) && rules.can_serve(s, s.last_known_elr[0]);
+// The comparison needs the logs of the last known ELR. That is the last leader, or after an import Kafka's ISR.
+bool compares_with_last_known_elr(const cluster_rules& rules, const metadata::partition_state& s) {
+  const auto& last = s.last_known_elr;
+  if (!s.isr.empty() || !s.elr.empty() || !s.leader_recovering || last.empty() || s.replicas.size() == 1) return false;
+  return std::all_of(last.begin(), last.end(), [&](broker_id id) { return rules.can_serve(s, id); });
+}
+
+// Whether `log` proves that `shorter` is outdated, even if that log ends in a higher epoch.
+bool supersedes(const log_extent& log, bool was_in_sync, const log_extent& shorter) {
+  if (log.last == leader_epoch{} || shorter.end >= log.end) return false;
+  // For an out-of-sync replica this proves nothing, because a later election may have replaced its log.
+  if (was_in_sync && shorter.end <= log.last_epoch_start) return true;
+  return shorter.end <= log.superseded.end && shorter.last <= log.superseded.highest;
+}
+
+bool are_all_measured(const metadata::broker_list& replicas, const replica_extents& extents) {
+  return std::all_of(replicas.begin(), replicas.end(),
+                     [&](broker_id id) { return extents.contains(id) && extents.at(id).end >= offset{0}; });
 }
 
 bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const metadata::partition_state& s) {
   if (s.leader != broker_id{} || s.is_unallocated) return false;
   // Another replica that is fenced meanwhile may be gone for good.
   const auto is_stopping = [&](broker_id id) { return rules.is_stopping(id); };
-  if (compares_with_last_leader(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
+  if (compares_with_last_known_elr(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
   const auto usable =
       std::count_if(s.replicas.begin(), s.replicas.end(), [&](broker_id id) { return rules.can_serve(s, id); });
   if (has_nobody_with_rights(s) && static_cast<std::size_t>(usable) == s.replicas.size()) return true;
@@ -30,6 +46,18 @@ bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const met
 }
 
 }  // namespace
+
+broker_id longest_log(const metadata::broker_list& candidates, const replica_extents& extents,
+                      const metadata::broker_list& last_in_sync) {
+  const auto rank = [&](broker_id id) {
+    const log_extent own = extents.contains(id) ? extents.at(id) : log_extent{};
+    const bool is_current = std::ranges::none_of(
+        extents, [&](const auto& other) { return supersedes(other.second, last_in_sync.contains(other.first), own); });
+    return std::tuple(is_current, own.last, own.end);
+  };
+  return *std::max_element(candidates.begin(), candidates.end(),
+                           [&](broker_id a, broker_id b) { return rank(a) < rank(b); });
+}
 
 broker_id first_silent(const cluster_rules& rules, const metadata::partition_state& state,
                        const replica_extents& extents) {
@@ -62,10 +90,10 @@ decision<verdict> elect_longest(const metadata::image& image, const broker_confi
     if (!needs_longest(rules, *topic, state)) continue;
     // Without the topic's leave a replica that didn't answer might have more than the others.
     if (first_silent(rules, state, extents) != broker_id{}) continue;
-    const auto measured =
-        std::count_if(extents.begin(), extents.end(), [](const auto& e) { return e.second.end >= offset{0}; });
-    const bool is_complete =
-        compares_with_last_leader(rules, state) || static_cast<std::size_t>(measured) == state.replicas.size();
+    const auto& last = state.last_known_elr;
+    const bool is_complete = compares_with_last_known_elr(rules, state)
+                                 ? last.size() == 1 || are_all_measured(last, extents)
+                                 : are_all_measured(state.replicas, extents);
     if (!is_complete && !rules.demands_of(*topic).allows_unclean_election) continue;
     if (auto next = in_line(rules, *topic, state, leader_choice::unclean, &extents))
       out.records.push_back(metadata::partition_changed{which.first, which.second, std::move(*next)});

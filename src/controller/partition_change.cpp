@@ -182,7 +182,9 @@ class partition_step {
     auto usable = filtered(next_.replicas, [this](broker_id id) { return rules_.can_serve(next_, id); });
     // An operator's word is needed for older copies, and for a log that begins anew: the newest one may be back.
     if (choice == leader_choice::unclean) {
-      const auto has_copy = [this](broker_id id) { return length_of(id).last != leader_epoch{}; };
+      const auto has_copy = [this](broker_id id) {
+        return extents_ != nullptr && extents_->contains(id) && extents_->at(id).last != leader_epoch{};
+      };
       const auto is_there = [this](broker_id id) {
         return rules_.is_active(id) && (!next_.lost_replicas.contains(id) || !rules_.has_log(next_, id));
       };
@@ -193,24 +195,7 @@ class partition_step {
     if (usable.empty()) return std::nullopt;
     // Several are compared first (longest_logs.hpp).
     if (usable.size() > 1 && choice != leader_choice::unclean) return std::nullopt;
-    return *std::max_element(usable.begin(), usable.end(),
-                             [this](broker_id a, broker_id b) { return length_of(a) < length_of(b); });
-  }
-
-  log_extent length_of(broker_id id) const {
-    if (extents_ == nullptr || !extents_->contains(id)) return {};
-    const log_extent& own = extents_->at(id);
-    log_extent ranked{own.last, own.end};
-    for (const auto& [replica, other] : *extents_) {
-      // Without a highest epoch, the prefix is only a log start offset. A shorter log with a higher epoch could then be
-      // from a later unclean election, unless the prefix is the last leader's.
-      const bool is_older = other.superseded.highest != leader_epoch{} ? own.last <= other.superseded.highest
-                                                                       : before_.last_known_elr == broker_list{replica};
-      const bool is_in_prefix = own.end <= other.superseded.end && is_older;
-      if (is_in_prefix && own.end < other.end && other.last != leader_epoch{})
-        ranked.last = std::min(ranked.last, other.last);
-    }
-    return ranked;
+    return extents_ == nullptr ? usable[0] : longest_log(usable, *extents_, before_.last_known_elr);
   }
 
   void lead(broker_id id) {

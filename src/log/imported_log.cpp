@@ -138,24 +138,29 @@ result<std::optional<epoch_decrease>> read_epoch_decrease(disk& d, const std::st
   return found(epoch_decrease{offset{*at}, leader_epoch{static_cast<std::int32_t>(*highest)}});
 }
 
-result<bytes_view> prepare_epoch_decrease(disk& d, const partition_log& log, bytes_view batches) {
-  scanned_epochs seen;
-  seen.highest = seen.current = log.epochs().latest().value_or(leader_epoch{-1});
+result<bytes_view> prepare_epoch_decrease(disk& d, const partition_log& log, bytes_view batches, leader_epoch current) {
+  leader_epoch previous = log.epochs().latest().value_or(leader_epoch{-1});
+  offset next = log.local_log_start_offset() < log.log_end_offset() ? log.log_end_offset() : offset{0};
+  bool skips_offsets = false;
   bytes_view from_decrease;
-  for (protocol::batch_iterator rest(batches);;) {
+  for (protocol::batch_iterator rest(batches); from_decrease.empty();) {
     const std::size_t position = rest.position();
     const auto batch = rest.next();
     if (!batch || !*batch) break;
-    if (from_decrease.empty() && (*batch)->leader_epoch() < seen.current) from_decrease = batches.subspan(position);
-    seen.add((*batch)->leader_epoch(), (*batch)->base_offset());
+    const leader_epoch epoch = (*batch)->leader_epoch();
+    if (epoch < previous) from_decrease = batches.subspan(position);
+    if (epoch < current && (*batch)->base_offset() > next) skips_offsets = true;
+    previous = epoch;
+    next = (*batch)->next_offset();
   }
-  if (from_decrease.empty()) return from_decrease;
-  if (seen.decrease) {
-    const auto earlier = read_epoch_decrease(d, log.directory());
-    if (!earlier) return earlier.error();
-    if (*earlier) seen.decrease->highest = std::max(seen.decrease->highest, (*earlier)->highest);
-  }
-  if (auto written = write_imported_marker(d, log.directory(), seen.decrease); !written) return written.error();
+  if (from_decrease.empty() && !skips_offsets) return from_decrease;
+  // The log is a prefix of the current leader's, whose epoch is above all that Kafka wrote. One such bound therefore
+  // covers every decrease, including those that this replica never copies.
+  const auto earlier = read_epoch_decrease(d, log.directory());
+  if (!earlier) return earlier.error();
+  if (*earlier && (*earlier)->at == epoch_decrease::anywhere) return from_decrease;
+  const epoch_decrease bound{epoch_decrease::anywhere, current + -1};
+  if (auto written = write_imported_marker(d, log.directory(), bound); !written) return written.error();
   return from_decrease;
 }
 

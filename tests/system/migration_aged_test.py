@@ -149,6 +149,34 @@ class AgedImport(unittest.TestCase):
                 path.unlink()
             self.check_records(cluster.convert().start(), epochs)
 
+    def test_a_copy_that_ends_before_a_deleted_epoch_decrease_is_not_elected(self):
+        self.check_election_without_first_records(log_start=2, first=2)
+
+    def test_a_copy_that_ends_before_a_compacted_epoch_decrease_is_not_elected(self):
+        self.check_election_without_first_records(log_start=0, first=4)
+
+    def check_election_without_first_records(self, log_start, first):
+        epochs = [900, 900, 50, 50, 1, 1]
+        with KafkaCluster('three') as cluster:
+            complete, *partial = cluster.nodes
+            data = write_log(complete, epochs, ['1 4'])
+            for path in partition_of(complete).glob(f'{0:020}.*'):
+                path.unlink()
+            (partition_of(complete) / f'{log_start:020}.log').write_bytes(data[len(data) // 6 * first:])
+            for node in partial:
+                write_log(node, epochs[:2], ['900 0'])
+            for path in cluster.folder.glob('*/*/.kafka_cleanshutdown'):
+                path.unlink()
+            cluster.convert().start()
+
+            def end_offset(client):
+                topics = [{'name': TOPIC, 'partitions': [{'partition_index': 0, 'timestamp': -1}]}]
+                response = client.ask('list_offsets', 1, replica_id=-1, topics=topics)
+                return max(response['topics'][0]['partitions'][0]['offset'], 0)
+            self.assertEqual(on_leader(cluster, end_offset), 6)
+            values = on_leader(cluster, lambda client: [value for _, value in client.read(TOPIC, 0, first, 6)])
+            self.assertEqual(values, [b'%d' % at for at in range(first, 6)])
+
     def test_a_log_that_would_end_before_kafkas_is_not_truncated(self):
         with KafkaCluster('one') as cluster:
             node, = cluster.nodes

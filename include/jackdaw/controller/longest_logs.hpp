@@ -27,6 +27,8 @@ struct log_extent {
   leader_epoch last{};  // -1: the log is empty
   offset end{0};        // -1: the broker has no log that it could measure
   superseded_prefix superseded{};
+  // Set in an imported cluster, where retention or compaction can have deleted a decrease before this offset.
+  offset last_epoch_start{-1};
   auto operator<=>(const log_extent&) const = default;
 };
 
@@ -34,6 +36,11 @@ struct log_extent {
 using replica_extents = std::map<broker_id, log_extent>;
 using partition_number = std::pair<uuid, partition_id>;
 using log_extents = std::map<partition_number, replica_extents>;
+
+// Returns the candidate with the most records, and the first of several equal ones. `candidates` must not be empty.
+// `last_in_sync` is the last known ELR.
+broker_id longest_log(const metadata::broker_list& candidates, const replica_extents& extents,
+                      const metadata::broker_list& last_in_sync);
 
 // Partitions without a leader that would get one by an unclean election, as their topics allow it, and have several
 // replicas to choose from; or that have no replica left with a right to lead, though all replicas are there; or whose

@@ -37,17 +37,16 @@ struct log_question : partition_question {
 
 result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const hosted_partition& p) {
   controller::superseded_prefix prefix;
-  // A mirror raises its source's epochs to the highest that it has copied, which depends on where its log began.
   const auto* mirror = owner.image->find_mirror(p.topic_id);
+  // All replicas copy the same source log, but the epochs that they store depend on the batches that the source still
+  // had. Only the log end offset orders mirrored records.
   const leader_epoch first_local = p.log->config().foreign.below_epoch;
   if (mirror != nullptr && mirror->fork_epoch == p.applied_fork_epoch && first_local > leader_epoch{0})
-    prefix = {p.log->log_start_offset(), first_local + -1};
+    return controller::superseded_prefix{log::epoch_decrease::anywhere, first_local + -1};
   if (!owner.image->is_imported()) return prefix;
   const auto decrease = log::read_epoch_decrease(owner.disk(), p.log->directory());
   if (!decrease) return decrease.error();
-  if (*decrease && (*decrease)->at > prefix.end) prefix = {(*decrease)->at, (*decrease)->highest};
-  // This replica may have been created after retention deleted a decrease.
-  if (prefix.end < offset{0}) prefix.end = p.log->log_start_offset();
+  if (*decrease) prefix = {(*decrease)->at, (*decrease)->highest};
   return prefix;
 }
 
@@ -61,6 +60,8 @@ task<> measure_log(shard_state& owner, log_question* q) {
     co_return;
   }
   q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset(), *superseded};
+  if (const auto& epochs = p->log->epochs().entries(); owner.image->is_imported() && !epochs.empty())
+    q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log->log_start_offset());
   // As leader, this replica would discard its log, however recent its epoch is.
   const auto* remote = owner.image->find_remote_log(p->topic_id, p->name.partition);
   if (remote != nullptr && !tier::continues_remote_log(*p->log, *remote)) q->extent = {};
@@ -76,7 +77,8 @@ task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_in
       const bool is_known = p.error_code == error_code::none;
       const controller::superseded_prefix superseded{p.superseded_end_offset, p.superseded_leader_epoch};
       (*found)[{t.topic_id, p.partition}][replica] =
-          is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset, superseded}
+          is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset, superseded,
+                                            p.last_epoch_start_offset}
                    : controller::log_extent{{}, offset{-1}};
     }
   }
@@ -118,6 +120,7 @@ task<> handle_get_replica_log_info(request_ptr r) {
     row.error_code = q.error;
     row.superseded_end_offset = q.extent.superseded.end;
     row.superseded_leader_epoch = q.extent.superseded.highest;
+    row.last_epoch_start_offset = q.extent.last_epoch_start;
   }
   r->respond(response);
 }

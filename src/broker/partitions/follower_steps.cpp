@@ -301,7 +301,7 @@ bool follower_steps::append_to_log(hosted_partition& p, mutable_bytes records, l
   how.origin = origin;
   auto appended_to = claim_disk_space(shard_, p, origin == log::append_origin::replication ? records.size() : 0);
   result<bytes_view> decrease = bytes_view{};
-  if (copies_kafka_epochs(shard_, p)) decrease = log::prepare_epoch_decrease(shard_.disk(), *p.log, records);
+  if (copies_kafka_epochs(shard_, p)) decrease = log::prepare_epoch_decrease(shard_.disk(), *p.log, records, p.epoch);
   if (!decrease) {
     appended_to.error = log::append_error::kafka_storage_error;
     appended_to.storage = decrease.error().code;

@@ -51,23 +51,20 @@ class first_election {
     const auto present = among(present_, eligible, before);
     const auto clean = among(clean_, eligible, before);
     const bool is_trusted = !before.isr.empty() || !before.elr.empty();
-    const bool are_all_candidates =
-        among(present_, s.replicas.all(), before) == s.replicas && (!is_trusted || present.size() == s.replicas.size());
     if (s.replicas.size() == 1) {
       allow(s, s.replicas);
     } else if (is_trusted && !clean.empty()) {
       // Only the leader is certain to have the last acks=1 records.
       allow(s, clean.contains(before.leader) ? broker_list{before.leader} : clean);
-    } else if (eligible.empty() || are_all_candidates) {
-      // A power failure can have shortened any log. With no eligible replica, the controller compares all of them.
+    } else if (eligible.empty() || (!is_trusted && among(present_, s.replicas.all(), before) == s.replicas)) {
+      // No replica is known to be in sync. With no eligible replica, the controller compares all logs.
       return s;
     } else {
-      // A comparison of all logs would wait for a lost replica forever, and could prefer an out-of-sync replica that
-      // ends before an epoch decrease. In this state, the controller waits for the best remaining replica, and
-      // compares its log with the others that are online.
-      const auto remaining = present.empty() ? broker_list(eligible) : present;
-      if (is_trusted) s.elr = remaining;
-      s.last_known_elr = {remaining[0]};
+      // A power failure can have shortened any log. In this state, the controller waits until all remaining members are
+      // online, and compares their logs with the others that are online. The ELR cannot make it wait for several
+      // members, because a broker leaves the ELR when it registers, before its log can be measured.
+      if (is_trusted && present.size() <= 1) s.elr = present.empty() ? broker_list(eligible) : present;
+      s.last_known_elr = present.empty() ? broker_list{eligible[0]} : present;
       s.leader_recovering = true;
     }
     return s;

@@ -21,6 +21,7 @@ response
       current_leader_epoch: int32 as leader_epoch
       log_end_offset: int64 as offset
       error_code: int16 as error_code
-      # Jackdaw's own: see controller::log_extent::superseded.
+      # Jackdaw's own: see controller::log_extent.
       superseded_end_offset: int64 as offset = -1 tag 0
       superseded_leader_epoch: int32 as leader_epoch = -1 tag 1
+      last_epoch_start_offset: int64 as offset = -1 tag 2

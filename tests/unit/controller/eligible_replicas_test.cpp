@@ -116,7 +116,7 @@ TEST_F(eligible_replicas, a_copy_that_ends_before_the_last_leaders_log_start_is_
     const auto records = elect_longest(c_.image(), c_.config_, found).records;
     return std::get<metadata::partition_changed>(records.at(0)).state.leader.value();
   };
-  const log_extent from_8_to_10{leader_epoch(1), offset(10), {offset(8), leader_epoch{}}};
+  const log_extent from_8_to_10{leader_epoch(1), offset(10), {}, offset(8)};
   EXPECT_EQ(winner(from_8_to_10, {leader_epoch(900), offset(6)}), 1);
   EXPECT_EQ(winner(from_8_to_10, {leader_epoch(2), offset(9)}), 2) << "the last leader lost its latest epoch";
   EXPECT_EQ(winner({leader_epoch(2), offset(6)}, from_8_to_10), 1) << "an unclean election replaced the longer log";

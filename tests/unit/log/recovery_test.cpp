@@ -164,9 +164,9 @@ TEST_F(recovery_test, a_replicated_epoch_decrease_counts_only_if_it_is_applied) 
   options.base_offset = offset{1};
   options.leader_epoch = leader_epoch{1};
   const auto batch = make_batch(1, "b", 1000, options);
-  const auto decrease = prepare_epoch_decrease(disk, *log, batch);
+  const auto decrease = prepare_epoch_decrease(disk, *log, batch, leader_epoch{9});
   ASSERT_TRUE(decrease);
-  EXPECT_EQ(*read_epoch_decrease(disk, dir), (epoch_decrease{offset{1}, leader_epoch{5}}));
+  EXPECT_EQ(*read_epoch_decrease(disk, dir), (epoch_decrease{epoch_decrease::anywhere, leader_epoch{8}}));
   ASSERT_TRUE(append(batch, append_origin::replication).ok());
   EXPECT_EQ(log->epochs().latest(), leader_epoch{5});
   apply_epoch_decrease(*log, *decrease);
@@ -175,6 +175,21 @@ TEST_F(recovery_test, a_replicated_epoch_decrease_counts_only_if_it_is_applied) 
   open();
   EXPECT_THAT(values(read_all()), ElementsAre("a0", "b0"));
   EXPECT_EQ(log->epochs().latest(), leader_epoch{1});
+}
+
+TEST_F(recovery_test, a_follower_that_skips_offsets_records_a_possible_epoch_decrease) {
+  put(1, "a", 1000, 5);
+  const auto bound_after = [&](std::int64_t base, std::int32_t epoch) {
+    protocol::batch_options options;
+    options.base_offset = offset{base};
+    options.leader_epoch = leader_epoch{epoch};
+    const auto batch = make_batch(1, "b", 1000, options);
+    EXPECT_TRUE(prepare_epoch_decrease(disk, *log, batch, leader_epoch{901})->empty());
+    return *read_epoch_decrease(disk, dir);
+  };
+  EXPECT_FALSE(bound_after(1, 6).has_value());
+  EXPECT_FALSE(bound_after(7, 901).has_value()) << "the current epoch is above every other";
+  EXPECT_EQ(bound_after(7, 6), (epoch_decrease{epoch_decrease::anywhere, leader_epoch{900}}));
 }
 
 TEST_F(recovery_test, refuses_the_directory_of_another_topic) {

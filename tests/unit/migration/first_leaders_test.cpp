@@ -17,12 +17,20 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
     if (GetParam()) feature(controller::eligible_replicas_feature, 1);
   }
 
-  void start(broker_id id, bool was_clean) {
-    const broker_epoch epoch{200};
+  void register_broker(broker_id id, bool was_clean) {
     const auto previous = was_clean ? image->find_broker(id)->epoch : broker_epoch{};
     const controller::registration request{
         id, {9, 9}, {}, {}, previous, {directory_of(id)}, controller::features_of_registration()};
     image = with_records(image, controller::register_broker(*image, request, epoch, false).records);
+    image = with_records(image, controller::reconcile_partitions(*image, config, {}).records);
+  }
+
+  void start(broker_id id, bool was_clean) {
+    register_broker(id, was_clean);
+    unfence(id);
+  }
+
+  void unfence(broker_id id) {
     image = with_records(image, controller::unfence_broker(*image, config, id, epoch).records);
     image = with_records(image, controller::reconcile_partitions(*image, config, {}).records);
   }
@@ -44,7 +52,11 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
       image = with_records(metadata::image::empty(), initial_records(*imported(), nodes));
       controller::log_extents logs;
       for (const auto& node : nodes) {
-        start(node.node, node.was_clean_shutdown);
+        if (do_all_register_first) register_broker(node.node, node.was_clean_shutdown);
+      }
+      for (const auto& node : nodes) {
+        if (!do_all_register_first) register_broker(node.node, node.was_clean_shutdown);
+        unfence(node.node);
         logs[{topic_id, partition_id{0}}][node.node] = extents.at(node.node.value());
         image = with_records(image, controller::elect_longest(*image, config, logs).records);
       }
@@ -66,6 +78,8 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
 
   std::map<int, controller::log_extent> extents{
       {1, {leader_epoch{5}, offset{1}}}, {2, {leader_epoch{5}, offset{2}}}, {3, {leader_epoch{5}, offset{3}}}};
+  static constexpr broker_epoch epoch{200};
+  bool do_all_register_first = false;
   broker_config config;
   metadata::image_ptr image;
 };
@@ -90,11 +104,18 @@ TEST_P(first_leaders, out_of_sync_replica_does_not_replace_a_missing_one) {
 
 TEST_P(first_leaders, out_of_sync_replica_does_not_win_with_an_epoch_from_before_a_restore) {
   partition.isr = ids({2, 1});
-  const controller::log_extent from_8_to_10{leader_epoch{1}, offset{10}, {offset{8}, leader_epoch{}}};
+  const controller::log_extent from_8_to_10{leader_epoch{1}, offset{10}, {}, offset{8}};
   extents = {{1, from_8_to_10}, {2, from_8_to_10}, {3, {leader_epoch{900}, offset{6}}}};
   for (const char* shutdowns : {"kkk", "kkc"}) {
     for (const int leader : elected(shutdowns)) EXPECT_TRUE(leader == 1 || leader == 2) << shutdowns << ": " << leader;
   }
+}
+
+TEST_P(first_leaders, comparison_waits_for_a_member_that_has_registered_but_is_still_fenced) {
+  do_all_register_first = true;
+  EXPECT_EQ(elected("mkk"), std::set{3});
+  partition.isr = ids({2, 3});
+  EXPECT_EQ(elected("kkk"), std::set{3});
 }
 
 TEST_P(first_leaders, sole_replica_leads_after_a_crash) {

@@ -1,0 +1,65 @@
+// The choice of the longest log where leader epochs decrease.
+#include "jackdaw/controller/longest_logs.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <random>
+#include <vector>
+
+namespace jackdaw::controller {
+namespace {
+
+int longest_of_three(const replica_extents& extents, const metadata::broker_list& last_in_sync) {
+  return longest_log({broker_id(1), broker_id(2), broker_id(3)}, extents, last_in_sync).value();
+}
+
+// The extent of a replica with the offsets [start, end) of a log that has these epochs, as the import finds it.
+log_extent imported_extent(const std::vector<int>& epochs, std::size_t start, std::size_t end) {
+  const auto at = [](std::size_t i) { return offset(static_cast<std::int64_t>(i)); };
+  log_extent extent{leader_epoch(epochs[end - 1]), at(end), {}, at(start)};
+  int highest = epochs[start];
+  for (std::size_t i = start + 1; i < end; ++i) {
+    if (epochs[i] < epochs[i - 1]) extent.superseded = {at(i), leader_epoch(highest)};
+    if (epochs[i] != epochs[i - 1]) extent.last_epoch_start = at(i);
+    highest = std::max(highest, epochs[i]);
+  }
+  return extent;
+}
+
+TEST(longest_log_choice, a_stale_replica_between_two_decreases_is_not_elected) {
+  // The last leader copied the decrease at offset 2, and then skipped the one at offset 6.
+  const replica_extents extents{
+      {broker_id(1), {leader_epoch(500), offset(5)}},
+      {broker_id(2), {leader_epoch(1), offset(10), {offset(2), leader_epoch(90)}, offset(8)}}};
+  EXPECT_EQ(longest_of_three(extents, {broker_id(2)}), 2);
+}
+
+TEST(longest_log_choice, a_longer_diverged_log_loses_to_a_later_epoch) {
+  const replica_extents extents{{broker_id(1), {leader_epoch(7), offset(10), {offset(INT64_MAX), leader_epoch(6)}}},
+                                {broker_id(2), {leader_epoch(8), offset(9)}}};
+  EXPECT_EQ(longest_of_three(extents, {}), 2);
+}
+
+TEST(longest_log_choice, the_complete_log_wins_with_any_epoch_history) {
+  for (unsigned seed = 0; seed < 5000; ++seed) {
+    std::mt19937 random(seed);
+    const auto below = [&](std::size_t limit) { return static_cast<std::size_t>(random() % limit); };
+    std::vector<int> epochs(2 + below(12));
+    for (int& epoch : epochs) epoch = static_cast<int>(below(6));
+    const broker_id complete(1 + static_cast<int>(below(3)));
+    replica_extents extents;
+    for (const broker_id id : {broker_id(1), broker_id(2), broker_id(3)}) {
+      const std::size_t end = id == complete ? epochs.size() : 1 + below(epochs.size() - 1);
+      extents[id] = imported_extent(epochs, below(end), end);
+    }
+    ASSERT_EQ(longest_of_three(extents, {complete}), complete.value()) << "seed " << seed;
+    // A follower that has copied the log from Jackdaw's leader does not have to be in the last known ELR.
+    extents[complete].superseded = {offset(INT64_MAX), leader_epoch(5)};
+    ASSERT_EQ(longest_of_three(extents, {}), complete.value()) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace jackdaw::controller
