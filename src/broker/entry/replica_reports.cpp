@@ -24,6 +24,14 @@ constexpr duration note_again_after = std::chrono::seconds(5);
 // The most replicas that one request names.
 constexpr std::size_t reported_max = 10'000;
 
+// An unclean election has replaced a missing data directory by one that this broker has. Repeating the report would
+// take the new leader offline. A log in a failed directory must be reported, whichever directory is assigned.
+bool is_superseded_report(shard_state& shard, const metadata::partition_state& state, const uuid& where) {
+  const auto assigned = state.directories.of(shard.node_id());
+  return where == metadata::lost_directory && metadata::is_a_directory(assigned) &&
+         shard.storage().has_directory(assigned) && shard.storage().failed_count() == 0;
+}
+
 }  // namespace
 
 replica_reports::replica_reports(shard_state& shard) : shard_(shard), rounds_(shard, [this] { return ask(); }) {}
@@ -56,7 +64,7 @@ bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request)
     const auto& [key, where] = *at;
     const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
     const bool is_held = state != nullptr && state->replicas.contains(shard_.node_id());
-    if (!is_held || is_in_image(*state, where)) {
+    if (!is_held || is_in_image(*state, where) || is_superseded_report(shard_, *state, where)) {
       at = open_.erase(at);
       continue;
     }

@@ -77,6 +77,14 @@ class lost_records : public replication_test {
     }
     return text;
   }
+  auto request_unclean_election() {
+    protocol::elect_leaders_request unclean;
+    unclean.election_type = 1;
+    auto& t = unclean.topic_partitions->emplace_back();
+    t.topic = "t";
+    t.partitions = {partition_id{0}};
+    return client.send<protocol::elect_leaders_response>(n2, 0, 2, unclean);
+  }
   bool is_whole(std::int64_t end) {
     const auto* s = state_at(n2);
     return s->isr.size() == 3 && s->lost_replicas.empty() && all_have(offset{end});
@@ -171,14 +179,30 @@ TEST_P(lost_records, whoever_led_alone_and_comes_back_without_its_disk_takes_not
   cluster.run_for(seconds(3));
   EXPECT_EQ(state_at(n2)->leader, broker_id{});
 
-  protocol::elect_leaders_request unclean;
-  unclean.election_type = 1;
-  auto& t = unclean.topic_partitions->emplace_back();
-  t.topic = "t";
-  t.partitions = {partition_id{0}};
-  const auto elected = client.send<protocol::elect_leaders_response>(n2, 0, 2, unclean);
+  const auto elected = request_unclean_election();
   ASSERT_TRUE(cluster.run_until([&] { return elected->arrived && has_isr(n2, {n1, n3}) && end_at(n1) == offset{1}; }));
   for (const auto id : {n1, n3}) EXPECT_THAT(content_at(id), ElementsAre("0/0:a"));
+}
+
+TEST_P(lost_records, a_broker_with_a_new_disk_stays_leader_after_an_immediate_unclean_election) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  decide([](auto& s) { s.replicas = s.isr = broker_list{n1}; });
+  write(n1, "a");
+  kill(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return state_at(n2)->leader == broker_id{}; }));
+  ASSERT_TRUE(cluster.disk(n1).remove_all("/data"));
+  cluster.start(n1);
+  ASSERT_TRUE(cluster.run_until(
+      [this] { return cluster.is_ready(n1) && state_at(n1) != nullptr && state_at(n1)->lost_replicas.contains(n1); }));
+  const auto offline_epoch = state_at(n1)->leader_epoch;
+
+  // The election precedes the broker's next round of AssignReplicasToDirs.
+  const auto elected = request_unclean_election();
+  ASSERT_TRUE(cluster.run_until([&] { return elected->arrived && leads(n1); }));
+  cluster.run_for(seconds(1));
+  EXPECT_EQ(state_at(n1)->leader_epoch.value(), offline_epoch.value() + 1);
+  write(n1, "b");
+  EXPECT_EQ(read(n1, 0), "b");
 }
 
 // ---- bit rot
