@@ -63,6 +63,10 @@ class Loading(unittest.TestCase):
         cluster.launch(1)
         eventually(lambda: cli('-b', cluster.servers(), 'quorum', 'recover', '--execute'))
         cluster.brokers[1].said('Failed to recover uploads without a writable root')
+        # Removing a replica ends the leader epoch, which has committed all ranges that fit.
+        cluster.request('alter_partition_reassignments', 0, timeout_ms=4000, topics=[
+            {'name': 'full', 'partitions': [{'partition_index': 0, 'replicas': [1, 2]}]}])
+        cluster.brokers[1].said(r'committed again \(partition=full-0 from=20 ')
         cluster.configure(jackdaw_remote_storage_read_only_root=root.name)
         cluster.brokers[1].said('Moved to a new remote root')
         markers = sorted(cluster.store.glob('*/cluster'), key=lambda marker: marker.parent != root)

@@ -54,7 +54,6 @@ class leader_reconciler {
   task<result<void>> find_lost_uploads(partition_key key, leader_epoch epoch, tier::log_location where,
                                        tier::discovered_segments* found);
   task<result<void>> commit_uploads(metadata::remote_update update, const tier::discovered_segments* found);
-  void report_recovered_uploads(const hosted_partition& p, offset from, const result<void>& outcome);
 
   // ---- leader_reconciler_tail.cpp. errc::closed means that the attempt is outdated.
   task<> load_tail(partition_key key, leader_epoch epoch);

@@ -49,6 +49,16 @@ std::string manifest_advice(const metadata::image& image) {
          image.remote_roots().back();
 }
 
+void log_recovered_uploads(shard_context& shard, const partition_key& key, const std::string& name, offset from,
+                           const tier::discovered_segments& found) {
+  if (found.segments.empty()) return;
+  const auto& remote = metadata::log_or_empty(shard.image->find_remote_log(key.topic_id, key.partition));
+  const offset to = std::min(remote.end, found.segments.back().end);
+  if (to <= from) return;
+  shard.log(log_level::info, fmt::format("Remote segments committed again (partition={} from={} to={})", name,
+                                         from.value(), to.value()));
+}
+
 }  // namespace
 
 // A restore raises the leader epochs but not the term, so a restored cluster searches only after a recovery of its own.
@@ -103,14 +113,22 @@ task<> leader_reconciler::recover_uploads(partition_key key, leader_epoch epoch)
   if (p == nullptr) co_return;
   found.drop_superseded(p->log->epochs(), p->log->log_end_offset());
   metadata::remote_update update{key.topic_id, key.partition, where->generation, epoch, {}};
+  const auto name = log::directory_name(p->name);
   if (outcome) outcome = co_await commit_uploads(update, &found);
+  // The commits are logged even if the leader epoch has ended, because the next search starts after them.
+  log_recovered_uploads(shard_, key, name, known_end, found);
   p = find_elected(key);
   if (p == nullptr || p->epoch != epoch || (!outcome && outcome.error().code == errc::closed)) co_return;
   if (!outcome && !p->log->config().remote_allow_missing_state) {
     co_await report_and_back_off(key, lost_uploads_failure, outcome.error(), lost_uploads_advice);
     co_return;
   }
-  report_recovered_uploads(*p, known_end, outcome);
+  if (!outcome) {
+    shard_.log(
+        log_level::warning,
+        fmt::format("{} (partition={}): {}. Their offsets can be reused (jackdaw.remote.allow.missing.state=true)",
+                    lost_uploads_failure, name, outcome.error().detail));
+  }
   // A later search would add what another cluster has uploaded meanwhile. remote_leaders repeats a failed commit.
   update.change = mark;
   const bool is_complete = !outcome || !found.next_commit(metadata::log_or_empty(remote_log_of(*p)));
@@ -153,18 +171,6 @@ task<result<void>> leader_reconciler::commit_uploads(metadata::remote_update upd
     }
   }
   co_return fail(errc::closed, "the leader has changed");
-}
-
-void leader_reconciler::report_recovered_uploads(const hosted_partition& p, offset from, const result<void>& outcome) {
-  const auto name = log::directory_name(p.name);
-  if (const offset to = metadata::log_or_empty(remote_log_of(p)).end; to > from) {
-    shard_.log(log_level::info, fmt::format("Remote segments committed again (partition={} from={} to={})", name,
-                                            from.value(), to.value()));
-  }
-  if (outcome) return;
-  shard_.log(log_level::warning,
-             fmt::format("{} (partition={}): {}. Their offsets can be reused (jackdaw.remote.allow.missing.state=true)",
-                         lost_uploads_failure, name, outcome.error().detail));
 }
 
 }  // namespace jackdaw::broker
