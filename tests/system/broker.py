@@ -1,4 +1,5 @@
 """Starts and stops jackdawd for a test: its own port, its own data, nothing left behind."""
+import atexit
 import os
 import pathlib
 import random
@@ -19,6 +20,13 @@ SHARDS = os.environ.get('JACKDAW_SHARDS') or os.environ.get('JACKDAW_DEFAULT_SHA
 
 
 HELD = []   # sockets whose ports are this process's until it ends
+
+
+@atexit.register
+def release_ports():
+    """Otherwise, each socket causes a ResourceWarning in the output of a test."""
+    for holder in HELD:
+        holder.close()
 
 
 def free_port(beside=()):

@@ -146,7 +146,8 @@ class Message(Struct):
 class Description:
     def __init__(self, path):
         self.path, self.messages, self.key = path, [], None
-        lines = [l.rstrip("\n") for l in open(path) if l.strip() and not l.lstrip().startswith("#")]
+        with open(path) as file:
+            lines = [line.rstrip("\n") for line in file if line.strip() and not line.lstrip().startswith("#")]
         head = lines.pop(0).split()
         self.kind, self.name = head[0], head[1]
         self.json_name = upper_camel(self.name)

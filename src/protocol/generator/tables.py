@@ -62,7 +62,8 @@ const api_description* find_api(std::int16_t key) noexcept {{
 
 
 def error_table(path):
-    rows = [line.split() for line in open(path) if line.strip() and not line.startswith("#")]
+    with open(path) as file:
+        rows = [line.split() for line in file if line.strip() and not line.startswith("#")]
     enum = "\n".join(f"  {name} = {code}," for code, name, *_ in rows)
     header = f"""// Made by generate.py from errors.txt.
 #pragma once
