@@ -217,6 +217,8 @@ class link_updater {
 
   verdict change_mirrors() {
     auto decided = update_mirrors(context_, *current_, request_);
+    if (request_.acls && std::ranges::any_of(decided.reply, &verdict::ok))
+      take_over_acls(image_, *current_, request_, decided.records);
     out_ = {std::move(decided.records), {{}, std::move(decided.reply)}};
     return {};
   }

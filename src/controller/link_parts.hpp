@@ -30,6 +30,9 @@ void remember_deleted_topics(const metadata::image& image, const std::set<uuid>&
                              std::vector<metadata::record>& records);
 decision<verdict> update_mirrored_access(const metadata::image& image, const metadata::cluster_link& current,
                                          const link_request& request);
+// For a failback: adds the record that makes the link own the local ACLs in `request.acls`, which must not be null.
+void take_over_acls(const metadata::image& image, const metadata::cluster_link& current, const link_request& request,
+                    std::vector<metadata::record>& records);
 
 // The source is not trusted, and must not be able to exhaust this cluster with partitions.
 std::int64_t mirror_partitions_left(const metadata::image& image, const metadata::cluster_link& current);

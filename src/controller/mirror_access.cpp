@@ -8,6 +8,7 @@
 #include <set>
 
 #include "access_scope.hpp"
+#include "acl_limits.hpp"
 #include "jackdaw/controller/acls.hpp"
 #include "jackdaw/controller/quotas.hpp"
 #include "jackdaw/link/source_metadata.hpp"
@@ -183,6 +184,29 @@ decision<verdict> update_mirrored_access(const metadata::image& image, const met
         std::string(request.name), std::make_shared<const metadata::cluster_link>(std::move(plan.next))});
   }
   return {std::move(plan.records), {}};
+}
+
+void take_over_acls(const metadata::image& image, const metadata::cluster_link& current, const link_request& request,
+                    std::vector<metadata::record>& records) {
+  std::map<metadata::acl, bool> recorded;
+  acl_usage usage;
+  for (const auto& [entry, is_owned] : current.mirrored_acls) {
+    recorded.emplace(entry, is_owned);
+    usage = usage.plus(entry);
+  }
+  access_plan ignored;  // the next round reports the invalid ACLs
+  for (const auto& entry : valid_source_acls(image, *request.acls, ignored)) {
+    if (image.acls().find(entry) == nullptr) continue;
+    if (!recorded.contains(entry)) {
+      if (!usage.plus(entry).is_within(acl_limit::revocations)) continue;
+      usage = usage.plus(entry);
+    }
+    recorded[entry] = true;
+  }
+  auto next = std::make_shared<metadata::cluster_link>(current);
+  next->mirrored_acls.clear();
+  for (const auto& [entry, is_owned] : recorded) next->mirrored_acls.push_back({entry, is_owned});
+  if (*next != current) records.emplace_back(metadata::link_changed{std::string(request.name), std::move(next)});
 }
 
 }  // namespace jackdaw::controller

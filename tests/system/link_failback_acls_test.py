@@ -59,6 +59,33 @@ class Failback(LinkTest):
         primary.promote('--allow-local-acls')
         self.wait_for(primary, lambda: primary.state('orders'), 'promoted')
 
+    def test_acls_that_the_standby_copied_need_no_override(self):
+        primary, standby = self.linked_pair('orders')
+        for user, *rest in (('CN=link', 'read', '--topic', '*'), ('broker', 'all', '--topic', '*'), ('*', 'describe', *PREFIX),
+                            ('monitor', 'describe', '--group', '*'), ('alice', 'read', *ORDERS)):
+            primary.run('acl', 'add', user, *rest)
+        copied = grants(primary)
+        self.wait_for(standby, lambda: grants(standby), copied)
+        standby.link('failover', '--execute')
+        primary.link_to(standby, '--acls')
+        primary.link('failback', '--execute')
+        primary.promote()
+        primary.link('delete')
+        standby.link('resume')
+        standby.link('failback', '--execute')
+        self.assertEqual((grants(primary), grants(standby)), (copied, copied))
+
+    def test_failover_reports_a_local_acl_and_completes(self):
+        primary, standby = self.linked_pair('orders')
+        standby.link('failover', '--execute')
+        primary.run('acl', 'add', 'alice', 'read', *ORDERS)
+        primary.link_to(standby, '--acls')
+        primary.link('failback', '--execute', '--allow-local-acls')
+        standby.stop()
+        self.wait_for(primary, lambda: 'User:alice' in primary.link('failover').stdout)
+        primary.link('failover', '--execute')
+        self.assertFalse(primary.is_read_only('orders'))
+
 
 class RollingRestart(LinkTest):
     def test_coordinator_without_an_authorizer_withholds_mirrors_if_other_brokers_have_one(self):

@@ -1,7 +1,9 @@
 // Failback: topics that the source once mirrored from this cluster become its mirrors.
 #include <fmt/format.h>
 
+#include "access_updates.hpp"
 #include "failback_acls.hpp"
+#include "jackdaw/controller/cluster_links.hpp"
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
@@ -37,7 +39,7 @@ class failback {
     // The controller decides each topic separately, so all are validated first.
     co_await attach(&*configs, true);
     if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), true, &out_);
-    if (are_all_ready()) co_await carry_back_acl_changes(&session_, &command_, origins, &out_);
+    if (are_all_ready()) co_await carry_back_acl_changes(&session_, &command_, origins, &matched_acls_, &out_);
     if (command_.validate_only) co_return std::move(out_);
     // If the rest fails, the groups only repeat records.
     if (are_all_ready()) co_await rewind_share_groups(&session_, fork_limits(), false, &out_);
@@ -251,6 +253,11 @@ class failback {
       for (const auto& fork : topic.forks) update.forks.push_back({fork.epoch, fork.end, fork.missing, {}});
       request.mirrors.push_back(std::move(update));
     }
+    // The link takes over these ACLs atomically with the topics, so it applies a revocation that precedes its next
+    // round.
+    if (!matched_acls_.empty()) request.acls.emplace();
+    for (const auto& entry : matched_acls_) request.acls->push_back(source_acl_of(entry));
+    if (request.encoded_size(0) > controller::mirrored_access_bytes_max) request.acls.reset();
     co_await apply_to_ready_topics(session_.shard, &command_, std::move(request), &out_);
   }
 
@@ -259,6 +266,7 @@ class failback {
   const link::source_metadata& source_;
   metadata::image_ptr image_;
   std::map<std::string, attached_topic> attached_;
+  std::vector<metadata::acl> matched_acls_;
   link_result out_;
 };
 

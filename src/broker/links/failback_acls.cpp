@@ -146,7 +146,8 @@ std::string describe_unmatched_grant(const metadata::acl& entry) {
 
 // The link does not own these changes yet. Otherwise it would undo them if the topics stay writable after all.
 task<result<void>> apply_failback_acls(const link_session* session, const link_command* command,
-                                       const protocol::describe_cluster_links_response* source, link_result* out) {
+                                       const protocol::describe_cluster_links_response* source,
+                                       std::vector<metadata::acl>* matched, link_result* out) {
   const auto of_source =
       co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
   if (!of_source) co_return of_source.error();
@@ -160,8 +161,11 @@ task<result<void>> apply_failback_acls(const link_session* session, const link_c
   for (const auto& topic : out->topics) {
     if (topic.verdict.outcome == link::topic_outcome::ready) attached.insert(topic.name);
   }
-  auto accepted = plan.removed;
-  accepted.insert(of_source->begin(), of_source->end());
+  std::set<metadata::acl> accepted(of_source->begin(), of_source->end());
+  if (const auto* current = image->find_link(session->link.name))
+    *matched = controller::unmatched_grants(*image, *current, {attached, {}});
+  std::erase_if(*matched, [&accepted](const metadata::acl& entry) { return !accepted.contains(entry); });
+  accepted.insert(plan.removed.begin(), plan.removed.end());
   if (reject_unmatched_grants(*session, *command, std::move(attached), std::move(accepted), *out))
     co_return result<void>();
   if (!command->validate_only) {
@@ -226,9 +230,10 @@ bool reject_unmatched_grants(const link_session& session, const link_command& co
 }
 
 task<> carry_back_acl_changes(const link_session* session, const link_command* command,
-                              const protocol::describe_cluster_links_response* source, link_result* out) {
+                              const protocol::describe_cluster_links_response* source,
+                              std::vector<metadata::acl>* matched, link_result* out) {
   if (!session->source.settings().syncs_acls) co_return;
-  const auto applied = co_await apply_failback_acls(session, command, source, out);
+  const auto applied = co_await apply_failback_acls(session, command, source, matched, out);
   if (applied) co_return;
   const auto reason = "cannot apply the source's ACLs: " + applied.error().detail;
   if (!out->has(link::topic_outcome::ready)) out->warnings.push_back("Run the failback again. It " + reason);

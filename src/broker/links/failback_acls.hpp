@@ -20,8 +20,10 @@ bool reject_unmatched_grants(const link_session& session, const link_command& co
 
 // On the old primary, before the topics of `out` become mirrors, so that outdated ACLs never apply to copied records.
 // If it fails, the ready topics wait. A plan only lists the deletions. A rejected failback changes no ACL.
+// Sets `matched` to the local ALLOW ACLs that pass the check because the source also has them.
 task<> carry_back_acl_changes(const link_session* session, const link_command* command,
-                              const protocol::describe_cluster_links_response* source, link_result* out);
+                              const protocol::describe_cluster_links_response* source,
+                              std::vector<metadata::acl>* matched, link_result* out);
 // On the old primary, after the attempt that gave `out`. A plan only lists the changes.
 task<> carry_back_quota_changes(const link_session* session, const link_command* command,
                                 const protocol::describe_cluster_links_response* source, link_result* out);

@@ -62,6 +62,7 @@ request
       partition: int32 as partition_id
       end_offset: int64 as offset
   # For the action update_access: all entries of the source that are to be copied. Null: no change.
+  # For update_mirrors in a failback: the local ACLs that the source also has, which the link takes over.
   acls: [source_acl] ? = null
     resource_type: int8
     resource_name: string

@@ -243,5 +243,27 @@ TEST_F(mirror_acls, acls_on_other_resources_are_unmatched_only_if_no_topic_stays
   EXPECT_EQ(unmatched_grants(c_.image(), current(), {{"a", "b", "t"}, {}}), std::vector<acl>{on_group});
 }
 
+TEST_F(mirror_acls, a_revocation_between_a_failback_and_the_next_round_applies) {
+  const auto local = allow("ann", "t");
+  c_.apply(std::vector<metadata::record>{metadata::acl_changed{local, true}});
+  auto request = request_for(link::action::update_mirrors);
+  auto& attach = request.mirrors.emplace_back(update_of(link::mirror_change::attach, "t"));
+  attach.source_epoch = attach.fork_epoch = leader_epoch{11'000};
+  attach.forks.push_back({leader_epoch{0}, offset{40}, 0, {}});
+  request.acls.emplace().push_back({static_cast<std::int8_t>(local.type),
+                                    local.name,
+                                    static_cast<std::int8_t>(local.pattern),
+                                    local.principal,
+                                    local.host,
+                                    static_cast<std::int8_t>(local.operation),
+                                    static_cast<std::int8_t>(local.permission),
+                                    {}});
+  ASSERT_TRUE(send(request).ok());
+  ASSERT_TRUE(results_.at(0).ok());
+  EXPECT_TRUE(has(local));
+  copy({});
+  EXPECT_FALSE(has(local));
+}
+
 }  // namespace
 }  // namespace jackdaw::controller::mirror_acls_test
