@@ -4,6 +4,7 @@
 #include <iterator>
 #include <set>
 
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/tier/discovery.hpp"
 
 namespace jackdaw::restore {
@@ -104,11 +105,15 @@ class partition_survey {
   }
 
   // A start mark only explains missing objects, and never drops a segment: a quorum recovery can have lost its commit.
+  // Uploads after that recovery can reuse the offsets below the mark, so they invalidate it.
   void skip_expired_offsets(const std::string& prefix) {
+    auto epoch = highest_epoch(prefix);
+    for (const auto& range : known_.ranges) epoch = std::max(epoch, range.upload_epoch);
     const auto first_stored = segments_.empty() ? end_ : segments_.front().base;
     for (const auto& object : listed_) {
       const auto mark = object.key.starts_with(prefix) ? tier::parse_start_mark(object.key) : std::nullopt;
-      if (mark) start_ = std::max(start_, std::min(*mark, first_stored));
+      if (mark && mark->recoveries >= recovery_generation(epoch))
+        start_ = std::max(start_, std::min(mark->start, first_stored));
     }
   }
 
@@ -160,9 +165,10 @@ class partition_survey {
     return spans;
   }
 
-  leader_epoch highest_epoch() const {
+  leader_epoch highest_epoch(std::string_view prefix = {}) const {
     leader_epoch highest;
     for (const auto& object : listed_) {
+      if (!object.key.starts_with(prefix)) continue;
       if (const auto name = tier::parse_object_name(object.key)) highest = std::max(highest, name->upload_epoch);
     }
     return highest;

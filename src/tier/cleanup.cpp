@@ -52,9 +52,9 @@ cleanup_job cleanup_job::of_expired(const log_location& where, metadata::root_in
   return job;
 }
 
-cleanup_job cleanup_job::of_expired_with_mark(const log_location& where, offset start) {
-  auto job = of_expired(where, where.own_root(), start);
-  job.unstored_mark_ = start_mark_key(where, start);
+cleanup_job cleanup_job::of_expired_with_mark(const log_location& where, start_mark mark) {
+  auto job = of_expired(where, where.own_root(), mark.start);
+  job.unstored_mark_ = start_mark_key(where, mark);
   return job;
 }
 
@@ -118,7 +118,7 @@ result<void> cleanup_job::select_page(object_store& store) {
       break;
     }
     if (!is_in_partition_directory(object.key)) continue;
-    if (const auto mark = parse_start_mark(object.key); mark && *mark < deletes_marks_below_)
+    if (const auto mark = parse_start_mark(object.key); mark && mark->start < deletes_marks_below_)
       keys.push_back(object.key);
     const auto name = parse_object_name(object.key);
     if (!name) continue;

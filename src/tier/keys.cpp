@@ -18,7 +18,9 @@ std::string format_object_name(const object_name& name) {
                      kind_extensions.at(static_cast<std::size_t>(name.kind)));
 }
 
-std::string format_start_mark(offset start) { return fmt::format("{:020}.start", start.value()); }
+std::string format_start_mark(start_mark mark) {
+  return fmt::format("{:020}.{}.start", mark.start.value(), mark.recoveries);
+}
 
 // Also skips the separator. The caller detects invalid input by formatting the result again.
 template <class Number>
@@ -99,16 +101,17 @@ std::optional<object_name> parse_object_name(std::string_view key) {
   return name;
 }
 
-std::string start_mark_key(const log_location& where, offset start) {
-  return partition_prefix(where, where.own_root()) + format_start_mark(start);
+std::string start_mark_key(const log_location& where, start_mark mark) {
+  return partition_prefix(where, where.own_root()) + format_start_mark(mark);
 }
 
-std::optional<offset> parse_start_mark(std::string_view key) {
+std::optional<start_mark> parse_start_mark(std::string_view key) {
   const auto text = key.substr(key.rfind('/') + 1);
   auto rest = text;
   const offset start{take_name_field<std::int64_t>(rest)};
-  if (start < offset{0} || format_start_mark(start) != text) return std::nullopt;
-  return start;
+  const start_mark mark{start, take_name_field<std::int64_t>(rest)};
+  if (start < offset{0} || format_start_mark(mark) != text) return std::nullopt;
+  return mark;
 }
 
 }  // namespace jackdaw::tier

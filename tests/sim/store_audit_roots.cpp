@@ -46,13 +46,14 @@ std::int64_t store_audit::stored_claim() {
 // Nothing if the key is not in the current generation of a partition with a remote log.
 std::optional<store_audit::committed_object> store_audit::locate(const std::string& key) const {
   const auto name = tier::parse_object_name(key);
-  const auto end = name ? std::optional(name->end) : tier::parse_start_mark(key);
-  if (!end) return std::nullopt;
+  const auto mark = tier::parse_start_mark(key);
+  if (!name && !mark) return std::nullopt;
+  const auto end = name ? name->end : mark->start;
   for (const auto& [id, remote] : image_->remote_topics()) {
     const auto prefix = tier::generation_prefix(root_of_key(key), id, remote.generation);
     if (!key.starts_with(prefix)) continue;
     const partition_id p{std::stoi(key.substr(prefix.size()))};
-    if (image_->find_remote_log(id, p) != nullptr) return committed_object{id, p, remote.generation, *end};
+    if (image_->find_remote_log(id, p) != nullptr) return committed_object{id, p, remote.generation, end};
   }
   return std::nullopt;
 }
@@ -85,7 +86,8 @@ void store_audit::check_start_mark_removal(const std::string& key) {
   const auto& objects = world_.store()->bucket().objects;
   const auto prefix = key.substr(0, key.rfind('/') + 1);
   for (auto at = objects.upper_bound(key); at != objects.end() && at->first.starts_with(prefix); ++at) {
-    if (tier::parse_start_mark(at->first)) return;
+    const auto higher = tier::parse_start_mark(at->first);
+    if (higher && higher->recoveries >= tier::parse_start_mark(key)->recoveries) return;
   }
   if (mark->end >= image_->find_remote_log(mark->topic, mark->partition)->start)
     world_.violated("the current start mark stays", key + " is deleted");
@@ -97,7 +99,8 @@ bool store_audit::may_keep_start_mark(const std::string& key) const {
   if (!mark) return false;
   const auto deleted_to = image_->find_remote_log(mark->topic, mark->partition)->deleted_to;
   const tier::log_location where{{root_of_key(key)}, mark->topic, mark->generation, mark->partition};
-  const auto current = puts_.find(tier::start_mark_key(where, deleted_to));
+  const auto epoch = image_->find_partition(mark->topic, mark->partition)->leader_epoch;
+  const auto current = puts_.find(tier::start_mark_key(where, {deleted_to, recovery_generation(epoch)}));
   const auto own = puts_.find(key);
   return mark->end >= deleted_to || current == puts_.end() ||
          (own != puts_.end() && own->second.at >= current->second.at);

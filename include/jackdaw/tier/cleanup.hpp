@@ -34,7 +34,7 @@ class cleanup_job {
   // `start` must be committed. Keeps the start mark of `start`, and deletes lower ones.
   static cleanup_job of_expired(const log_location& where, metadata::root_index root, offset start);
   // The same in the cluster's own root, but first stores that mark.
-  static cleanup_job of_expired_with_mark(const log_location& where, offset start);
+  static cleanup_job of_expired_with_mark(const log_location& where, start_mark mark);
   // Examines the objects in the cluster's own root that end above `from`. Uncommitted segments from before a quorum
   // recovery may be the only copy of acknowledged records. They stay until they expire, and are noted in `kept`,
   // which must outlive the job.

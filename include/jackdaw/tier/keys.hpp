@@ -3,7 +3,7 @@
 //   ROOT/cluster                                                            shows that a broker sees the right bucket
 //   ROOT/metadata/...                                                       snapshots for a restore
 //   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/END-BASE-EPOCH-UPLOAD.KIND    sorted by end offset: expired ones first
-//   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/OFFSET.start                  explains the deletion of expired objects
+//   ROOT/topics/TOPIC-ID/GENERATION/PARTITION/OFFSET.RECOVERIES.start       explains the deletion of expired objects
 #pragma once
 
 #include <cstdint>
@@ -70,7 +70,11 @@ std::optional<object_name> parse_object_name(std::string_view key);
 
 // A start mark records a committed log start offset in the cluster's own root, so that a restore from an older snapshot
 // can distinguish expired objects from lost ones. It sorts after the objects that it explains, and before key_after().
-std::string start_mark_key(const log_location& where, offset start);
-std::optional<offset> parse_start_mark(std::string_view key);
+struct start_mark {
+  offset start;
+  std::int64_t recoveries = 0;  // the recovery_generation() of the leader's epoch
+};
+std::string start_mark_key(const log_location& where, start_mark mark);
+std::optional<start_mark> parse_start_mark(std::string_view key);
 
 }  // namespace jackdaw::tier

@@ -209,11 +209,12 @@ task<result<void>> delete_expired_objects(led_log* led) {
   const auto counted = led->undeleted;
   const auto where = led->location();
   const auto roots = writable_roots(led->shard);
+  const tier::start_mark start_mark{mark.deleted_to, recovery_generation(led->epoch)};
   for (const auto root : roots) {
     // Every snapshot at level 4 has the log start offsets that were committed below that level.
     const bool needs_mark = root == where.own_root() && led->marked_start < mark.deleted_to &&
                             metadata::has_remote_ownership(*led->shard.image);
-    const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, mark.deleted_to)
+    const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, start_mark)
                                 : tier::cleanup_job::of_expired(where, root, mark.deleted_to);
     const auto deleted = co_await run_partition_cleanup(led, job);
     if (!deleted) co_return deleted;

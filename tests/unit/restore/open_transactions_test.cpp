@@ -220,7 +220,7 @@ TEST_F(restore_open_transactions, are_reported_if_objects_at_the_start_are_lost_
   for (const auto& range : ranges) {
     lose(range);
     restore_with(sample);  // expects the report
-    store.objects[tier::start_mark_key(where, range.end)] = {};
+    store.objects[tier::start_mark_key(where, {range.end})] = {};
     auto bucket = run_survey().value();
     ASSERT_TRUE(apply_checkpoint(store, *next_image(), in_order, bucket));
     EXPECT_TRUE(bucket.checkpoint && bucket.torn_partitions.empty() && bucket.incomplete_topics.empty());

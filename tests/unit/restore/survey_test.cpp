@@ -1,5 +1,6 @@
 #include <fmt/core.h>
 
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "source_cluster.hpp"
@@ -87,12 +88,29 @@ TEST_F(restore_survey, a_start_mark_explains_missing_objects_but_drops_none) {
   commit_manifest();
   lose(children[0]);
   lose(children[1]);
-  store.objects[tier::start_mark_key(where, offset{10})] = {};
+  store.objects[tier::start_mark_key(where, {offset{10}})] = {};
   EXPECT_EQ(point(), "20: 0-30 (10) !10-20");
-  store.objects[tier::start_mark_key(where, offset{90})] = {};
+  store.objects[tier::start_mark_key(where, {offset{90}})] = {};
   EXPECT_EQ(point(), "20: 0-30 (10)");
   lose(children[2]);
   EXPECT_EQ(point(), "30: (0)");
+}
+
+TEST_F(restore_survey, a_start_mark_does_not_explain_offsets_reused_after_a_quorum_recovery) {
+  constexpr auto recovered = static_cast<int>(recovery_epoch_step);
+  store.objects[tier::start_mark_key(where, {offset{90}, 0})] = {};
+  const auto first = upload(0, 10, recovered);
+  const auto second = upload(10, 20, recovered, recovered);
+  lose(first);
+  EXPECT_EQ(point(), "10: 10-20 (10) !0-10");
+  commit(first);
+  store.objects.erase(tier::key_of(where, first, object_kind::index));
+  store.objects.erase(tier::key_of(where, second, object_kind::index));
+  store.objects.erase(tier::key_of(where, first, object_kind::log));
+  store.objects.erase(tier::key_of(where, second, object_kind::log));
+  EXPECT_EQ(point(), "10: (0) !0-10") << "only the snapshot shows the recovery";
+  store.objects[tier::start_mark_key(where, {offset{10}, 1})] = {};
+  EXPECT_EQ(point(), "10: (0)");
 }
 
 TEST_F(restore_survey, reports_a_hole_inside_a_manifest) {

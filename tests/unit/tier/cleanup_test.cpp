@@ -237,16 +237,16 @@ TEST_F(remote_cleanup, expiry_stores_a_start_mark_first_and_keeps_only_that_one)
   store.fault = [&](testing::store_call call, const auto&) {
     return call == testing::store_call::put ? std::optional(fail(failure, "")) : std::nullopt;
   };
-  EXPECT_FALSE(run(cleanup_job::of_expired_with_mark(where, offset{10})));
+  EXPECT_FALSE(run(cleanup_job::of_expired_with_mark(where, {offset{10}})));
   EXPECT_EQ(store.objects, before);
   failure = errc::no_space;
-  ASSERT_TRUE(run(cleanup_job::of_expired_with_mark(where, offset{10})));
+  ASSERT_TRUE(run(cleanup_job::of_expired_with_mark(where, {offset{10}})));
   EXPECT_EQ(store.objects.size(), 4U) << "retention frees a full store";
   store.fault = nullptr;
-  for (const int start : {20, 30}) ASSERT_TRUE(run(cleanup_job::of_expired_with_mark(where, offset{start})));
+  for (const int start : {20, 30}) ASSERT_TRUE(run(cleanup_job::of_expired_with_mark(where, {offset{start}})));
   ASSERT_TRUE(run(cleanup_job::of_expired(where, where.own_root(), offset{30})) && sweep());
   ASSERT_EQ(store.objects.size(), 1U);
-  EXPECT_EQ(parse_start_mark(store.objects.begin()->first), offset{30});
+  EXPECT_EQ(parse_start_mark(store.objects.begin()->first).value().start, offset{30});
   ASSERT_TRUE(run(cleanup_job::of_generation("new", where.topic, where.generation)));
   EXPECT_TRUE(store.objects.empty());
 }
