@@ -113,7 +113,7 @@ health_finding finding_from(const node_problem& problem) {
   }
   const bool is_disk = name == "directory_failed" || name == "disk_nearly_full";
   return {name,
-          problem.is_hint ? finding_severity::info : finding_severity::warning,
+          name == "remote_deletions_postponed" ? finding_severity::info : finding_severity::warning,
           problem.found,
           is_disk ? affected_type::disk : affected_type::broker,
           {std::to_string(problem.broker.value())}};
