@@ -60,8 +60,7 @@ topic_verdict state_verdict(const metadata::mirror_topic& mirror) {
 topic_verdict failover_verdict(const metadata::mirror_topic& mirror) {
   if (mirror.state == metadata::mirror_state::recopying) {
     return {topic_outcome::ready,
-            "a recopy has begun, so partitions may be empty. Their records are in quarantine (jackdaw log orphans). "
-            "Reset the groups' offsets before producers write here."};
+            "a recopy has begun, so partitions may be empty. Their records are in quarantine (jackdaw log orphans)."};
   }
   if (!is_stopped(mirror.state)) return state_verdict(mirror);
   return {topic_outcome::ready, fmt::format("the mirror had stopped ({}: {})", name_of(mirror.state), mirror.detail)};

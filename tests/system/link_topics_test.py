@@ -160,7 +160,7 @@ class Topics(LinkTest):
         features = primary.request('api_versions', 3, client_software_name='test', client_software_version='1')['finalized_features']
         self.assertEqual([f['max_version_level'] for f in features if f['name'] == 'jackdaw.metadata.version'], [3])
 
-    def test_failover_during_a_recopy_says_where_the_records_are(self):
+    def test_failover_during_a_recopy_rewinds_groups_and_says_where_the_records_are(self):
         source, target = self.start(), self.start()
         source.create('orders')
         source.write('orders', numbers(10))
@@ -171,11 +171,34 @@ class Topics(LinkTest):
             target.link('recopy', '--topics', 'orders', '--execute')
             target.link('pause')
         self.wait_for(target, lambda: target.values('orders'), [])
+        target.commit('billing', 'orders', 8)
+        reset_share_group(target, 'workers', 9)
+        source.stop()
         done = target.link('failover', '--execute')
+        self.assertEqual((target.committed('billing', 'orders'), share_start_offset(target, 'workers')), (0, 0))
         target.write('orders', [b'new'])
         self.assertEqual(target.values('orders'), [b'new'])
         self.assertEqual(target.quarantined(target.broker), dict(enumerate(numbers(10))))
         self.assertIn('jackdaw log orphans', done.stdout + done.stderr)
+
+    def test_failover_rewinds_groups_that_are_beyond_the_log_end(self):
+        source, target = self.linked(records=5)
+        source.stop()
+        # A recopy that has copied five records so far leaves the groups in this state.
+        target.commit('billing', 'orders', 8)
+        target.commit('shipping', 'orders', 3)
+        reset_share_group(target, 'workers', 9)
+
+        def offsets():
+            return target.committed('billing', 'orders'), target.committed('shipping', 'orders'), share_start_offset(target, 'workers')
+        plan = target.link('failover')
+        self.assertEqual(offsets(), (8, 3, 9))
+        target.link('failover', '--execute')
+        self.assertEqual(offsets(), (5, 3, 5))
+        self.assertIn('billing, workers', output(plan))
+        target.write('orders', numbers(5, 10))
+        with member(target, 'billing') as consumer:
+            self.assertEqual(read(consumer, 5), numbers(5, 10))
 
     def test_recopy_of_a_replicated_topic(self):
         source, target = self.start(), self.enterContext(ThreeNodes())

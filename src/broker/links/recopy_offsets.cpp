@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <functional>
 
@@ -219,6 +220,40 @@ task<link::topic_verdict> check_share_start_offsets(shard_state& shard, const pr
                                     some_names(beyond)};
 }
 
+protocol::mirror_offsets_request failover_limits(const metadata::image& image, const link::mirror_progress& progress,
+                                                 link_result& failover) {
+  protocol::mirror_offsets_request request;
+  request.for_failover = true;
+  std::vector<std::string> unknown;
+  for (const auto& selected : failover.topics) {
+    const auto* topic = image.find_topic(selected.name);
+    const auto* mirror = topic != nullptr ? image.find_mirror(topic->id()) : nullptr;
+    if (mirror == nullptr || selected.verdict.outcome != topic_outcome::ready) continue;
+    const auto known = progress.find(topic->id());
+    for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
+      offset end = no_offset;
+      if (mirror->state == metadata::mirror_state::recopying) {
+        end = offset{0};  // a replica that still has the old copy quarantines it after the failover too
+      } else if (known != progress.end() && p < std::ssize(known->second)) {
+        end = known->second[static_cast<std::size_t>(p)].log_end;
+      }
+      if (end == no_offset) {
+        unknown.push_back(fmt::format("{}-{}", selected.name, p));
+      } else {
+        request.rewinds.push_back({topic->id(), p, end, {}});
+      }
+    }
+  }
+  std::ranges::sort(request.rewinds, {}, [](const auto& limit) { return std::pair(limit.topic_id, limit.index); });
+  if (!unknown.empty()) {
+    failover.warnings.push_back(
+        "The log end offsets of these partitions are unknown. If a recopy had not caught up, reset their groups' "
+        "offsets before producers write here: " +
+        some_names(unknown));
+  }
+  return request;
+}
+
 }  // namespace
 
 task<offset_rewinds> find_offset_rewinds(const link_session* session, const metadata::image* image,
@@ -282,6 +317,31 @@ task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets
   } else if (validate_only && !verdict->message.empty()) {
     failback->warnings.push_back("Share groups: " + verdict->message);
   }
+}
+
+task<> rewind_before_failover(shard_state& shard, link_identity link, const link::mirror_progress* progress,
+                              bool validate_only, link_result* failover) {
+  using protocol::error_code;
+  if (!metadata::has_link_history(*shard.image)) co_return;  // a recopy requires this feature level
+  auto request = failover_limits(*shard.image, *progress, *failover);
+  if (request.rewinds.empty()) co_return;
+  request.name = link.name;
+  request.link_id = validate_only ? uuid() : link.id;
+  request.validate_only = validate_only;
+  const auto response = co_await call(shard, to_this_node(), request);
+  const auto code = response ? response->body.error_code : error_code::not_controller;
+  if (code != error_code::none) {
+    *failover = link_failure(error_code::coordinator_not_available,
+                             fmt::format("Rewinding group offsets failed with {}", protocol::name_of(code)));
+    co_return;
+  }
+  std::vector<std::string> groups;
+  for (const auto& c : response->body.conflicts) groups.emplace_back(c.group_id);
+  if (groups.empty()) co_return;
+  failover->warnings.push_back(
+      "The failover rewinds these groups to the log end offset. Restart their running consumers before producers "
+      "write here: " +
+      some_names(groups));
 }
 
 }  // namespace jackdaw::broker

@@ -8,6 +8,7 @@
 #include "link_progress.hpp"
 #include "link_report.hpp"
 #include "promotion_checks.hpp"
+#include "recopy_offsets.hpp"
 #include "source_offsets.hpp"
 
 namespace jackdaw::broker {
@@ -274,6 +275,8 @@ task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, cons
   add_fetch_failures(*image, link.id, progress.mirrors, out.report);
   warn_of_local_fences(*image, out);
   warn_of_placeholder_acls(*image, out);
+  co_await rewind_before_failover(shard, link, &progress.mirrors, command->validate_only, &out);
+  if (!out.outcome.ok()) co_return out;
   auto request = link_request(shard, link, command->topics ? link::action::update_mirrors : link::action::failover);
   add_switches(request, link::mirror_change::fail_over, selected, out);
   co_await apply_to_ready_topics(shard, command, std::move(request), &out);

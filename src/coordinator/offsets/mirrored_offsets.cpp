@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "failover_rewind.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/coordinator/offsets/offset_requests.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
@@ -105,7 +106,7 @@ std::optional<offset_mirroring::conflict> rewind_share_group(const metadata::ima
                                                              const std::string& name, const stored_share_group& group,
                                                              std::vector<metadata::record>& records) {
   std::optional<offset_mirroring::conflict> example;
-  const bool has_members = !group.members().empty();
+  const bool waits_for_members = !group.members().empty() && !request.for_failover;
   for (const auto& limit : request.rewinds) {
     const partition_id partition{limit.index};
     const auto* old = group.find(share_partition_key{limit.topic_id, partition});
@@ -113,14 +114,15 @@ std::optional<offset_mirroring::conflict> rewind_share_group(const metadata::ima
     const auto* current = image.find_partition(limit.topic_id, partition);
     const bool is_recopy = current != nullptr && metadata::is_read_only_mirror(image, limit.topic_id);
     const offset reached = end_of_share_state(*old);
+    if (request.for_failover && (!is_recopy || reached <= limit.end_offset)) continue;
     auto next = *old;
     // The new leader epoch fences delayed acknowledgments of the old copy.
     if (is_recopy) next.leader_epoch = std::max(old->leader_epoch, current->leader_epoch);
     if (reached > limit.end_offset) rewind_share_state(next, limit.end_offset);
     const auto cause = static_cast<std::int8_t>(offset_conflict_cause::share_group);
-    if (!example && (reached > limit.end_offset || (is_recopy && has_members)))
+    if (!example && (reached > limit.end_offset || (is_recopy && waits_for_members)))
       example = offset_mirroring::conflict{{}, limit.topic_id, limit.index, cause, reached, next.start, {}};
-    if (request.validate_only || has_members || next == *old) continue;
+    if (request.validate_only || waits_for_members || next == *old) continue;
     next.what = metadata::share_partition_change::kind::begun_anew;
     records.push_back(changed_record(name, metadata::share_group_change{{group.head(), {}, {}}, {std::move(next)}}));
   }
@@ -227,10 +229,16 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
       auto example = rewind_share_group(image, request_, record.group, *share, records);
       if (!example) continue;
       example->group_id = names_->emplace_back(record.group);
-      if (share->members().empty()) {
+      if (share->members().empty() || request_.for_failover) {
         conflicts_.push_back(*example);
       } else {
         skipped_.push_back(example->group_id);
+      }
+    } else if (request_.for_failover) {
+      const bool is_running = conflict_of_group(runtime, record.group).has_value();
+      if (auto example = rewind_to_log_ends(image, request_, *at.value(), is_running, record)) {
+        example->group_id = names_->emplace_back(record.group);
+        conflicts_.push_back(*example);
       }
     } else if (is_recopy) {
       rewind_for_recopy(runtime, *at.value(), record);

@@ -25,6 +25,8 @@ request
     topic_id: uuid
     index: int32
     end_offset: int64 as offset
+  # `rewinds` has the log end offsets before a failover, sorted by topic ID and index. Running groups are rewound too.
+  for_failover: boolean tag 2
 
 response
   error_code: int16 as error_code
