@@ -44,6 +44,7 @@ class partition_step {
     finish_move();
     if (!before_.is_unallocated) {
       settle_eligible();
+      forget_corrupt_replica();
       doubt_last_leader();
     } else if (!next_.is_unallocated) {
       next_.elr = eligible_at_allocation(rules_, demands_.min_insync_replicas, next_);
@@ -113,6 +114,10 @@ class partition_step {
     }
     next_.elr = filtered(next_.replicas, is_eligible);
     if (next_.isr.empty() && !before_.isr.empty()) remember_last();
+  }
+
+  // A corrupt log must not delay the election. An import sets the last known ELR even if ELR is disabled.
+  void forget_corrupt_replica() {
     if (report_.where == metadata::damaged_directory && next_.replicas.size() > 1)
       next_.last_known_elr = without(next_.last_known_elr, report_.broker);
   }

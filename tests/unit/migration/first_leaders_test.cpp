@@ -4,7 +4,9 @@
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/longest_logs.hpp"
+#include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "jackdaw/metadata/replica_directories.hpp"
 #include "metadata_fixture.hpp"
 
 namespace jackdaw::migration {
@@ -35,6 +37,18 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
     image = with_records(image, controller::reconcile_partitions(*image, config, {}).records);
   }
 
+  void report_corrupt_log(broker_id id) {
+    protocol::assign_replicas_to_dirs_request request;
+    request.broker_id = id;
+    request.broker_epoch = epoch;
+    auto& directory = request.directories.emplace_back();
+    directory.id = metadata::damaged_directory;
+    auto& entry = directory.topics.emplace_back();
+    entry.topic_id = topic_id;
+    entry.partitions.emplace_back().partition_index = partition_id{0};
+    image = with_records(image, controller::assign_replicas(*image, request, config).records);
+  }
+
   // The leaders over all start orders. `stops` has a letter per broker: clean, killed or missing. The higher a broker's
   // ID, the longer its log.
   std::set<int> elected(std::string_view stops) {
@@ -57,6 +71,7 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
       for (const auto& node : nodes) {
         if (!do_all_register_first) register_broker(node.node, node.was_clean_shutdown);
         unfence(node.node);
+        if (node.node == corrupt) report_corrupt_log(node.node);
         logs[{topic_id, partition_id{0}}][node.node] = extents.at(node.node.value());
         image = with_records(image, controller::elect_longest(*image, config, logs).records);
       }
@@ -80,6 +95,7 @@ class first_leaders : public metadata_fixture, public ::testing::WithParamInterf
       {1, {leader_epoch{5}, offset{1}}}, {2, {leader_epoch{5}, offset{2}}}, {3, {leader_epoch{5}, offset{3}}}};
   static constexpr broker_epoch epoch{200};
   bool do_all_register_first = false;
+  broker_id corrupt;
   broker_config config;
   metadata::image_ptr image;
 };
@@ -115,6 +131,12 @@ TEST_P(first_leaders, comparison_waits_for_a_member_that_has_registered_but_is_s
   do_all_register_first = true;
   EXPECT_EQ(elected("mkk"), std::set{3});
   partition.isr = ids({2, 3});
+  EXPECT_EQ(elected("kkk"), std::set{3});
+}
+
+TEST_P(first_leaders, comparison_does_not_wait_for_a_member_with_a_corrupt_log) {
+  do_all_register_first = true;
+  corrupt = broker_id{1};
   EXPECT_EQ(elected("kkk"), std::set{3});
 }
 
