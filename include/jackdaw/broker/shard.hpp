@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/ids.hpp"
@@ -31,10 +32,12 @@ struct connection_info {
 struct outside_caller {
   std::string type = "User";
   std::string name = "ANONYMOUS";
-  std::string proof;          // how the caller proved its name: "a password"; empty: not at all
-  std::string address;        // as in connection_info
-  std::string client_id;      // for the log of what is slow or refused
-  std::string legacy_name{};  // of a certificate: principal_mapping::legacy_user_of
+  std::string proof;                  // how the caller proved its name: "a password"; empty: not at all
+  std::string address;                // as in connection_info
+  std::string client_id;              // for the log of what is slow or refused
+  std::string legacy_name{};          // of a certificate: principal_mapping::legacy_user_of
+  std::vector<std::string> groups{};  // sorted and distinct, without the prefix "Group:"
+  std::string token_id{};             // of the delegation token that the caller authenticated with
 };
 
 class shard_state;

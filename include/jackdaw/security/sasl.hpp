@@ -33,8 +33,9 @@ struct sasl_outcome {
   std::string answer;  // to the client; of a failure: nothing
   std::string user;    // the id of a token, if `has_token`; of a failure: whom the client named, if it got so far
   bool has_token = false;
-  std::int64_t lasts_ms = 0;  // what proved it ends then; 0: it doesn't
-  std::string reason;         // of a failure, without secrets and without `user`
+  std::int64_t lasts_ms = 0;          // what proved it ends then; 0: it doesn't
+  std::string reason;                 // of a failure, without secrets and without `user`
+  std::vector<std::string> groups{};  // see verified_token
 };
 
 // What step() will ask its owner, whose answer takes milliseconds: a worker can find it first.

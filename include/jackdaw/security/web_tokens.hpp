@@ -63,6 +63,7 @@ struct token_rules {
 struct verified_token {
   std::string subject;
   timestamp_ms expires{};
+  std::vector<std::string> groups{};  // sorted and distinct; empty unless a groups claim is configured
 };
 // Errors are for the log; they have no part of the token but its claims.
 result<verified_token> verify_token(std::string_view token, const token_rules& rules, timestamp_ms now);

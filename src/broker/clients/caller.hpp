@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace jackdaw::security {
 struct access_policy;
@@ -40,6 +41,8 @@ struct caller {
   bool may_do_everything = false;
   // What the settings say of rights at the broker that knows the caller; outlives it. Null: as on this node.
   const security::access_policy* policy = nullptr;
+  std::vector<std::string> groups = {};  // sorted and distinct, without the prefix "Group:"
+  std::string token_id = {};             // of the delegation token that the caller authenticated with
 };
 using caller_ptr = std::shared_ptr<const caller>;
 
