@@ -49,6 +49,7 @@ find_package(OpenSSL REQUIRED)
 # One library per module, and what it may link: the same arrows that tests/tidy reads.
 jackdaw_module(base        LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
 jackdaw_module(metrics     LINKS jackdaw_base PkgConfig::ZLIB)
+jackdaw_module(audit       LINKS jackdaw_base fmt::fmt Boost::json)
 jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)
 jackdaw_protocol_messages()
 jackdaw_module(events      LINKS jackdaw_protocol)
@@ -69,7 +70,7 @@ jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgC
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_ARCHIVE})
 jackdaw_module(migration   LINKS jackdaw_log jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
 jackdaw_migration_messages()
-jackdaw_folder(broker context    LINKS jackdaw_link jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
+jackdaw_folder(broker context    LINKS jackdaw_audit jackdaw_link jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf
   PROTO telemetry/otlp.proto)

@@ -24,7 +24,7 @@ target_link_libraries(jackdaw_older_formats PUBLIC jackdaw_base PRIVATE protobuf
 find_path(RAPIDCHECK_INCLUDE rapidcheck.h REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
 
-foreach(module base metrics protocol events log raft replica placement schema metadata link tier restore migration registry controller coordinator security broker disk net http object_store admin console app cli)
+foreach(module base metrics audit protocol events log raft replica placement schema metadata link tier restore migration registry controller coordinator security broker disk net http object_store admin console app cli)
   file(GLOB sources CONFIGURE_DEPENDS unit/${module}/*.cpp)
   jackdaw_test(unit_${module} SOURCES ${sources} LINKS jackdaw_${module} jackdaw_test_support)
   if(TARGET unit_${module})

@@ -19,6 +19,10 @@
 #include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/rate.hpp"
 
+namespace jackdaw::audit {
+class sink;
+}
+
 namespace jackdaw::tier {
 class object_store;
 }
@@ -66,6 +70,7 @@ struct server_info {
   std::shared_ptr<tier::object_store> remote_store;
   std::shared_ptr<schema_mirror> link_schemas;      // null if links cannot copy schemas
   std::shared_ptr<const import_mode> kafka_import;  // null except in import mode
+  std::shared_ptr<audit::sink> audit;               // null if the audit log is disabled
 };
 
 // What client quotas are measured over, and changes to topics: quota.window.*, controller.quota.window.*.

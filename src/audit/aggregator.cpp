@@ -1,0 +1,139 @@
+#include "jackdaw/audit/aggregator.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <utility>
+
+namespace jackdaw::audit {
+namespace {
+
+std::size_t hash_of_access(const access& key) noexcept {
+  auto hash = static_cast<std::size_t>(key.result);
+  for (const auto text :
+       {key.principal, key.token_id, key.host, key.client_id, key.operation, key.resource_name, key.detail})
+    hash = hash * 31 + std::hash<std::string_view>{}(text);
+  return hash;
+}
+
+bool is_same_access(const record& known, const access& key) noexcept {
+  const auto& who = known.who;
+  const bool is_same_resource = known.resources.empty() ? key.resource_type.empty()
+                                                        : known.resources[0].type == key.resource_type &&
+                                                              known.resources[0].name == key.resource_name;
+  return is_same_resource && who.principal == key.principal && who.token_id == key.token_id && who.host == key.host &&
+         who.listener == key.listener && who.client_id == key.client_id && who.mechanism == key.mechanism &&
+         who.path == key.path && known.operation == key.operation && known.action == key.action &&
+         known.result == key.result && known.error == key.error && known.detail == key.detail &&
+         std::equal(who.groups.begin(), who.groups.end(), key.groups.begin(), key.groups.end());
+}
+
+record record_of_access(const access& key, timestamp_ms now) {
+  record made{.kind = record_kind::data_access,
+              .time = now,
+              .who = {.principal = std::string(key.principal),
+                      .groups = std::vector<std::string>(key.groups.begin(), key.groups.end()),
+                      .token_id = std::string(key.token_id),
+                      .host = std::string(key.host),
+                      .listener = std::string(key.listener),
+                      .client_id = std::string(key.client_id),
+                      .mechanism = std::string(key.mechanism),
+                      .path = key.path},
+              .operation = std::string(key.operation),
+              .action = key.action,
+              .result = key.result,
+              .error = std::string(key.error),
+              .detail = std::string(key.detail),
+              .last_time = now};
+  if (!key.resource_type.empty())
+    made.resources.push_back({.type = std::string(key.resource_type), .name = std::string(key.resource_name)});
+  return made;
+}
+
+}  // namespace
+
+std::size_t memory_size(const record& entry) noexcept {
+  const auto& who = entry.who;
+  auto bytes = sizeof(record) + who.principal.size() + who.token_id.size() + who.host.size() + who.listener.size() +
+               who.client_id.size() + who.mechanism.size() + entry.operation.size() + entry.error.size() +
+               entry.detail.size() + entry.ranges.capacity() * sizeof(offset_range);
+  for (const auto& group : who.groups) bytes += sizeof(group) + group.size();
+  for (const auto& one : entry.resources) bytes += sizeof(one) + one.type.size() + one.name.size() + one.error.size();
+  return bytes;
+}
+
+void merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition) {
+  if (added.first.value() < 0 || added.last < added.first) return;
+  const auto by_partition = [](const offset_range& a, const offset_range& b) { return a.partition < b.partition; };
+  const auto [begin, end] = std::equal_range(ranges.begin(), ranges.end(), added, by_partition);
+  const auto from = std::find_if(begin, end, [&](const offset_range& r) { return added.first - r.last <= 1; });
+  const auto to = std::find_if(from, end, [&](const offset_range& r) { return r.first - added.last > 1; });
+  if (from != to) {
+    from->first = std::min(from->first, added.first);
+    from->last = std::max(std::prev(to)->last, added.last);
+    ranges.erase(std::next(from), to);
+  } else if (static_cast<std::size_t>(end - begin) < max_per_partition) {
+    ranges.insert(from, added);
+  } else if (from == end || (from != begin && added.first - std::prev(from)->last < from->first - added.last)) {
+    std::prev(from)->last = added.last;
+  } else {
+    from->first = added.first;
+  }
+}
+
+void aggregator::add(const access& key, timestamp_ms now, std::span<const offset_range> ranges) {
+  const auto hash = hash_of_access(key);
+  for (auto [it, end] = entries_.equal_range(hash); it != end; ++it) {
+    auto& known = it->second;
+    auto& pending = known.pending;
+    if (!is_same_access(pending, key)) continue;
+    known.is_active = true;
+    if (pending.count++ == 0) pending.time = now;
+    pending.last_time = now;
+    const auto capacity = pending.ranges.capacity();
+    for (const auto& range : ranges) merge_range(pending.ranges, range, max_ranges_per_partition);
+    const auto growth = (pending.ranges.capacity() - capacity) * sizeof(offset_range);
+    if (growth == 0) return;
+    known.bytes += growth;
+    bytes_of(key.result) += growth;
+    if (has_space(key.result, 0)) return;
+    bytes_of(key.result) -= known.bytes;
+    out_.submit(std::move(pending));
+    entries_.erase(it);
+    return;
+  }
+  auto first = record_of_access(key, now);
+  remember(hash, first);
+  for (const auto& range : ranges) merge_range(first.ranges, range, max_ranges_per_partition);
+  out_.submit(std::move(first));
+}
+
+void aggregator::flush() {
+  for (auto it = entries_.begin(); it != entries_.end();) {
+    auto& known = it->second;
+    if (known.pending.count > 0) out_.submit(known.pending);
+    known.pending.count = 0;
+    known.pending.ranges.clear();
+    if (std::exchange(known.is_active, false)) {
+      ++it;
+    } else {
+      bytes_of(known.pending.result) -= known.bytes;
+      it = entries_.erase(it);
+    }
+  }
+}
+
+void aggregator::remember(std::size_t hash, const record& first) {
+  const auto bytes = memory_size(first) + sizeof(offset_range);
+  if (!has_space(first.result, bytes)) return;
+  auto& pending = entries_.emplace(hash, entry{first, bytes, true})->second.pending;
+  pending.count = 0;
+  pending.ranges.reserve(1);
+  bytes_of(first.result) += bytes;
+}
+
+bool aggregator::has_space(outcome result, std::size_t bytes) noexcept {
+  return bytes_of(result) + bytes <= (result == outcome::success ? max_bytes_ / 4 * 3 : max_bytes_ / 4);
+}
+
+}  // namespace jackdaw::audit
