@@ -1,6 +1,9 @@
 #include "console_authenticator.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
@@ -14,6 +17,7 @@ using console::authentication_method;
 using security::session_origin;
 
 constexpr shard_id session_shard{0};  // other shards can stall on a data disk
+constexpr std::size_t session_id_bytes = 12;
 
 std::vector<authentication_method> console_methods(const console_access& access, const accepted_credentials& accepted) {
   std::vector<authentication_method> methods;
@@ -21,6 +25,17 @@ std::vector<authentication_method> console_methods(const console_access& access,
   if (accepted.has_bearer_tokens()) methods.push_back(authentication_method::token);
   if (access.accepts_certificates) methods.push_back(authentication_method::certificate);
   return methods;
+}
+
+// A session that began without a groups claim, or with another one, could bypass a group's DENY ACL.
+std::string bearer_session_settings(const accepted_credentials& accepted) {
+  std::set<std::string> claims;  // independent of this node's number and order of listeners
+  for (const auto* policy : accepted.policies) {
+    if (!policy->tokens.groups_claim.empty()) claims.insert(policy->tokens.groups_claim);
+  }
+  std::string settings;
+  for (const auto& claim : claims) settings.append(1, '\0').append(claim);
+  return settings;
 }
 
 bool is_bearer(const security::http_credentials& credentials) noexcept {
@@ -58,7 +73,8 @@ console_authenticator::console_authenticator(broker::node& node, broker::node_ho
              .accepts_certificates = access_.accepts_certificates},
       methods_(console_methods(access_, logins_.accepted())),
       session_timeout_ms_(node.info().config.console_session_timeout_ms),
-      session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")) {}
+      session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")),
+      bearer_settings_(bearer_session_settings(logins_.accepted())) {}
 
 void console_authenticator::authenticate(const http::request& request, callback done) {
   auto greeting = greet(rules_, request);
@@ -76,15 +92,14 @@ void console_authenticator::authenticate(const http::request& request, callback 
 }
 
 void console_authenticator::sign_in(security::http_credentials credentials, std::string address, callback done) {
-  constexpr std::size_t id_bytes = 12;
   security::session_claims claims{is_bearer(credentials) ? session_origin::bearer_token : session_origin::password,
-                                  credentials.user, random_secret().substr(0, id_bytes)};
+                                  credentials.user, random_secret().substr(0, session_id_bytes)};
   host_.run_at(session_shard, [this, claims = std::move(claims), credentials = std::move(credentials),
                                address = std::move(address), done = std::move(done)]() mutable {
     if (broker::holder_of_token(logins_.shard(), credentials.user, credentials.secret))
       claims.origin = session_origin::delegation_token;
     // Read before the check: if the password changes meanwhile, the session must belong to the old one.
-    auto stored = claims.origin == session_origin::password ? logins_.credential_of(claims.subject) : std::string();
+    auto stored = credential_of(claims).value_or(std::string());
     logins_.check(std::move(credentials), std::move(address),
                   [this, claims = std::move(claims), stored = std::move(stored),
                    done = std::move(done)](http_logins::outcome checked) mutable {
@@ -92,6 +107,18 @@ void console_authenticator::sign_in(security::http_credentials credentials, std:
                     done(start_session(std::move(claims), stored, std::get<http_logins::login>(checked)));
                   });
   });
+}
+
+void console_authenticator::start_oidc_session(std::string subject, std::vector<std::string> groups,
+                                               std::optional<timestamp_ms> expires, callback done) {
+  security::session_claims claims{session_origin::oidc, std::move(subject),
+                                  random_secret().substr(0, session_id_bytes)};
+  http_logins::login login{{}, expires};
+  login.caller.groups = std::move(groups);
+  host_.run_at(session_shard,
+               [this, claims = std::move(claims), login = std::move(login), done = std::move(done)]() mutable {
+                 done(start_session(std::move(claims), oidc_settings_, login));
+               });
 }
 
 void console_authenticator::sign_out(const http::request& request, callback done) {
@@ -112,12 +139,22 @@ console::authenticator::outcome console_authenticator::start_session(security::s
   claims.issued = net::system_now().wall;
   claims.expires = timestamp_ms{claims.issued.value + session_timeout_ms_};
   if (login.expires) claims.expires = std::min(claims.expires, *login.expires);
+  const auto key = signer();
+  const auto& groups = login.caller.groups;
+  claims.group_hashes = key.hash_groups(groups);
+  auto cookie = key.sign(claims, credential);
+  if (groups.size() > security::session_groups_max || cookie.size() > security::session_cookie_bytes_max) {
+    return login_refusal(
+        fmt::format("Authentication failed: the user name ({} bytes) and {} groups do not fit in a session cookie. "
+                    "The limit is {} groups; configure the identity provider to send fewer",
+                    claims.subject.size(), groups.size(), security::session_groups_max));
+  }
   auto user = user_of(claims);
   if (!user || claims.expires <= claims.issued) return login_refusal("Authentication failed: the token has expired");
   user->session_expires = claims.expires;
-  const auto key = signer();
+  user->caller.groups = groups;
   return console::authenticated{std::move(*user),
-                                console::session_cookie{key.cookie_name(), key.sign(claims, credential),
+                                console::session_cookie{key.cookie_name(), std::move(cookie),
                                                         duration_of_ms(claims.expires.value - claims.issued.value)}};
 }
 
@@ -127,16 +164,24 @@ std::optional<console_authenticator::session> console_authenticator::find_sessio
   const auto cookie = http::find_cookie(cookies, key.cookie_name());
   auto claims = security::parse_session(cookie);
   if (!claims) return std::nullopt;
-  const bool has_password = claims->origin == session_origin::password;
-  const auto credential = has_password ? logins_.credential_of(claims->subject) : std::string();
-  if (!key.verify(cookie, *claims, credential) || (has_password && credential.empty()) || revoked_.contains(*claims))
-    return std::nullopt;
+  const auto credential = credential_of(*claims);
+  if (!credential || !key.verify(cookie, *claims, *credential) || revoked_.contains(*claims)) return std::nullopt;
   // A shorter timeout also applies to sessions that already exist.
   const auto expires = std::min(claims->expires, timestamp_ms{claims->issued.value + session_timeout_ms_});
   auto user = user_of(*claims);
   if (!user || expires <= net::system_now().wall) return std::nullopt;
   user->session_expires = expires;
+  user->caller.groups = group_names_.resolve(key, *broker::metadata_image_of(logins_.shard()), claims->group_hashes);
   return session{std::move(*claims), std::move(*user)};
+}
+
+// The text that a session's signature covers besides the cookie. Nothing if no such session can be valid.
+std::optional<std::string> console_authenticator::credential_of(const security::session_claims& claims) const {
+  if (claims.origin == session_origin::delegation_token) return std::string();
+  if (claims.origin == session_origin::bearer_token) return bearer_settings_;
+  auto credential = claims.origin == session_origin::oidc ? oidc_settings_ : logins_.credential_of(claims.subject);
+  if (credential.empty()) return std::nullopt;
+  return credential;
 }
 
 std::optional<console::identity> console_authenticator::user_of(const security::session_claims& claims) const {
@@ -146,6 +191,8 @@ std::optional<console::identity> console_authenticator::user_of(const security::
     case session_origin::bearer_token:
       if (!logins_.accepted().has_bearer_tokens()) break;
       return console::identity{user_named(claims.subject, "a token"), authentication_method::token};
+    case session_origin::oidc:
+      return console::identity{user_named(claims.subject, "OpenID Connect"), authentication_method::token};
     case session_origin::delegation_token:
       if (logins_.accepted().scram.empty()) break;
       if (auto owner = broker::owner_of_token(logins_.shard(), claims.subject))

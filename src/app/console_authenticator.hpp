@@ -23,6 +23,10 @@ class console_authenticator final : public console::authenticator {
   void authenticate(const http::request& request, callback done) override;
   void sign_in(security::http_credentials credentials, std::string address, callback done) override;
   void sign_out(const http::request& request, callback done) override;
+  // Starts a session for a user whose OpenID Connect ID token was verified. The session ends at `expires` at the
+  // latest. `groups` are sorted and distinct.
+  void start_oidc_session(std::string subject, std::vector<std::string> groups, std::optional<timestamp_ms> expires,
+                          callback done);
 
  private:
   struct session {
@@ -34,6 +38,7 @@ class console_authenticator final : public console::authenticator {
   security::session_signer signer() const;
   std::optional<session> find_session(std::string_view cookies) const;
   std::optional<console::identity> user_of(const security::session_claims& claims) const;
+  std::optional<std::string> credential_of(const security::session_claims& claims) const;
   outcome start_session(security::session_claims claims, std::string_view credential,
                         const http_logins::login& login) const;
 
@@ -44,6 +49,10 @@ class console_authenticator final : public console::authenticator {
   const std::vector<console::authentication_method> methods_;
   const std::int64_t session_timeout_ms_;
   const std::string session_secret_;
+  // Session signatures cover these settings, so a session ends when they change.
+  const std::string bearer_settings_;  // empty without a groups claim, as in release 0.2.0
+  std::string oidc_settings_;          // empty: OpenID Connect is disabled
+  mutable security::session_group_names group_names_;
   security::revoked_sessions revoked_;
 };
 

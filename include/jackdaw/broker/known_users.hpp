@@ -8,6 +8,7 @@
 
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/acl_records.hpp"
+#include "jackdaw/metadata/image.hpp"
 #include "jackdaw/security/scram.hpp"
 
 namespace jackdaw::broker {
@@ -23,6 +24,9 @@ std::optional<outside_caller> owner_of_token(broker::shard& shard, const std::st
 
 // The cluster's key for console sessions. Until a controller has written one, a key of this process.
 std::string session_key_of(broker::shard& shard);
+
+// The shard's current metadata.
+metadata::image_ptr metadata_image_of(broker::shard& shard);
 
 struct refused_login {
   std::string_view listener;

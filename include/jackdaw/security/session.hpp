@@ -8,12 +8,18 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/metadata/image.hpp"
 
 namespace jackdaw::security {
 
-enum class session_origin : char { password = 'p', bearer_token = 'b', delegation_token = 'd' };
+enum class session_origin : char { password = 'p', bearer_token = 'b', delegation_token = 'd', oidc = 'o' };
+
+// Browsers drop a cookie above 4096 bytes, including its name and attributes.
+inline constexpr std::size_t session_cookie_bytes_max = 3950;
+inline constexpr std::size_t session_groups_max = 300;
 
 struct session_claims {
   session_origin origin = session_origin::password;
@@ -21,6 +27,7 @@ struct session_claims {
   std::string id;       // random
   timestamp_ms issued{};
   timestamp_ms expires{};
+  std::string group_hashes{};  // see session_signer::hash_groups
   bool operator==(const session_claims&) const = default;
 };
 
@@ -40,9 +47,25 @@ class session_signer {
   // it.
   std::string sign(const session_claims& claims, std::string_view credential) const;
   bool verify(std::string_view cookie, const session_claims& claims, std::string_view credential) const;
+  // Eight bytes per group, because the names would not fit in a cookie. The hash is keyed, so a user who can name a
+  // group cannot search for a collision.
+  std::string hash_groups(const std::vector<std::string>& groups) const;
 
  private:
   std::string key_;
+};
+
+// Maps the group hashes of a session back to names. The names come from the current ACLs, so an ACL that is created
+// after sign-in applies too. A group without ACLs affects no decision, and is omitted.
+class session_group_names {
+ public:
+  // Sorted and distinct.
+  std::vector<std::string> resolve(const session_signer& signer, const metadata::image& image, std::string_view hashes);
+
+ private:
+  metadata::edit_id acls_version_;
+  std::string cookie_name_;  // identifies the key
+  std::multimap<std::string, std::string, std::less<>> by_hash_;
 };
 
 // Sessions that were signed out before they expired.

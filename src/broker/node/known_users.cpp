@@ -24,7 +24,9 @@ std::optional<outside_caller> owner_of_token(broker::shard& shard, const std::st
   if (token == nullptr || (*token)->expires < state.now.wall || secret.empty()) return std::nullopt;
   const std::string& owner = (*token)->owner;
   const auto colon = owner.find(':');
-  return outside_caller{owner.substr(0, colon), owner.substr(colon + 1), std::string(token_proof), {}, {}};
+  outside_caller holder{owner.substr(0, colon), owner.substr(colon + 1), std::string(token_proof), {}, {}};
+  holder.token_id = id;
+  return holder;
 }
 
 std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password) {
@@ -38,6 +40,8 @@ std::string session_key_of(broker::shard& shard) {
   const auto& key = shard.state().image->session_key();
   return key.empty() ? security::derive_session_key(shard.state().server().login_secret) : key;
 }
+
+metadata::image_ptr metadata_image_of(broker::shard& shard) { return shard.state().image; }
 
 void tell_refused_login(broker::shard& shard, const refused_login& login) { shard.state().refused_logins.tell(login); }
 

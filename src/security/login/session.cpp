@@ -9,6 +9,8 @@
 namespace jackdaw::security {
 namespace {
 
+constexpr std::size_t group_hash_bytes = 8;
+
 std::string session_hmac(std::string_view key, std::string_view text) {
   return hmac_of(metadata::scram_mechanism::sha_256, key, text);
 }
@@ -32,7 +34,8 @@ std::string derive_session_key(std::string_view process_secret) {
   return std::string(process_secret.substr(process_secret.size() / 2));
 }
 
-// ORIGIN.SUBJECT.ID.ISSUED.EXPIRES.SIGNATURE
+// ORIGIN.SUBJECT.ID.ISSUED.EXPIRES.[GROUPS.]SIGNATURE. Release 0.2.0 does not know GROUPS, so it computes another
+// signature and rejects such a cookie.
 std::optional<session_claims> parse_session(std::string_view cookie) {
   std::array<std::string_view, 5> fields;
   for (auto& field : fields) {
@@ -47,6 +50,11 @@ std::optional<session_claims> parse_session(std::string_view cookie) {
   session_claims claims{static_cast<session_origin>(fields[0][0]), std::move(*subject), std::move(*id)};
   if (!parse_session_time(fields[3], claims.issued) || !parse_session_time(fields[4], claims.expires))
     return std::nullopt;
+  if (const auto end = cookie.find('.'); end != std::string_view::npos) {
+    auto hashes = from_base64url(cookie.substr(0, end));
+    if (!hashes) return std::nullopt;
+    claims.group_hashes = std::move(*hashes);
+  }
   return claims;
 }
 
@@ -62,11 +70,40 @@ std::string session_signer::sign(const session_claims& claims, std::string_view 
   for (const auto& field : {to_cookie_text(claims.subject), to_cookie_text(claims.id),
                             std::to_string(claims.issued.value), std::to_string(claims.expires.value)})
     cookie.append(field).push_back('.');
+  if (!claims.group_hashes.empty()) cookie.append(to_cookie_text(claims.group_hashes)).push_back('.');
   return cookie + to_cookie_text(session_hmac(key_, cookie + std::string(credential)));
 }
 
 bool session_signer::verify(std::string_view cookie, const session_claims& claims, std::string_view credential) const {
   return are_same_secrets(sign(claims, credential), cookie);
+}
+
+std::string session_signer::hash_groups(const std::vector<std::string>& groups) const {
+  std::string hashes;
+  for (const auto& group : groups) hashes.append(session_hmac(key_, "Group:" + group), 0, group_hash_bytes);
+  return hashes;
+}
+
+std::vector<std::string> session_group_names::resolve(const session_signer& signer, const metadata::image& image,
+                                                      std::string_view hashes) {
+  if (hashes.empty()) return {};
+  if (auto name = signer.cookie_name(); name != cookie_name_ || acls_version_ != image.acls_made_by()) {
+    constexpr std::string_view prefix = "Group:";
+    std::set<std::string> in_acls;
+    for (const auto& entry : image.acls()) {
+      if (entry.key.principal.starts_with(prefix)) in_acls.insert(entry.key.principal.substr(prefix.size()));
+    }
+    by_hash_.clear();
+    for (const auto& group : in_acls) by_hash_.emplace(signer.hash_groups({group}), group);
+    cookie_name_ = std::move(name);
+    acls_version_ = image.acls_made_by();
+  }
+  std::set<std::string> groups;
+  for (std::size_t at = 0; at < hashes.size(); at += group_hash_bytes) {
+    const auto [first, last] = by_hash_.equal_range(hashes.substr(at, group_hash_bytes));
+    for (auto it = first; it != last; ++it) groups.insert(it->second);
+  }
+  return {groups.begin(), groups.end()};
 }
 
 void revoked_sessions::add(const session_claims& session, timestamp_ms now) {
