@@ -13,6 +13,7 @@
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/security/claims.hpp"
 #include "jackdaw/security/sasl.hpp"
 
 namespace jackdaw::security {
@@ -56,6 +57,10 @@ struct token_rules {
   std::vector<std::string> audiences;  // one of them has to be named; empty: any
   std::string issuer;                  // empty: any
   std::string subject_claim = "sub";
+  claim_path groups_claim{};  // jackdaw.oauth.groups.claim; not set: tokens have no groups
+  // For an OpenID Connect ID token. Empty: not checked.
+  std::string nonce{};
+  std::string authorized_party{};  // the client ID; `azp` may be absent only if the token has a single audience
   std::int64_t skew_ms = 30'000;
   std::shared_ptr<key_source> source = std::make_shared<key_source>();
 };

@@ -117,6 +117,10 @@ constexpr key_row broker_own_table[] = {
      read_only, low, honoured, "",
      "Maximum number of committed offsets that a node exports as per-partition series. The rest appear only in "
      "per-topic totals. 0 exports only totals."},
+    {"jackdaw.oauth.groups.claim", string, null, any, read_only, medium, honoured,
+     "the prefix `listener.name.NAME.` sets it for one listener",
+     "Token claim that lists the groups for `Group:` ACLs: a name such as `groups`, or a path such as "
+     "`$.realm_access.roles`. If unset, tokens have no groups."},
     {"jackdaw.orphans.retention.ms", &broker_config::orphans_retention_ms, "604800000", at_least(-1), read_only, low,
      honoured, "",
      "Retention time of orphaned logs, which were quarantined because their partitions are not in the cluster "

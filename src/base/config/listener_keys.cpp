@@ -33,7 +33,9 @@ std::string why_unread(std::string_view rest) {
   if (row->effect == config_effect::ignored) return {};  // that has a warning of its own
   if (rest == "sasl.jaas.config")
     return has_mechanism ? "" : "it requires a SASL mechanism prefix, as in plain.sasl.jaas.config";
-  if (rest.starts_with("sasl.oauthbearer.") || rest == "connections.max.reauth.ms") return {};
+  if (rest.starts_with("sasl.oauthbearer.") || rest == "connections.max.reauth.ms" ||
+      rest == "jackdaw.oauth.groups.claim")
+    return {};
   const bool is_of_listeners =
       rest.starts_with("ssl.") || rest == "sasl.enabled.mechanisms" || rest.starts_with("sasl.mechanism.");
   if (!is_of_listeners) return "it cannot be set per listener; set " + std::string(rest) + " instead";

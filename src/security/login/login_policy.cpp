@@ -101,6 +101,9 @@ result<void> read_token_rules(const broker_config& config, const listener_config
   to.issuer = text("sasl.oauthbearer.expected.issuer");
   to.subject_claim = text("sasl.oauthbearer.sub.claim.name");
   to.skew_ms = value("sasl.oauthbearer.clock.skew.seconds").integer() * 1000;
+  auto groups = claim_path::parse(text("jackdaw.oauth.groups.claim"));
+  if (!groups) return about("jackdaw.oauth.groups.claim", l, groups.error().detail);
+  to.groups_claim = std::move(*groups);
   if (auto checked = check_token_rules(config, l, to); !checked || to.keys_url.empty()) return checked;
   const auto modules = login_modules(config, l, oauth_mechanism, jaas);
   if (!modules) return modules.error();

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <optional>
 
+#include "claim_lookup.hpp"
 #include "digests.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "json_text.hpp"
@@ -65,6 +66,26 @@ result<void> check_signature(std::string_view signed_text, std::string_view sign
                              : "signing key " + std::string(utf8_prefix(id, 100)) + " is not in the issuer's JWKS");
 }
 
+// OpenID Connect Core, 3.1.3.7.
+result<void> check_id_token(const json::object& claims, const token_rules& rules) {
+  if (!rules.nonce.empty() && text_in(claims, "nonce") != rules.nonce)
+    return wrong("the nonce does not match the sign-in request");
+  if (rules.authorized_party.empty()) return {};
+  const auto* audience = claims.if_contains("aud");
+  const bool has_several = audience != nullptr && audience->is_array() && audience->as_array().size() > 1;
+  if ((has_several || claims.contains("azp")) && text_in(claims, "azp") != rules.authorized_party)
+    return wrong("the authorized party (azp) does not match the client ID");
+  return {};
+}
+
+// A claim's text for the log: bounded, and on one line.
+std::string loggable_claim(std::string_view text) {
+  std::string out(utf8_prefix(text, 200));
+  std::replace_if(
+      out.begin(), out.end(), [](unsigned char c) { return c < ' '; }, '?');
+  return out;
+}
+
 // auth=Bearer TOKEN, among fields that \x01 ends, behind the header of GS2.
 std::optional<std::string_view> token_in(std::string_view message) {
   constexpr char end = 1;
@@ -105,6 +126,7 @@ class oauth_exchange final : public sasl_exchange {
     }
     out.what = sasl_outcome::state::done;
     out.user = verified->subject;
+    out.groups = verified->groups;
     out.lasts_ms = std::max<std::int64_t>(verified->expires.value - now_.value, 1);
     return out;
   }
@@ -133,9 +155,14 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   const auto begins = time_of(*claims, "nbf");
   if (begins && begins->value - rules.skew_ms > now.value) return wrong("the token is not valid yet");
   if (!rules.issuer.empty() && text_in(*claims, "iss") != rules.issuer)
-    return wrong("the issuer does not match sasl.oauthbearer.expected.issuer");
+    return wrong("the issuer does not match sasl.oauthbearer.expected.issuer (expected=" + rules.issuer +
+                 " received=" + loggable_claim(text_in(*claims, "iss")) + ")");
   if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences))
     return wrong("the audience does not match sasl.oauthbearer.expected.audience");
+  if (auto checked = check_id_token(*claims, rules); !checked) return checked.error();
+  auto groups = groups_in(*claims, rules.groups_claim);
+  if (!groups) return groups.error();
+  out.groups = std::move(*groups);
   out.expires = *expires;
   return out;
 }

@@ -133,7 +133,9 @@ TEST(web_tokens, meant_for_this_server_and_this_time) {
     return verdict(ours.sign(claims), rules);
   };
   EXPECT_EQ(with("\"kafka\"", "\"y\""), "the audience does not match sasl.oauthbearer.expected.audience");
-  EXPECT_EQ(with("https://issuer", "https://other"), "the issuer does not match sasl.oauthbearer.expected.issuer");
+  EXPECT_EQ(
+      with("https://issuer", "https://other"),
+      "the issuer does not match sasl.oauthbearer.expected.issuer (expected=https://issuer received=https://other)");
   EXPECT_EQ(with("1800000060", "1799999971"), "alice") << "clocks may differ by half a minute";
   EXPECT_EQ(with("1800000060", "1799999969"), "the token has expired");
   EXPECT_EQ(with("\"iat\":1800000000", "\"iat\":1800000031"), "alice") << "the issuer's clock is ahead";
