@@ -31,7 +31,7 @@ std::vector<authentication_method> console_methods(const console_access& access,
 std::string bearer_session_settings(const accepted_credentials& accepted) {
   std::set<std::string> claims;  // independent of this node's number and order of listeners
   for (const auto* policy : accepted.policies) {
-    if (!policy->tokens.groups_claim.empty()) claims.insert(policy->tokens.groups_claim);
+    if (policy->tokens.groups_claim.is_set()) claims.insert(policy->tokens.groups_claim.text);
   }
   std::string settings;
   for (const auto& claim : claims) settings.append(1, '\0').append(claim);
