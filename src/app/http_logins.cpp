@@ -200,7 +200,9 @@ std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) c
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
     if (token) {
       a.expires = token->expires;
-      return user_named(token->subject, "a token");
+      auto user = user_named(token->subject, "a token");
+      user.groups = token->groups;
+      return user;
     }
     a.reason = "invalid token: " + token.error().detail;
   }

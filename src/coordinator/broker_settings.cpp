@@ -16,6 +16,7 @@ namespace {
 constexpr std::string_view authorizer_key = "authorizer.class.name";
 constexpr std::string_view super_users_key = "super.users";
 constexpr std::string_view open_key = "allow.everyone.if.no.acl.found";
+constexpr std::string_view groups_claim_key = "jackdaw.oauth.groups.claim";
 constexpr std::string_view migration_key = "group.consumer.migration.policy";
 
 const config_key& row(std::string_view name) { return key_named(config_scope::broker, name); }
@@ -25,7 +26,9 @@ bool is_for_new_topics(const config_key& key) noexcept {
   return key.name == "num.partitions" || key.name == "default.replication.factor";
 }
 
-bool is_for_acls(const config_key& key) noexcept { return key.name == super_users_key || key.name == open_key; }
+bool is_for_acls(const config_key& key) noexcept {
+  return key.name == super_users_key || key.name == open_key || key.name == groups_claim_key;
+}
 
 enum class choice : std::uint8_t { highest, lowest, set_one, newest, all };
 
@@ -170,6 +173,10 @@ config_map settings_to_register(const config_map& configuration) {
   const auto authorizer = configuration.find(authorizer_key);
   const bool has_acls = authorizer != configuration.end() && !authorizer->second.empty();
   for (const auto& [name, value] : configuration) {
+    if (name.ends_with(groups_claim_key)) {  // also with a listener's prefix
+      if (has_acls && !value.empty()) registered.emplace(groups_claim_key, value);
+      continue;
+    }
     const auto* key = find_key(config_scope::broker, name);
     if (key == nullptr) continue;
     if (is_for_coordinator(*key) || is_for_new_topics(*key) || (has_acls && is_for_acls(*key)))
@@ -186,6 +193,13 @@ std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image
   }
   if (newest == nullptr) return std::nullopt;
   return acl_settings{value_on(*newest, row(super_users_key)), to_lower(value_on(*newest, row(open_key))) == "true"};
+}
+
+bool has_groups_claim(const metadata::image& image) {
+  const auto& brokers = image.brokers();
+  return std::any_of(brokers.begin(), brokers.end(), [](const auto& b) {
+    return b.value->coordinator_settings && b.value->coordinator_settings->contains(groups_claim_key);
+  });
 }
 
 bool have_brokers_settings(const metadata::image& image) noexcept {

@@ -12,6 +12,11 @@ namespace {
 constexpr std::size_t acl_name_bytes_max = 1000;
 constexpr std::string_view every_user = "User:*";
 
+// The link does not know the members of a group.
+bool can_match_any_user(const metadata::acl& entry) {
+  return entry.principal == every_user || entry.principal.starts_with("Group:");
+}
+
 // Also a mirror of another source, even after its link is deleted.
 bool names_local_topic(const metadata::image& image, std::string_view source_cluster_id, const metadata::acl& entry) {
   if (entry.type != metadata::resource_type::topic || entry.pattern != metadata::pattern_type::literal) return false;
@@ -44,7 +49,7 @@ class broad_grants {
     // Other operations imply the two kinds of DESCRIBE.
     const bool is_broad = entry.operation == operation::all || entry.operation == operation::describe ||
                           entry.operation == operation::describe_configs;
-    const auto principal = entry.principal == every_user ? any_principal : std::string_view(entry.principal);
+    const auto principal = can_match_any_user(entry) ? any_principal : std::string_view(entry.principal);
     for (std::size_t size = 0; size <= entry.name.size(); ++size) {
       const auto prefix = std::string_view(entry.name).substr(0, size);
       if (!grants_.contains({prefix, any_principal, operation::any})) continue;
@@ -62,7 +67,8 @@ class broad_grants {
 
   // Also under `any_principal` and `operation::any`, so that no query has to scan.
   void add(std::string_view prefix, const metadata::acl& entry) {
-    for (const auto principal : {std::string_view(entry.principal), any_principal}) {
+    for (const auto principal :
+         {can_match_any_user(entry) ? every_user : std::string_view(entry.principal), any_principal}) {
       grants_.emplace(prefix, principal, entry.operation);
       grants_.emplace(prefix, principal, operation::any);
     }

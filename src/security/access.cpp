@@ -112,6 +112,7 @@ class verdict {
     is_spoken_of_ = true;
     look_at_principal({type, pattern, name, asker_.principal});
     if (asker_.principal != everybody) look_at_principal({type, pattern, name, everybody});
+    if (!asker_.groups.empty()) look_at_groups({type, pattern, name, group_prefix});
   }
 
   // Every name that the resource's begins with and that has entries. Where none has, the next entry in order tells how
@@ -146,12 +147,45 @@ class verdict {
     for (auto it = all_.lower_bound(place); it != all_.end(); ++it) {
       const acl& entry = it.key();
       if (!is_of(entry, place) || entry.principal != place.principal) return;
-      if (!speaks_of(entry, what_)) continue;
-      depends_on_host_ = depends_on_host_ || entry.host != any_name;
-      if (!is_host_in(entry.host, asker_.host)) continue;
-      auto& found = entry.permission == acl_permission::deny ? denied_ : allowed_;
-      if (found == nullptr) found = &entry;
+      apply(entry);
     }
+  }
+
+  // The entries and the caller's groups are both sorted, so each step skips ahead in both of them.
+  void look_at_groups(acl_place place) {
+    const auto is_group_entry = [&](const auto& it) {
+      return it != all_.end() && is_of(it.key(), place) && it.key().principal.starts_with(group_prefix);
+    };
+    auto it = all_.lower_bound(place);
+    if (!is_group_entry(it)) return;
+    if (asker_.has_unknown_groups()) {
+      for (; is_group_entry(it); ++it) {
+        if (it.key().permission == acl_permission::deny) apply(it.key());
+      }
+      return;
+    }
+    auto next = asker_.groups.begin();
+    const auto last = asker_.groups.end();
+    std::string wanted;
+    while (is_group_entry(it)) {
+      const auto found = std::string_view(it.key().principal).substr(group_prefix.size());
+      next = std::lower_bound(next, last, found);
+      if (next != last && *next == found) {
+        look_at_principal({place.type, place.pattern, place.name, it.key().principal});
+        ++next;
+      }
+      if (next == last) return;
+      wanted.assign(group_prefix).append(*next);
+      it = all_.lower_bound(acl_place{place.type, place.pattern, place.name, wanted});
+    }
+  }
+
+  void apply(const acl& entry) {
+    if (!speaks_of(entry, what_)) return;
+    depends_on_host_ = depends_on_host_ || entry.host != any_name;
+    if (!is_host_in(entry.host, asker_.host)) return;
+    auto& found = entry.permission == acl_permission::deny ? denied_ : allowed_;
+    if (found == nullptr) found = &entry;
   }
 
   const metadata::image::acl_set& all_;
@@ -165,6 +199,14 @@ class verdict {
 
 }  // namespace
 
+bool asker::is_subject_of(const acl& entry) const noexcept {
+  if (entry.principal == principal || entry.principal == everybody) return true;
+  if (groups.empty() || !entry.principal.starts_with(group_prefix)) return false;
+  if (has_unknown_groups()) return entry.permission == acl_permission::deny;
+  return std::binary_search(groups.begin(), groups.end(),
+                            std::string_view(entry.principal).substr(group_prefix.size()));
+}
+
 bool access_policy::is_super(std::string_view principal) const noexcept {
   return std::binary_search(super_users.begin(), super_users.end(), principal);
 }
@@ -176,7 +218,8 @@ std::vector<std::string> parse_super_users(std::string_view text) {
     auto user = text.substr(0, end);
     while (user.starts_with(' ')) user.remove_prefix(1);
     while (user.ends_with(' ')) user.remove_suffix(1);
-    if (!user.empty()) all.emplace_back(user);
+    // A group is never a super user, or the identity provider alone could exempt a user from every DENY ACL.
+    if (!user.empty() && !user.starts_with(group_prefix)) all.emplace_back(user);
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   std::sort(all.begin(), all.end());
@@ -225,8 +268,8 @@ bool may_anywhere(const metadata::image& image, const access_policy& policy, con
   for (auto it = all.lower_bound(acl_place{type, pattern_type::any, {}}); it != all.end() && it.key().type == type;
        ++it) {
     const acl& entry = it.key();
-    const bool is_theirs = entry.principal == who.principal || entry.principal == everybody;
-    if (!is_theirs || entry.permission != acl_permission::allow || !speaks_of(entry, who.host, what)) continue;
+    if (entry.permission != acl_permission::allow || !who.is_subject_of(entry) || !speaks_of(entry, who.host, what))
+      continue;
     // One name of many that a prefix allows may be denied.
     verdict v(all, who, what);
     if (entry.pattern == pattern_type::literal) v.look_at(type, pattern_type::literal, entry.name);

@@ -23,6 +23,11 @@ struct access_rules {
 // Uses the settings of the first reachable broker. Requires DESCRIBE and DESCRIBE_CONFIGS on the cluster.
 access_rules fetch_access_rules(net::client& client);
 
+// Sorted and distinct, as security::asker requires. A name may have the prefix "Group:".
+std::vector<std::string> groups_named(std::vector<std::string> names);
+// A warning if brokers lack jackdaw.oauth.groups.claim. Brokers whose settings cannot be read are not judged.
+std::optional<std::string> check_groups_claim(net::client& client);
+
 struct access_decision {
   security::needed_right permission;
   bool is_allowed = false;

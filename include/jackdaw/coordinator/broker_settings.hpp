@@ -38,6 +38,9 @@ struct acl_settings {
 };
 std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image);
 
+// Whether a registered broker with an authorizer sets jackdaw.oauth.groups.claim for any listener. O(brokers).
+bool has_groups_claim(const metadata::image& image);
+
 // A setting on which the registered brokers don't agree.
 struct differing_setting {
   std::string key;

@@ -1,9 +1,11 @@
 // Who may do what with which resource: the rules of Kafka's StandardAuthorizer (KIP-801), as functions of the cluster's
-// ACLs. An entry that denies wins; then one that allows is enough; else the answer is no.
+// ACLs. An entry that denies wins; then one that allows is enough; else the answer is no. Unlike in Kafka, entries for
+// the caller's groups apply too.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,12 +24,26 @@ struct access_policy {
   bool is_super(std::string_view principal) const noexcept;
 };
 access_policy access_policy_of(const broker_config& config);
-// "User:admin;User:CN=node1", in order.
+// "User:admin;User:CN=node1", in order. Ignores groups.
 std::vector<std::string> parse_super_users(std::string_view text);
 
+inline constexpr std::string_view group_prefix = "Group:";
+// The only group of a caller whose membership is unknown. Every group's DENY ACL applies to that caller, and no group's
+// ALLOW ACL does. Neither a token nor an ACL can have an empty group name.
+inline constexpr std::string_view unknown_groups = "";
+
+// The groups have no default, because a decision without them would bypass their DENY ACLs.
 struct asker {
-  std::string_view principal;  // "User:alice"
-  std::string_view host;       // its address
+  constexpr asker(std::string_view name, std::string_view address, std::span<const std::string> member_of) noexcept
+      : principal(name), host(address), groups(member_of) {}
+
+  bool has_unknown_groups() const noexcept { return !groups.empty() && groups.front() == unknown_groups; }
+  // Whether `entry` is for this principal, for all users, or for one of the groups.
+  bool is_subject_of(const metadata::acl& entry) const noexcept;
+
+  std::string_view principal;           // "User:alice"
+  std::string_view host;                // its address
+  std::span<const std::string> groups;  // sorted, without group_prefix
 };
 
 struct resource {
@@ -50,7 +66,7 @@ struct ruling {
 };
 
 // The cost is a few look-ups: it grows with the entries that name this resource and this principal, not with all
-// others.
+// others. Groups add at most one look-up for each group that has entries on this resource.
 ruling decide(const metadata::image& image, const access_policy& policy, const asker& who, metadata::acl_operation what,
               const resource& on);
 

@@ -1,5 +1,7 @@
 #include "jackdaw/admin/acl_explanation.hpp"
 
+#include <algorithm>
+
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/text.hpp"
@@ -46,11 +48,14 @@ std::vector<security::needed_right> permissions_to_explain(net::client& client, 
 
 std::string ruling_text(const security::ruling& r, const std::string& principal) {
   using enum security::ruling::reason;
+  const bool is_by_group =
+      r.entry != nullptr && r.entry->principal != principal && r.entry->principal.starts_with(security::group_prefix);
+  const auto as_member = is_by_group ? "as a member of " + r.entry->principal + ", " : std::string();
   switch (r.why) {
     case not_enforced: return "ACLs are not enforced: authorizer.class.name is not set";
     case super_user: return principal + " is a super user";
-    case allowed: return "allowed by this ACL:";
-    case denied: return "denied by this ACL, which overrides any allow ACL; remove it if unintended:";
+    case allowed: return as_member + "allowed by this ACL:";
+    case denied: return as_member + "denied by this ACL, which overrides any allow ACL; remove it if unintended:";
     case no_entries:
       if (r.is_allowed) return "the resource has no ACLs, and allow.everyone.if.no.acl.found is true";
       [[fallthrough]];
@@ -95,6 +100,37 @@ access_rules fetch_access_rules(net::client& client) {
   }
   if (out.policy.is_enforced) out.acls = fetch_acls(client);
   return out;
+}
+
+std::vector<std::string> groups_named(std::vector<std::string> names) {
+  for (auto& name : names) {
+    if (name.starts_with(security::group_prefix)) name.erase(0, security::group_prefix.size());
+  }
+  std::erase(names, std::string());
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+std::optional<std::string> check_groups_claim(net::client& client) {
+  const auto cluster = attempt(
+      [&] { return need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request())); });
+  if (!cluster) return std::nullopt;
+  const auto is_claim = [](const auto& c) {
+    return c.name.ends_with("jackdaw.oauth.groups.claim") && !c.value.value_or("").empty();
+  };
+  std::string without;
+  std::size_t count = 0;
+  for (const auto& broker : cluster->body.brokers) {
+    const auto id = std::to_string(broker.broker_id.value());
+    const auto configs = attempt([&] { return describe_configs(client, {resource_type::broker, id}, false); });
+    if (!configs || std::ranges::any_of(configs->body.results.front().configs, is_claim)) continue;
+    without += (count++ == 0 ? "" : ", ") + id;
+  }
+  if (count == 0) return std::nullopt;
+  if (count == cluster->body.brokers.size())
+    return "Group: ACLs have no effect: no broker sets jackdaw.oauth.groups.claim.";
+  return "Group: ACLs do not apply consistently: set jackdaw.oauth.groups.claim on these brokers too: " + without + '.';
 }
 
 std::vector<access_decision> explain_access(net::client& client, const access_rules& rules, const security::asker& who,

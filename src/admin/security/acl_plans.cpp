@@ -32,7 +32,7 @@ struct acl_comparison {
   }
 
   bool is_open(const metadata::image& image, const security::resource& on) const {
-    const auto ruling = security::decide(image, policy, {}, acl_operation::describe, on);
+    const auto ruling = security::decide(image, policy, {"", "", {}}, acl_operation::describe, on);
     return ruling.is_allowed && ruling.why == security::ruling::reason::no_entries;
   }
 

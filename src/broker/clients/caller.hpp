@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace jackdaw::security {
@@ -32,6 +33,19 @@ inline constexpr std::string_view node_principal_type = "Node";
 // owner.
 inline constexpr std::string_view token_proof = "a delegation token";
 
+// The proof of an HTTP client that sent an OAuth bearer token.
+inline constexpr std::string_view bearer_proof = "a token";
+
+// The result of authentication. It travels whole with a request, because a group's DENY ACL must apply on every node.
+struct authenticated_identity {
+  authenticated_identity(principal who, std::vector<std::string> member_of, std::string token = {})
+      : user(std::move(who)), groups(std::move(member_of)), token_id(std::move(token)) {}
+
+  principal user;
+  std::vector<std::string> groups;
+  std::string token_id;
+};
+
 struct caller {
   principal identity;
   std::string name = to_string(identity);  // as ACLs have it
@@ -45,6 +59,8 @@ struct caller {
   std::string token_id = {};             // of the delegation token that the caller authenticated with
 };
 using caller_ptr = std::shared_ptr<const caller>;
+
+inline authenticated_identity identity_of_caller(const caller& c) { return {c.identity, c.groups, c.token_id}; }
 
 // "127.0.0.1:4711" and "[::1]:4711" without the port, and the brackets.
 inline std::string_view host_of(std::string_view endpoint) noexcept {

@@ -7,13 +7,14 @@
 #include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/access.hpp"
+#include "rights.hpp"
 
 namespace jackdaw::broker {
 
 // Notes how the client has to log in on this listener, and its principal if a certificate says so.
 void meet_client(const shard_state& shard, connection& c) {
   c.opened = shard.now.steady;
-  c.from = shard.caller_on(c.info, {}, {});
+  c.from = shard.caller_on(c.info, {principal{}, {}}, {});
   c.is_for_controller = use_of(shard.config(), c.info.listener) == listener_use::controllers;
   c.is_for_nodes = takes_nodes(shard.config(), c.info.listener);
   const auto& policies = shard.server().login_policies;
@@ -28,7 +29,7 @@ void meet_client(const shard_state& shard, connection& c) {
       c.refusal = "authentication failed: no rule in ssl.principal.mapping.rules matches " + c.info.certificate_subject;
       return;
     }
-    c.from = shard.caller_on(c.info, {"User", *user}, "a certificate");
+    c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, "a certificate");
     if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
       c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
   }
@@ -81,9 +82,8 @@ std::string why_no_node(const shard_state& shard, const connection& c, time_poin
         "inter-node authentication failed on listener {}: {}. Use the same protocol for it in "
         "listener.security.protocol.map on both nodes",
         c.info.listener, why);
-  const security::asker requester{c.from->name, c.from->host};
   const bool is_allowed = c.from->may_do_everything ||
-                          security::decide(*shard.image, shard.access, requester, acl_operation::cluster_action,
+                          security::decide(*shard.image, shard.access, asker_of(*c.from), acl_operation::cluster_action,
                                            {resource_type::cluster, metadata::cluster_resource})
                               .is_allowed;
   if (is_allowed) return {};

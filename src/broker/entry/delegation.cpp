@@ -72,6 +72,7 @@ result<delegated_response> from_peer_frame(broker_id peer, const result<std::sha
   if (!inner) return fail(errc::closed, inner.error().detail);
   if (inner->error == error_code::none)
     return delegated_response{*frame, inner->bytes, {}, duration_of_ms(inner->mute_ms)};
+  if (inner->rejection == invalid_principal_rejection) return delegation_error(peer, groups_unsupported);
   if (!inner->rejection.empty()) return delegation_error(peer, inner->rejection);
   if (inner->error == error_code::cluster_authorization_failed)
     return delegation_error(peer, "the inter-broker principal lacks CLUSTER_ACTION; add it to super.users");
@@ -93,9 +94,9 @@ result<peer_address> address_for_delegated(const shard_state& shard, broker_id i
 
 }  // namespace
 
-void execute_delegated(shard_state& shard, principal identity, std::string_view address, bytes_view encoded,
-                       reply_sink done) {
-  if (auto reason = delegation_rejection(shard, identity, encoded); !reason.empty())
+void execute_delegated(shard_state& shard, authenticated_identity identity, std::string_view address,
+                       bytes_view encoded, reply_sink done) {
+  if (auto reason = delegation_rejection(shard, identity.user, encoded); !reason.empty())
     return done(reply::close_connection(std::move(reason)));
   connection_info info;
   info.peer_address = address;
@@ -113,15 +114,15 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
   const auto& user = delegated.caller;
   const auto to = delegated.to;
   const auto encoded = bytes_view(delegated.frame).subspan(sizeof(std::int32_t));
-  principal identity{user.type, shard.legacy_principals.select(shard, user.name, user.legacy_name)};
+  const auto from = shard.caller_of(user);
   if (to == shard.node_id()) {
     return execute_delegated(
-        shard, std::move(identity), user.address, encoded,
+        shard, identity_of_caller(*from), user.address, encoded,
         [to, done = std::move(done)](reply local) mutable { done(from_local_reply(to, std::move(local))); });
   }
   const auto address = address_for_delegated(shard, to);
   if (!address) return done(address.error());
-  auto frame = to_delegating_envelope(shard, identity, user.address, encoded);
+  auto frame = to_delegating_envelope(shard, *from, user.address, encoded);
   // The peer would close the connection, which all console users share.
   if (std::cmp_greater(frame.size(), shard.config().socket_request_max_bytes))
     return done(delegation_error(shard.node_id(), "it exceeds socket.request.max.bytes"));

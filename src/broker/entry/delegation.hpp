@@ -14,7 +14,7 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
 
 // On this broker. `encoded` is a frame without its size, and can be invalid. `done` gets the response, or
 // reply::action::close and a reason.
-void execute_delegated(shard_state& shard, principal identity, std::string_view address, bytes_view encoded,
-                       reply_sink done);
+void execute_delegated(shard_state& shard, authenticated_identity identity, std::string_view address,
+                       bytes_view encoded, reply_sink done);
 
 }  // namespace jackdaw::broker

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/security/acl_words.hpp"
+#include "rights.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -29,9 +30,14 @@ void denials::tell(const caller& requester, metadata::acl_operation what, metada
   if (!is_new) return;
   const auto user = word_for_shell(requester.name);
   const auto resource = fmt::format("{} {}", type, word_for_shell(name));
+  std::string_view hint = requester.groups.empty() ? "" : ", with --member-of for each group in the client's token";
+  if (asker_of(requester).has_unknown_groups())
+    hint =
+        ". Every group's DENY ACL also applies, because the client used a delegation token or a listener without "
+        "jackdaw.oauth.groups.claim";
   shard_.log(log_level::warning, fmt::format("Authorization failed: denied {2} on {3} (principal={0} host={1}). Run "
-                                             "`jackdaw acl explain {0} {2} {3}` to see the cause and the fix",
-                                             user, requester.host, operation, resource));
+                                             "`jackdaw acl explain {0} {2} {3}` to see the cause and the fix{4}",
+                                             user, requester.host, operation, resource, hint));
 }
 
 }  // namespace jackdaw::broker

@@ -10,12 +10,12 @@
 #include "context/node_pools.hpp"
 #include "delegation.hpp"
 #include "delegation_rules.hpp"
+#include "forwarded_principal.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/frames.hpp"
-#include "jackdaw/protocol/messages/default_principal.hpp"
 #include "jackdaw/protocol/messages/envelope.hpp"
 #include "jackdaw/protocol/messages/forwarded_answer.hpp"
 #include "jackdaw/protocol/messages/forwarded_caller.hpp"
@@ -29,32 +29,18 @@ namespace {
 using protocol::error_code;
 
 constexpr std::int16_t envelope_version = inter_node_version(protocol::api_key::envelope);
-constexpr std::int16_t principal_version = 0;
 constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
 constexpr std::uint32_t latency_tag = 10001;
 constexpr std::uint32_t delegation_tag = 10002;
 constexpr std::uint32_t stamp_tag = 10003;
+constexpr std::uint32_t token_id_tag = 10004;
 
-// As Kafka's DefaultKafkaPrincipalBuilder writes it: a version, then the message.
-std::vector<std::byte> to_bytes(const principal& identity) {
-  protocol::default_principal message;
-  message.type = identity.type;
-  message.name = identity.name;
-  std::vector<std::byte> bytes(sizeof(std::int16_t) + message.encoded_size(principal_version));
-  protocol::writer out(bytes);
-  out.fixed(principal_version);
-  message.encode(out, principal_version);
-  return bytes;
-}
-
-std::optional<principal> to_principal(bytes_view bytes) {
-  protocol::reader in(bytes);
-  const auto version = in.fixed<std::int16_t>();
-  if (!in.ok() || version != principal_version) return std::nullopt;
-  const auto message = protocol::decode_message<protocol::default_principal>(in, version);
-  if (!message) return std::nullopt;
-  return principal{std::string(message->type), std::string(message->name)};
+std::optional<authenticated_identity> identity_in(const protocol::envelope_request& envelope, bytes_view encoded) {
+  auto identity = decode_forwarded_principal(encoded);
+  const auto* tag = envelope.unknown_tags.find(token_id_tag);
+  if (identity && tag != nullptr) identity->token_id = as_text(tag->value);
+  return identity;
 }
 
 std::vector<std::byte> envelope_frame(const protocol::envelope_request& message) {
@@ -93,7 +79,7 @@ std::optional<fenced_request> decode_stamp(const protocol::envelope_request& env
 std::vector<std::byte> forwarding_envelope(const request& r, bytes_view instead, bytes_view stamp) {
   const auto* client = r.client();
   JD_ASSERT(client != nullptr, r.connection().value());
-  const auto identity = to_bytes(r.from().identity);
+  const auto identity = encode_forwarded_principal(r.from());
   protocol::envelope_request message;
   message.request_data = instead;
   message.request_principal = identity;
@@ -111,6 +97,7 @@ std::vector<std::byte> forwarding_envelope(const request& r, bytes_view instead,
     message.unknown_tags.add({latency_tag, latency_ms});
   }
   if (!stamp.empty()) message.unknown_tags.add({stamp_tag, stamp});
+  if (!r.from().token_id.empty()) message.unknown_tags.add({token_id_tag, as_bytes(r.from().token_id)});
   return envelope_frame(message);
 }
 
@@ -123,9 +110,9 @@ std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp)
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead) { return forwarding_envelope(r, instead, {}); }
 
 // request_principal stays null, so that a node that does not know the tag executes nothing.
-std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const principal& identity,
-                                              std::string_view address, bytes_view encoded) {
-  const auto tag = to_bytes(identity);
+std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const caller& user, std::string_view address,
+                                              bytes_view encoded) {
+  const auto tag = encode_forwarded_principal(user);
   protocol::envelope_request message;
   message.request_data = encoded;
   message.request_principal.reset();
@@ -133,6 +120,7 @@ std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const pr
   message.unknown_tags.add({delegation_tag, tag});
   const auto stamp = encode_stamp(shard, {.arrived = shard.now.steady, .sent_after = shard.now.steady});
   message.unknown_tags.add({stamp_tag, stamp});
+  if (!user.token_id.empty()) message.unknown_tags.add({token_id_tag, as_bytes(user.token_id)});
   return envelope_frame(message);
 }
 
@@ -150,6 +138,12 @@ result<enveloped_answer> from_envelope(bytes_view frame) {
   }
   if (const auto* tag = decoded->body.unknown_tags.find(delegation_tag)) answer.rejection = as_text(tag->value);
   return answer;
+}
+
+std::string describe_envelope_error(error_code code) {
+  auto text = "the active controller rejected the forwarded request: " + std::string(protocol::name_of(code));
+  if (code == error_code::principal_deserialization_failure) text.append(": ").append(groups_unsupported);
+  return text;
 }
 
 // ---- at the active controller
@@ -215,7 +209,7 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
 }
 
 std::unique_ptr<connection> client_of(const shard_state& shard, const protocol::envelope_request& asked,
-                                      const connection& from, principal identity, answerer by) {
+                                      const connection& from, authenticated_identity identity, answerer by) {
   auto client = std::make_unique<connection>();
   const auto& address = asked.client_host_address;
   client->info.id = from.info.id;
@@ -239,9 +233,9 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   const auto* entry = header ? find_enveloped(shard, *header) : nullptr;
   auto fencing = decode_stamp(asked);
   if (entry == nullptr || !fencing) return refuse_envelope(**outer, error_code::invalid_request);
-  const auto identity = asked.request_principal ? to_principal(*asked.request_principal) : std::nullopt;
+  auto identity = asked.request_principal ? identity_in(asked, *asked.request_principal) : std::nullopt;
   if (!identity) return refuse_envelope(**outer, error_code::principal_deserialization_failure);
-  auto client = client_of(shard, asked, from, *identity, entry->by);
+  auto client = client_of(shard, asked, from, std::move(*identity), entry->by);
   const auto* api = protocol::find_api(header->api_key);
   const auto body_at = in.position();
   auto inner = std::make_unique<request>(shard, from.info.id, client->from, *api, std::move(*header), std::move(frame),
@@ -305,8 +299,8 @@ bool is_late_change(const shard_state& shard, const protocol::envelope_request& 
 }
 
 void handle_delegated(request_ptr outer, const protocol::envelope_request& asked, bytes_view encoded_principal) {
-  auto identity = to_principal(encoded_principal);
-  if (!identity) return reject_delegated(*outer, "the principal is invalid");
+  auto identity = identity_in(asked, encoded_principal);
+  if (!identity) return reject_delegated(*outer, invalid_principal_rejection);
   auto& shard = outer->home();
   if (is_late_change(shard, asked))
     return reject_delegated(*outer, "it was delayed in the network, or the active controller changed; try again");

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "jackdaw/base/bytes.hpp"
@@ -19,8 +20,13 @@ std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp)
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 
 // The same for a delegated request (delegation.hpp), which the receiving broker executes itself.
-std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const principal& identity,
-                                              std::string_view address, bytes_view encoded);
+std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const caller& user, std::string_view address,
+                                              bytes_view encoded);
+
+// The reason with which a broker rejects a delegated request whose principal it cannot decode.
+inline constexpr std::string_view invalid_principal_rejection = "the principal is invalid";
+inline constexpr std::string_view groups_unsupported =
+    "it does not support group ACLs; upgrade all nodes before you set jackdaw.oauth.groups.claim";
 
 // The tag of a LeaveGroup request that spares members that have been part of a generation
 // (docs/development/formats/forwarding.md).
@@ -39,6 +45,9 @@ struct enveloped_answer {
 };
 // `frame` is the answer to an Envelope, without its size.
 result<enveloped_answer> from_envelope(bytes_view frame);
+
+// For the log of the broker that forwarded the request.
+std::string describe_envelope_error(protocol::error_code code);
 
 // At the active controller, or at any broker for a delegated request: answers what the envelope holds, as if its client
 // had sent it here.

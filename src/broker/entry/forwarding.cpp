@@ -193,8 +193,7 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
   if (answer->error == outdated_request_error) return on_outdated(n, std::move(p));
   if (answer->error != protocol::error_code::none) {
     forget(n, *p.r);
-    return p.r->close_connection("the active controller rejected the forwarded request: " +
-                                 std::string(protocol::name_of(answer->error)));
+    return p.r->close_connection(describe_envelope_error(answer->error));
   }
   if (p.entry->key == protocol::api_key::offset_commit || p.entry->key == protocol::api_key::consumer_group_heartbeat)
     group_latency_.record(shard_.now.steady - p.sent, shard_.now.steady);

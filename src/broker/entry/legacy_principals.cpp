@@ -36,7 +36,7 @@ const std::string& legacy_principals::select(const shard_state& shard, const std
 void legacy_principals::update(const shard_state& shard, connection& c) {
   const auto& name = select(shard, c.certificate_names->name, c.certificate_names->legacy_name);
   if (name == c.from->identity.name) return;
-  c.from = shard.caller_on(c.info, {"User", name}, c.from->proof);
+  c.from = shard.caller_on(c.info, {principal{"User", name}, c.from->groups}, c.from->proof);
   c.quotas.reset();
   c.rights.reset();
 }

@@ -47,8 +47,6 @@ std::optional<resource_type> owner_of_settings(std::int8_t type) noexcept {
   return std::nullopt;
 }
 
-security::asker asker_of(const caller& c) noexcept { return {c.name, c.host}; }
-
 }  // namespace
 
 const security::access_policy& policy_for(const request& r) noexcept {

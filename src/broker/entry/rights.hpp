@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "access_list.hpp"
+#include "clients/caller.hpp"
 #include "jackdaw/protocol/names.hpp"
 #include "jackdaw/security/access.hpp"
 
@@ -12,6 +13,9 @@ namespace jackdaw::broker {
 
 class request;
 class shard_state;
+
+// The result refers to `c`.
+inline security::asker asker_of(const caller& c) noexcept { return {c.name, c.host, c.groups}; }
 
 // The settings by which the ACLs decide about the request's sender. Lives as long as the shard.
 const security::access_policy& policy_for(const request& r) noexcept;

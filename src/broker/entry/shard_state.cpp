@@ -4,6 +4,7 @@
 
 #include "coordinator/active_coordinator.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "jackdaw/security/login_policy.hpp"
 #include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -18,13 +19,40 @@ bool shard_state::has_authorizer() const {
   return has_authorizer_;
 }
 
-caller_ptr shard_state::caller_on(const connection_info& c, principal identity, std::string proof) const {
-  caller made{std::move(identity)};
+namespace {
+
+// Whether these credentials omit the groups that the same user may have elsewhere in the cluster. `listener` is empty
+// for an HTTP request, whose token any listener's settings may have accepted.
+bool hides_groups(const shard_state& shard, std::string_view listener, std::string_view proof) {
+  const auto lacks_claim = [listener](const security::login_policy& p) {
+    return (listener.empty() || p.listener == listener) && p.serves(security::oauth_mechanism) &&
+           !p.tokens.groups_claim.is_set();
+  };
+  const bool is_oauth = proof == security::oauth_mechanism || proof == bearer_proof;
+  return (proof == token_proof || (is_oauth && std::ranges::any_of(shard.server().login_policies, lacks_claim))) &&
+         coordinator::has_groups_claim(*shard.image);
+}
+
+}  // namespace
+
+caller_ptr shard_state::caller_on(const connection_info& c, authenticated_identity identity, std::string proof) const {
+  caller made{std::move(identity.user)};
+  made.groups = std::move(identity.groups);
+  if (made.groups.empty() && hides_groups(*this, c.listener, proof)) made.groups.emplace_back(security::unknown_groups);
+  if (!std::ranges::is_sorted(made.groups)) std::ranges::sort(made.groups);
+  made.token_id = std::move(identity.token_id);
   made.host = host_of(c.peer_address);
   made.proof = std::move(proof);
   made.may_do_everything =
       !access.is_enforced || made.identity.type == node_principal_type || access.is_super(made.name);
   return std::make_shared<const caller>(std::move(made));
+}
+
+caller_ptr shard_state::caller_of(const outside_caller& requester) {
+  connection_info from;
+  from.peer_address = requester.address;
+  const principal user{requester.type, legacy_principals.select(*this, requester.name, requester.legacy_name)};
+  return caller_on(from, {user, requester.groups, requester.token_id}, requester.proof);
 }
 
 connection* shard_state::find_connection(connection_id id) noexcept {

@@ -71,7 +71,8 @@ class shard_state final : public shard_context, private partition_events {
   }
   // The caller at the other end of a connection, once it is known. `proof` is how it proved its name; empty if it
   // didn't.
-  caller_ptr caller_on(const connection_info& c, principal identity, std::string proof) const;
+  caller_ptr caller_on(const connection_info& c, authenticated_identity identity, std::string proof) const;
+  caller_ptr caller_of(const outside_caller& requester);
   // Null once the connection is closed.
   connection* find_connection(connection_id id) noexcept;
 

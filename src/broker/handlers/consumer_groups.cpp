@@ -35,13 +35,20 @@ partition_list sorted(const auto& topics) {
   return list;
 }
 
+// Members with the same key share their permissions, but two tokens of one user can have different groups.
+std::string visibility_key(const caller& c) {
+  auto key = std::to_string(c.name.size()) + ':' + c.name;
+  for (const auto& group : c.groups) key.append(std::to_string(group.size())).append(1, ':').append(group);
+  return key;
+}
+
 // A member's pattern matches no topic that the member may not describe.
 std::shared_ptr<const coordinator::topic_visibility> visible_topics_of(const request& r) {
   if (r.from().may_do_everything) return nullptr;
   return std::make_shared<const coordinator::topic_visibility>(coordinator::topic_visibility{
-      r.from().name, r.from().host,
+      visibility_key(r.from()), r.from().host,
       [from = r.shared_from(), &policy = policy_for(r)](const metadata::image& image, const std::string& topic) {
-        const auto found = security::decide_for_hosts(image, policy, {from->name, from->host}, acl_operation::describe,
+        const auto found = security::decide_for_hosts(image, policy, asker_of(*from), acl_operation::describe,
                                                       {resource_type::topic, topic});
         return coordinator::topic_visibility::ruling{found.is_allowed, found.depends_on_host};
       }});

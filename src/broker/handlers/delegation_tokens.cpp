@@ -91,7 +91,10 @@ void refuse_token(request& r, error_code why) {
 
 bool may_not_use_tokens(const request& r) {
   // A forwarded request was checked by the broker that its client is connected to.
-  return r.came_directly() && (r.from().proof.empty() || r.from().proof == token_proof);
+  if (!r.came_directly()) return false;
+  const auto& from = r.from();
+  // A token that a group's ACL gave access to would outlive the membership.
+  return from.proof.empty() || from.proof == token_proof || (!from.groups.empty() && !from.may_do_everything);
 }
 
 void handle_create_delegation_token(request_ptr r) {

@@ -85,6 +85,7 @@ class configs_answer {
     const auto layers = layers_for_broker(*image_, config);
     add_keys(resource, row, config_scope::broker, layers, false);
     add_listener_keys(resource, row);
+    add_groups_claims(resource, row);
     add_unknown_keys(resource, row, layers);
   }
 
@@ -117,6 +118,16 @@ class configs_answer {
       if (key != nullptr && key->fallback)
         value.synonyms.push_back({std::string(bare), std::string(*key->fallback), config_source::default_config});
       add_value(row, config_scope::broker, {r_.keep(name), key, true}, value);
+    }
+  }
+
+  // The CLI and the console read these to find the brokers on which group ACLs are enabled.
+  void add_groups_claims(const resource_asked& resource, result_row& row) {
+    constexpr std::string_view claim = "jackdaw.oauth.groups.claim";
+    for (const auto& [name, text] : r_.home().config().settings) {
+      if (name == claim || !name.ends_with(claim) || !wants(resource, name)) continue;
+      described_value value{text, config_source::static_broker, {{name, text, config_source::static_broker}}};
+      add_value(row, config_scope::broker, {r_.keep(name), find_key(config_scope::broker, claim), true}, value);
     }
   }
 

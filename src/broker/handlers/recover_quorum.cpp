@@ -109,10 +109,9 @@ result<void> serve_recovery_request(shard_state& shard, const protocol::recover_
 // Without a quorum this node may lack the ACLs, so allow.everyone.if.no.acl.found must not apply.
 bool is_explicitly_authorized(const shard_state& shard, const caller& from) {
   static const security::access_policy acls_only{true, {}, false};
-  return from.may_do_everything ||
-         security::decide(*shard.image, acls_only, {from.name, from.host}, acl_operation::alter,
-                          {resource_type::cluster, metadata::cluster_resource})
-             .is_allowed;
+  return from.may_do_everything || security::decide(*shard.image, acls_only, asker_of(from), acl_operation::alter,
+                                                    {resource_type::cluster, metadata::cluster_resource})
+                                       .is_allowed;
 }
 
 protocol::error_code recovery_error_code(errc code) {

@@ -84,6 +84,8 @@ struct proven_login {
   principal identity;
   std::string proof;
   std::optional<std::int64_t> lasts_ms;  // nothing: only the listener's settings end the login
+  std::vector<std::string> groups{};
+  std::string token_id{};
 };
 
 // Nothing if the client's delegation token has ended during the login.
@@ -92,7 +94,7 @@ std::optional<proven_login> proven_by(const shard_state& shard, const connection
     return proven_login{{std::string(node_principal_type), login.user}, c.login->mechanism(), std::nullopt};
   if (!login.has_token) {
     const auto lasts_ms = login.lasts_ms != 0 ? std::optional(login.lasts_ms) : std::nullopt;
-    return proven_login{{"User", login.user}, c.login->mechanism(), lasts_ms};
+    return proven_login{{"User", login.user}, c.login->mechanism(), lasts_ms, login.groups};
   }
   const auto* token = shard.image->tokens().find(login.user);
   if (token == nullptr) return std::nullopt;
@@ -100,13 +102,16 @@ std::optional<proven_login> proven_by(const shard_state& shard, const connection
   const auto colon = owner.find(':');
   return proven_login{{owner.substr(0, colon), owner.substr(colon + 1)},
                       std::string(token_proof),
-                      (*token)->expires.value - shard.now.wall.value};
+                      (*token)->expires.value - shard.now.wall.value,
+                      {},
+                      login.user};
 }
 
 void let_in(const shard_state& shard, connection& c, proven_login login) {
-  c.from = shard.caller_on(c.info, std::move(login.identity), std::move(login.proof));
+  c.from = shard.caller_on(c.info, {std::move(login.identity), std::move(login.groups), std::move(login.token_id)},
+                           std::move(login.proof));
   if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
-  c.quotas.reset();  // quotas and rights belong to the user
+  c.quotas.reset();  // quotas belong to the user, and cached permissions to the user and its groups
   c.rights.reset();
 }
 

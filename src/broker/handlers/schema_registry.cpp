@@ -64,7 +64,7 @@ registry::right_check check_for(const request& r, const std::shared_ptr<refused_
     const auto on = topic.empty() ? resource_type::cluster : resource_type::topic;
     const auto what = operation_on(on, right);
     const auto name = topic.empty() ? std::string_view(metadata::cluster_resource) : topic;
-    if (security::decide(*image, policy, {requester->name, requester->host}, what, {on, name}).is_allowed) return true;
+    if (security::decide(*image, policy, asker_of(*requester), what, {on, name}).is_allowed) return true;
     *refused = {what, on, std::string(name)};
     return false;
   };

@@ -20,7 +20,7 @@ statistics_view::authorizer statistics_authorizer(const request& r) {
   if (r.from().may_do_everything) return nullptr;
   return [from = r.shared_from(), policy = policy_for(r)](const metadata::image& image, resource_type type,
                                                           std::string_view name) {
-    return security::decide(image, policy, {from->name, from->host}, acl_operation::describe, {type, name}).is_allowed;
+    return security::decide(image, policy, asker_of(*from), acl_operation::describe, {type, name}).is_allowed;
   };
 }
 

@@ -1,6 +1,7 @@
 #include "jackdaw/broker/known_users.hpp"
 
 #include "clients/caller.hpp"
+#include "entry/rights.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/security/access.hpp"
 #include "jackdaw/security/session.hpp"
@@ -48,13 +49,9 @@ void tell_refused_login(broker::shard& shard, const refused_login& login) { shar
 bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_operation what,
          metadata::resource_type type, std::string_view name) {
   auto& state = shard.state();
-  connection_info from;
-  from.peer_address = requester.address;
-  const auto& user = state.legacy_principals.select(state, requester.name, requester.legacy_name);
-  const auto caller = state.caller_on(from, {requester.type, user}, requester.proof);
+  const auto caller = state.caller_of(requester);
   if (caller->may_do_everything) return true;
-  const security::asker asks{caller->name, caller->host};
-  if (security::decide(*state.image, state.access, asks, what, {type, name}).is_allowed) return true;
+  if (security::decide(*state.image, state.access, asker_of(*caller), what, {type, name}).is_allowed) return true;
   state.denials.tell(*caller, what, type, name);
   return false;
 }

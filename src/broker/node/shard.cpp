@@ -124,11 +124,7 @@ void shard::ask(const outside_caller& requester, std::int16_t version, const pro
   if (!may_ask || version < entry->version_min || version > entry->version_max)
     return done(reply::close_connection(fmt::format("{} v{} is not available to clients", message.name, version)));
   if (state_->held.is_first()) return done(reply::close_connection("this node is not ready yet"));
-  connection_info from;
-  from.peer_address = requester.address;
-  const auto& user = state_->legacy_principals.select(*state_, requester.name, requester.legacy_name);
-  const asker in_name_of{state_->caller_on(from, {requester.type, user}, requester.proof), requester.client_id,
-                         requester.address};
+  const asker in_name_of{state_->caller_of(requester), requester.client_id, requester.address};
   ask_for_all(*state_, in_name_of, version, message, std::move(done));
 }
 

@@ -85,7 +85,7 @@ std::vector<acl> entries_of(const change_options& o) {
 }
 
 void add_change(command verb, change_options& o) {
-  verb.add_option("user", o.user, "User name, or * for all users").required();
+  verb.add_option("user", o.user, "User name, * for all users, or Group:NAME").required();
   verb.add_option("operations", o.operations, "Operations (read, write, ...) or client roles (produce, consume)")
       .required();
   add_resource(verb, o.of);
@@ -116,6 +116,10 @@ void add(context& ctx, const change_options& o) {
   check_acl_host(o.host);
   warn_of_stars(ctx, o.of);
   create_acls(ctx.client(), entries);
+  if (o.user == "Group:*") ctx.note("warning: Group:* matches only a group named *; for all users, use '*'");
+  if (o.user.starts_with(security::group_prefix)) {
+    if (const auto warning = check_groups_claim(ctx.client())) ctx.note("warning: " + *warning);
+  }
   if (!ctx.is_json()) ctx.note("added:");
   print_acls(ctx, entries);
 }

@@ -21,6 +21,7 @@ struct explain_options {
   std::vector<std::string> resource;  // [TYPE] NAME
   resource_options with;
   std::string host;
+  std::vector<std::string> groups;
 };
 
 std::vector<used_resource> resources_in(const explain_options& o) {
@@ -94,9 +95,13 @@ void explain(context& ctx, const explain_options& o) {
   parse_client_operation(o.operation);  // reports a usage error without connecting
   auto resources = resources_in(o);
   const auto rules = fetch_access_rules(ctx.client());
-  tell_rights(
-      ctx, o,
-      explain_access(ctx.client(), rules, {principal_named(o.user), o.host}, o.operation, std::move(resources)));
+  const auto groups = groups_named(o.groups);
+  if (!groups.empty()) {
+    if (const auto warning = check_groups_claim(ctx.client())) ctx.note("warning: " + *warning);
+  }
+  tell_rights(ctx, o,
+              explain_access(ctx.client(), rules, {principal_named(o.user), o.host, groups}, o.operation,
+                             std::move(resources)));
 }
 
 }  // namespace
@@ -111,6 +116,7 @@ void add_acl_explain(command noun, context& ctx) {
         verb.add_option("resource", o.resource, "Topic, or a resource type and name such as group billing");
         add_names(verb, o.with);
         verb.add_option("--host", o.host, "Client IP address");
+        verb.add_option("--member-of", o.groups, "A group in the user's token, for Group: ACLs; repeatable");
       },
       explain);
 }

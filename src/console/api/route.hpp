@@ -21,8 +21,9 @@ struct api_call {
   net::client& client;  // sends requests with the caller's principal
   // Charges the console's memory budget until the call ends, or throws api_error 429.
   std::function<void(std::size_t bytes)> reserve;
-  std::string principal = {};  // "User:alice"
-  std::string address = {};    // the caller's IP address
+  std::string principal = {};            // "User:alice"
+  std::string address = {};              // the caller's IP address
+  std::vector<std::string> groups = {};  // the caller's, sorted
   bool is_read_only = false;
   std::size_t memory_limit = 0;               // the most that one call can reserve when the console is otherwise idle
   const std::size_t* sent_changes = nullptr;  // by `client`

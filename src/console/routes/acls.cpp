@@ -33,6 +33,7 @@ struct access_query {
   std::string group;
   std::string transactional_id;
   std::string host;
+  std::string member_of;
 };
 
 struct access_explanation {
@@ -140,6 +141,7 @@ inline json_type describe(tag<access_query>) {
        field("resource_name", &T::resource_name, "Required except for the cluster").example("orders"),
        field("group", &T::group, "The consumer's group"),
        field("transactional_id", &T::transactional_id, "The producer's transactional ID"),
+       field("member_of", &T::member_of, "The groups in the user's token, separated by commas"),
        field("host", &T::host, "The client's IP address. Without it, ACLs for specific hosts are ignored")});
 }
 
@@ -197,7 +199,7 @@ acl_change plan_acl_change(api_call& call, std::vector<metadata::acl> acls, bool
     rules = admin::access_rules{{true, {}, false}, true, admin::fetch_acls(call.client)};
   }
   call.reserve(rules->acls.size() * indexed_acl_bytes);
-  auto warnings = admin::acl_change_warnings(*rules, {call.principal, call.address}, acls, is_removal);
+  auto warnings = admin::acl_change_warnings(*rules, {call.principal, call.address, call.groups}, acls, is_removal);
   return {std::move(acls), std::move(warnings)};
 }
 
@@ -218,6 +220,14 @@ acl_change preview_new_acls(api_call& call, const nothing&, const admin::acl_gra
     if (r.has_literal_star())
       plan.warnings.push_back("* is not a wildcard in " + quoted_input(r.name) +
                               ". Use a prefix without it, or the literal name * for all resources.");
+  }
+  if (grant.user.starts_with(security::group_prefix)) {
+    const auto group = grant.user.substr(security::group_prefix.size());
+    if (group == metadata::any_name) plan.warnings.emplace_back("* is not a wildcard in Group:*. Use User:* instead.");
+    // A session knows only the groups that existing ACLs refer to.
+    if (grant.permission == metadata::acl_permission::deny && !std::ranges::binary_search(call.groups, group))
+      plan.warnings.push_back("If you are a member of " + quoted_input(group) + ", this DENY applies to you too.");
+    if (auto warning = admin::check_groups_claim(call.client)) plan.warnings.push_back(std::move(*warning));
   }
   return plan;
 }
@@ -250,12 +260,13 @@ access_explanation get_access_explanation(api_call& call, const access_query& qu
   if (resources.front().name.empty()) throw api_error(400, "Missing required parameter: resource_name");
   call.reserve(rules.acls.size() * indexed_acl_bytes);
   const auto principal = admin::principal_named(query.principal);
+  const auto groups = admin::groups_named(list_items(query.member_of));
+  const security::asker user{principal, query.host, groups};
   access_explanation out;
-  out.decisions = admin::explain_access(call.client, rules, {principal, query.host}, to_lower(query.operation),
-                                        std::move(resources));
+  out.decisions = admin::explain_access(call.client, rules, user, to_lower(query.operation), std::move(resources));
   out.is_allowed = std::ranges::all_of(out.decisions, &admin::access_decision::is_allowed);
   out.depends_on_host = std::ranges::any_of(rules.acls, [&](const metadata::acl& entry) {
-    return entry.host != metadata::any_name && (entry.principal == principal || entry.principal == "User:*");
+    return entry.host != metadata::any_name && user.is_subject_of(entry);
   });
   return out;
 }

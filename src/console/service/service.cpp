@@ -155,6 +155,7 @@ http::response service::state::run_handler(const pending_call& call, call_budget
                    .reserve = [&budget](std::size_t bytes) { budget.reserve(bytes); },
                    .principal = caller_principal(call.caller),
                    .address = caller_host(call.caller),
+                   .groups = call.caller.groups,
                    .is_read_only = config().is_console_read_only,
                    .memory_limit = budget.limit(),
                    .sent_changes = &sent_changes};

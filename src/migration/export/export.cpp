@@ -146,6 +146,7 @@ class export_job {
     add(check_export_settings(from_.config));
     add(check_export_security(from_.config, image_));
     add(check_controller_access(image_, from_.config));
+    add(check_group_acls(image_));
     add(check_unsynced_records(from_, options_.allow_unclean_shutdown));
     add(check_schemas(from_.copy()));
     add(check_partial_copy(from_.copy()));

@@ -156,7 +156,7 @@ std::optional<finding> check_controller_access(const metadata::image& image, con
       has_tls(listener.security) && value_of_listener(config, listener.name, "ssl.client.auth").text() != "none";
   if (has_sasl(listener.security) || has_certificate) return std::nullopt;
   const auto allows = [&, policy = security::access_policy_of(config)](std::string_view host) {
-    return security::decide(image, policy, {"User:ANONYMOUS", host}, metadata::acl_operation::cluster_action,
+    return security::decide(image, policy, {"User:ANONYMOUS", host, {}}, metadata::acl_operation::cluster_action,
                             {metadata::resource_type::cluster, "kafka-cluster"})
         .is_allowed;
   };
@@ -171,6 +171,23 @@ std::optional<finding> check_controller_access(const metadata::image& image, con
                              "User:ANONYMOUS lacks the CLUSTER_ACTION permission",
                              listener.name),
                  std::string(secure_controller_listener)};
+}
+
+std::optional<finding> check_group_acls(const metadata::image& image) {
+  std::size_t allows = 0;
+  std::size_t denies = 0;
+  for (const auto& [entry, present] : image.acls()) {
+    if (entry.principal.starts_with(security::group_prefix))
+      ++(entry.permission == metadata::acl_permission::deny ? denies : allows);
+  }
+  if (allows + denies == 0) return std::nullopt;
+  return finding{severity::warning, "group_acls",
+                 fmt::format("Kafka's StandardAuthorizer ignores ACLs for Group: principals ({} DENY, {} ALLOW). {}",
+                             denies, allows,
+                             denies != 0 ? "Members of a denied group will gain any access that another ACL allows"
+                                         : "Members will lose the access that only their groups have"),
+                 "While Jackdaw is running, find them with `jackdaw acl list` and add a User: ACL for each member, "
+                 "starting with the DENY ACLs"};
 }
 
 std::optional<finding> check_schemas(const cluster_copy& copy) {

@@ -23,6 +23,8 @@ std::optional<finding> check_unsynced_records(const export_source& from, bool is
 // Kafka authorizes a broker's requests even to the controller in the same process.
 std::optional<finding> check_controller_access(const metadata::image& image, const broker_config& config);
 
+std::optional<finding> check_group_acls(const metadata::image& image);
+
 std::optional<finding> check_schemas(const cluster_copy& copy);
 
 std::optional<finding> check_partial_copy(const cluster_copy& copy);

@@ -31,6 +31,12 @@ TEST(link_acls, keep_a_deny_on_an_internal_topic_if_it_restricts_a_copied_allow)
   EXPECT_TRUE(copies_deny("User:ann", acl_operation::describe, allow("User:ann", acl_operation::read, "*")));
 }
 
+TEST(link_acls, assume_that_any_user_is_a_member_of_a_group) {
+  EXPECT_TRUE(copies_deny("Group:ops", acl_operation::write, allow("User:ann", acl_operation::write, "*")));
+  EXPECT_TRUE(copies_deny("User:ann", acl_operation::write, allow("Group:ops", acl_operation::write, "*")));
+  EXPECT_TRUE(copies_deny("Group:temp", acl_operation::write, allow("Group:ops", acl_operation::write, "*")));
+}
+
 TEST(link_acls, skip_any_other_deny_on_an_internal_topic) {
   EXPECT_FALSE(copies_deny("User:ann", acl_operation::write,
                            allow("User:ann", acl_operation::write, "orders", pattern_type::prefixed)));

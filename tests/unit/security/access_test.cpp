@@ -35,7 +35,7 @@ acl entry(std::string name, std::string principal, acl_permission permission, ac
 
 bool may(const std::vector<acl>& entries, std::string_view user, acl_operation what, std::string_view topic,
          std::string_view host = "10.0.0.1", const access_policy& policy = enforced()) {
-  return decide(*image_of(entries), policy, {user, host}, what, {resource_type::topic, topic}).is_allowed;
+  return decide(*image_of(entries), policy, {user, host, {}}, what, {resource_type::topic, topic}).is_allowed;
 }
 
 TEST(access, nothing_is_allowed_that_no_entry_allows) {
@@ -100,7 +100,7 @@ TEST(access, super_users_and_open_resources) {
 
 TEST(access, whether_anything_may_be_written_at_all) {
   const auto anywhere = [](const std::vector<acl>& entries) {
-    return may_anywhere(*image_of(entries), enforced(), {"User:ann", "10.0.0.1"}, write, resource_type::topic);
+    return may_anywhere(*image_of(entries), enforced(), {"User:ann", "10.0.0.1", {}}, write, resource_type::topic);
   };
   EXPECT_FALSE(anywhere({}));
   EXPECT_FALSE(anywhere({entry("a", "User:bob", allow, write)}));
@@ -152,10 +152,55 @@ TEST(access, it_finds_what_a_look_at_every_entry_finds) {
       const auto who = "User:" + std::to_string(random.below(3));
       const auto what = operations[1 + random.below(3)];
       const auto topic = name();
-      EXPECT_EQ(decide(*image, enforced(), {who, "10.0.0.1"}, what, {resource_type::topic, topic}).is_allowed,
+      EXPECT_EQ(decide(*image, enforced(), {who, "10.0.0.1", {}}, what, {resource_type::topic, topic}).is_allowed,
                 model(entries, who, what, topic))
           << "seed " << seed << ", " << who << ", '" << topic << "'";
     }
+  }
+}
+
+bool member_may_read(const std::vector<acl>& entries, const std::vector<std::string>& groups) {
+  const auto image = image_of(entries);
+  const asker ann{"User:ann", "10.0.0.1", groups};
+  const bool is_allowed = decide(*image, enforced(), ann, read, {resource_type::topic, "a"}).is_allowed;
+  EXPECT_EQ(may_anywhere(*image, enforced(), ann, read, resource_type::topic), is_allowed);
+  return is_allowed;
+}
+
+TEST(access, a_deny_for_the_user_or_any_group_overrides_every_allow) {
+  const auto for_ops = entry("a", "Group:ops", allow, read);
+  const auto not_temp = entry("a", "Group:temp", deny, all, pattern_type::prefixed);
+  EXPECT_TRUE(member_may_read({for_ops, not_temp}, {"dev", "ops"}));
+  EXPECT_FALSE(member_may_read({for_ops}, {}));
+  EXPECT_FALSE(member_may_read({for_ops}, {"Ops", "op", "ops2"}));
+  EXPECT_FALSE(member_may_read({for_ops, not_temp}, {"ops", "temp"}));
+  EXPECT_FALSE(member_may_read({for_ops, entry("*", "User:ann", deny, read)}, {"ops"}));
+  EXPECT_FALSE(member_may_read({entry("a", "User:ann", allow, read), not_temp}, {"temp"}));
+  EXPECT_FALSE(member_may_read({entry("a", "Group:ann", allow, read), entry("a", "User:ops", allow, read)}, {"ops"}));
+  EXPECT_EQ(parse_super_users("Group:ops; User:ann"), std::vector<std::string>{"User:ann"});
+}
+
+TEST(access, unknown_groups_match_every_group_deny_and_no_group_allow) {
+  const std::vector<std::string> unknown{std::string(unknown_groups)};
+  const auto for_ann = entry("a", "User:ann", allow, read);
+  EXPECT_FALSE(member_may_read({entry("a", "Group:ops", allow, read)}, unknown));
+  EXPECT_FALSE(member_may_read({for_ann, entry("a", "Group:temp", deny, read)}, unknown));
+  EXPECT_TRUE(member_may_read({for_ann, entry("a", "Group:temp", deny, write)}, unknown));
+}
+
+TEST(access, finds_the_one_matching_group_among_hundreds) {
+  const auto name = [](int i) { return std::to_string(1000 + i); };
+  std::vector<std::string> groups;
+  std::vector<acl> entries{entry("a", "User:ann", allow, read)};
+  for (int i = 0; i < 400; i += 2) {
+    groups.push_back(name(i));
+    entries.push_back(entry("a", "Group:" + name(i + 1), deny, read));
+  }
+  EXPECT_TRUE(member_may_read(entries, groups));
+  entries.emplace_back();
+  for (const int i : {0, 2, 200, 398}) {
+    entries.back() = entry("a", "Group:" + name(i), deny, read);
+    EXPECT_FALSE(member_may_read(entries, groups)) << i;
   }
 }
 

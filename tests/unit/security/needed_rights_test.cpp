@@ -36,7 +36,7 @@ TEST(needed_rights, one_that_nobody_named_may_be_any) {
   };
   const access_policy enforced{true, {}, false};
   const auto may = [&](const std::vector<acl>& all, const needed_right& right) {
-    return decide(*image_with(all), enforced, {"User:ann", "10.0.0.1"}, right).is_allowed;
+    return decide(*image_with(all), enforced, {"User:ann", "10.0.0.1", {}}, right).is_allowed;
   };
   EXPECT_FALSE(may({allow(read, topic, "a")}, {read, group, {}}));
   EXPECT_TRUE(may({allow(read, group, "a")}, {read, group, {}}));
