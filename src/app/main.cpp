@@ -11,6 +11,7 @@
 #include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/net/kerberos.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "kafka_import.hpp"
@@ -81,6 +82,7 @@ int serve(loaded_config loaded, time_point started_at) {
 }
 
 int run(const command_line& called, time_point started_at) {
+  net::use_krb5_conf_of_kafka_opts();
   prepare_process();
   auto loaded = load(called);
   if (!loaded) return complain(loaded.error().detail);

@@ -11,6 +11,7 @@
 #include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/log.hpp"
+#include "kerberos_listeners.hpp"
 #include "process.hpp"
 
 namespace jackdaw::app {
@@ -142,6 +143,7 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   if (!jaas) return jaas.error();
   auto policies = security::login_policies(config, *jaas, random_secret());
   if (!policies) return policies.error();
+  if (auto opened = open_keytabs(*policies); !opened) return opened.error();
   secure_listeners out;
   out.policies = std::move(*policies);
   for (const auto& p : out.policies) {

@@ -210,6 +210,7 @@ void connection::complete_reply(reply_queue::ticket ticket, broker::reply answer
   JD_ASSERT(!slot.is_ready, ticket);
   if (answer.mute_for > duration::zero()) mute(answer.mute_for);
   if (answer.admits) admit();
+  reader_.allow_empty(answer.expects_token);
   if (answer.is_from_node && !is_stranger_) reader_.allow(INT32_MAX);
   const std::size_t cost = cost_of(answer);
   release_memory(slot.cost);

@@ -53,14 +53,16 @@ frame_reader::status frame_reader::next(std::shared_ptr<buffer>& out) {
   }
   if (unread_size_ < sizeof claimed_) return status::need_more;
   claimed_ = load_be<std::int32_t>(unread_);
-  if (claimed_ <= 0 || static_cast<std::uint32_t>(claimed_) > max_frame_bytes_) return status::bad_size;
+  if (claimed_ < (allows_empty_ ? 0 : 1) || static_cast<std::uint32_t>(claimed_) > max_frame_bytes_)
+    return status::bad_size;
   const auto size = static_cast<std::uint32_t>(claimed_);
   if (unread_size_ - sizeof claimed_ < size) {
     if (size > kept_at_most) begin_large(size);
     return status::need_more;
   }
   out = std::make_shared<buffer>(size);
-  std::memcpy(out->data(), unread_ + sizeof claimed_, size);
+  if (size != 0) std::memcpy(out->data(), unread_ + sizeof claimed_, size);
+  allows_empty_ = false;
   unread_ += sizeof claimed_ + size;
   unread_size_ -= static_cast<std::uint32_t>(sizeof claimed_) + size;
   last_large_ = 0;

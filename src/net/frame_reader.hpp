@@ -17,6 +17,9 @@ class frame_reader {
   // From the next frame on.
   void allow(std::uint32_t max_frame_bytes) noexcept { max_frame_bytes_ = max_frame_bytes; }
 
+  // Whether the next frame may be empty.
+  void allow_empty(bool is_allowed) noexcept { allows_empty_ = is_allowed; }
+
   // Frames up to this size get their whole buffer at once, which saves the copies of growing it.
   void trust(std::uint32_t frame_bytes) noexcept { trusted_bytes_ = frame_bytes; }
 
@@ -69,6 +72,7 @@ class frame_reader {
   std::uint32_t large_size_ = 0;
   std::uint32_t large_filled_ = 0;
   std::uint32_t unread_size_ = 0;
+  bool allows_empty_ = false;
   const std::byte* unread_ = nullptr;  // into the scratch area or kept_
   std::shared_ptr<buffer> large_;
   buffer kept_;

@@ -64,6 +64,8 @@ struct reply {
   bool admits = false;
   // The peer is a node of this cluster. Its messages may have any size, because it cannot split a metadata log entry.
   bool is_from_node = false;
+  // The next frame is a SASL token without a request header, so it may be empty.
+  bool expects_token = false;
   answer_mark about{};
   std::string reason;
 

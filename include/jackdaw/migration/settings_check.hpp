@@ -21,6 +21,9 @@ findings check_static_settings(const broker_config& config);
 // Whether jackdawd can set up SASL and principal mapping with this JAAS file.
 findings check_authentication(const broker_config& config, const security::jaas_entries& jaas);
 
+// The listener enables GSSAPI, but jackdawd would disable it.
+finding unusable_gssapi(const broker_config& config, std::string_view listener, std::string_view reason);
+
 // The settings of this node, and of all topics and groups, in Kafka's metadata.
 findings check_dynamic_settings(const broker_config& config, const metadata::image& kafka);
 

@@ -2,16 +2,15 @@
 #pragma once
 
 #include <memory>
-#include <string_view>
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/security/kerberos.hpp"
 
 namespace jackdaw::net {
 
-// Points the library to the file in -Djava.security.krb5.conf=PATH, if `java_options` has that option. This sets an
+// Points the library to the file in -Djava.security.krb5.conf=PATH, if KAFKA_OPTS has that option. This sets an
 // environment variable, so call it before the process starts threads.
-void use_krb5_conf_of(std::string_view java_options);
+void use_krb5_conf_of_kafka_opts();
 
 // Fails if the library, the keytab or the principal's key is missing. The acceptor reads the keytab again for each
 // ticket, and never contacts the KDC.

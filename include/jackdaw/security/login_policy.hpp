@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
+#include "jackdaw/security/gssapi_server.hpp"
 #include "jackdaw/security/jaas.hpp"
 #include "jackdaw/security/principal_mapping.hpp"
 #include "jackdaw/security/sasl.hpp"
@@ -30,6 +32,8 @@ struct login_policy {
   // same, so it can be checked before there is a leader, from whom the cluster's users are known.
   std::map<metadata::scram_user, metadata::scram_credential> controllers;
   token_rules tokens;  // by OAUTHBEARER
+  std::optional<gssapi_policy> gssapi;
+  std::string gssapi_problem;  // why GSSAPI is disabled although the settings enable it
   principal_mapping certificates;
   // How long a login lasts, by mechanism (KIP-368); none or 0: as long as the connection.
   std::map<std::string, std::int64_t, std::less<>> longest_ms;
@@ -50,6 +54,10 @@ result<jaas_modules> login_modules(const broker_config& config, const listener_c
 // One for each listener of `config`. Salts are made of `secret`, which nobody else knows. Errors name the setting.
 result<std::vector<login_policy>> login_policies(const broker_config& config, const jaas_entries& jaas,
                                                  std::string_view secret = {});
+
+// GSSAPI is in the default of sasl.enabled.mechanisms, so a listener can have it without using it. This removes it from
+// the policy, and fails if no other mechanism remains.
+result<void> disable_gssapi(login_policy& policy, std::string reason);
 
 // The name and password with which this node logs in to others, options of the login modules that also name the users
 // of its own listener. Nothing: there are none.

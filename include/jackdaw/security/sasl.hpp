@@ -36,6 +36,8 @@ struct sasl_outcome {
   std::int64_t lasts_ms = 0;          // what proved it ends then; 0: it doesn't
   std::string reason;                 // of a failure, without secrets and without `user`
   std::vector<std::string> groups{};  // see verified_token
+  // Clients treat SASL_AUTHENTICATION_FAILED as fatal, so this failure only closes the connection.
+  bool is_retriable = false;
 };
 
 // What step() will ask its owner, whose answer takes milliseconds: a worker can find it first.
@@ -49,6 +51,9 @@ class sasl_exchange {
  public:
   virtual ~sasl_exchange() = default;
   virtual std::optional<sasl_question> question_in(std::string_view) const { return std::nullopt; }
+  // The part of step() that may block, if any. It can run on any thread and outlive the exchange. Until it returns, the
+  // owner must not call the exchange, and the next call must be step() with the same token.
+  virtual std::function<void()> blocking_work(std::string_view) { return {}; }
   virtual sasl_outcome step(std::string_view token) = 0;
 };
 

@@ -36,8 +36,8 @@ std::string why_unread(std::string_view rest) {
   if (rest.starts_with("sasl.oauthbearer.") || rest == "connections.max.reauth.ms" ||
       rest == "jackdaw.oauth.groups.claim")
     return {};
-  const bool is_of_listeners =
-      rest.starts_with("ssl.") || rest == "sasl.enabled.mechanisms" || rest.starts_with("sasl.mechanism.");
+  const bool is_of_listeners = rest.starts_with("ssl.") || rest.starts_with("sasl.kerberos.") ||
+                               rest == "sasl.enabled.mechanisms" || rest.starts_with("sasl.mechanism.");
   if (!is_of_listeners) return "it cannot be set per listener; set " + std::string(rest) + " instead";
   return has_mechanism ? "it cannot be set per SASL mechanism; remove the mechanism prefix" : "";
 }

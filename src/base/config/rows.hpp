@@ -58,7 +58,7 @@ inline constexpr std::string_view no_purgatory =
     "there is no purgatory; a delayed request is released when it completes";
 inline constexpr std::string_view fixed_waits = "inter-node timeouts and backoffs are fixed";
 inline constexpr std::string_view fixed_pieces = "the size is fixed at 1 MiB";
-inline constexpr std::string_view no_kerberos = "Kerberos (GSSAPI) is not supported";
+inline constexpr std::string_view no_kerberos = "the Kerberos library decides when to renew a ticket";
 inline constexpr std::string_view no_oauth = "it applies only to OAuth clients or to Kafka's own token validator";
 inline constexpr std::string_view newest_tls = "the highest TLS version that both peers support is negotiated";
 inline constexpr std::string_view no_refresh =

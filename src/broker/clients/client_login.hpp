@@ -41,6 +41,7 @@ class client_login {
   std::optional<security::sasl_question> question_in(std::string_view token) const {
     return exchange_->question_in(token);
   }
+  std::function<void()> blocking_work(std::string_view token) { return exchange_->blocking_work(token); }
   security::sasl_outcome step(std::string_view token, time_point now);
   // A worker derives what the next step needs. Clients wait for the answer: one that asks on is refused.
   void set_waiting(bool waits) noexcept { is_waiting_ = waits; }

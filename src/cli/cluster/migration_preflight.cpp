@@ -9,7 +9,9 @@
 #include "jackdaw/base/java_options.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/migration/settings_check.hpp"
+#include "jackdaw/net/kerberos.hpp"
 #include "jackdaw/net/tls_settings.hpp"
+#include "jackdaw/security/login_policy.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -44,6 +46,16 @@ std::vector<std::string> keys_that_java_reads_differently(const config_input& in
   return keys;
 }
 
+void check_keytabs(const broker_config& config, const security::jaas_entries& jaas, migration::findings& found) {
+  const auto policies = security::login_policies(config, jaas, "unused");
+  if (!policies) return;  // check_authentication() reports it
+  for (const auto& policy : *policies) {
+    if (!policy.gssapi) continue;
+    if (const auto acceptor = net::make_gss_acceptor(policy.gssapi->login); !acceptor)
+      found.push_back(migration::unusable_gssapi(config, policy.listener, acceptor.error().detail));
+  }
+}
+
 }  // namespace
 
 migration::findings check_security_files(const broker_config& config) {
@@ -51,6 +63,7 @@ migration::findings check_security_files(const broker_config& config) {
   const std::string_view java_options = variable == nullptr ? "" : variable;
   const auto jaas = read_jaas_entries(jaas_file_in(java_options));
   auto found = migration::check_authentication(config, jaas ? *jaas : security::jaas_entries{});
+  check_keytabs(config, jaas ? *jaas : security::jaas_entries{}, found);
   if (!jaas) {
     found.push_back({migration::severity::blocker, "jaas_file",
                      "Cannot read the JAAS file in KAFKA_OPTS: " + jaas.error().detail,

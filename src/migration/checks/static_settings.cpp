@@ -39,24 +39,23 @@ bool uses_password(std::string_view mechanism) {
 }
 
 void check_mechanisms(const broker_config& config, findings& found) {
-  const auto code_of = [](std::string_view name) { return name == "GSSAPI" ? "kerberos" : "sasl_mechanism"; };
   for (const auto& l : all_listeners(config)) {
     if (!has_sasl(l.security)) continue;
     const auto enabled = value_of_listener(config, l.name, "sasl.enabled.mechanisms");
     for (const auto& name : enabled.list()) {
-      if (uses_password(name) || name == "OAUTHBEARER") continue;
-      found.push_back(waivable(config, "sasl.enabled.mechanisms", code_of(name),
-                               fmt::format("Listener {} enables {}{}, which Jackdaw does not support", l.name, name,
-                                           name == "GSSAPI" ? " (Kerberos)" : ""),
-                               "Move its clients to SCRAM, PLAIN, OAUTHBEARER or mTLS, and remove the mechanism"));
+      if (uses_password(name) || name == "OAUTHBEARER" || name == security::gssapi_mechanism) continue;
+      found.push_back(
+          waivable(config, "sasl.enabled.mechanisms", "sasl_mechanism",
+                   fmt::format("Listener {} enables {}, which Jackdaw does not support", l.name, name),
+                   "Move its clients to SCRAM, PLAIN, OAUTHBEARER, GSSAPI or mTLS, and remove the mechanism"));
     }
   }
   for (const auto& m : node_mechanisms(config)) {
-    if (uses_password(m.name)) continue;
+    if (uses_password(m.name) || m.name == security::gssapi_mechanism) continue;
     found.push_back(
-        waivable(config, m.key, code_of(m.name),
+        waivable(config, m.key, "sasl_mechanism",
                  fmt::format("{} is {}, with which Jackdaw nodes cannot authenticate to each other", m.key, m.name),
-                 "Use PLAIN, SCRAM or mTLS between the nodes"));
+                 "Use PLAIN, SCRAM, GSSAPI or mTLS between the nodes"));
   }
 }
 
@@ -176,6 +175,12 @@ findings check_static_settings(const broker_config& config) {
   return found;
 }
 
+finding unusable_gssapi(const broker_config& config, std::string_view listener, std::string_view reason) {
+  return checks::waivable(config, "sasl.enabled.mechanisms", "kerberos",
+                          fmt::format("Kerberos clients could not authenticate on listener {}: {}", listener, reason),
+                          "Correct this, or remove GSSAPI from the listener");
+}
+
 findings check_authentication(const broker_config& config, const security::jaas_entries& jaas) {
   findings found;
   const auto block = [&found](const std::string& why) {
@@ -188,8 +193,12 @@ findings check_authentication(const broker_config& config, const security::jaas_
     auto single = config;
     for (auto* group : {&single.listeners, &single.controller_listeners})
       std::erase_if(*group, [&l](const listener_config& other) { return other.name != l.name; });
-    if (const auto policies = security::login_policies(single, jaas, "unused"); !policies)
+    const auto policies = security::login_policies(single, jaas, "unused");
+    if (!policies) {
       block(policies.error().detail);
+    } else if (!policies->front().gssapi_problem.empty()) {
+      found.push_back(unusable_gssapi(config, l.name, policies->front().gssapi_problem));
+    }
   }
   for (const auto& m : checks::node_mechanisms(config)) {
     if (begins_alone(config) || !checks::uses_password(m.name)) continue;

@@ -96,7 +96,9 @@ class mit_gss_context final : public security::gss_context {
 
 }  // namespace
 
-void use_krb5_conf_of(std::string_view java_options) {
+void use_krb5_conf_of_kafka_opts() {
+  const char* const java_options = std::getenv("KAFKA_OPTS");
+  if (java_options == nullptr) return;
   if (const auto path = krb5_conf_in(java_options); !path.empty()) ::setenv("KRB5_CONFIG", path.c_str(), 1);
 }
 

@@ -8,7 +8,8 @@
 namespace jackdaw::security {
 namespace {
 
-constexpr std::string_view served[] = {plain_mechanism, scram_256_mechanism, scram_512_mechanism, oauth_mechanism};
+constexpr std::string_view served[] = {plain_mechanism, scram_256_mechanism, scram_512_mechanism, oauth_mechanism,
+                                       gssapi_mechanism};
 
 error about(std::string_view setting, const listener_config& l, const std::string& what) {
   return fail(errc::invalid_argument, std::string(setting) + " for listener " + l.name + ": " + what);
@@ -39,8 +40,8 @@ result<void> read_mechanisms(const broker_config& config, const listener_config&
   }
   if (to.mechanisms.empty())
     return about(key, l,
-                 "no supported SASL mechanism is enabled: specify one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 "
-                 "and OAUTHBEARER");
+                 "no supported SASL mechanism is enabled: specify one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, "
+                 "OAUTHBEARER and GSSAPI");
   return {};
 }
 
@@ -128,7 +129,28 @@ result<void> read_controllers(const broker_config& config, const listener_config
   return {};
 }
 
+result<void> read_gssapi(const broker_config& config, const listener_config& l, const jaas_entries& jaas,
+                         login_policy& to) {
+  if (!to.serves(gssapi_mechanism)) return {};
+  const auto modules = login_modules(config, l, gssapi_mechanism, jaas);
+  if (!modules) return disable_gssapi(to, modules.error().detail);
+  auto gssapi = gssapi_policy_of(config, l, *modules);
+  if (!gssapi) return disable_gssapi(to, gssapi.error().detail);
+  to.gssapi = std::move(*gssapi);
+  return {};
+}
+
 }  // namespace
+
+result<void> disable_gssapi(login_policy& policy, std::string reason) {
+  std::erase(policy.mechanisms, gssapi_mechanism);
+  policy.gssapi.reset();
+  policy.gssapi_problem = std::move(reason);
+  if (!policy.mechanisms.empty()) return {};
+  return fail(errc::invalid_argument,
+              "GSSAPI is the only supported mechanism in sasl.enabled.mechanisms for listener " + policy.listener +
+                  ", but it cannot be enabled: " + policy.gssapi_problem);
+}
 
 std::optional<std::pair<std::string, std::string>> own_login(const jaas_modules& modules) {
   for (const auto& m : modules) {
@@ -173,6 +195,7 @@ result<std::vector<login_policy>> login_policies(const broker_config& config, co
       }
       if (!has_sasl(l.security)) continue;
       if (auto read = read_mechanisms(config, l, policy); !read) return read.error();
+      if (auto read = read_gssapi(config, l, jaas, policy); !read) return read.error();
       if (auto read = read_users(config, l, jaas, policy); !read) return read.error();
       if (policy.serves(oauth_mechanism)) {
         if (auto read = read_token_rules(config, l, jaas, policy.tokens); !read) return read.error();

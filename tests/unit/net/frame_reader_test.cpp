@@ -85,6 +85,18 @@ TEST(frame_reader, frames_left_untaken_are_kept_until_they_are_wanted) {
   EXPECT_EQ(as_text(frame->view()), "three");
 }
 
+TEST(frame_reader, accepts_one_empty_frame_when_a_sasl_token_is_expected) {
+  frame_reader reader(1000);
+  buffer scratch(4096);
+  std::string stream(8, '\0');
+  feed(reader, scratch, stream, 8);
+  reader.allow_empty(true);
+  std::shared_ptr<buffer> frame;
+  ASSERT_EQ(reader.next(frame), frame_reader::status::frame);
+  EXPECT_TRUE(frame->empty());
+  EXPECT_EQ(reader.next(frame), frame_reader::status::bad_size);
+}
+
 TEST(frame_reader, sizes_that_cannot_be_are_refused) {
   for (const std::int32_t size : {0, -1, std::numeric_limits<std::int32_t>::min(), 1001}) {
     frame_reader reader(1000);

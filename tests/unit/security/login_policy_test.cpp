@@ -99,7 +99,7 @@ result<std::vector<login_policy>> policies(std::vector<std::string> settings, st
 TEST(login_policy, a_listeners_own_settings_go_before_those_of_all) {
   const auto made =
       policies({"sasl.enabled.mechanisms=PLAIN", "connections.max.reauth.ms=7000",
-                "listener.name.internal.sasl.enabled.mechanisms=SCRAM-SHA-256,GSSAPI,PLAIN",
+                "listener.name.internal.sasl.enabled.mechanisms=SCRAM-SHA-256,GSSAPI,NTLM,PLAIN",
                 "listener.name.internal.plain.connections.max.reauth.ms=5000",
                 "listener.name.internal.plain.sasl.jaas.config=a.PlainLoginModule required user_eve=\"e\";",
                 "listener.name.cert.ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/L"},
@@ -107,7 +107,8 @@ TEST(login_policy, a_listeners_own_settings_go_before_those_of_all) {
   ASSERT_TRUE(made) << made.error().detail;
   const auto& internal = made->at(0);
   EXPECT_EQ(internal.mechanisms, (std::vector<std::string>{"SCRAM-SHA-256", "PLAIN"}));
-  EXPECT_EQ(internal.left_out, (std::vector<std::string>{"GSSAPI"}));
+  EXPECT_EQ(internal.left_out, (std::vector<std::string>{"NTLM"}));
+  EXPECT_NE(internal.gssapi_problem.find("internal.gssapi.sasl.jaas.config"), std::string::npos);
   EXPECT_EQ(internal.users, (password_map{{"eve", "e"}}));
   EXPECT_EQ(internal.longest_ms.at("PLAIN"), 5000);
   EXPECT_EQ(internal.longest_ms.at("SCRAM-SHA-256"), 7000);
