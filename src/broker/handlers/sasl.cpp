@@ -38,6 +38,7 @@ std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& shard, const s
   if (mechanism == security::node_mechanism)
     return security::make_node_exchange(security::password_for_nodes(shard.server().login_secret));
   if (mechanism == security::oauth_mechanism) return security::make_oauth_exchange(policy.tokens, shard.now.wall);
+  if (mechanism == security::gssapi_mechanism) return security::make_gssapi_exchange(policy.gssapi.value());
   const auto scram = security::scram_mechanism_named(mechanism);
   if (!scram && policy.stored_for_plain.empty()) return security::make_plain_exchange(policy.users);
   if (!scram) {
@@ -133,13 +134,17 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   return outcome;
 }
 
-// Waits until step() can answer the question without delay. Gives the connection; null if it or its login has ended
-// meanwhile.
-task<connection*> derive_secrets(shard_state& shard, connection* c, std::optional<security::sasl_question> question) {
-  if (!question) co_return c;
+// Waits until step() can process the token without blocking. Returns the connection, or null if the connection or its
+// authentication has ended in the meantime.
+task<connection*> prepare_sasl_step(shard_state& shard, connection* c, std::string_view token) {
+  if (c->login->is_waiting()) co_return nullptr;
+  const auto question = c->login->question_in(token);
+  auto work = c->login->blocking_work(token);
+  if (!question && !work) co_return c;
   const auto id = c->info.id;
   c->login->set_waiting(true);
   co_await wait_for([&](resumer<> done) {
+    if (work) return shard.env.run_on_worker(work_class::logins, std::move(work), std::move(done));
     shard.secrets.derive(c->login->policy(), c->login->mechanism(), *question, std::move(done));
   });
   c = shard.find_connection(id);
@@ -148,9 +153,24 @@ task<connection*> derive_secrets(shard_state& shard, connection* c, std::optiona
   co_return c->login->is_exchanging() ? c : nullptr;
 }
 
+reply bare_token_reply(std::string_view mechanism, const sasl_outcome& outcome) {
+  const bool is_done = outcome.what == sasl_outcome::state::done;
+  reply r;
+  if (is_done && mechanism == security::gssapi_mechanism) {
+    r = reply::nothing();  // the client sends the last token, and then expects responses to requests
+  } else {
+    r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
+    store_be<std::int32_t>(r.bytes.data(), static_cast<std::int32_t>(outcome.answer.size()));
+    std::copy_n(as_bytes(outcome.answer).begin(), outcome.answer.size(), r.bytes.data() + sizeof(std::int32_t));
+  }
+  r.admits = is_done;
+  r.expects_token = !is_done;
+  return r;
+}
+
 task<> answer_bare_token(shard_state& shard, connection* from, std::shared_ptr<buffer> token, reply_sink sink) {
   const auto id = from->info.id;
-  from = co_await derive_secrets(shard, from, from->login->question_in(as_text(token->view())));
+  from = co_await prepare_sasl_step(shard, from, as_text(token->view()));
   if (from == nullptr) {
     if (shard.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
     co_return;
@@ -161,12 +181,7 @@ task<> answer_bare_token(shard_state& shard, connection* from, std::shared_ptr<b
     co_await pause(shard, delay_of_refusal(shard));
     co_return sink(reply::close_connection("authentication failed"));
   }
-  reply r;
-  r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
-  store_be<std::int32_t>(r.bytes.data(), static_cast<std::int32_t>(outcome.answer.size()));
-  std::copy_n(as_bytes(outcome.answer).begin(), outcome.answer.size(), r.bytes.data() + sizeof(std::int32_t));
-  r.admits = outcome.what == sasl_outcome::state::done;
-  sink(std::move(r));
+  sink(bare_token_reply(from->login->mechanism(), outcome));
 }
 
 }  // namespace
@@ -221,11 +236,12 @@ task<> handle_sasl_authenticate(request_ptr r) {
     co_return r->respond(message);
   }
   auto& shard = r->home();
-  c = co_await derive_secrets(shard, c, c->login->question_in(as_text(asked.auth_bytes)));
+  c = co_await prepare_sasl_step(shard, c, as_text(asked.auth_bytes));
   if (c == nullptr) co_return r->close_connection(std::string(login_given_up));
   const auto outcome = step(shard, *c, asked.auth_bytes);
   if (outcome.what == sasl_outcome::state::failed) {
     log_refusal(shard, *c, outcome);
+    if (outcome.is_retriable) co_return r->close_connection("authentication failed with a retriable error");
     message.error_code = error_code::sasl_authentication_failed;
     message.error_message = r->keep(login_refusal_text(c->login->mechanism()));
     co_await pause(shard, delay_of_refusal(shard));
