@@ -116,7 +116,7 @@ void add_acl_explain(command noun, context& ctx) {
         verb.add_option("resource", o.resource, "Topic, or a resource type and name such as group billing");
         add_names(verb, o.with);
         verb.add_option("--host", o.host, "Client IP address");
-        verb.add_option("--member-of", o.groups, "A group in the user's token, for Group: ACLs; repeatable");
+        verb.add_option("--member-of", o.groups, "A group in the user's token, for Group: ACLs").repeatable();
       },
       explain);
 }

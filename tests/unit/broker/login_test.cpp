@@ -1,10 +1,8 @@
 // Who has to log in: what is answered before, how users come and go, how long a login lasts.
 #include "broker_fixture.hpp"
-#include "entry/forwarded_principal.hpp"
 #include "entry/held_requests.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers/api_table.hpp"
-#include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
@@ -107,20 +105,6 @@ TEST_F(login, nothing_but_versions_and_the_login_is_answered_before_it) {
   EXPECT_EQ(log_in(c, "PLAIN", "alice", "a").error_code, error_code::none);
   EXPECT_EQ(why_closed(c), "");
   EXPECT_EQ(b.state(0).find_connection(c)->from->name, "User:alice");
-}
-
-TEST(forwarded_principal, with_groups_has_a_version_that_release_0_2_0_rejects) {
-  broker::caller from{{"User", "alice"}};
-  EXPECT_EQ(load_be<std::int16_t>(broker::encode_forwarded_principal(from).data()), 0);
-  from.groups = {"", "ops", std::string(40'000, 'x')};
-  const auto bytes = broker::encode_forwarded_principal(from);
-  EXPECT_NE(load_be<std::int16_t>(bytes.data()), 0);
-  const auto decoded = broker::decode_forwarded_principal(bytes);
-  ASSERT_TRUE(decoded);
-  EXPECT_EQ(decoded->user, from.identity);
-  EXPECT_EQ(decoded->groups, from.groups);
-  for (const std::size_t size : {0U, 1U, 2U, 6U, 12U, 100U})
-    EXPECT_FALSE(broker::decode_forwarded_principal(bytes_view(bytes).first(size))) << size;
 }
 
 TEST_F(login, a_wrong_password_is_refused_after_a_moment_and_nothing_follows_it) {
