@@ -38,6 +38,9 @@ std::string bearer_session_settings(const accepted_credentials& accepted) {
   return settings;
 }
 
+// The sessions of delegation tokens count as their owner's, so that one user cannot fill the table of revocations.
+std::string session_principal(const console::identity& user) { return user.caller.type + ':' + user.caller.name; }
+
 bool is_bearer(const security::http_credentials& credentials) noexcept {
   return credentials.by == security::http_credentials::scheme::token;
 }
@@ -123,8 +126,14 @@ void console_authenticator::start_oidc_session(std::string subject, std::vector<
 
 void console_authenticator::sign_out(const http::request& request, callback done) {
   host_.run_at(session_shard, [this, cookies = http::cookies_of(request), done = std::move(done)]() mutable {
-    if (const auto found = find_session(cookies)) revoked_.add(found->claims, net::system_now().wall);
-    done(console::authenticated{{}, console::session_cookie{signer().cookie_name()}});
+    console::authenticated signed_out{{}, console::session_cookie{signer().cookie_name()}};
+    const auto found = verify_cookie(cookies);
+    if (!found || found->claims.expires <= net::system_now().wall) return done(std::move(signed_out));
+    revoked_.revoke(session_principal(found->user), {found->claims.issued, found->claims.id}, found->claims.expires,
+                    [signed_out = std::move(signed_out), done = std::move(done)](bool is_stored) mutable {
+                      signed_out.is_revocation_pending = !is_stored;
+                      done(std::move(signed_out));
+                    });
   });
 }
 
@@ -158,21 +167,31 @@ console::authenticator::outcome console_authenticator::start_session(security::s
                                                         duration_of_ms(claims.expires.value - claims.issued.value)}};
 }
 
-std::optional<console_authenticator::session> console_authenticator::find_session(std::string_view cookies) const {
+std::optional<console_authenticator::session> console_authenticator::verify_cookie(std::string_view cookies) const {
   if (cookies.empty()) return std::nullopt;
   const auto key = signer();
   const auto cookie = http::find_cookie(cookies, key.cookie_name());
   auto claims = security::parse_session(cookie);
   if (!claims) return std::nullopt;
   const auto credential = credential_of(*claims);
-  if (!credential || !key.verify(cookie, *claims, *credential) || revoked_.contains(*claims)) return std::nullopt;
-  // A shorter timeout also applies to sessions that already exist.
-  const auto expires = std::min(claims->expires, timestamp_ms{claims->issued.value + session_timeout_ms_});
+  if (!credential || !key.verify(cookie, *claims, *credential)) return std::nullopt;
   auto user = user_of(*claims);
-  if (!user || expires <= net::system_now().wall) return std::nullopt;
-  user->session_expires = expires;
+  if (!user) return std::nullopt;
   user->caller.groups = group_names_.resolve(key, *broker::metadata_image_of(logins_.shard()), claims->group_hashes);
   return session{std::move(*claims), std::move(*user)};
+}
+
+std::optional<console_authenticator::session> console_authenticator::find_session(std::string_view cookies) const {
+  auto found = verify_cookie(cookies);
+  if (!found) return std::nullopt;
+  const auto& claims = found->claims;
+  // A shorter timeout also applies to sessions that already exist.
+  const auto expires = std::min(claims.expires, timestamp_ms{claims.issued.value + session_timeout_ms_});
+  if (expires <= net::system_now().wall ||
+      revoked_.is_revoked(session_principal(found->user), {claims.issued, claims.id}))
+    return std::nullopt;
+  found->user.session_expires = expires;
+  return found;
 }
 
 // The text that a session's signature covers besides the cookie. Nothing if no such session can be valid.

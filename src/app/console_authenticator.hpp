@@ -8,6 +8,7 @@
 
 #include "console_access.hpp"
 #include "http_admission.hpp"
+#include "jackdaw/broker/session_revoker.hpp"
 #include "jackdaw/console/authenticator.hpp"
 #include "jackdaw/security/session.hpp"
 
@@ -36,6 +37,7 @@ class console_authenticator final : public console::authenticator {
 
   // These, logins_ and revoked_ belong to shard 0.
   security::session_signer signer() const;
+  std::optional<session> verify_cookie(std::string_view cookies) const;  // even if it is revoked or expired
   std::optional<session> find_session(std::string_view cookies) const;
   std::optional<console::identity> user_of(const security::session_claims& claims) const;
   std::optional<std::string> credential_of(const security::session_claims& claims) const;
@@ -53,7 +55,7 @@ class console_authenticator final : public console::authenticator {
   const std::string bearer_settings_;  // empty without a groups claim, as in release 0.2.0
   std::string oidc_settings_;          // empty: OpenID Connect is disabled
   mutable security::session_group_names group_names_;
-  security::revoked_sessions revoked_;
+  broker::session_revoker revoked_{logins_.shard()};
 };
 
 }  // namespace jackdaw::app

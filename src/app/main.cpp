@@ -9,8 +9,10 @@
 #include "command_line.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/image_variables.hpp"
+#include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/migration/layout.hpp"
 #include "jackdaw/net/kerberos.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
@@ -55,6 +57,16 @@ int report_failed_start(const error& why) {
   return 1;
 }
 
+// Kafka and release 0.2.0 created these files readable by all users.
+void restrict_existing_secrets(const broker_config& config) {
+  for (const auto& directory : migration::node_directories(config)) {
+    for (const auto& why : disk::restrict_secret_files(directory)) {
+      net::server_log().warn("Secrets are readable by other users: {}. As the owner, run chmod -R o-rwx on that path",
+                             why.detail);
+    }
+  }
+}
+
 int serve(loaded_config loaded, time_point started_at) {
   std::shared_ptr<broker::logger_control> loggers;
   try {
@@ -68,6 +80,7 @@ int serve(loaded_config loaded, time_point started_at) {
   find_directories_in_latin_1(loaded.config);
   if (const auto imported = import_kafka_cluster(loaded.config); !imported)
     return report_failed_start(imported.error());
+  restrict_existing_secrets(loaded.config);
   auto process = broker_process::start(std::move(loaded.config), this_build(), std::move(loggers), started_at,
                                        is_stop_signal_pending);
   if (!process) return report_failed_start(process.error());

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/session_revocations.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -88,6 +90,37 @@ decision<changed_token> expire_token(const metadata::image& image, const std::st
   shorter.expires = after(now, period_ms, shorter.ends);
   out.reply.expires = shorter.expires;
   out.records.push_back(delegation_token_changed{id, std::move(shorter)});
+  return out;
+}
+
+decision<revoked_tokens> revoke_tokens_of(const metadata::image& image, std::string_view principal, bool validate_only,
+                                          timestamp_ms now) {
+  decision<revoked_tokens> out;
+  for (const auto& [id, token] : image.tokens()) {
+    if (token->owner != principal && token->requester != principal) continue;
+    if (token->expires >= now) ++out.reply.count;
+    if (!validate_only) out.records.push_back(delegation_token_changed{id, std::nullopt});
+  }
+  return out;
+}
+
+bool may_store_revocations(const metadata::image& image) {
+  return metadata::has_compact_offsets(image) || (may_enable_compact_offsets(image) && !image.is_imported());
+}
+
+decision<stored_revocations> store_revocations(const metadata::image& image, const std::string& principal,
+                                               const metadata::session_revocations& added, bool voters_support_level) {
+  decision<stored_revocations> out;
+  if (!metadata::has_compact_offsets(image)) {
+    if (!voters_support_level || !may_store_revocations(image)) {
+      out.reply.outcome = refuse(error_code::unsupported_version, "jackdaw.metadata.version is below level 4");
+      return out;
+    }
+    out.records.emplace_back(
+        metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level});
+  }
+  for (auto& one : metadata::add_revocations(image.revocations(), principal, added))
+    out.records.emplace_back(std::move(one));
   return out;
 }
 

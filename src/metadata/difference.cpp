@@ -102,6 +102,7 @@ delta difference(image_ptr before, image_ptr after) {
   name_changed(before->quotas(), after->quotas(), out.quotas);
   name_changed(before->credentials(), after->credentials(), out.credentials);
   name_changed(before->tokens(), after->tokens(), out.tokens);
+  name_changed(before->revocations(), after->revocations(), out.revocations);
   const auto acl_differs = [&out](const acl&, const auto&) { out.acls = true; };
   compare(before->acls(), after->acls(), acl_differs, acl_differs, [](const acl&, const auto&, const auto&) {});
   out.producer_ids = before->next_producer_id() != after->next_producer_id();

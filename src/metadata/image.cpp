@@ -95,6 +95,7 @@ bool image::operator==(const image& other) const {
          same_entries(remote_topics_, other.remote_topics_, same_remote_topic) &&
          same_entries(remote_deletions_, other.remote_deletions_, std::equal_to<>{}) &&
          same_entries(links_, other.links_, same_object) && same_entries(mirrors_, other.mirrors_, same_object) &&
+         same_entries(revocations_, other.revocations_, same_object) &&
          skipped_producer_ids_ == other.skipped_producer_ids_;
 }
 
@@ -129,6 +130,7 @@ void image::for_each_record(const std::function<void(record)>& yield) const {
   for (const auto& [of, credential] : credentials_) yield(scram_credential_changed{of, *credential});
   for (const auto& [entry, there] : acls_) yield(acl_changed{entry});
   for (const auto& [id, token] : tokens_) yield(delegation_token_changed{id, *token});
+  for (const auto& [principal, revoked] : revocations_) yield(sessions_revoked{principal, *revoked});
   for_each_remote_record(*this, yield);
   for (const auto& [name, link] : links_) yield(link_changed{name, link});
   for (const auto& [id, mirror] : mirrors_) yield(mirror_changed{id, mirror});
@@ -146,6 +148,7 @@ void image::check() const {
   credentials_.check();
   acls_.check();
   tokens_.check();
+  revocations_.check();
   remote_topics_.check();
   remote_deletions_.check();
   links_.check();

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/session_revocations.hpp"
 
 namespace jackdaw::metadata {
 namespace {
@@ -43,7 +44,7 @@ bool delta::empty() const noexcept {
   return created_topics.empty() && deleted_topics.empty() && partitions.empty() && configs.empty() && brokers.empty() &&
          quotas.empty() && credentials.empty() && tokens.empty() && !acls && !producer_ids && !features &&
          remote_logs.empty() && remote_topics.empty() && !remote_roots && !remote_deletions && !claim &&
-         links.empty() && mirrors.empty();
+         links.empty() && mirrors.empty() && revocations.empty();
 }
 
 image_builder::image_builder(image_ptr base) : edit_(edit_id::fresh()), next_(*base) {
@@ -294,6 +295,12 @@ result<void> image_builder::on(const delegation_token_changed& r) {
     next_.tokens_.erase(edit_, r.id);
   }
   changes_.tokens.insert(r.id);
+  return {};
+}
+
+result<void> image_builder::on(const sessions_revoked& r) {
+  apply_revocation(next_.revocations_, edit_, r);
+  changes_.revocations.insert(r.principal);
   return {};
 }
 

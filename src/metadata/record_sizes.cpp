@@ -82,6 +82,8 @@ std::size_t roughly_bytes(const record& r) noexcept {
              sizeof(mirror_checkpoint) * c->mirror->checkpoints.size() +
              sizeof(mirror_skips) * c->mirror->skips.size() + sizeof(mirror_divergence) * c->mirror->divergences.size();
   }
+  if (const auto* s = std::get_if<sessions_revoked>(&r))
+    bytes += s->principal.size() + (s->revoked ? small * s->revoked->sessions.size() : 0);
   if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
   if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);
   return bytes;

@@ -28,5 +28,7 @@ net::answer<protocol::describe_delegation_token_response> fetch_tokens(net::clie
 // Both return when the token expires now.
 std::int64_t extend_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
 std::int64_t expire_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
+// Removes all tokens that `user` owns or requested, and returns their number. With `validate_only`, only counts them.
+std::int32_t revoke_tokens(net::client& client, const std::string& user, bool validate_only = false);
 
 }  // namespace jackdaw::admin

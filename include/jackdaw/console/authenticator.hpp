@@ -30,6 +30,7 @@ struct session_cookie {
 struct authenticated {
   identity user;
   std::optional<session_cookie> cookie = {};  // for the browser to store
+  bool is_revocation_pending = false;         // after a sign-out that other brokers do not know of yet
 };
 
 // For any thread, while the node serves clients. Callbacks can run on a shard's thread and must not block.

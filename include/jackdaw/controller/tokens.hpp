@@ -1,4 +1,4 @@
-// Making, renewing and ending delegation tokens (KIP-48).
+// Making, renewing and ending delegation tokens (KIP-48), and revoking console sessions.
 #pragma once
 
 #include <cstdint>
@@ -40,6 +40,23 @@ decision<changed_token> renew_token(const metadata::image& image, const std::str
 // The same; `period_ms` below 0: at once.
 decision<changed_token> expire_token(const metadata::image& image, const std::string& id, std::string_view who,
                                      std::int64_t period_ms, timestamp_ms now);
+
+struct revoked_tokens {
+  verdict outcome;
+  std::int32_t count = 0;  // of the tokens that had not expired
+};
+// Removes the tokens that `principal` owns or requested: the requester of a token knows its HMAC too.
+decision<revoked_tokens> revoke_tokens_of(const metadata::image& image, std::string_view principal, bool validate_only,
+                                          timestamp_ms now);
+
+// Whether jackdaw.metadata.version is at level 4, or a sign-out may raise it if the voters support that level. An
+// imported cluster keeps its level.
+bool may_store_revocations(const metadata::image& image);
+struct stored_revocations {
+  verdict outcome;
+};
+decision<stored_revocations> store_revocations(const metadata::image& image, const std::string& principal,
+                                               const metadata::session_revocations& added, bool voters_support_level);
 
 // Whether `who` may renew and see the token.
 bool is_renewer(const metadata::delegation_token& token, std::string_view who) noexcept;

@@ -55,6 +55,7 @@ class image {
   using quota_map = persistent_map<quota_entity, std::shared_ptr<const quota_values>>;
   using credential_map = persistent_map<scram_user, std::shared_ptr<const scram_credential>>;
   using token_map = persistent_map<std::string, std::shared_ptr<const delegation_token>>;
+  using revocation_map = persistent_map<std::string, std::shared_ptr<const session_revocations>>;
   struct present {};
   using acl_set = persistent_map<acl, present>;
   using broker_map = persistent_map<broker_id, std::shared_ptr<const broker_registered>>;
@@ -106,6 +107,8 @@ class image {
 
   // By id; those that have expired stay until the controller removes them.
   const token_map& tokens() const noexcept { return tokens_; }
+  // By principal; see session_revocations.hpp.
+  const revocation_map& revocations() const noexcept { return revocations_; }
 
   // In the order of acl's fields; security/access.hpp decides by them.
   const acl_set& acls() const noexcept { return acls_; }
@@ -169,6 +172,7 @@ class image {
   acl_set acls_;
   edit_id acls_made_by_;
   token_map tokens_;
+  revocation_map revocations_;
   std::vector<std::string> remote_roots_;
   std::vector<std::int64_t> root_recovery_generations_;
   remote_topic_map remote_topics_;

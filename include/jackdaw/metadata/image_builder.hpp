@@ -34,6 +34,7 @@ struct delta {
   std::set<scram_user> credentials;
   bool acls = false;
   std::set<std::string> tokens;
+  std::set<std::string> revocations;
   bool producer_ids = false;
   bool features = false;
   // Partitions in `after` whose remote log or restored tail changed. A commit doesn't add its partition to
@@ -82,6 +83,7 @@ class image_builder {
   result<void> on(const scram_credential_changed& r);
   result<void> on(const acl_changed& r);
   result<void> on(const delegation_token_changed& r);
+  result<void> on(const sessions_revoked& r);
   result<void> on(const remote_root_added& r);
   result<void> on(const remote_topic_changed& r);
   result<void> on(const remote_log_changed& r);

@@ -295,7 +295,7 @@ using record =
                  transaction_stored, transaction_removed, offsets_pending, offsets_settled, group_changed,
                  scram_credential_changed, acl_changed, delegation_token_changed, registry_changed, partitions_stored,
                  remote_root_added, remote_topic_changed, remote_log_changed, remote_deletion_changed, link_changed,
-                 mirror_changed, producer_ids_skipped, remote_claim, restored_tail_changed>;
+                 mirror_changed, producer_ids_skipped, remote_claim, restored_tail_changed, sessions_revoked>;
 
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;

@@ -4,10 +4,8 @@
 #include <cstddef>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
@@ -59,31 +57,13 @@ class session_signer {
 // after sign-in applies too. A group without ACLs affects no decision, and is omitted.
 class session_group_names {
  public:
-  // Sorted and distinct.
+  // Sorted and distinct. If only `Group:*` can match, the result is "*", because that ACL needs at least one group.
   std::vector<std::string> resolve(const session_signer& signer, const metadata::image& image, std::string_view hashes);
 
  private:
   metadata::edit_id acls_version_;
   std::string cookie_name_;  // identifies the key
   std::multimap<std::string, std::string, std::less<>> by_hash_;
-};
-
-// Sessions that were signed out before they expired.
-class revoked_sessions {
- public:
-  // Beyond this, a user's older sessions are all revoked, so that none becomes valid again.
-  static constexpr std::size_t per_user_max = 64;
-
-  void add(const session_claims& session, timestamp_ms now);
-  bool contains(const session_claims& session) const;
-
- private:
-  struct user_sessions {
-    std::set<std::pair<timestamp_ms, std::string>> revoked;  // issue time and ID
-    timestamp_ms revoked_through{-1};
-    timestamp_ms last_expiry{};
-  };
-  std::map<std::string, user_sessions> users_;
 };
 
 }  // namespace jackdaw::security

@@ -2,6 +2,7 @@
 
 #include "jackdaw/protocol/messages/expire_delegation_token.hpp"
 #include "jackdaw/protocol/messages/renew_delegation_token.hpp"
+#include "jackdaw/protocol/messages/revoke_delegation_tokens.hpp"
 
 namespace jackdaw::admin {
 
@@ -63,6 +64,20 @@ std::int64_t expire_token(net::client& client, std::string_view hmac, std::int64
   request.hmac = as_bytes(hmac);
   request.expiry_time_period_ms = period_ms;
   return call_about_tokens(client, request).body.expiry_timestamp_ms;
+}
+
+std::int32_t revoke_tokens(net::client& client, const std::string& user, bool validate_only) {
+  const auto principal = "User:" + user;
+  protocol::revoke_delegation_tokens_request request;
+  request.principal = principal;
+  request.validate_only = validate_only;
+  auto response = client.call<protocol::revoke_delegation_tokens_response>(request);
+  if (!response && response.error().code == errc::unsupported)
+    throw failure(failure_kind::failed, "revoking a user's delegation tokens requires a Jackdaw release after 0.2.0");
+  const auto answered = need(std::move(response));
+  if (answered.body.error_code != error_code::none)
+    throw refused("failed to revoke delegation tokens", answered.body.error_code, answered.body.error_message);
+  return answered.body.token_count;
 }
 
 }  // namespace jackdaw::admin

@@ -234,6 +234,10 @@ constexpr api_entry api_rows[] = {
     only_for(audience::parts,
              repeatable(by_coordinator(node_row(api_key::fetch_group_state, 0, 0, spawned<handle_fetch_group_state>)))),
     node_row(api_key::sample_logs, 0, 0, spawned<handle_sample_logs>),
+    only_for(audience::parts,
+             idempotent(by_controller(node_row(api_key::revoke_sessions, 0, 0, handle_revoke_sessions)))),
+    only_for(audience::tools, idempotent(by_controller(row(api_key::revoke_delegation_tokens, 0, 0,
+                                                           handle_revoke_delegation_tokens, {{alter, cluster}})))),
 };
 
 }  // namespace rows

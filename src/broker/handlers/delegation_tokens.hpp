@@ -7,5 +7,7 @@ namespace jackdaw::broker {
 
 // Runs on shard 0 of the active controller: removes expired tokens.
 void remove_expired_tokens(shard_state& control_shard);
+// The same for the revocations of console sessions that have expired.
+void remove_expired_revocations(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

@@ -111,6 +111,8 @@ void handle_create_delegation_token(request_ptr r);
 task<> handle_renew_delegation_token(request_ptr r);
 task<> handle_expire_delegation_token(request_ptr r);
 void handle_describe_delegation_token(request_ptr r);
+void handle_revoke_delegation_tokens(request_ptr r);
+void handle_revoke_sessions(request_ptr r);
 // Whether the client hasn't proved who it is, or only by a delegation token (KIP-48).
 bool may_not_use_tokens(const request& r);
 void handle_describe_acls(request_ptr r);

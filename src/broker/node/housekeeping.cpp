@@ -216,6 +216,7 @@ void start_housekeeping(shard_state& s) {
   if (const auto period = duration_of_ms(c.replica_high_watermark_checkpoint_interval_ms); period > duration{})
     repeat(s, period + reported_within, period, write_high_watermarks);
   repeat_after_each(s, setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);
+  repeat(s, std::chrono::hours(1), std::chrono::hours(1), remove_expired_revocations);
   repeat_log_task(s, c.log_flush_start_offset_checkpoint_interval_ms, write_log_starts);
 }
 

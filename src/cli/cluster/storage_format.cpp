@@ -10,6 +10,7 @@
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/net/client_options.hpp"
 #include "jackdaw/net/host_name.hpp"
@@ -141,6 +142,9 @@ void write_beginning(log::disk& disk, const std::string& directory, std::string_
   if (auto made = disk.create_directories(directory); !made) throw refuse(made.error().detail);
   if (auto written = log::replace_file(disk, directory + std::string(file), bytes, true); !written)
     throw refuse(written.error().detail);
+  if (const auto path = directory + std::string(file); jackdaw::disk::holds_secrets(path)) {
+    if (auto given = jackdaw::disk::give_to_directory_owner(path); !given) throw refuse(given.error().detail);
+  }
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// jackdaw token create|list|renew|remove: delegation tokens (KIP-48), with which workers log in as who made them.
+// jackdaw token create|list|renew|remove|revoke: delegation tokens (KIP-48).
 #include <algorithm>
 
 #include "jackdaw/admin/arguments.hpp"
@@ -107,6 +107,17 @@ void remove_token(context& ctx, const token_options& o) {
   ctx.note("token " + o.id + " expired");
 }
 
+// ---- revoke
+
+struct revoke_tokens_options {
+  std::string owner;
+};
+
+void revoke_owner_tokens(context& ctx, const revoke_tokens_options& o) {
+  const auto count = revoke_tokens(ctx.client(), o.owner);
+  ctx.note("delegation tokens of user '" + o.owner + "' revoked: " + std::to_string(count));
+}
+
 }  // namespace
 
 void add_token(command app, context& ctx) {
@@ -134,6 +145,10 @@ void add_token(command app, context& ctx) {
   add_verb<token_options>(
       noun, ctx, "remove", "Expire a delegation token immediately",
       [](command verb, token_options& o) { verb.add_option("id", o.id, "Token ID").required(); }, remove_token);
+  add_verb<revoke_tokens_options>(
+      noun, ctx, "revoke", "Expire all delegation tokens that a user owns or requested",
+      [](command verb, revoke_tokens_options& o) { verb.add_option("--owner", o.owner, "User name").required(); },
+      revoke_owner_tokens);
 }
 
 }  // namespace jackdaw::cli

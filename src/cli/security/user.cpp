@@ -1,6 +1,7 @@
 // jackdaw user list|add|remove: who logs in by SCRAM.
 #include "jackdaw/admin/scram_requests.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
+#include "jackdaw/admin/token_requests.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
@@ -36,6 +37,7 @@ struct user_options {
   std::string mechanism = "SCRAM-SHA-512";
   std::string client;
   std::string authority;
+  bool revokes_tokens = false;
 };
 
 // Empty if neither option is set.
@@ -72,6 +74,19 @@ void remove_user(context& ctx, const user_options& o) {
   if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
   change_credentials(ctx.client(), o.name, {{*mechanism}});
   ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);
+  if (o.revokes_tokens) {
+    const auto count = revoke_tokens(ctx.client(), o.name);
+    ctx.note("delegation tokens of user '" + o.name + "' revoked: " + std::to_string(count));
+    return;
+  }
+  // The credential is deleted even if the cluster cannot count the tokens, as Kafka and release 0.2.0 cannot.
+  const auto remaining = attempt([&] { return revoke_tokens(ctx.client(), o.name, true); });
+  if (!remaining) {
+    ctx.note("any delegation tokens of this user remain valid; see: jackdaw token list");
+  } else if (*remaining != 0) {
+    ctx.note("delegation tokens of this user that remain valid: " + std::to_string(*remaining) +
+             "; to revoke them, run: jackdaw token revoke --owner '" + o.name + "'");
+  }
 }
 
 void add_name(command verb, user_options& o) {
@@ -96,7 +111,14 @@ void add_user_noun(command app, context& ctx) {
         verb.add_option("--ca", o.authority, "CA certificate file for --print-client (default: from --config)");
       },
       add_user);
-  add_verb<user_options>(noun, ctx, "remove", "Delete a user's SCRAM credential", add_name, remove_user);
+  add_verb<user_options>(
+      noun, ctx, "remove", "Delete a user's SCRAM credential",
+      [](command verb, user_options& o) {
+        add_name(verb, o);
+        verb.add_flag("--revoke-tokens", o.revokes_tokens,
+                      "Also expire the delegation tokens that the user owns or requested");
+      },
+      remove_user);
 }
 
 }  // namespace jackdaw::cli

@@ -23,6 +23,7 @@ struct session_status {
   std::optional<std::int32_t> node_id;
   std::optional<std::string> cluster_id;
   std::optional<std::string> version;
+  std::optional<bool> revocation_pending;
 };
 
 inline json_type describe(tag<authentication_method>) {
@@ -48,14 +49,18 @@ inline json_type describe(tag<session_status>) {
                   field("authenticated_by", &T::authenticated_by),
                   field("expires_at_ms", &T::expires_at_ms, "Null unless a session cookie authenticates the caller"),
                   field("read_only", &T::read_only), field("node_id", &T::node_id), field("cluster_id", &T::cluster_id),
-                  field("version", &T::version)});
+                  field("version", &T::version),
+                  field("revocation_pending", &T::revocation_pending,
+                        "True after a sign-out that so far applies only to this broker; otherwise null")});
 }
 
 namespace {
 
 // `user` is null if the caller must sign in first.
-http::response session_response(const broker::server_info& server, const authenticator& users, const identity* user) {
+http::response session_response(const broker::server_info& server, const authenticator& users, const identity* user,
+                                bool is_revocation_pending = false) {
   session_status status;
+  if (is_revocation_pending) status.revocation_pending = true;
   status.methods = users.methods();
   status.authentication_required = users.is_required();
   if (user != nullptr) {
@@ -99,8 +104,8 @@ void serve_session(const broker::server_info& server, authenticator& users, cons
                send = std::move(respond)](authenticator::outcome outcome) mutable {
     if (auto* rejection = std::get_if<http::response>(&outcome))
       return send(has_credentials ? std::move(*rejection) : session_response(server, users, nullptr));
-    const auto& [user, cookie] = std::get<authenticated>(outcome);
-    auto response = session_response(server, users, is_sign_out ? nullptr : &user);
+    const auto& [user, cookie, is_revocation_pending] = std::get<authenticated>(outcome);
+    auto response = session_response(server, users, is_sign_out ? nullptr : &user, is_revocation_pending);
     if (cookie) response.headers.emplace_back("Set-Cookie", set_cookie_header(*cookie, is_secure));
     send(std::move(response));
   };
@@ -123,7 +128,7 @@ void add_session_routes(route_table& routes) {
        "If the caller must sign in first, the fields after `methods` are null."},
       nullptr);
   add("POST", {"signIn", "Sign in", "Sets a session cookie that every broker accepts."}, &type_of<sign_in_body>());
-  add("DELETE", {"signOut", "Sign out", "Deletes the session cookie and revokes it on this node."}, nullptr);
+  add("DELETE", {"signOut", "Sign out", "Deletes the session cookie and revokes it on all brokers."}, nullptr);
 }
 
 }  // namespace jackdaw::console

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 
 #include "digests.hpp"
 
@@ -103,24 +104,9 @@ std::vector<std::string> session_group_names::resolve(const session_signer& sign
     const auto [first, last] = by_hash_.equal_range(hashes.substr(at, group_hash_bytes));
     for (auto it = first; it != last; ++it) groups.insert(it->second);
   }
+  const std::string every_group(metadata::any_name);
+  if (groups.empty() && by_hash_.contains(signer.hash_groups({every_group}))) return {every_group};
   return {groups.begin(), groups.end()};
-}
-
-void revoked_sessions::add(const session_claims& session, timestamp_ms now) {
-  if (!users_.contains(session.subject))
-    std::erase_if(users_, [now](const auto& entry) { return entry.second.last_expiry <= now; });
-  auto& user = users_[session.subject];
-  user.last_expiry = std::max(user.last_expiry, session.expires);
-  user.revoked.emplace(session.issued, session.id);
-  if (user.revoked.size() <= per_user_max) return;
-  user.revoked_through = std::max(user.revoked_through, user.revoked.begin()->first);
-  user.revoked.erase(user.revoked.begin());
-}
-
-bool revoked_sessions::contains(const session_claims& session) const {
-  const auto found = users_.find(session.subject);
-  return found != users_.end() && (session.issued <= found->second.revoked_through ||
-                                   found->second.revoked.contains({session.issued, session.id}));
 }
 
 }  // namespace jackdaw::security

@@ -129,6 +129,7 @@ const std::map<std::string, std::string_view> needs{
     {"producer_ids_skipped", metadata::format_feature},
     {"remote_claim", metadata::format_feature},
     {"restored_tail_changed", metadata::format_feature},
+    {"sessions_revoked", metadata::format_feature},
 };
 
 TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {

@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "errors.hpp"
+#include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/log/log_directory.hpp"
 
 namespace jackdaw::disk {
@@ -136,6 +137,27 @@ TEST_F(posix_disk_test, a_data_directory_opens_below_one_that_only_lets_through)
     EXPECT_TRUE(opened) << opened.error().detail;
   }
   ASSERT_EQ(::chmod(path("closed").c_str(), 0755), 0);
+}
+
+TEST_F(posix_disk_test, other_users_cannot_access_new_or_existing_secrets) {
+  const auto mode_of = [this](const std::string& name) {
+    return static_cast<unsigned>(std::filesystem::status(path(name)).permissions());
+  };
+  const auto previous_mask = ::umask(022);
+  EXPECT_TRUE(disk.create_directories(path("data/__cluster_metadata-0/backup")));
+  for (const char* name : {"data/__cluster_metadata-0/backup/0.log", "data/initial-users.tmp", "data/meta.properties"})
+    EXPECT_TRUE(disk.open(path(name), open_mode::create));
+  ::umask(previous_mask);
+  EXPECT_EQ(mode_of("data/__cluster_metadata-0"), 0750U);
+  EXPECT_EQ(mode_of("data/__cluster_metadata-0/backup/0.log"), 0640U);
+  EXPECT_EQ(mode_of("data/initial-users.tmp"), 0640U);
+
+  ASSERT_EQ(::chmod(path("data/__cluster_metadata-0").c_str(), 02775), 0);  // as with Kubernetes' fsGroup
+  ASSERT_EQ(::chmod(path("data/__cluster_metadata-0/backup/0.log").c_str(), 0664), 0);
+  EXPECT_TRUE(restrict_secret_files(path("data")).empty());
+  EXPECT_EQ(mode_of("data/__cluster_metadata-0"), 02770U);
+  EXPECT_EQ(mode_of("data/__cluster_metadata-0/backup/0.log"), 0660U);
+  EXPECT_EQ(mode_of("data/meta.properties"), 0644U);
 }
 
 TEST_F(posix_disk_test, a_directory_that_its_file_system_does_not_sync_is_no_failure_of_the_disk) {

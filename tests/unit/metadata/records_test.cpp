@@ -67,6 +67,8 @@ std::vector<record> of_clients() {
           "id",
           delegation_token{"User:ann", "User:bob", {"User:c", ""}, timestamp_ms{5}, timestamp_ms{6}, timestamp_ms{7}}},
       delegation_token_changed{"id", std::nullopt},
+      sessions_revoked{"User:ann", session_revocations{{{timestamp_ms{5}, "\xff"}}, timestamp_ms{4}, timestamp_ms{6}}},
+      sessions_revoked{"", std::nullopt},
       group_stored{"g",
                    "consumer",
                    7,

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "jackdaw/metadata/image_builder.hpp"
+
 namespace jackdaw::security {
 namespace {
 
@@ -38,19 +40,37 @@ TEST(console_session, rejects_every_modification) {
   }
 }
 
-TEST(console_session, many_sign_outs_restore_no_session) {
-  const auto session = [](std::string user, std::int64_t issued) {
-    return session_claims{session_origin::password, std::move(user), "id", timestamp_ms{issued}, timestamp_ms{9000}};
+TEST(console_session, fits_the_most_groups_and_resolves_them_by_the_current_acls) {
+  const session_signer signer("key", "");
+  std::vector<std::string> groups;
+  for (std::size_t i = 0; i < session_groups_max; ++i)
+    groups.push_back(std::string(32, 'g') + std::to_string(1000 + i));
+  session_claims claims{session_origin::oidc,
+                        std::string(255, 'u'),
+                        "twelve bytes",
+                        timestamp_ms{1'800'000'000'000},
+                        timestamp_ms{1'800'000'000'001},
+                        signer.hash_groups(groups)};
+  const auto cookie = signer.sign(claims, "stored");
+  EXPECT_LE(cookie.size(), session_cookie_bytes_max);
+  EXPECT_TRUE(parse_session(cookie) == claims);
+  EXPECT_TRUE(accepts_cookie(signer, cookie));
+
+  metadata::image_builder builder(metadata::image::empty());
+  session_group_names names;
+  const auto after_acl_for = [&](const std::string& principal) {
+    metadata::acl entry;
+    entry.principal = principal;
+    EXPECT_TRUE(builder.apply(metadata::acl_changed{entry}));
+    return names.resolve(signer, *builder.finish({}).after, claims.group_hashes);
   };
-  revoked_sessions revoked;
-  revoked.add(session("a", 2), timestamp_ms{2});
-  for (std::int64_t i = 3; i < 500; ++i) revoked.add(session("b", i), timestamp_ms{i});
-  for (std::int64_t i = 3; i < 500; ++i) EXPECT_TRUE(revoked.contains(session("b", i)));
-  EXPECT_FALSE(revoked.contains(session("b", 500)));
-  EXPECT_TRUE(revoked.contains(session("a", 2)));
-  EXPECT_FALSE(revoked.contains(session("a", 1)));
-  revoked.add(session("c", 1), timestamp_ms{9000});
-  EXPECT_FALSE(revoked.contains(session("a", 2))) << "expired entries are dropped";
+  EXPECT_TRUE(after_acl_for("Group:other").empty());
+  EXPECT_TRUE(after_acl_for("User:" + groups[0]).empty());
+  EXPECT_EQ(after_acl_for("Group:*"), std::vector<std::string>{"*"});
+  EXPECT_EQ(after_acl_for("Group:" + groups.back()), std::vector<std::string>{groups.back()});
+
+  claims.group_hashes.clear();  // as release 0.2.0 parses the cookie
+  EXPECT_FALSE(signer.verify(cookie, claims, "stored"));
 }
 
 }  // namespace
