@@ -1,0 +1,71 @@
+// The records that wait for the writer. Attempts have their own memory, rate limit and files, so that a client without
+// permissions cannot displace the records of actions that took effect. Not thread-safe.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <tuple>
+
+#include "jackdaw/audit/record.hpp"
+#include "jackdaw/audit/sink.hpp"
+
+namespace jackdaw::audit {
+
+enum class series : std::uint8_t {
+  activity,
+  attempts,  // denials, failures, and anonymous requests without a resource
+};
+
+class record_queue {
+ public:
+  static constexpr std::size_t max_resources_per_record = 100;
+  // The rate limits apply between two calls of reset_rate_limits. A large record counts once per KiB.
+  static constexpr std::size_t max_attempts_per_client = 1000;
+  static constexpr std::size_t max_attempts = 5000;
+  // A client can record this many attempts even if other clients have reached `max_attempts`.
+  static constexpr std::size_t min_attempts_per_client = 3;
+  // Further clients share one limit and one count.
+  static constexpr std::size_t max_clients = 1000;
+
+  explicit record_queue(std::size_t max_bytes_per_series) : max_bytes_(max_bytes_per_series) {}
+
+  // Splits a record that has many resources, or both successful and failed ones.
+  void push(record entry);
+  // The activity series ends with a count of the records that were dropped since the previous call.
+  std::deque<record> take(series which);
+  bool empty() const noexcept { return activity_.records.empty() && attempts_.records.empty() && dropped_.count == 0; }
+
+  // Queues a count for each client that exceeded a rate limit.
+  void report_suppressed();
+  void reset_rate_limits();
+  const sink_statistics& statistics() const noexcept { return statistics_; }
+
+ private:
+  struct waiting {
+    std::deque<record> records;
+    std::size_t bytes = 0;
+  };
+  struct client {
+    std::size_t used = 0;
+    record suppressed{.count = 0};
+  };
+  // Whether the attempt is an authentication, its result, the principal and the host.
+  using client_key = std::tuple<bool, outcome, std::string, std::string>;
+
+  void push_parts(record entry);
+  void enqueue(waiting& to, record entry);
+  bool admit_attempt(const record& entry);
+
+  std::size_t max_bytes_;
+  waiting activity_;
+  waiting attempts_;
+  record dropped_{.count = 0};
+  std::map<client_key, client> clients_;
+  std::size_t attempts_used_ = 0;
+  sink_statistics statistics_;
+};
+
+}  // namespace jackdaw::audit

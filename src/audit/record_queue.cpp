@@ -1,0 +1,115 @@
+#include "jackdaw/audit/record_queue.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "jackdaw/audit/ocsf.hpp"
+
+namespace jackdaw::audit {
+namespace {
+
+bool is_anonymous(const actor& who) noexcept { return who.principal.empty() || who.principal == "User:ANONYMOUS"; }
+
+bool is_attempt(const record& entry) noexcept {
+  return entry.result != outcome::success || (is_anonymous(entry.who) && entry.resources.empty());
+}
+
+void add_to_count(record& total, const record& entry, std::uint64_t count) noexcept {
+  const auto last = std::max(entry.time, entry.last_time);
+  total.time = total.count == 0 ? entry.time : std::min(total.time, entry.time);
+  total.last_time = total.count == 0 ? last : std::max(total.last_time, last);
+  total.count += count;
+}
+
+}  // namespace
+
+void record_queue::push(record entry) {
+  const auto has_error = [](const resource& one) { return !one.error.empty(); };
+  if (std::ranges::none_of(entry.resources, has_error)) return push_parts(std::move(entry));
+  auto resources = std::exchange(entry.resources, {});
+  record succeeded = entry;
+  succeeded.result = outcome::success;
+  succeeded.error.clear();
+  for (auto& one : resources) (has_error(one) ? entry : succeeded).resources.push_back(std::move(one));
+  if (entry.result == outcome::success) entry.result = outcome::failed;
+  if (!succeeded.resources.empty()) push_parts(std::move(succeeded));
+  push_parts(std::move(entry));
+}
+
+// Truncating the list instead would let a client hide one resource among many.
+void record_queue::push_parts(record entry) {
+  if (entry.resources.size() > max_resources_per_record) {
+    for (auto& one : std::exchange(entry.resources, {})) {
+      if (entry.resources.size() == max_resources_per_record) {
+        push_parts(entry);
+        entry.resources.clear();
+      }
+      entry.resources.push_back(std::move(one));
+    }
+  }
+  if (!is_attempt(entry)) return enqueue(activity_, std::move(entry));
+  if (admit_attempt(entry)) enqueue(attempts_, std::move(entry));
+}
+
+void record_queue::enqueue(waiting& to, record entry) {
+  if (to.bytes >= max_bytes_) {
+    add_to_count(dropped_, entry, 1);
+    ++statistics_.dropped;
+    return;
+  }
+  to.bytes += memory_size(entry);
+  to.records.push_back(std::move(entry));
+}
+
+bool record_queue::admit_attempt(const record& entry) {
+  // A client chooses the name in a failed authentication, so only its host identifies it.
+  const bool is_authentication = entry.kind == record_kind::authentication;
+  const bool is_by_host = is_authentication || is_anonymous(entry.who);
+  client_key key{is_authentication, entry.result, is_by_host ? std::string() : entry.who.principal,
+                 is_by_host ? entry.who.host : std::string()};
+  if (clients_.size() >= max_clients && !clients_.contains(key)) key = {is_authentication, entry.result, "", ""};
+  auto& from = clients_[key];
+  if (from.used < min_attempts_per_client || (from.used < max_attempts_per_client && attempts_used_ < max_attempts)) {
+    const auto cost = 1 + memory_size(entry) / 1024;
+    from.used += cost;
+    attempts_used_ += cost;
+    return true;
+  }
+  add_to_count(from.suppressed, entry, entry.count);
+  ++statistics_.suppressed;
+  return false;
+}
+
+std::deque<record> record_queue::take(series which) {
+  auto taken = std::exchange(which == series::activity ? activity_ : attempts_, {}).records;
+  if (which == series::activity && dropped_.count > 0) {
+    dropped_.kind = record_kind::lifecycle;
+    dropped_.operation = dropped_operation;
+    dropped_.result = outcome::failed;
+    dropped_.detail = "Audit records were dropped because the queue was full";
+    taken.push_back(std::exchange(dropped_, record{.count = 0}));
+  }
+  return taken;
+}
+
+void record_queue::report_suppressed() {
+  for (auto& [key, from] : clients_) {
+    if (from.suppressed.count == 0) continue;
+    auto total = std::exchange(from.suppressed, record{.count = 0});
+    total.kind = std::get<0>(key) ? record_kind::authentication : record_kind::api_activity;
+    total.result = std::get<1>(key);
+    total.who = {.principal = std::get<2>(key), .host = std::get<3>(key)};
+    total.operation = suppressed_operation;
+    total.detail = "Requests above the audit rate limit were only counted";
+    enqueue(attempts_, std::move(total));
+  }
+}
+
+void record_queue::reset_rate_limits() {
+  report_suppressed();
+  clients_.clear();
+  attempts_used_ = 0;
+}
+
+}  // namespace jackdaw::audit
