@@ -4,6 +4,7 @@ import gzip
 import pathlib
 import re
 import socket
+import subprocess
 import time
 import unittest
 
@@ -138,6 +139,43 @@ class Sessions(unittest.TestCase):
         self.assertIn('=; Max-Age=0;', first.request('DELETE', '/session').headers['Set-Cookie'])
         first.get('/topics', status=401)
         second.get('/topics')
+
+    def test_sign_out_holds_on_all_brokers_after_quorum_loss_and_restart(self):
+        first, second, kept = (sign_in(self.cluster, 'alice') for _ in range(3))
+        wait_until(lambda: self.principals(first) == {'User:alice'})
+        wait_until(lambda: not Api(self.anonymous.port, {'Cookie': first}).delete('/session')['revocation_pending'])
+        wait_until(lambda: self.principals(first) == {None})
+        self.cluster.kill(2)
+        self.cluster.kill(3)
+        self.assertTrue(Api(self.anonymous.port, {'Cookie': second}).delete('/session')['revocation_pending'])
+        self.assertIsNone(principal(self.cluster, second))
+        self.cluster.start(2, 3)
+        wait_until(lambda: self.principals(second) == {None})
+        self.cluster.kill(1)
+        self.cluster.start(1)
+        self.assertEqual([self.principals(cookie) for cookie in (first, second, kept)], [{None}, {None}, {'User:alice'}])
+
+    def test_other_users_cannot_read_secrets(self):
+        data = self.cluster.brokers[3].folder / 'data'
+        log = data / '__cluster_metadata-0'
+        self.assertEqual(log.stat().st_mode & 0o007, 0)
+        self.cluster.kill(3)
+        existing = [log, *log.glob('*.log'), *data.glob('initial-users')]
+        for path in existing:
+            path.chmod(0o755 if path.is_dir() else 0o644)   # as 0.2.0 created them
+        self.cluster.start(3)
+        self.assertEqual({path.stat().st_mode & 0o047 for path in existing if path.exists()}, {0o040})
+
+    def test_tokens_of_a_deleted_user_are_revoked_in_one_step(self):
+        client = self.cluster.jackdaw('token', 'create', '--owner', 'carol', '--print-client', 'java', node=1)
+        token, hmac = (re.search(f'{key}="(.*?)"', client)[1] for key in ('username', 'password'))
+        cookie = wait_until(lambda: sign_in(self.cluster, token, hmac))
+        self.cluster.jackdaw('token', 'revoke', '--owner', 'carol', user='alice', status=None)
+        for flags, expected in ([], 'remain valid: 1;'), (['--revoke-tokens'], 'revoked: 1'):
+            self.cluster.jackdaw('user', 'add', 'carol', '--password', 'secret')
+            done = subprocess.run([*self.cluster.cli(), 'user', 'remove', 'carol', *flags], capture_output=True, text=True, check=True)
+            self.assertIn(expected, done.stdout + done.stderr)
+        wait_until(lambda: self.principals(cookie) == {None})
 
     def test_ends_with_the_password_and_the_user(self):
         for change in ('add', 'bob', '--password', 'second'), ('remove', 'bob'):
