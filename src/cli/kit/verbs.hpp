@@ -21,6 +21,7 @@ void add_user_noun(command app, context& ctx);
 void add_token(command app, context& ctx);
 void add_acl(command app, context& ctx);
 void add_security(command app, context& ctx);
+void add_audit(command app, context& ctx);
 void add_cluster(command app, context& ctx);
 void add_quorum(command app, context& ctx);
 void add_reassign(command app, context& ctx);

@@ -92,6 +92,7 @@ void add_nouns(const command& program, context& ctx) {
   add_token(program, ctx);
   add_acl(program, ctx);
   add_security(program, ctx);
+  add_audit(program, ctx);
   add_cluster(program, ctx);
   add_quorum(program, ctx);
   add_storage(program, ctx);
