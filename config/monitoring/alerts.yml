@@ -202,6 +202,16 @@ groups:
           description: Outdated credentials or password guessing. The server log lists the client addresses.
           command: jackdaw user list
 
+      - alert: JackdawAuditRecordsLost
+        expr: |
+          increase(jackdaw_audit_dropped_records_total[15m]) > 0
+            or increase(jackdaw_audit_write_errors_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The audit log on {{ $labels.instance }} is dropping records or cannot be written"
+          description: Check the disk and the permissions of the audit directory. The server log has the error.
+          command: jackdaw audit AUDIT_DIRECTORY --since 1h
+
   - name: jackdaw-tiered-storage
     rules:
       - alert: JackdawRemoteStoreUnverified

@@ -568,6 +568,21 @@ tests:
               description: New topics, partitions, configs and group offsets may be missing here.
               command: jackdaw link describe dr
 
+  - name: the audit log drops records
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_audit_dropped_records_total{job="jackdaw", instance="a"}', values: '0x10 7x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: JackdawAuditRecordsLost, exp_alerts: []}
+      - eval_time: 13m
+        alertname: JackdawAuditRecordsLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: The audit log on a is dropping records or cannot be written
+              description: Check the disk and the permissions of the audit directory. The server log has the error.
+              command: jackdaw audit AUDIT_DIRECTORY --since 1h
+
   - name: a link stays paused while the link coordinator changes
     interval: 1m
     input_series:
