@@ -113,6 +113,12 @@ console:
   readOnly: false
   hostNames: []  # of an Ingress or a proxy, such as kafka.example.com
 
+# The audit log of each broker and controller. See docs/security/audit.md.
+audit:
+  enabled: false
+  maxBytes: 1073741824  # per pod
+  directory: ""  # on one of `extraVolumeMounts`, for a log shipper; empty: `audit` on the data volume
+
 # These objects require the Prometheus Operator.
 metrics:
   labels: {}  # for the selectors of your Prometheus

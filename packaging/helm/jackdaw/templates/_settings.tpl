@@ -29,6 +29,15 @@ jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
 {{- if .Values.auth.existingSecret }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
 {{- end }}
+{{- if (.Values.audit).enabled }}
+jackdaw.audit.enable: "true"
+{{- with .Values.audit.maxBytes }}
+jackdaw.audit.max.bytes: {{ int64 . | quote }}
+{{- end }}
+{{- with .Values.audit.directory }}
+jackdaw.audit.dir: {{ quote . }}
+{{- end }}
+{{- end }}
 {{- /* Dedicated controllers need the store for a restore. */}}
 {{- range $key, $value := omit (.Values.tieredStorage | default dict) "existingSecret" }}
 {{- if $value }}
