@@ -78,7 +78,7 @@ class GroupAcls(unittest.TestCase):
             self.check_broker(node)
         self.check_broker_without_claim()
         self.check_pattern_subscription()
-        explained = self.admin('acl', 'explain', 'alice', 'describe', '--member-of', 'temps', '--member-of', 'ops', 'own-secret')
+        explained = self.admin('acl', 'explain', 'alice', 'describe', 'own-secret', '--member-of', 'temps', '--member-of', 'ops')
         self.assertIn('as a member of Group:temps, denied', explained.stdout)
 
     def add_acls(self):

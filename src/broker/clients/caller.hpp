@@ -35,6 +35,8 @@ inline constexpr std::string_view token_proof = "a delegation token";
 
 // The proof of an HTTP client that sent an OAuth bearer token.
 inline constexpr std::string_view bearer_proof = "a token";
+// The proof of a console user who signed in through the identity provider.
+inline constexpr std::string_view oidc_proof = "OpenID Connect";
 
 // The result of authentication. It travels whole with a request, because a group's DENY ACL must apply on every node.
 struct authenticated_identity {

@@ -28,9 +28,12 @@ bool hides_groups(const shard_state& shard, std::string_view listener, std::stri
     return (listener.empty() || p.listener == listener) && p.serves(security::oauth_mechanism) &&
            !p.tokens.groups_claim.is_set();
   };
-  const bool is_oauth = proof == security::oauth_mechanism || proof == bearer_proof;
-  return (proof == token_proof || (is_oauth && std::ranges::any_of(shard.server().login_policies, lacks_claim))) &&
-         coordinator::has_groups_claim(*shard.image);
+  const auto sets_claim = [](const auto& s) { return s.first.ends_with("oauth.groups.claim") && !s.second.empty(); };
+  bool omits_groups = proof == token_proof;
+  if (proof == security::oauth_mechanism || proof == bearer_proof)
+    omits_groups = std::ranges::any_of(shard.server().login_policies, lacks_claim);
+  if (proof == oidc_proof) omits_groups = std::ranges::none_of(shard.config().settings, sets_claim);
+  return omits_groups && coordinator::has_groups_claim(*shard.image);
 }
 
 }  // namespace
