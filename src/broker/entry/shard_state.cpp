@@ -28,7 +28,9 @@ bool hides_groups(const shard_state& shard, std::string_view listener, std::stri
     return (listener.empty() || p.listener == listener) && p.serves(security::oauth_mechanism) &&
            !p.tokens.groups_claim.is_set();
   };
-  const auto sets_claim = [](const auto& s) { return s.first.ends_with("oauth.groups.claim") && !s.second.empty(); };
+  const auto sets_claim = [](const auto& s) {
+    return s.first.ends_with("jackdaw.oauth.groups.claim") && !s.second.empty();
+  };
   bool omits_groups = proof == token_proof;
   if (proof == security::oauth_mechanism || proof == bearer_proof)
     omits_groups = std::ranges::any_of(shard.server().login_policies, lacks_claim);
