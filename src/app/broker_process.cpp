@@ -105,6 +105,8 @@ struct broker_process::parts final : broker::node_host {
 
 result<void> broker_process::parts::open(broker_config config, const build_info& build,
                                          std::shared_ptr<broker::logger_control> loggers) {
+  auto for_console = read_console_settings(config);
+  if (!for_console) return for_console.error();
   if (const auto bound = server.bind(); !bound) return bound.error();
   for (auto& l : registry_listeners) {
     l.answer = registry.answers();
@@ -130,7 +132,8 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   }
   server.start(all, [this](auto stopped) { node->stop(std::move(stopped)); });
   if (!console_listeners.empty())
-    console = std::make_unique<console_host>(std::move(console_listeners), *node, *this, http_callers);
+    console = std::make_unique<console_host>(std::move(console_listeners), *node, *this, http_callers,
+                                             std::move(*for_console));
   // A node that needs other nodes has to be reachable first; clients that connect meanwhile wait in their shards. A
   // node that is alone opens its listeners later, when the limits from before the restart are known.
   if (needs_others(node->info().config)) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/config_lookup.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
@@ -46,7 +47,8 @@ std::vector<listener_config> authenticating_client_listeners(const broker_config
 
 console_access console_access_of(const broker_config& config) {
   console_access access;
-  access.requires_authentication = needs_console_sign_in(config);
+  access.requires_authentication =
+      needs_console_sign_in(config) || !setting<std::string>(config, "jackdaw.console.oidc.issuer.url").empty();
   const bool enforces_certificates = std::ranges::all_of(
       config.console_listeners, [&](const auto& l) { return effective_client_auth(config, l) == "required"; });
   bool has_certificate_users = false;

@@ -19,8 +19,10 @@ using security::session_origin;
 constexpr shard_id session_shard{0};  // other shards can stall on a data disk
 constexpr std::size_t session_id_bytes = 12;
 
-std::vector<authentication_method> console_methods(const console_access& access, const accepted_credentials& accepted) {
+std::vector<authentication_method> console_methods(const console_access& access, const accepted_credentials& accepted,
+                                                   bool has_oidc) {
   std::vector<authentication_method> methods;
+  if (has_oidc) methods.push_back(authentication_method::oidc);
   if (accepted.has_passwords()) methods.push_back(authentication_method::password);
   if (accepted.has_bearer_tokens()) methods.push_back(authentication_method::token);
   if (access.accepts_certificates) methods.push_back(authentication_method::certificate);
@@ -64,7 +66,8 @@ void check_credentials(http_logins& logins, security::http_credentials credentia
 
 }  // namespace
 
-console_authenticator::console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules)
+console_authenticator::console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules,
+                                             std::string oidc_settings)
     : host_(host),
       access_(console_access_of(node.info().config)),
       logins_(node.info(), credentials_of_listeners(node.info(), access_.sasl_listeners), node.at(session_shard),
@@ -74,20 +77,22 @@ console_authenticator::console_authenticator(broker::node& node, broker::node_ho
              .allows_anonymous = false,
              .certificates = rules.certificates,
              .accepts_certificates = access_.accepts_certificates},
-      methods_(console_methods(access_, logins_.accepted())),
+      methods_(console_methods(access_, logins_.accepted(), !oidc_settings.empty())),
       session_timeout_ms_(node.info().config.console_session_timeout_ms),
       session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")),
-      bearer_settings_(bearer_session_settings(logins_.accepted())) {}
+      bearer_settings_(bearer_session_settings(logins_.accepted())),
+      oidc_settings_(std::move(oidc_settings)) {}
 
 void console_authenticator::authenticate(const http::request& request, callback done) {
   auto greeting = greet(rules_, request);
   if (!rules_.has_logins) return done(outcome_without_credentials(std::move(greeting)));
-  auto cookies = request.header("authorization") == nullptr ? http::cookies_of(request) : std::string();
+  const bool prefers_session = request.header("authorization") == nullptr || console::is_browser_request(request);
+  auto cookies = prefers_session ? http::cookies_of(request) : std::string();
   host_.run_at(session_shard, [this, greeting = std::move(greeting), cookies = std::move(cookies),
                                address = request.peer_address, done = std::move(done)]() mutable {
-    if (auto* credentials = std::get_if<security::http_credentials>(&greeting))
-      return check_credentials(logins_, std::move(*credentials), std::move(address), std::move(done));
     auto found = find_session(cookies);
+    if (auto* credentials = std::get_if<security::http_credentials>(&greeting); credentials != nullptr && !found)
+      return check_credentials(logins_, std::move(*credentials), std::move(address), std::move(done));
     if (!found) return done(outcome_without_credentials(std::move(greeting)));
     found->user.caller.address = std::move(address);
     done(console::authenticated{std::move(found->user)});
@@ -211,7 +216,7 @@ std::optional<console::identity> console_authenticator::user_of(const security::
       if (!logins_.accepted().has_bearer_tokens()) break;
       return console::identity{user_named(claims.subject, "a token"), authentication_method::token};
     case session_origin::oidc:
-      return console::identity{user_named(claims.subject, "OpenID Connect"), authentication_method::token};
+      return console::identity{user_named(claims.subject, "OpenID Connect"), authentication_method::oidc};
     case session_origin::delegation_token:
       if (logins_.accepted().scram.empty()) break;
       if (auto owner = broker::owner_of_token(logins_.shard(), claims.subject))

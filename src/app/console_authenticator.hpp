@@ -16,8 +16,9 @@ namespace jackdaw::app {
 
 class console_authenticator final : public console::authenticator {
  public:
-  // The node and its host outlive this object.
-  console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules);
+  // The node and its host outlive this object. `oidc_settings` is empty if single sign-on is disabled.
+  console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules,
+                        std::string oidc_settings);
 
   bool is_required() const noexcept override { return access_.requires_authentication; }
   const std::vector<console::authentication_method>& methods() const noexcept override { return methods_; }
@@ -53,7 +54,7 @@ class console_authenticator final : public console::authenticator {
   const std::string session_secret_;
   // Session signatures cover these settings, so a session ends when they change.
   const std::string bearer_settings_;  // empty without a groups claim, as in release 0.2.0
-  std::string oidc_settings_;          // empty: OpenID Connect is disabled
+  const std::string oidc_settings_;    // empty: OpenID Connect is disabled
   mutable security::session_group_names group_names_;
   broker::session_revoker revoked_{logins_.shard()};
 };

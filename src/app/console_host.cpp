@@ -4,14 +4,28 @@
 
 #include "jackdaw/net/log.hpp"
 #include "listener_addresses.hpp"
+#include "oidc_sign_in.hpp"
 
 namespace jackdaw::app {
+namespace {
+
+std::vector<http::listener_options> with_public_host(std::vector<http::listener_options> listeners,
+                                                     const std::optional<console::public_url>& url) {
+  if (!url) return listeners;
+  for (auto& listener : listeners) listener.own_hosts.push_back(url->origin.substr(url->origin.find("://") + 3));
+  return listeners;
+}
+
+}  // namespace
 
 console_host::console_host(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-                           const http_admission& admission)
+                           const http_admission& admission, console_settings settings)
     : config_(node.info().config),
-      users_(node, host, admission.rules()),
-      service_(std::move(listeners), node, host, users_) {
+      settings_(std::move(settings)),
+      users_(node, host, admission.rules(), settings_.oidc ? settings_.oidc->fingerprint() : std::string()),
+      oidc_(settings_.oidc ? std::make_unique<oidc_sign_in>(*settings_.oidc, *settings_.url, node, host, users_)
+                           : nullptr),
+      service_(with_public_host(std::move(listeners), settings_.url), node, host, users_, oidc_.get()) {
   const auto ports = service_.start();
   for (std::size_t i = 0; i < ports.size(); ++i) {
     if (ports[i]) {
@@ -27,6 +41,10 @@ void console_host::log_urls() const {
     net::server_log().warn(
         "No sign-in method for the console: it accepts only the credentials of client listeners. Enable SASL on one, "
         "or, if clients need certificates, use https:// and set listener.name.console.ssl.client.auth=required");
+  }
+  if (settings_.oidc) {
+    net::server_log().info("Single sign-on is enabled for the console (issuer={} redirect_uri={})",
+                           settings_.oidc->client.issuer, settings_.oidc->client.redirect_uri);
   }
   for (auto listener : open_listeners_) {
     if (!users_.is_required() && !is_loopback(listener.host)) {

@@ -13,7 +13,7 @@
 
 namespace jackdaw::console {
 
-enum class authentication_method : std::uint8_t { password, token, certificate };
+enum class authentication_method : std::uint8_t { password, token, certificate, oidc };
 
 struct identity {
   broker::outside_caller caller;
@@ -33,6 +33,11 @@ struct authenticated {
   bool is_revocation_pending = false;         // after a sign-out that other brokers do not know of yet
 };
 
+// The console never asks a browser for HTTP authentication, so its Authorization header is usually meant for a proxy.
+inline bool is_browser_request(const http::request& request) noexcept {
+  return request.header("sec-fetch-site") != nullptr || request.header("referer") != nullptr;
+}
+
 // For any thread, while the node serves clients. Callbacks can run on a shard's thread and must not block.
 class authenticator {
  public:
@@ -43,7 +48,8 @@ class authenticator {
 
   virtual bool is_required() const noexcept = 0;
   virtual const std::vector<authentication_method>& methods() const noexcept = 0;
-  // By the Authorization header, the session cookie or the client certificate, in this order.
+  // By the Authorization header, the session cookie or the client certificate, in this order. A browser's session
+  // cookie comes first.
   virtual void authenticate(const http::request& request, callback done) = 0;
   virtual void sign_in(security::http_credentials credentials, std::string address, callback done) = 0;
   virtual void sign_out(const http::request& request, callback done) = 0;

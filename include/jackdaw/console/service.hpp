@@ -16,11 +16,14 @@ class node_host;
 
 namespace jackdaw::console {
 
+class oidc_flow;
+
 class service {
  public:
-  // The references outlive the service, and the service outlives the shards' threads.
+  // The references outlive the service, and the service outlives the shards' threads. `oidc` is null if single
+  // sign-on is disabled.
   service(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-          authenticator& users);
+          authenticator& users, oidc_flow* oidc);
   ~service();
 
   // Opens the listeners, as http::server::start does. API requests fail with 503 until set_ready().

@@ -20,6 +20,7 @@ const route_table& api_routes() {
   static const route_table table = [] {
     route_table routes;
     add_session_routes(routes);
+    add_oidc_routes(routes);
     add_overview_routes(routes);
     add_event_routes(routes);
     add_topic_routes(routes);

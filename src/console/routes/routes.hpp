@@ -11,6 +11,7 @@ namespace jackdaw::console {
 const route_table& api_routes();
 
 void add_session_routes(route_table& routes);
+void add_oidc_routes(route_table& routes);
 void add_overview_routes(route_table& routes);
 void add_event_routes(route_table& routes);
 void add_topic_routes(route_table& routes);

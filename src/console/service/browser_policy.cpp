@@ -80,9 +80,10 @@ bool is_secure_request(const http::request& request) {
 }
 
 // Without Path, the browser limits the cookie to /api/v1, below whatever prefix a proxy adds.
-std::string set_cookie_header(const session_cookie& cookie, bool is_secure) {
-  return fmt::format("{}={}; Max-Age={}; HttpOnly; SameSite=Strict{}", cookie.name, cookie.value,
-                     std::chrono::ceil<std::chrono::seconds>(cookie.lifetime).count(), is_secure ? "; Secure" : "");
+std::string set_cookie_header(const session_cookie& cookie, bool is_secure, std::string_view same_site) {
+  return fmt::format("{}={}; Max-Age={}; HttpOnly; SameSite={}{}", cookie.name, cookie.value,
+                     std::chrono::ceil<std::chrono::seconds>(cookie.lifetime).count(), same_site,
+                     is_secure ? "; Secure" : "");
 }
 
 }  // namespace jackdaw::console

@@ -17,6 +17,6 @@ http::response asset_response(const http::request& request);
 
 // Whether the browser uses TLS, to this node or to a proxy.
 bool is_secure_request(const http::request& request);
-std::string set_cookie_header(const session_cookie& cookie, bool is_secure);
+std::string set_cookie_header(const session_cookie& cookie, bool is_secure, std::string_view same_site = "Strict");
 
 }  // namespace jackdaw::console

@@ -46,10 +46,11 @@ api_error workers_busy() { return {429, "Console busy: too many requests are in 
 class service::state {
  public:
   state(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-        authenticator& users)
+        authenticator& users, oidc_flow* oidc)
       : node_(node),
         host_(host),
         users_(users),
+        oidc_(oidc),
         memory_(std::make_shared<console_memory>(handler_budget(config()))),
         server_(server_options(std::move(listeners))) {}
 
@@ -75,6 +76,7 @@ class service::state {
   broker::node& node_;
   broker::node_host& host_;
   authenticator& users_;
+  oidc_flow* const oidc_;
   std::atomic<bool> is_ready_ = false;
   std::atomic<bool> is_stopping_ = false;
   const std::shared_ptr<console_memory> memory_;
@@ -109,6 +111,8 @@ void service::state::dispatch(http::request request, http::responder& respond) {
   auto match = api_routes().find(request);
   require_json_body(request);
   if (!is_ready_ || is_stopping_) throw node_not_serving();
+  if (match.found->path == oidc_start_path || match.found->path == oidc_callback_path)
+    return serve_oidc(oidc_, request, respond);
   if (!match.found->run) return serve_session(node_.info(), users_, request, respond);
   const auto call =
       std::make_shared<pending_call>(pending_call{std::move(match), std::move(request), std::move(respond)});
@@ -163,8 +167,8 @@ http::response service::state::run_handler(const pending_call& call, call_budget
 }
 
 service::service(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-                 authenticator& users)
-    : state_(std::make_unique<state>(std::move(listeners), node, host, users)) {}
+                 authenticator& users, oidc_flow* oidc)
+    : state_(std::make_unique<state>(std::move(listeners), node, host, users, oidc)) {}
 
 service::~service() = default;
 
@@ -174,6 +178,7 @@ void service::set_ready() noexcept { state_->is_ready_ = true; }
 
 bool service::stop() {
   state_->is_stopping_ = true;
+  if (state_->oidc_ != nullptr) state_->oidc_->stop();
   const bool is_drained = state_->workers_.drain(std::chrono::seconds(1));
   state_->server_.stop();
   return is_drained;

@@ -17,6 +17,7 @@ struct session_status {
   std::vector<authentication_method> methods;
   bool signed_in = false;
   std::optional<std::string> principal;
+  std::optional<std::vector<std::string>> groups;
   std::optional<authentication_method> authenticated_by;
   std::optional<std::int64_t> expires_at_ms;
   std::optional<bool> read_only;
@@ -28,7 +29,8 @@ struct session_status {
 
 inline json_type describe(tag<authentication_method>) {
   using T = authentication_method;
-  return enum_type<T>({{"password", T::password}, {"token", T::token}, {"certificate", T::certificate}});
+  return enum_type<T>(
+      {{"password", T::password}, {"token", T::token}, {"certificate", T::certificate}, {"oidc", T::oidc}});
 }
 
 inline json_type describe(tag<sign_in_body>) {
@@ -46,6 +48,7 @@ inline json_type describe(tag<session_status>) {
   return object_type(
       "Session", {field("authentication_required", &T::authentication_required), field("signed_in", &T::signed_in),
                   field("methods", &T::methods, "The accepted credentials"), field("principal", &T::principal),
+                  field("groups", &T::groups, "With a session cookie, only the groups that have ACLs"),
                   field("authenticated_by", &T::authenticated_by),
                   field("expires_at_ms", &T::expires_at_ms, "Null unless a session cookie authenticates the caller"),
                   field("read_only", &T::read_only), field("node_id", &T::node_id), field("cluster_id", &T::cluster_id),
@@ -66,6 +69,7 @@ http::response session_response(const broker::server_info& server, const authent
   if (user != nullptr) {
     status.signed_in = user->method.has_value();
     status.principal = caller_principal(user->caller);
+    status.groups = user->caller.groups;
     status.authenticated_by = user->method;
     if (user->session_expires) status.expires_at_ms = user->session_expires->value;
     status.read_only = server.config.is_console_read_only;
@@ -98,7 +102,9 @@ void serve_session(const broker::server_info& server, authenticator& users, cons
                    http::responder& respond) {
   std::optional<security::http_credentials> credentials;
   if (request.method == "POST") credentials = sign_in_credentials(users, request.body);
-  const bool has_credentials = credentials || request.header("authorization") != nullptr;
+  // A browser must reach the sign-in form even if it sends the credentials of a proxy.
+  const bool has_credentials =
+      credentials || (request.header("authorization") != nullptr && !is_browser_request(request));
   const bool is_sign_out = request.method == "DELETE";
   auto done = [&server, &users, has_credentials, is_sign_out, is_secure = is_secure_request(request),
                send = std::move(respond)](authenticator::outcome outcome) mutable {

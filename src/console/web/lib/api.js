@@ -23,6 +23,7 @@ export class ApiError extends Error {
 export const session = {
   authentication_required: false, signed_in: false, methods: ['password'], principal: '', expires_at_ms: 0,
   authenticated_by: '', read_only: false, node_id: 0, cluster_id: '', version: '',
+  groups: /** @type {string[]} */ ([]),
 };
 
 /** Set by the shell. */

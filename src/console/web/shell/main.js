@@ -51,6 +51,7 @@ async function loadSession() {
   }
 }
 
+document.getElementById('load-failure')?.remove();
 hooks.signIn = signIn;
 await loadSession();
 if (session.authentication_required && !session.signed_in) await signIn();

@@ -36,11 +36,18 @@ async function signOut() {
   location.reload();
 }
 
+function groups() {
+  if (!session.groups?.length) return null;
+  return h('details', null, h('summary', null, h('small', null, `Groups with ACLs (${session.groups.length})`)),
+    h('ul', { tabindex: 0, 'aria-label': 'Your groups' }, session.groups.map((group) => h('li', null, group))));
+}
+
 function footer() {
   const user = session.signed_in ? session.principal.replace(/^User:/, '') : 'Anonymous';
   return h('div', { class: 'sidebar-footer' },
     h('div', null, icon('user'), h('span', { title: session.principal }, user),
       session.expires_at_ms && button('Sign out', signOut, { kind: 'quiet', icon: 'exit', iconOnly: true })),
+    groups(),
     h('div', null, muted(h('small', { title: session.version }, `Node ${session.node_id} · ${session.version}`)),
       h('div', { class: 'nowrap' }, themes.map((theme) => button(`${format.label(theme)} theme`, () => {
         applyTheme(theme);

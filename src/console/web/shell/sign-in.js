@@ -4,6 +4,22 @@ import { api, button, field, fill, form, h, muted, notice, session } from '../li
 /** @type {Promise<void> | undefined} */
 let pending;
 
+/** The broker reports only a code, so that a link cannot put its own text into the form. */
+const oidcErrors = new Map([
+  ['invalid_state', 'The sign-in has expired, or was started in another tab or browser. Try again.'],
+  ['denied', 'The identity provider denied the sign-in.'],
+  ['unavailable', 'The identity provider is unavailable. Try again later.'],
+  ['rejected', 'The broker rejected the sign-in. Its server log has the cause.'],
+]);
+let oidcError = oidcErrors.get(new URLSearchParams(location.search).get('sign_in_error') ?? '');
+if (oidcError) history.replaceState(null, '', location.pathname + location.hash);
+
+/** Leaves the page. The provider sends the browser back to the current view. */
+async function startOidc() {
+  const started = await api.post('oidc-sign-in', {}, { return_to: location.hash.length <= 1024 ? location.hash : '' });
+  location.assign(started.authorization_url);
+}
+
 /** @param {string} method */
 function fields(method) {
   const secret = { type: 'password', required: true };
@@ -25,6 +41,7 @@ function ignoreEscape(event) {
 function open(done) {
   const { title } = document;
   const methods = ['password', 'token'].filter((method) => session.methods.includes(method));
+  const hasOidc = session.methods.includes('oidc');
   const panel = h('div', { class: 'stack' });
   /** @type {HTMLDialogElement} */
   const cover = h('dialog', {
@@ -46,20 +63,25 @@ function open(done) {
     cover.close();
     cover.remove();
     document.title = title;
-    pending = undefined;
+    pending = oidcError = undefined;
     done();
   }
 
   /** @param {string} [method] */
   function show(method) {
     const other = methods.find((candidate) => candidate !== method);
+    const hint = hasOidc ? 'Use your company account.' : 'Use the same credentials as your Kafka clients.';
     fill(panel, h('img', { src: 'logo.svg', alt: '', width: 44, height: 44 }),
       h('div', null, h('h1', null, 'Sign in to Jackdaw'),
-        muted(session.principal ? 'Your session has expired.' : 'Use the same credentials as your Kafka clients.')),
-      method ? form({ submit: 'Sign in', onSubmit }, fields(method))
-        : notice('info', 'This cluster requires a client certificate. Add one to your browser and reload the page.'),
+        muted(session.principal ? 'Your session has expired.' : hint)),
+      oidcError && h('div', { role: 'alert' }, notice('danger', oidcError)),
+      hasOidc && form({ submit: 'Sign in with SSO', onSubmit: startOidc }),
+      hasOidc && method && muted('Or use the same credentials as your Kafka clients.'),
+      method && form({ submit: 'Sign in', onSubmit }, fields(method)),
+      !method && !hasOidc
+        && notice('info', 'This cluster requires a client certificate. Add one to your browser and reload the page.'),
       other && button(`Use a ${other}`, () => show(other), { kind: 'quiet' }));
-    panel.querySelector('input')?.focus();
+    panel.querySelector(hasOidc ? 'button' : 'input')?.focus();
   }
 
   document.title = 'Sign in · Jackdaw';

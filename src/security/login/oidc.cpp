@@ -1,0 +1,153 @@
+#include "jackdaw/security/oidc.hpp"
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <charconv>
+
+#include "digests.hpp"
+#include "json_text.hpp"
+
+namespace jackdaw::security {
+namespace {
+
+constexpr auto oidc_hash = metadata::scram_mechanism::sha_256;
+
+std::string oidc_base64url(std::string_view bytes) {
+  auto text = to_base64(bytes);
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
+std::string form_encode(std::string_view text) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string encoded;
+  for (const char c : text) {
+    const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~') {
+      encoded += c;
+    } else {
+      const std::size_t byte = static_cast<unsigned char>(c);
+      encoded += {'%', digits[byte / 16], digits[byte % 16]};
+    }
+  }
+  return encoded;
+}
+
+std::string form_field(std::string_view name, std::string_view value) {
+  return '&' + std::string(name) + '=' + form_encode(value);
+}
+
+// A fragment cannot change the redirect's host or path. The size limit keeps the cookie below 4 KiB.
+bool is_console_view(std::string_view text) {
+  return text.starts_with("#/") && text.size() <= 1024 &&
+         std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+}
+
+// Empty if the text is not a JSON object.
+boost::json::object oidc_json_object(std::string_view json) {
+  boost::system::error_code invalid;
+  auto value = boost::json::parse(json, invalid);
+  if (invalid || !value.is_object()) return {};
+  return std::move(value.as_object());
+}
+
+bool lists_client_authentication(const boost::json::object& document, std::string_view method) {
+  const auto* methods = document.if_contains("token_endpoint_auth_methods_supported");
+  return methods != nullptr && methods->is_array() &&
+         std::ranges::any_of(methods->as_array(), [method](const boost::json::value& entry) {
+           return entry.is_string() && std::string_view(entry.as_string()) == method;
+         });
+}
+
+}  // namespace
+
+oidc_state_signer::oidc_state_signer(std::string_view cluster_key, std::string_view configured_secret)
+    : key_(hmac_of(oidc_hash, hmac_of(oidc_hash, cluster_key, "OpenID Connect state"), configured_secret)) {}
+
+std::string oidc_state_signer::derive(std::string_view purpose, std::string_view text) const {
+  return oidc_base64url(hmac_of(oidc_hash, key_, std::string(purpose) + ':' + std::string(text)));
+}
+
+std::string oidc_state_signer::cookie_name() const { return "jackdaw_oidc_" + derive("name", {}).substr(0, 8); }
+
+// EXPIRES.RANDOM.RETURN_TO.SIGNATURE. The attempt's secrets are derived from it, so the browser never has the verifier.
+std::string oidc_state_signer::sign(std::string_view random, std::string_view return_to, timestamp_ms expires) const {
+  const auto payload = std::to_string(expires.value) + '.' + oidc_base64url(random) + '.' +
+                       oidc_base64url(is_console_view(return_to) ? return_to : "#/");
+  return payload + '.' + derive("signature", payload);
+}
+
+std::optional<oidc_attempt> oidc_state_signer::verify(std::string_view cookie, timestamp_ms now) const {
+  const auto end = cookie.rfind('.');
+  if (end == std::string_view::npos) return std::nullopt;
+  const auto payload = cookie.substr(0, end);
+  if (!are_same_secrets(derive("signature", payload), cookie.substr(end + 1))) return std::nullopt;
+  timestamp_ms expires{};
+  const auto parsed = std::from_chars(payload.data(), payload.data() + payload.size(), expires.value);
+  auto return_to = from_base64url(payload.substr(payload.rfind('.') + 1));
+  if (parsed.ec != std::errc{} || expires <= now || !return_to) return std::nullopt;
+  return oidc_attempt{derive("state", payload), derive("nonce", payload), derive("verifier", payload),
+                      std::move(*return_to)};
+}
+
+result<oidc_endpoints> parse_oidc_discovery(std::string_view json, std::string_view issuer) {
+  const auto document = oidc_json_object(json);
+  oidc_endpoints endpoints{text_in(document, "authorization_endpoint"), text_in(document, "token_endpoint"),
+                           text_in(document, "jwks_uri")};
+  if (endpoints.authorization.empty() || endpoints.token.empty() || endpoints.jwks.empty())
+    return fail(errc::corrupt, "the discovery document lacks authorization_endpoint, token_endpoint or jwks_uri");
+  if (const auto received = text_in(document, "issuer"); received != issuer) {
+    return fail(errc::corrupt, "the discovery document has the issuer \"" + printable_oidc_text(received) +
+                                   "\", expected \"" + std::string(issuer) + '"');
+  }
+  endpoints.needs_secret_in_body = lists_client_authentication(document, "client_secret_post") &&
+                                   !lists_client_authentication(document, "client_secret_basic");
+  return endpoints;
+}
+
+std::string oidc_authorization_url(const oidc_client& client, const oidc_endpoints& endpoints,
+                                   const oidc_attempt& attempt) {
+  const bool has_query = endpoints.authorization.find('?') != std::string::npos;
+  return endpoints.authorization + (has_query ? '&' : '?') + "response_type=code" + form_field("client_id", client.id) +
+         form_field("redirect_uri", client.redirect_uri) + form_field("scope", client.scope) +
+         form_field("state", attempt.state) + form_field("nonce", attempt.nonce) +
+         form_field("code_challenge", oidc_base64url(hash_of(oidc_hash, attempt.code_verifier))) +
+         form_field("code_challenge_method", "S256");
+}
+
+bool matches_oidc_state(const oidc_attempt& attempt, std::string_view state) noexcept {
+  return are_same_secrets(attempt.state, state);
+}
+
+oidc_token_request make_oidc_token_request(const oidc_client& client, const oidc_endpoints& endpoints,
+                                           const oidc_attempt& attempt, std::string_view code) {
+  const auto body = "grant_type=authorization_code" + form_field("code", code) +
+                    form_field("redirect_uri", client.redirect_uri) +
+                    form_field("code_verifier", attempt.code_verifier);
+  if (endpoints.needs_secret_in_body)
+    return {body + form_field("client_id", client.id) + form_field("client_secret", client.secret), {}};
+  return {body, form_encode(client.id) + ':' + form_encode(client.secret)};  // RFC 6749, 2.3.1
+}
+
+result<std::string> parse_oidc_token_response(int status, std::string_view json) {
+  const auto response = oidc_json_object(json);
+  if (status != 200) {
+    return fail(status == 400 || status == 401 ? errc::invalid_argument : errc::unreachable,
+                "the token endpoint returned HTTP status " + std::to_string(status) + " and the error \"" +
+                    printable_oidc_text(text_in(response, "error")) + '"');
+  }
+  auto token = text_in(response, "id_token");
+  if (token.empty()) return fail(errc::invalid_argument, "the token response has no id_token");
+  return token;
+}
+
+std::string printable_oidc_text(std::string_view text) {
+  std::string shown(text.substr(0, 200));
+  std::ranges::replace_if(
+      shown, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return shown;
+}
+
+}  // namespace jackdaw::security
