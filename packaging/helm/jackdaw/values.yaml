@@ -63,6 +63,10 @@ auth:
   # Whether the other users need ACLs.
   authorization: true
 
+kerberos:
+  # A Secret with krb5.conf and kafka.keytab. Adds GSSAPI to the client and external listeners. Requires `auth`.
+  existingSecret: ""
+
 # SCRAM-SHA-512 users. An ACL has the fields of `jackdaw acl add`: operations, topic, group, transactionalId, cluster
 # and prefix.
 #   - name: alice

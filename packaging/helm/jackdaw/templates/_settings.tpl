@@ -27,7 +27,7 @@ jackdaw.import.kafka.enable: "true"
 {{- end }}
 jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
 {{- if .Values.auth.existingSecret }}
-sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
+sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN{{ if (.Values.kerberos).existingSecret }},GSSAPI{{ end }}
 {{- end }}
 {{- if (.Values.audit).enabled }}
 jackdaw.audit.enable: "true"
@@ -120,6 +120,13 @@ sasl.mechanism.controller.protocol=PLAIN
 listener.name.internal.sasl.enabled.mechanisms=PLAIN
 {{- end }}
 listener.name.controller.sasl.enabled.mechanisms=PLAIN
+{{- if and $isBroker ($v.kerberos).existingSecret }}
+sasl.kerberos.service.name=kafka
+{{- range without $listeners "INTERNAL://:9091" "CONTROLLER://:9093" }}
+listener.name.{{ splitList ":" . | first | lower }}.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule
+  {{- print ` required useKeyTab=true storeKey=true keyTab="/etc/jackdaw/kerberos/kafka.keytab" principal="*";` }}
+{{- end }}
+{{- end }}
 {{- range append $listeners "CONTROLLER://:9093" | uniq }}
 listener.name.{{ splitList ":" . | first | lower }}.plain.sasl.jaas.config=
   {{- include "jackdaw.adminLogin" $ }}

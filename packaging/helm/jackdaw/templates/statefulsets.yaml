@@ -31,6 +31,9 @@ spec:
           downwardAPI:
             items: [{path: rack-label, fieldRef: {fieldPath: "metadata.labels['{{ $v.rack.podLabel }}']"}}]
         {{- end }}
+        {{- if and $isBroker ($v.kerberos).existingSecret }}
+        - {name: kerberos, secret: {secretName: {{ quote $v.kerberos.existingSecret }}}}
+        {{- end }}
         {{- range $v.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
@@ -70,6 +73,9 @@ spec:
             {{- if and $isBroker $v.rack.podLabel }}
             - {name: pod, mountPath: /etc/jackdaw/pod, readOnly: true}
             {{- end }}
+            {{- if and $isBroker ($v.kerberos).existingSecret }}
+            - {name: kerberos, mountPath: /etc/jackdaw/kerberos, readOnly: true}
+            {{- end }}
             {{- range $v.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -93,6 +99,9 @@ spec:
             - {name: {{ . }}, valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: {{ . }}}}}
             {{- end }}
             {{- end }}
+            {{- end }}
+            {{- if and $isBroker ($v.kerberos).existingSecret }}
+            - {name: KRB5_CONFIG, value: /etc/jackdaw/kerberos/krb5.conf}
             {{- end }}
             {{- range $v.extraEnv }}
             - {{ toJson . }}

@@ -64,6 +64,9 @@
     {{- fail (printf "config: %s would be visible in the pod spec. Use ${env:NAME} with extraEnv" $key) }}
   {{- end }}
 {{- end }}
+{{- if and ($v.kerberos).existingSecret (not $v.auth.existingSecret) }}
+  {{- fail "kerberos.existingSecret requires auth.existingSecret" }}
+{{- end }}
 {{- if and $v.auth.existingSecret (not (contains "PLAIN" (get $config "sasl.enabled.mechanisms"))) }}
   {{- fail "config: sasl.enabled.mechanisms must include PLAIN, which the admin user needs" }}
 {{- end }}
