@@ -136,10 +136,9 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
 
 // Waits until step() can process the token without blocking. Returns the connection, or null if the connection or its
 // authentication has ended in the meantime.
-task<connection*> prepare_sasl_step(shard_state& shard, connection* c, std::string_view token) {
+task<connection*> wait_for_sasl_work(shard_state& shard, connection* c, std::optional<security::sasl_question> question,
+                                     std::function<void()> work) {
   if (c->login->is_waiting()) co_return nullptr;
-  const auto question = c->login->question_in(token);
-  auto work = c->login->blocking_work(token);
   if (!question && !work) co_return c;
   const auto id = c->info.id;
   c->login->set_waiting(true);
@@ -151,6 +150,10 @@ task<connection*> prepare_sasl_step(shard_state& shard, connection* c, std::stri
   if (c == nullptr) co_return nullptr;
   c->login->set_waiting(false);
   co_return c->login->is_exchanging() ? c : nullptr;
+}
+
+task<connection*> prepare_sasl_step(shard_state& shard, connection* c, std::string_view token) {
+  return wait_for_sasl_work(shard, c, c->login->question_in(token), c->login->blocking_work(token));
 }
 
 reply bare_token_reply(std::string_view mechanism, const sasl_outcome& outcome) {
