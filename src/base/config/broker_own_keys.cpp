@@ -5,6 +5,14 @@ namespace jackdaw::config_rows {
 namespace {
 
 constexpr key_row broker_own_table[] = {
+    {"jackdaw.audit.dir", string, null, any, read_only, low, honoured, "",
+     "Directory for the audit log. Its parent must exist. If unset, it is `audit` in the metadata log directory."},
+    {"jackdaw.audit.enable", boolean, "false", any, read_only, medium, honoured, "",
+     "Whether this node records authentications, denials, admin requests and data access in local files."},
+    {"jackdaw.audit.interval.ms", int64, "60000", between(100, 3600000), read_only, low, honoured, "",
+     "Interval at which the audit log records the counts of repeated data access."},
+    {"jackdaw.audit.max.bytes", int64, "1073741824", at_least(1048576), read_only, low, honoured, "",
+     "Maximum total size of this node's audit files. The oldest files are deleted first."},
     {"jackdaw.auto.balance.enable", boolean, "false", any, cluster_wide, medium, honoured, "",
      "Whether the active controller moves replicas and leadership onto new brokers."},
     {"jackdaw.auto.balance.max.concurrent.moves", int32, "5", between(1, 1000), cluster_wide, low, honoured, "",
