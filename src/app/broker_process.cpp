@@ -8,6 +8,7 @@
 #include <future>
 #include <limits>
 
+#include "audit_writer.hpp"
 #include "console_host.hpp"
 #include "heap_trimmer.hpp"
 #include "http_admission.hpp"
@@ -94,6 +95,7 @@ struct broker_process::parts final : broker::node_host {
   disk::worker_pools workers;
   http_admission http_callers;
   net::server server;
+  std::shared_ptr<audit_writer> audit_log;  // null if it is disabled
   std::unique_ptr<broker::node> node;
   std::vector<std::unique_ptr<shard_handler>> handlers;
   registry_service registry{*this, http_callers};
@@ -123,6 +125,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   auto opened = broker::node::open(std::move(options), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
+  if (audit_log) audit_log->start(node->info().storage->metadata_directory(), node->info().cluster_id);
   schema_copies->set_node(*node);
   record_image_rules(node->info().storage->metadata_directory());
   std::vector<net::request_handler*> all;
@@ -162,6 +165,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.loggers = std::move(loggers);
   o.remote_store = std::move(remote_store);
   o.link_schemas = schema_copies;
+  o.audit = audit_log = audit_writer::create(config);
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));
   o.quorum_endpoint = quorum_endpoint_of(
       config, with_host_names(with_bound_ports(config, config.controller_listeners, server)), o.advertised_listeners);
@@ -286,9 +290,10 @@ void broker_process::stop() {
   parts_->server.join();
   parts_->workers.stop();
   if (parts_->node) parts_->close_node();
-  if (!has_stuck_handler) return;
-  // The logs are closed, and destructors would wait for the handler or free memory that it uses.
-  net::server_log().warn("Stopped without waiting for a console request");
+  const bool has_stuck_audit_log = parts_->audit_log && !parts_->audit_log->stop();
+  if (!has_stuck_handler && !has_stuck_audit_log) return;
+  // The logs are closed, and destructors would wait for the stuck thread or free memory that it uses.
+  if (has_stuck_handler) net::server_log().warn("Stopped without waiting for a console request");
   end_logging();
   std::_Exit(0);
 }

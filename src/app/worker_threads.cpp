@@ -6,6 +6,8 @@
 #include "machine_fit.hpp"
 #include "process.hpp"
 
+#include "jackdaw/base/config_lookup.hpp"
+
 namespace jackdaw::app {
 namespace {
 
@@ -46,7 +48,8 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
 std::size_t threads_beside_shards(const broker_config& config) {
   constexpr std::size_t for_http_and_keys = 3;
   const std::size_t for_console = config.console_listeners.empty() ? 0 : 2;  // its server and one worker
-  return worker_threads(config).size() + for_http_and_keys + for_console;
+  const std::size_t for_audit = setting<bool>(config, "jackdaw.audit.enable") ? 1 : 0;
+  return worker_threads(config).size() + for_http_and_keys + for_console + for_audit;
 }
 
 }  // namespace jackdaw::app
