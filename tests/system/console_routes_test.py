@@ -10,7 +10,7 @@ import rdkafka
 from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
 from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
 
-PUBLIC = {'getSession', 'signIn', 'signOut'}
+PUBLIC = {'getSession', 'signIn', 'signOut', 'startOidcSignIn', 'finishOidcSignIn'}
 # These respond to a user without permissions, with only what Kafka's APIs show that user.
 FILTERED = {'getOpenApi', 'getOverview', 'listEvents', 'listTopics', 'listGroups', 'listSubjects', 'listBrokers', 'listTransactions',
             'listPartitionTransactions'}

@@ -54,6 +54,8 @@ INVALID = {
     'tieredStorage.existingSecret=s3': 'without tieredStorage.url',
     'tieredStorage.url=file:///tmp/remote': 'persistent volume',
     'serviceAccountName=a,serviceAccountAnnotations.b=c': 'cannot be combined',
+    'console.enabled=true,console.oidc.clientId=a': 'console.oidc requires',
+    'config.jackdaw.console.oidc.client.secret=x': 'visible in the pod spec',
     'rack.podLabel=zone,rack.names={a}': 'cannot be combined',
     'networkPolicy.clients[0].podSelector.matchLabels.a=b': 'networkPolicy.enabled=true'}
 
@@ -153,6 +155,13 @@ class Rendering(unittest.TestCase):
         self.assertIn({'ports': [{'port': 9680}], 'from': peers}, objects['NetworkPolicy/jackdaw']['spec']['ingress'])
         self.assertRegex(' '.join(container(objects['StatefulSet/jackdaw'])['args']),
                          r'console.listeners=https://:9680 .*read.only=true .*host.names=jackdaw,\S+,kafka.example.com')
+
+    def test_single_sign_on_reads_its_client_secret_from_a_secret(self):
+        oidc = {'issuerUrl': 'https://login.example', 'clientId': 'console', 'existingSecret': 'oidc'}
+        broker = container(render({'console': {'enabled': True, 'publicUrl': 'https://kafka.example', 'oidc': oidc}})['StatefulSet/jackdaw'])
+        self.assertRegex(' '.join(broker['args']), 'client.id=console .*issuer.url=https://login.example .*public.url=https://kafka.example')
+        self.assertIn({'name': 'KAFKA_JACKDAW_CONSOLE_OIDC_CLIENT_SECRET',
+                       'valueFrom': {'secretKeyRef': {'name': 'oidc', 'key': 'client-secret'}}}, broker['env'])
 
     def test_only_nodes_receive_the_bucket_and_its_credentials(self):
         self.assertNotRegex(template({}), 'remote.storage|AWS_|kind: ServiceAccount')

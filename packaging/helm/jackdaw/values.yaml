@@ -116,6 +116,12 @@ console:
   enabled: false
   readOnly: false
   hostNames: []  # of an Ingress or a proxy, such as kafka.example.com
+  publicUrl: ""  # such as https://kafka.example.com/; required for `oidc`
+  # Single sign-on. Set other jackdaw.console.oidc.* settings in `config`. See docs/security/single-sign-on.md.
+  oidc:
+    issuerUrl: ""
+    clientId: ""
+    existingSecret: ""  # a Secret with the key client-secret
 
 # The audit log of each broker and controller. See docs/security/audit.md.
 audit:

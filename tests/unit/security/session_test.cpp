@@ -4,6 +4,8 @@
 
 #include "jackdaw/metadata/image_builder.hpp"
 
+#include "jackdaw/security/oidc.hpp"
+
 namespace jackdaw::security {
 namespace {
 
@@ -71,6 +73,19 @@ TEST(console_session, fits_the_most_groups_and_resolves_them_by_the_current_acls
 
   claims.group_hashes.clear();  // as release 0.2.0 parses the cookie
   EXPECT_FALSE(signer.verify(cookie, claims, "stored"));
+}
+
+TEST(oidc_state, is_valid_only_with_its_key_until_it_expires) {
+  const oidc_state_signer signer("cluster key", "secret");
+  const auto cookie = signer.sign("random", "#/topics", timestamp_ms{1000});
+  const auto attempt = signer.verify(cookie, timestamp_ms{999});
+  ASSERT_TRUE(attempt.has_value());
+  EXPECT_EQ(attempt->return_to, "#/topics");
+  EXPECT_NE(attempt->state, attempt->code_verifier);
+  EXPECT_EQ(cookie.find(attempt->code_verifier), std::string::npos);
+  EXPECT_FALSE(signer.verify(cookie, timestamp_ms{1000}).has_value());
+  EXPECT_FALSE(oidc_state_signer("cluster key", "other").verify(cookie, timestamp_ms{999}).has_value());
+  EXPECT_FALSE(signer.verify("", timestamp_ms{0}).has_value());
 }
 
 }  // namespace

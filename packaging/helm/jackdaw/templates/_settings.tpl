@@ -154,6 +154,11 @@ therefore affects only the first updated pod, even if the containers of the othe
   {{- $_ := set $config "jackdaw.http.host.names" (concat $hosts ($v.console.hostNames | default list) | compact | join ",") }}
   {{- $_ := set $config "jackdaw.console.listeners" (print (include "jackdaw.scheme" .root) "://:9680") }}
   {{- if $v.console.readOnly }}{{ $_ := set $config "jackdaw.console.read.only" "true" }}{{ end }}
+  {{- with $v.console.publicUrl }}{{ $_ := set $config "jackdaw.console.public.url" . }}{{ end }}
+  {{- if ($v.console.oidc).issuerUrl }}
+    {{- $_ := set $config "jackdaw.console.oidc.issuer.url" $v.console.oidc.issuerUrl }}
+    {{- $_ := set $config "jackdaw.console.oidc.client.id" $v.console.oidc.clientId }}
+  {{- end }}
 {{- end }}
 {{- if and $v.auth.existingSecret $v.auth.authorization }}
   {{- $admins := print "User:" (join ";User:" $v.auth.admins) }}

@@ -103,6 +103,10 @@ spec:
             {{- if and $isBroker ($v.kerberos).existingSecret }}
             - {name: KRB5_CONFIG, value: /etc/jackdaw/kerberos/krb5.conf}
             {{- end }}
+            {{- if and $isBroker (($v.console).oidc).existingSecret }}
+            - name: KAFKA_JACKDAW_CONSOLE_OIDC_CLIENT_SECRET
+              valueFrom: {secretKeyRef: {name: {{ quote $v.console.oidc.existingSecret }}, key: client-secret}}
+            {{- end }}
             {{- range $v.extraEnv }}
             - {{ toJson . }}
             {{- end }}

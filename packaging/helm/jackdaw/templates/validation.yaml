@@ -127,6 +127,11 @@
 {{- if and $v.rack.podLabel $v.rack.names }}
   {{- fail "rack.podLabel and rack.names cannot be combined" }}
 {{- end }}
+{{- with ($v.console).oidc }}
+  {{- if and (or .issuerUrl .clientId .existingSecret) (not (and .issuerUrl .clientId .existingSecret $v.console.publicUrl $v.console.enabled)) }}
+    {{- fail "console.oidc requires issuerUrl, clientId, existingSecret, console.publicUrl and console.enabled=true" }}
+  {{- end }}
+{{- end }}
 {{- with $v.networkPolicy }}
   {{- if and (or .clients .console .external .metrics) (not .enabled) }}
     {{- fail "networkPolicy lists peers, which have no effect without networkPolicy.enabled=true" }}

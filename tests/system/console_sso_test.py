@@ -1,0 +1,202 @@
+#!/usr/bin/env python3
+"""Single sign-on with OpenID Connect, and the console behind a proxy. tests/console/keycloak.js uses a real provider."""
+import concurrent.futures
+import unittest
+
+from broker import Broker, free_port
+from console import PLAIN_BROKER, USERS, Api, Consoles, basic, wait_until
+from oidc_provider import CLIENT_ID, CLIENT_SECRET, Provider
+
+ORIGIN = 'https://kafka.example'
+URL = f'{ORIGIN}/console/'
+
+
+def settings(issuer, *more):
+    return [f'jackdaw.console.oidc.issuer.url={issuer}', f'jackdaw.console.oidc.client.id={CLIENT_ID}',
+            f'jackdaw.console.oidc.client.secret={CLIENT_SECRET}', f'jackdaw.console.public.url={URL}', *more]
+
+
+class Browser:
+    def __init__(self, cluster, provider):
+        self.cluster, self.provider, self.cookies = cluster, provider, {}
+
+    def request(self, method, path, body=None, node=1, **query):
+        headers = {'Host': 'kafka.example', 'Cookie': '; '.join(f'{name}={value}' for name, value in self.cookies.items())}
+        response = Api(self.cluster.console_ports[node], headers).request(method, path, body, **query)
+        for header in response.headers.get_all('Set-Cookie', []):
+            assert len(header) <= 4096
+            name, value = header.split(';')[0].split('=')
+            self.cookies[name] = value
+        return response
+
+    def start(self, return_to='#/topics'):
+        return self.request('POST', '/oidc-sign-in', {'return_to': return_to})
+
+    def authorize(self, **claims):
+        return self.provider.authorize(self.start().body['authorization_url'], **claims)
+
+    def finish(self, query, node=1):
+        """Returns the part of the redirect after the public URL."""
+        response = self.request('GET', '/oidc-callback', node=node, **query)
+        assert response.status == 303 and response.headers['Location'].startswith(URL), response
+        return response.headers['Location'].removeprefix(URL)
+
+    def sign_in(self, **claims):
+        return self.finish(self.authorize(**claims))
+
+    def session(self, node=1):
+        return self.request('GET', '/session', node=node).body
+
+
+class SingleSignOn(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.provider = cls.enterClassContext(Provider(tls=True))
+        more = [f'jackdaw.console.oidc.ca.file={cls.provider.ca_file}', 'jackdaw.oauth.groups.claim=groups']
+        cls.cluster = cls.enterClassContext(Consoles(nodes=2, secured=True, settings=settings(cls.provider.issuer, *more)))
+        assert not cls.provider.requests, 'startup must not depend on the provider'
+
+    def setUp(self):
+        self.browser = Browser(self.cluster, self.provider)
+
+    def assert_failed(self, location, error):
+        self.assertEqual(location.split('#')[0], f'?sign_in_error={error}')
+        self.assertFalse(self.browser.session()['signed_in'])
+
+    def test_completes_on_another_node(self):
+        self.assertEqual(self.browser.session()['methods'], ['oidc', 'password'])
+        started = self.browser.start()
+        self.assertEqual(started.headers['Set-Cookie'].split('; ', 1)[1], 'Max-Age=600; HttpOnly; SameSite=Lax; Secure')
+        query = self.provider.authorize(started.body['authorization_url'])
+        self.assertEqual(self.provider.codes[query['code']][0][1], f'{URL}api/v1/oidc-callback')
+        self.assertEqual(self.browser.finish(query, node=2), '#/topics')
+        for node in self.cluster.nodes:
+            session = self.browser.session(node)
+            self.assertEqual((session['principal'], session['authenticated_by']), ('User:oidc/carol', 'oidc'))
+
+    def test_admin_is_not_the_super_user(self):
+        self.browser.sign_in(sub='admin')
+        self.assertEqual(self.browser.session()['principal'], 'User:oidc/admin')
+        self.assertEqual(self.browser.request('POST', '/topics', {'topic': 'denied'}).status, 403)
+
+    def test_200_groups(self):
+        groups = [f'/company/a-long-department-name/team-{number}' for number in range(200)]
+        self.browser.sign_in(groups=groups)
+        self.assertEqual(self.browser.request('GET', '/acls').status, 403)
+        self.cluster.jackdaw('acl', 'add', f'Group:{groups[-1]}', 'describe', '--cluster')
+        wait_until(lambda: self.browser.request('GET', '/acls').status == 200, 'the ACL to apply')
+        self.assertEqual(self.browser.session()['groups'], groups[-1:])
+        self.browser.sign_in(groups=groups[:-1])
+        self.assertEqual(self.browser.request('GET', '/acls').status, 403)
+
+    def test_rejects_invalid_id_tokens(self):
+        for claims in ({'nonce': 'other'}, {'nonce': None}, {'iss': 'https://other.example'}, {'aud': 'other'}, {'exp': 1}, {'sub': ''},
+                       {'aud': [CLIENT_ID, 'other'], 'azp': 'other'}, {'key': self.provider.other_key}, {'alg': 'none'}):
+            with self.subTest(claims):
+                self.assert_failed(self.browser.sign_in(**claims), 'rejected')
+        wait_until(lambda: 'mechanism=OIDC' in self.cluster.brokers[1].output(), 'the log line')
+        self.assertNotIn(CLIENT_SECRET, self.cluster.brokers[1].output())
+
+    def test_rejects_an_invalid_state(self):
+        other = Browser(self.cluster, self.provider).authorize()
+        self.assert_failed(self.browser.finish(other), 'invalid_state')
+        query = self.browser.authorize()
+        self.assert_failed(self.browser.finish(other), 'invalid_state')
+        (name, cookie), = self.browser.cookies.items()
+        self.browser.cookies[name] = '9' + cookie
+        self.assert_failed(self.browser.finish(query), 'invalid_state')
+        self.browser.cookies[name] = cookie
+        self.assertEqual(self.browser.finish(query), '#/topics')
+
+    def test_rejects_a_replay_and_a_foreign_code(self):
+        query = self.browser.authorize()
+        before = dict(self.browser.cookies)
+        self.browser.finish(query)
+        self.assertEqual(self.browser.finish(query), '?sign_in_error=invalid_state')
+        self.browser.cookies = before
+        self.assert_failed(self.browser.finish(query), 'rejected')
+        foreign = Browser(self.cluster, self.provider).authorize()
+        self.assert_failed(self.browser.finish(self.browser.authorize() | {'code': foreign['code']}), 'rejected')
+
+    def test_reports_the_providers_response(self):
+        self.assert_failed(self.browser.finish({'state': self.browser.authorize()['state'], 'error': 'access_denied'}), 'denied')
+        self.assert_failed(self.browser.finish(self.browser.authorize() | {'iss': 'https://other.example'}), 'rejected')
+
+    def test_redirects_only_to_the_console(self):
+        for target in 'https://other.example/', '//other.example', '../other', '#/\r\nSet-Cookie: a=b':
+            self.assertEqual(self.browser.finish(self.provider.authorize(self.browser.start(target).body['authorization_url'])), '#/')
+
+    def test_starts_only_at_the_public_url(self):
+        api = self.cluster.api(user=None)
+        self.assertEqual(api.request('POST', '/oidc-sign-in', {}, {'Origin': ORIGIN}).status, 200)
+        self.assertIn(URL, api.request('POST', '/oidc-sign-in', {}, {'Origin': self.cluster.url()}).body['message'])
+
+    def test_rejects_an_invalid_discovery_document(self):
+        self.addCleanup(setattr, self.provider, 'overrides', {})
+        for self.provider.overrides in ({'issuer': 'https://other.example'}, {'padding': 'x' * 300_000},
+                                        {'token_endpoint': self.provider.issuer.replace('https', 'http')}):
+            self.assertEqual(self.browser.start().status, 503)
+
+    def test_outage(self):
+        self.browser.sign_in()
+        late = Browser(self.cluster, self.provider)
+        query = late.authorize()
+        self.addCleanup(setattr, self.provider, 'status', 200)
+        self.provider.status = 503
+        self.assertEqual(late.finish(query), '?sign_in_error=unavailable#/topics')
+        self.provider.responsive.clear()
+        self.addCleanup(self.provider.responsive.set)
+        self.provider.requests.clear()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            stalled = pool.submit(late.start)
+            wait_until(lambda: self.provider.requests, 'the discovery request')
+            self.cluster.api(user=None).post('/session', {'username': 'alice', 'password': USERS['alice']})
+            self.assertTrue(self.browser.session()['signed_in'])
+            self.assertEqual(stalled.result().status, 503)
+
+    def test_proxy_with_its_own_login(self):
+        proxied = Api(self.cluster.console_ports[1], {'Authorization': basic('office', 'proxy'), 'Sec-Fetch-Site': 'same-origin'})
+        self.assertFalse(proxied.get('/session')['signed_in'])
+        proxied.get('/topics', status=401)
+        signed_in = proxied.request('POST', '/session', {'username': 'alice', 'password': USERS['alice']})
+        proxied.headers['Cookie'] = signed_in.headers['Set-Cookie'].split(';')[0]
+        proxied.get('/topics')
+        del proxied.headers['Sec-Fetch-Site']
+        proxied.get('/topics', status=401)
+
+    def test_page_without_scripts_names_the_missing_setting(self):
+        self.assertIn(b'jackdaw.http.host.names', self.cluster.api().fetch('GET', '/').body.split(b'</noscript>')[1])
+
+
+class Settings(unittest.TestCase):
+    def test_existing_users_are_protected_without_a_prefix(self):
+        more = [*PLAIN_BROKER[1:], 'super.users=User:admin;User:node;User:root', 'jackdaw.console.oidc.principal.prefix=',
+                'jackdaw.console.oidc.principal.claim=preferred_username']
+        with Provider() as provider, Consoles(nodes=1, secured=True, settings=settings(provider.issuer, *more)) as cluster:
+            browser = Browser(cluster, provider)
+            for name in 'root', 'alice', 'app', 'node', 'ANONYMOUS', 'CN=billing':
+                self.assertEqual(browser.sign_in(preferred_username=name), '?sign_in_error=rejected#/topics', name)
+            browser.sign_in(preferred_username='dave')
+            self.assertEqual(browser.session()['principal'], 'User:dave')
+
+    def test_an_open_cluster_requires_sign_in_and_stops_during_an_outage(self):
+        with (Provider() as provider, Consoles(nodes=1, settings=settings(provider.issuer)) as cluster,
+              concurrent.futures.ThreadPoolExecutor() as pool):
+            cluster.api().get('/topics', status=401)
+            provider.responsive.clear()
+            pool.submit(Browser(cluster, provider).start)
+            wait_until(lambda: provider.requests, 'the discovery request')
+            cluster.stop(1)
+
+    def test_invalid_settings_fail_startup(self):
+        for key, value in (('oidc.issuer.url', 'http://127.example'), ('oidc.issuer.url', ''), ('oidc.client.secret', ''),
+                           ('public.url', 'http://kafka.example'), ('oidc.ca.file', 'missing.pem')):
+            with self.subTest(key):
+                broker = Broker(settings('https://127.0.0.1', f'jackdaw.console.listeners=http://127.0.0.1:{free_port()}',
+                                         f'jackdaw.console.{key}={value}'))
+                self.addCleanup(broker.__exit__)
+                self.assertIn(f'jackdaw.console.{key}', broker.refusal()[1])
+
+
+if __name__ == '__main__':
+    unittest.main()
