@@ -47,6 +47,8 @@ std::string detail_without_password(const std::string& url, const error& why) {
 key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
   for (const auto& p : policies) {
     if (!p.serves(security::oauth_mechanism)) continue;
+    for (const auto& warning : p.tokens.option_warnings)
+      net::log_of(net::log_component::security).warn("OAuth JAAS option (listener={}): {}", p.listener, warning);
     if (p.tokens.keys_url.empty()) {
       net::log_of(net::log_component::security)
           .warn(
@@ -92,7 +94,13 @@ void key_fetcher::fetch(issuer& of, clock::time_point now) {
   auto keys =
       text ? security::issuer_keys::parse(*text) : result<std::shared_ptr<const security::issuer_keys>>(text.error());
   of.next = now + (keys ? duration_of_ms(std::max(of.rules.refresh_ms, refreshed_after_ms_min)) : pause);
+  if (!keys && source.keys() && of.rules.keys_expiry_ms > 0 &&
+      clock::now() - of.fetched >= duration_of_ms(of.rules.keys_expiry_ms)) {
+    of.rules.source->put(nullptr);  // oauth.jwks.expiry.seconds
+    of.is_known_bad = false;        // so that the new consequence is logged
+  }
   if (keys) {
+    of.fetched = now;
     of.rules.source->put(std::move(*keys));
     if (std::exchange(of.is_known_bad, false))
       net::log_of(net::log_component::security)

@@ -28,6 +28,7 @@ class key_fetcher {
     security::token_rules rules;
     clock::time_point next{};     // the next regular fetch
     clock::time_point soonest{};  // no fetch before that, even if a key is missing
+    clock::time_point fetched{};  // the last successful fetch
     bool is_known_bad = false;
   };
   void run();

@@ -1,16 +1,19 @@
 #include "secure_listeners.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <tuple>
 #include <utility>
 
 #include "http_listeners.hpp"
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
 #include "jackdaw/base/java_options.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/log.hpp"
+#include "jackdaw/security/unenforced_restrictions.hpp"
 #include "kerberos_listeners.hpp"
 #include "process.hpp"
 
@@ -45,6 +48,15 @@ result<security::jaas_entries> load_jaas_file(const broker_config& config, std::
   if (entries || requires_jaas_file(config)) return entries;
   net::server_log().warn("JAAS file ignored: no listener requires it. {}", entries.error().detail);
   return security::jaas_entries{};
+}
+
+result<void> check_restrictions(const broker_config& config, const security::jaas_entries& jaas) {
+  auto found = security::unenforced_in_settings(config);
+  for (auto& one : security::unenforced_outside_settings(config, jaas, environment_variables(environ)))
+    found.push_back(std::move(one));
+  if (auto accepted = security::reject_unenforced(config, found); !accepted) return accepted;
+  for (const auto& one : found) net::server_log().warn("Access restriction not enforced: {}", one.problem);
+  return {};
 }
 
 // Reads the name and password with which this node logs in to others: they are options of the login modules that also
@@ -141,6 +153,7 @@ void warn_of_re2_rules(std::string_view listener, const security::principal_mapp
 result<secure_listeners> open_secure_listeners(const broker_config& config, std::string_view java_options) {
   const auto jaas = load_jaas_file(config, java_options);
   if (!jaas) return jaas.error();
+  if (auto enforced = check_restrictions(config, *jaas); !enforced) return enforced.error();
   auto policies = security::login_policies(config, *jaas, random_secret());
   if (!policies) return policies.error();
   if (auto opened = open_keytabs(*policies); !opened) return opened.error();

@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/base/unenforced_settings.hpp"
 #include "jackdaw/controller/client_match.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/cordon.hpp"
@@ -52,6 +53,9 @@ refused_keys sort_out(const config_map& changed, bool all_brokers) {
 }
 
 verdict check_broker_value(const std::string& name, const std::string& text) {
+  if (const auto loss = loss_if_ignored(name, text); loss && loss->restricts_access)
+    return refuse(error_code::invalid_request,
+                  name + " selects a plugin or feature that Jackdaw does not have: " + std::string(loss->consequence));
   const config_key* key = find_key(config_scope::broker, key_without_listener(name));
   if (key == nullptr) return {};
   const auto value = parse(*key, text);

@@ -48,16 +48,28 @@ class key_source {
   std::atomic<bool> is_missed_{false};
 };
 
-// sasl.oauthbearer.*, of a listener.
+class claim_filter;
+
+struct principal_claim {
+  claim_path path;
+  std::string prefix;
+};
+
+// sasl.oauthbearer.* and the JAAS options of a listener.
 struct token_rules {
   std::string keys_url;  // empty: tokens that nobody signed are taken, for tests
   // Of the login module: by Kafka's ssl.* among them who fetches the keys knows whom to trust (KIP-768).
   std::map<std::string, std::string, std::less<>> keys_options;
   std::int64_t refresh_ms = 3'600'000;
+  std::int64_t keys_expiry_ms = 0;     // keys that cannot be refreshed for this long are dropped; 0: never
   std::vector<std::string> audiences;  // one of them has to be named; empty: any
   std::string issuer;                  // empty: any
   std::string subject_claim = "sub";
-  claim_path groups_claim{};  // jackdaw.oauth.groups.claim; not set: tokens have no groups
+  std::vector<principal_claim> principal_claims{};    // replace subject_claim; the first one in the token applies
+  std::shared_ptr<const claim_filter> claim_check{};  // oauth.custom.claim.check; null: none
+  bool requires_bearer_type = false;                  // not checked for an ID token
+  std::vector<std::string> option_warnings{};         // logged at startup
+  claim_path groups_claim{};                          // jackdaw.oauth.groups.claim; not set: tokens have no groups
   // For an OpenID Connect ID token. Empty: not checked.
   std::string nonce{};
   std::string authorized_party{};  // the client ID; `azp` may be absent only if the token has a single audience

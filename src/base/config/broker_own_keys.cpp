@@ -99,7 +99,7 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.import.kafka.ignore.settings", &broker_config::import_kafka_ignore_settings, "", items, read_only, low,
      honoured, "",
      "Kafka settings whose loss you accept, such as `create.topic.policy.class.name`. An import reports them as "
-     "warnings instead of blockers."},
+     "warnings instead of blockers, and a node starts although it cannot enforce their access restrictions."},
     {"jackdaw.import.kafka.skip.nodes", list, "", items, read_only, low, honoured, "",
      "IDs of lost Kafka nodes that an import does not wait for. Use the same value on all controllers."},
     {"jackdaw.lazy.partitions.threshold", &broker_config::lazy_partitions_threshold, "1000", at_least(-1), read_only,

@@ -92,7 +92,7 @@ constexpr const char* ignored_introduction = R"(# Ignored Kafka settings
 
 Jackdaw accepts and validates these Apache Kafka settings, and admin tools display them, but they have no effect. A node
 logs a warning at startup for each one in its configuration. See [Configuration](configuration.md) for the supported
-settings.
+settings. A value that [restricts access](../security/unsupported-restrictions.md) fails startup instead.
 )";
 
 struct docs_section {

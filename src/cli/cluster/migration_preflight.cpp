@@ -2,16 +2,19 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
 
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/java_options.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/migration/settings_check.hpp"
 #include "jackdaw/net/kerberos.hpp"
 #include "jackdaw/net/tls_settings.hpp"
 #include "jackdaw/security/login_policy.hpp"
+#include "jackdaw/security/unenforced_restrictions.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -46,6 +49,21 @@ std::vector<std::string> keys_that_java_reads_differently(const config_input& in
   return keys;
 }
 
+// check_static_settings() reports the restrictions that are settings.
+void check_unenforced_restrictions(const broker_config& config, const security::jaas_entries& jaas,
+                                   migration::findings& found) {
+  for (const auto& one : security::unenforced_outside_settings(config, jaas, environment_variables(environ))) {
+    const char* const code = one.name.ends_with("checkRevocation") ? "certificate_revocation" : "security_plugin";
+    if (security::is_loss_accepted(config, one.name)) {
+      found.push_back({migration::severity::warning, code, one.problem, {}});
+    } else {
+      found.push_back({migration::severity::blocker, code, one.problem,
+                       fmt::format("{}. To accept the change instead, add {} to jackdaw.import.kafka.ignore.settings",
+                                   one.fix, one.name)});
+    }
+  }
+}
+
 void check_keytabs(const broker_config& config, const security::jaas_entries& jaas, migration::findings& found) {
   const auto policies = security::login_policies(config, jaas, "unused");
   if (!policies) return;  // check_authentication() reports it
@@ -69,11 +87,7 @@ migration::findings check_security_files(const broker_config& config) {
                      "Cannot read the JAAS file in KAFKA_OPTS: " + jaas.error().detail,
                      "Correct the file, or remove it from KAFKA_OPTS"});
   }
-  if (java_options.find("checkRevocation=true") != std::string_view::npos) {
-    found.push_back({migration::severity::blocker, "certificate_revocation",
-                     "KAFKA_OPTS enables certificate revocation checks, which Jackdaw does not perform",
-                     "Deny the principals of revoked certificates with ACLs, and remove the option"});
-  }
+  check_unenforced_restrictions(config, jaas ? *jaas : security::jaas_entries{}, found);
   for (const auto& l : all_listeners(config)) {
     if (const auto loaded = has_tls(l.security) ? load_listener_stores(config, l) : result<void>(); !loaded) {
       found.push_back({migration::severity::blocker, "tls_settings",

@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/node_listeners.hpp"
+#include "jackdaw/base/unenforced_settings.hpp"
 #include "jackdaw/security/login_policy.hpp"
 #include "setting_rules.hpp"
 
@@ -19,11 +20,25 @@ std::string listener_text(const broker_config& config, const listener_config& l,
   return value.is_null() ? "" : value.text();
 }
 
+bool has_strimzi_token_checks(const broker_config& config, const listener_config& l) {
+  const auto options = listener_text(config, l, "sasl.jaas.config", "OAUTHBEARER");
+  const std::string_view names[] = {"oauth.jwks.endpoint.uri", "oauth.custom.claim.check", "oauth.username.claim",
+                                    "oauth.valid.issuer.uri", "oauth.check.audience"};
+  return std::ranges::any_of(names, [&options](auto name) { return options.find(name) != std::string::npos; });
+}
+
 void check_exported_tokens(const broker_config& config, const listener_config& l, findings& found) {
-  if (listener_text(config, l, "sasl.oauthbearer.jwks.endpoint.url", "OAUTHBEARER").empty()) return;
   // Kafka reads the handler only with both prefixes.
   const auto key = listener_prefix(l.name) + "oauthbearer.sasl.server.callback.handler.class";
   const auto handler = config.settings.find(key);
+  if (has_strimzi_token_checks(config, l) &&
+      (handler == config.settings.end() || handler->second.find(strimzi_validator_class) == std::string::npos)) {
+    found.push_back({severity::blocker, "unsigned_tokens",
+                     "Kafka would ignore Strimzi's token checks on listener " + l.name,
+                     fmt::format("Install Strimzi's OAuth library, and set {}={}", key, strimzi_validator_class)});
+    return;
+  }
+  if (listener_text(config, l, "sasl.oauthbearer.jwks.endpoint.url", "OAUTHBEARER").empty()) return;
   if (handler != config.settings.end() && !handler->second.empty() &&
       handler->second.find("Unsecured") == std::string::npos)
     return;

@@ -8,53 +8,20 @@
 #include <set>
 
 #include "jackdaw/base/text.hpp"
+#include "jackdaw/base/unenforced_settings.hpp"
 
 namespace jackdaw::migration::checks {
 namespace {
-
-struct plugin_rule {
-  std::string_view key;
-  std::string_view loss;
-  std::string_view built_in{};  // the values that Jackdaw implements, each between spaces
-};
-
-constexpr std::string_view loses_credentials = "the node cannot obtain its credentials from it";
-constexpr std::string_view loses_tls_rules = "TLS would use OpenSSL's algorithms and certificate validation";
-constexpr plugin_rule plugin_rules[] = {
-    {"alter.config.policy.class.name", "configuration changes would be unrestricted"},
-    {"broker.interceptor.class", "requests would bypass it"},
-    {"client.quota.callback.class", "its quotas would not be enforced"},
-    {"create.topic.policy.class.name", "topic creation would be unrestricted"},
-    {"principal.builder.class", "clients would get other principals, and match other ACLs",
-     " DefaultKafkaPrincipalBuilder "},
-    {"sasl.client.callback.handler.class", loses_credentials, " SaslClientCallbackHandler "},
-    {"sasl.login.callback.handler.class", loses_credentials,
-     " OAuthBearerLoginCallbackHandler OAuthBearerUnsecuredLoginCallbackHandler "},
-    {"sasl.login.class", loses_credentials, " DefaultLogin "},
-    {"sasl.oauthbearer.jwt.validator.class", "its token checks would not run",
-     " DefaultJwtValidator BrokerJwtValidator "},
-    {"sasl.server.callback.handler.class", "its credential checks would not run",
-     " PlainServerCallbackHandler ScramServerCallbackHandler OAuthBearerValidatorCallbackHandler "
-     "OAuthBearerUnsecuredValidatorCallbackHandler "},
-    {"security.providers", loses_tls_rules},
-    {"ssl.engine.factory.class", loses_tls_rules, " DefaultSslEngineFactory "},
-    {"ssl.keymanager.algorithm", loses_tls_rules, " SunX509 NewSunX509 PKIX "},
-    {"ssl.provider", loses_tls_rules, " SunJSSE "},
-    {"ssl.trustmanager.algorithm", loses_tls_rules, " SunX509 PKIX "},
-};
 
 bool mentions_any(std::string_view key, std::initializer_list<std::string_view> words) {
   return std::ranges::any_of(words, [key](auto word) { return key.find(word) != std::string_view::npos; });
 }
 
 std::optional<finding> check_plugin(const broker_config& config, const std::string& key, std::string_view value) {
-  const auto* row = row_of(config_scope::broker, key);
-  const auto* rule = std::ranges::find(plugin_rules, row != nullptr ? row->name : key, &plugin_rule::key);
-  if (rule == std::end(plugin_rules) || value.empty()) return std::nullopt;
-  if (value.starts_with("org.apache.kafka.common.security.")) value.remove_prefix(value.rfind('.') + 1);
-  if (rule->built_in.find(fmt::format(" {} ", value)) != std::string_view::npos) return std::nullopt;
+  const auto loss = loss_if_ignored(key, value);
+  if (!loss) return std::nullopt;
   return waivable(config, key, "security_plugin",
-                  fmt::format("{} selects a Java plugin, which Jackdaw cannot load: {}", key, rule->loss),
+                  fmt::format("{} selects a plugin or feature that Jackdaw does not have: {}", key, loss->consequence),
                   "Replace the plugin with built-in settings while Kafka is running");
 }
 

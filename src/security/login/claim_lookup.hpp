@@ -17,6 +17,10 @@ std::optional<std::vector<std::string>> take_claim_steps(std::string_view& rest)
 
 // Null: the token has no such claim.
 const boost::json::value* find_claim(const boost::json::object& claims, const claim_path& path);
+// Follows only the steps of the path.
+const boost::json::value* find_nested_claim(const boost::json::object& claims, const claim_path& path);
+// Entra ID replaces a long list with a reference (OpenID Connect Core, 5.6.2), or with `hasgroups`.
+bool has_claim_overage(const boost::json::object& claims, const claim_path& path);
 
 // Sorted and distinct. An absent claim means no groups; a claim that cannot be read completely is an error.
 result<std::vector<std::string>> groups_in(const boost::json::object& claims, const claim_path& path);

@@ -29,16 +29,6 @@ error groups_error(const claim_path& path, const std::string& why) {
   return fail(errc::invalid_argument, "groups claim " + path.text + " " + why);
 }
 
-// Entra ID replaces a long list with a reference (OpenID Connect Core, 5.6.2), or with `hasgroups`.
-bool has_groups_overage(const boost::json::object& claims, const claim_path& path) {
-  const auto* names = claims.if_contains("_claim_names");
-  if (names != nullptr && names->is_object() &&
-      (names->as_object().contains(path.text) || names->as_object().contains(path.steps.front())))
-    return true;
-  const auto* flag = claims.if_contains("hasgroups");
-  return path.steps.front() == "groups" && flag != nullptr && !(flag->is_bool() && !flag->as_bool());
-}
-
 // Whether the path leads through a value that has no members, such as an array of objects.
 bool crosses_non_object(const boost::json::object& claims, const claim_path& path) {
   const auto* at = &claims;
@@ -100,7 +90,11 @@ result<claim_path> claim_path::parse(std::string_view text) {
 
 const boost::json::value* find_claim(const boost::json::object& claims, const claim_path& path) {
   const auto* found = claims.if_contains(path.text);
-  if (found != nullptr) return found;
+  return found != nullptr ? found : find_nested_claim(claims, path);
+}
+
+const boost::json::value* find_nested_claim(const boost::json::object& claims, const claim_path& path) {
+  const boost::json::value* found = nullptr;
   const auto* at = &claims;
   for (const auto& step : path.steps) {
     found = at == nullptr ? nullptr : at->if_contains(step);
@@ -110,9 +104,18 @@ const boost::json::value* find_claim(const boost::json::object& claims, const cl
   return found;
 }
 
+bool has_claim_overage(const boost::json::object& claims, const claim_path& path) {
+  const auto* names = claims.if_contains("_claim_names");
+  if (names != nullptr && names->is_object() &&
+      (names->as_object().contains(path.text) || names->as_object().contains(path.steps.front())))
+    return true;
+  const auto* flag = claims.if_contains("hasgroups");
+  return path.steps.front() == "groups" && flag != nullptr && !(flag->is_bool() && !flag->as_bool());
+}
+
 result<std::vector<std::string>> groups_in(const boost::json::object& claims, const claim_path& path) {
   if (path.steps.empty()) return std::vector<std::string>();
-  if (has_groups_overage(claims, path))
+  if (has_claim_overage(claims, path))
     return groups_error(path,
                         "was replaced by an overage reference because the user has too many groups: configure the "
                         "identity provider to send only the groups that are assigned to this application");

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/security/scram.hpp"
+#include "oauth_options.hpp"
 
 namespace jackdaw::security {
 namespace {
@@ -65,7 +66,8 @@ result<void> read_users(const broker_config& config, const listener_config& l, c
 }
 
 // Without these checks a token that the issuer has made for another service would be a login (RFC 8725, 3.8 and 3.9).
-result<void> check_token_rules(const broker_config& config, const listener_config& l, const token_rules& rules) {
+result<void> check_token_rules(const broker_config& config, const listener_config& l, const token_rules& rules,
+                               disabled_token_checks disabled) {
   const auto value = [&](std::string_view key) { return value_of_listener(config, l.name, key, oauth_mechanism); };
   if (rules.keys_url.empty()) {
     // A class that would have verified tokens can't be loaded, and unsigned ones would be taken instead.
@@ -80,8 +82,10 @@ result<void> check_token_rules(const broker_config& config, const listener_confi
     }
     return {};
   }
-  const bool lacks_audience = rules.audiences.empty() && !value("sasl.oauthbearer.allow.unverified.audience").boolean();
-  const bool lacks_issuer = rules.issuer.empty() && !value("sasl.oauthbearer.allow.unverified.issuer").boolean();
+  const bool lacks_audience =
+      !disabled.audience && rules.audiences.empty() && !value("sasl.oauthbearer.allow.unverified.audience").boolean();
+  const bool lacks_issuer =
+      !disabled.issuer && rules.issuer.empty() && !value("sasl.oauthbearer.allow.unverified.issuer").boolean();
   if (!lacks_audience && !lacks_issuer) return {};
   return about("sasl.oauthbearer.jwks.endpoint.url", l,
                "tokens issued for other services would be accepted. Set sasl.oauthbearer.expected.audience and "
@@ -105,11 +109,12 @@ result<void> read_token_rules(const broker_config& config, const listener_config
   auto groups = claim_path::parse(text("jackdaw.oauth.groups.claim"));
   if (!groups) return about("jackdaw.oauth.groups.claim", l, groups.error().detail);
   to.groups_claim = std::move(*groups);
-  if (auto checked = check_token_rules(config, l, to); !checked || to.keys_url.empty()) return checked;
   const auto modules = login_modules(config, l, oauth_mechanism, jaas);
   if (!modules) return modules.error();
   if (!modules->empty()) to.keys_options = modules->front().options;
-  return {};
+  const auto disabled = apply_oauth_options(config, l, *modules, to);
+  if (!disabled) return disabled.error();
+  return check_token_rules(config, l, to, *disabled);
 }
 
 result<void> read_controllers(const broker_config& config, const listener_config& l, const jaas_entries& jaas,

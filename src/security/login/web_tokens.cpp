@@ -6,6 +6,7 @@
 #include <cmath>
 #include <optional>
 
+#include "claim_filter.hpp"
 #include "claim_lookup.hpp"
 #include "digests.hpp"
 #include "jackdaw/base/utf8.hpp"
@@ -75,6 +76,30 @@ result<void> check_id_token(const json::object& claims, const token_rules& rules
   const bool has_several = audience != nullptr && audience->is_array() && audience->as_array().size() > 1;
   if ((has_several || claims.contains("azp")) && text_in(claims, "azp") != rules.authorized_party)
     return wrong("the authorized party (azp) does not match the client ID");
+  return {};
+}
+
+result<std::string> principal_in(const json::object& claims, const token_rules& rules) {
+  if (rules.principal_claims.empty()) {
+    auto subject = text_in(claims, rules.subject_claim);
+    if (subject.empty()) return wrong("missing claim " + rules.subject_claim);
+    return subject;
+  }
+  for (const auto& [path, prefix] : rules.principal_claims) {
+    const auto* found = find_nested_claim(claims, path);
+    if (found == nullptr || found->is_null()) continue;
+    if (!found->is_string() || found->as_string().empty()) return wrong("claim " + path.text + " is not a name");
+    return prefix + std::string(std::string_view(found->as_string()));
+  }
+  return wrong("missing claim " + rules.principal_claims.front().path.text);
+}
+
+result<void> check_strimzi_claims(const json::object& claims, const token_rules& rules) {
+  if (rules.requires_bearer_type && rules.authorized_party.empty() &&
+      text_in(claims, claims.contains("typ") ? "typ" : "token_type") != "Bearer")
+    return wrong("the typ claim is not Bearer: if the provider omits it, set oauth.check.access.token.type=false");
+  if (rules.claim_check && !rules.claim_check->accepts(claims))
+    return wrong("the claims do not satisfy oauth.custom.claim.check");
   return {};
 }
 
@@ -148,8 +173,9 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!header || !claims) return wrong("malformed JWT: the header or claims are not valid JSON");
   if (auto checked = check_signature(token.substr(0, second), token.substr(second + 1), *header, rules); !checked)
     return checked.error();
-  verified_token out{text_in(*claims, rules.subject_claim)};
-  if (out.subject.empty()) return wrong("missing claim " + rules.subject_claim);
+  auto principal = principal_in(*claims, rules);
+  if (!principal) return principal.error();
+  verified_token out{std::move(*principal)};
   const auto expires = time_of(*claims, "exp");
   if (!expires || expires->value + rules.skew_ms <= now.value) return wrong("the token has expired");
   const auto begins = time_of(*claims, "nbf");
@@ -160,6 +186,7 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences))
     return wrong("the audience does not match sasl.oauthbearer.expected.audience");
   if (auto checked = check_id_token(*claims, rules); !checked) return checked.error();
+  if (auto checked = check_strimzi_claims(*claims, rules); !checked) return checked.error();
   auto groups = groups_in(*claims, rules.groups_claim);
   if (!groups) return groups.error();
   out.groups = std::move(*groups);

@@ -148,11 +148,13 @@ TEST(incremental_alter_configs, one_broker_takes_security_settings_for_all_its_l
                                 {"ssl.cipher.suites", SET, "TLS_AES_128_GCM_SHA256"},
                                 {"ssl.client.auth", SET, "required"},
                                 {"ssl.enabled.protocols", SET, "TLSv1.3"},
-                                {"ssl.provider", SET, "any"}};
+                                {"ssl.provider", SET, "SunJSSE"}};
   const auto d = incremental(with_topic(), {{BROKER, "1", edits}});
   EXPECT_EQ(text(d.reply[0].outcome), "0");
   EXPECT_EQ(d.records.size(), edits.size());
   EXPECT_EQ(d.reply[0].notes.size(), 5U) << "and says which have no effect: keys and protocols of TLS have one";
+  EXPECT_TRUE(incremental(with_topic(), {{BROKER, "1", {{"principal.builder.class", SET, "a.B"}}}}).records.empty())
+      << "a plugin that restricts access is rejected";
 }
 
 TEST(incremental_alter_configs, keys_of_one_listener_are_taken_up_and_nothing_is_said) {

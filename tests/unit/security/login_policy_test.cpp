@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "jackdaw/security/unenforced_restrictions.hpp"
+
 #include "jackdaw/security/scram.hpp"
 
 namespace jackdaw::security {
@@ -187,6 +189,37 @@ TEST(login_policy, unsigned_tokens_are_not_taken_in_place_of_a_java_class) {
   EXPECT_FALSE(policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "com.example.Validator"}));
   EXPECT_TRUE(
       policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "a.OAuthBearerUnsecuredValidatorCallbackHandler"}));
+}
+
+bool is_enforced(const std::string& setting, const std::string& variable = "A", const std::string& value = "") {
+  config_input input;
+  input.file_name = "server.properties";
+  input.file_text =
+      "listeners=PLAINTEXT://:1,SASL_SSL://:2\nsasl.enabled.mechanisms=PLAIN,OAUTHBEARER\n" + setting + '\n';
+  const auto config = load_broker_config(input).value().config;
+  return reject_unenforced(config, unenforced_in_settings(config)).has_value() &&
+         reject_unenforced(config, unenforced_outside_settings(config, {}, {{variable, value}})).has_value();
+}
+
+TEST(unenforced_restrictions, fail_startup_only_if_they_restrict_access) {
+  const std::string strimzi =
+      "listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class="
+      "io.strimzi.kafka.oauth.server.JaasServerOauthValidatorCallbackHandler";
+  for (const char* setting : {"principal.builder.class=a.B", "create.topic.policy.class.name=a.B",
+                              "listener.name.sasl_ssl.plain.sasl.server.callback.handler.class=a.Ldap",
+                              "listener.name.sasl_ssl.plain.sasl.jaas.config=a.PlainLoginModule required;",
+                              "ssl.trustmanager.algorithm=Spiffe", "ssl.crl.location=/crl"})
+    EXPECT_FALSE(is_enforced(setting)) << setting;
+  for (const char* setting :
+       {"create.topic.policy.class.name=", "sasl.login.class=a.B", "listener.name.other.principal.builder.class=a.B",
+        "listener.name.sasl_ssl.scram-sha-256.sasl.server.callback.handler.class=a.B",
+        "security.providers=a.B\njackdaw.import.kafka.ignore.settings=security.providers"})
+    EXPECT_TRUE(is_enforced(setting)) << setting;
+  EXPECT_FALSE(is_enforced("", "KAFKA_OPTS", "-Xmx1g -Dcom.sun.net.ssl.checkRevocation=true"));
+  EXPECT_TRUE(is_enforced("", "KAFKA_OPTS", "-Dcom.sun.net.ssl.checkRevocation=false"));
+  EXPECT_FALSE(is_enforced(strimzi, "OAUTH_USERNAME_CLAIM", "name"));
+  EXPECT_TRUE(is_enforced(strimzi, "OAUTH_CLIENT_ID", "kafka"));
+  EXPECT_TRUE(is_enforced("", "OAUTH_USERNAME_CLAIM", "name"));
 }
 
 TEST(login_policy, the_text_of_a_reference_is_no_password) {

@@ -8,6 +8,9 @@
 #include <openssl/rsa.h>
 
 #include <memory>
+#include <tuple>
+
+#include "jackdaw/security/login_policy.hpp"
 
 namespace jackdaw::security {
 namespace {
@@ -144,6 +147,106 @@ TEST(web_tokens, meant_for_this_server_and_this_time) {
   EXPECT_EQ(with("\"sub\"", "\"su\""), "missing claim sub");
   EXPECT_NE(verdict("a.b", rules), "alice");
   EXPECT_NE(verdict("..", rules), "alice");
+}
+
+// The groups, each followed by a semicolon, or "rejected".
+std::string groups_of(const std::string& claim, const std::string& members) {
+  token_rules rules;
+  rules.groups_claim = claim_path::parse(claim).value();
+  const auto claims = R"({"sub":"a","exp":1800000060,)" + members + '}';
+  const auto token = verify_token(base64url(R"({"alg":"none"})") + '.' + base64url(claims) + '.', rules, now);
+  if (!token) return "rejected";
+  std::string names;
+  for (const auto& name : token->groups) names += name + ';';
+  return names;
+}
+
+TEST(web_tokens, groups_are_complete_or_the_token_is_rejected) {
+  EXPECT_EQ(groups_of("", R"("groups":["a"])"), "");
+  EXPECT_EQ(groups_of("groups", R"("groups":["/x/a","CN=b,O=c","/x/a"])"), "/x/a;CN=b,O=c;");
+  EXPECT_EQ(groups_of("groups", R"("groups":"b, a")"), "a;b;");
+  EXPECT_EQ(groups_of("groups", R"("other":1)"), "");
+  EXPECT_EQ(groups_of("https://a.example/g", R"("https://a.example/g":["a"])"), "a;");
+  for (const char* path : {"r.g", "$.r.g", "$['r']['g']"})
+    EXPECT_EQ(groups_of(path, R"("r":{"g":["a"]})"), "a;") << path;
+  EXPECT_EQ(groups_of("r.g", R"("r":[{"g":"a"}])"), "rejected");
+  for (const char* members : {R"("groups":1)", R"("groups":null)", R"("groups":["a",{}])", R"("hasgroups":true)",
+                              R"("_claim_names":{"groups":"src1"})"})
+    EXPECT_EQ(groups_of("groups", members), "rejected") << members;
+  std::string many = R"("groups":")";
+  for (std::size_t i = 0; i < token_groups_max; ++i) many += std::to_string(i) + ',';
+  EXPECT_NE(groups_of("groups", many + '"'), "rejected");
+  EXPECT_EQ(groups_of("groups", many + "x\""), "rejected");
+  EXPECT_EQ(groups_of("groups", R"("groups":")" + std::string(token_groups_bytes_max + 1, 'x') + '"'), "rejected");
+  for (const char* path : {"$", "$..g", "$.r[*].g", "$.g[0]"}) EXPECT_FALSE(claim_path::parse(path)) << path;
+}
+
+TEST(web_tokens, an_id_token_needs_the_nonce_and_the_authorized_party) {
+  const issuer ours(false);
+  auto rules = trusting(ours);
+  rules.nonce = "n";
+  rules.authorized_party = "kafka";
+  const auto is_accepted = [&](const std::string& members) {
+    return verdict(ours.sign(R"({"sub":"a","iss":"https://issuer","exp":1800000060,)" + members + '}'), rules) == "a";
+  };
+  EXPECT_TRUE(is_accepted(R"("aud":"kafka","nonce":"n")"));
+  EXPECT_TRUE(is_accepted(R"("aud":["kafka","x"],"azp":"kafka","nonce":"n")"));
+  EXPECT_FALSE(is_accepted(R"("aud":"kafka")"));
+  EXPECT_FALSE(is_accepted(R"("aud":"kafka","azp":"x","nonce":"n")"));
+  EXPECT_FALSE(is_accepted(R"("aud":["kafka","x"],"nonce":"n")"));
+}
+
+// The principal, the reason for rejecting the token, or the startup error.
+std::string strimzi_verdict(const std::string& options, const std::string& members) {
+  static const issuer ours(false);
+  config_input input;
+  input.overrides = {"listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2", "sasl.enabled.mechanisms=OAUTHBEARER",
+                     "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required "
+                     "oauth.jwks.endpoint.uri=\"file:///keys\" oauth.valid.issuer.uri=\"i\" " +
+                         options + ';'};
+  const auto policies = login_policies(load_broker_config(input).value().config, {});
+  if (!policies) return policies.error().detail;
+  const auto& rules = policies->at(1).tokens;
+  EXPECT_FALSE(rules.groups_claim.is_set());
+  rules.source->put(*issuer_keys::parse(ours.jwks()));
+  return verdict(ours.sign(R"({"sub":"alice","iss":"i","exp":1800000060,)" + members + '}'), rules);
+}
+
+TEST(web_tokens, strimzi_options_are_applied_or_fail_startup) {
+  const std::string names = R"(oauth.username.claim="['u'].['n']" oauth.username.prefix="user-" )"
+                            R"(oauth.fallback.username.claim="c" oauth.fallback.username.prefix="client-")";
+  const std::string audience = "oauth.check.audience=true oauth.client.id=kafka";
+  const std::tuple<std::string, std::string, std::string> cases[] = {
+      {R"(oauth.groups.claim="$.g" oauth.http.retries=1)", R"("typ":"Bearer")", "alice"},
+      {"", R"("typ":"ID")", "the typ claim"},
+      {"oauth.check.access.token.type=false", R"("typ":"ID")", "alice"},
+      {names, R"("typ":"Bearer","u":{"n":"bob"},"c":"app")", "user-bob"},
+      {names, R"("typ":"Bearer","c":"app")", "client-app"},
+      {names, R"("typ":"Bearer")", "missing claim"},
+      {audience, R"("typ":"Bearer","aud":"kafka")", "alice"},
+      {audience, R"("typ":"Bearer","aud":"other")", "the audience"},
+      {"oauth.check.audience=true", "", "JAAS option oauth.check.audience"},
+      {"oauth.check.issuer=maybe", "", "JAAS option oauth.check.issuer"},
+      {"oauth.introspection.endpoint.uri=x", "", "JAAS option oauth.introspection.endpoint.uri"},
+      {"oauth.future.check=x", "", "JAAS option oauth.future.check"}};
+  for (const auto& [options, members, expected] : cases)
+    EXPECT_EQ(strimzi_verdict(options, members).substr(0, expected.size()), expected) << options;
+}
+
+TEST(web_tokens, custom_claim_check) {
+  const auto check = [](const std::string& filter) {
+    return strimzi_verdict("oauth.custom.claim.check=\"" + filter + '"',
+                           R"("typ":"Bearer","g":["a","b"],"r":{"x-y":2},"off":false,"_claim_names":{"far":"s"})");
+  };
+  for (const char* filter :
+       {"'a' in @.g && 'c' nin @.g", "@.typ=='ID' || (@.r.x-y >= 2 && !@.none)", "@.g anyof ['c', 'b']",
+        "@['r']['x-y'] in [1,2]", "@.sub =~ /AL.*/i", "@.g && @.off == false", "@.none == null"})
+    EXPECT_EQ(check(filter), "alice") << filter;
+  for (const char* filter : {"'c' in @.g", "'a' in @.none", "@.off", "@.sub =~ /al/", "@.g subsetof ['a']",
+                             "@.g noneof ['a']", "!(@.r.x-y == '2')", "'a' nin @.far", "'a' nin @.sub"})
+    EXPECT_EQ(check(filter), "the claims do not satisfy oauth.custom.claim.check") << filter;
+  for (const char* filter : {"", "@.g size 2", "@.g[0] == 'a'", "@.g.length() > 1", "(@.g", "@.sub = 'a'", "@..g"})
+    EXPECT_TRUE(check(filter).starts_with("JAAS option oauth.custom.claim.check")) << filter;
 }
 
 TEST(web_tokens, a_key_that_isnt_known_is_asked_for) {
