@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 """The console's listener: assets, browser guards, limits and sessions. http_login_test.py covers TLS and bearer tokens."""
+import base64
 import gzip
+import hashlib
+import hmac as hmacs
 import pathlib
 import re
 import socket
@@ -8,8 +11,21 @@ import subprocess
 import time
 import unittest
 
+import api
 from broker import Broker, free_port
 from console import MECHANISM, USERS, Api, Consoles, wait_until
+
+
+def authenticate_with_scram(client, user, password):
+    client.ask('sasl_handshake', 1, mechanism='SCRAM-SHA-512')
+    first = f'n={user},r=nonce'
+    challenge = bytes(client.ask('sasl_authenticate', 2, auth_bytes=f'n,,{first}'.encode())['auth_bytes']).decode()
+    fields = dict(field.split('=', 1) for field in challenge.split(','))
+    salted = hashlib.pbkdf2_hmac('sha512', password.encode(), base64.b64decode(fields['s']), int(fields['i']))
+    key, final = hmacs.digest(salted, b'Client Key', 'sha512'), f'c=biws,r={fields["r"]}'
+    signature = hmacs.digest(hashlib.sha512(key).digest(), f'{first},{challenge},{final}'.encode(), 'sha512')
+    proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
+    client.ask('sasl_authenticate', 2, auth_bytes=f'{final},p={proof}'.encode())
 
 
 class Listener(unittest.TestCase):
@@ -176,6 +192,25 @@ class Sessions(unittest.TestCase):
             done = subprocess.run([*self.cluster.cli(), 'user', 'remove', 'carol', *flags], capture_output=True, text=True, check=True)
             self.assertIn(expected, done.stdout + done.stderr)
         wait_until(lambda: self.principals(cookie) == {None})
+
+    def test_open_connections_of_a_deleted_user_create_no_tokens(self):
+        def create_token(client):
+            return api.errors(api.patiently(lambda: client.ask('create_delegation_token', 2, rejected, renewers=[], max_lifetime_ms=-1)))
+
+        def connect(port):
+            client = self.enterContext(api.Connection(port))
+            try:
+                authenticate_with_scram(client, 'dave', 'secret')
+            except api.Refused:   # this broker does not have the credential yet
+                return None
+            return client
+
+        rejected = {'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED'}
+        self.cluster.jackdaw('user', 'add', 'dave', '--password', 'secret')
+        clients = [wait_until(lambda port=port: connect(port)) for port in self.cluster.ports.values()]
+        self.assertEqual([create_token(client) for client in clients], [set()] * len(clients))
+        self.cluster.jackdaw('user', 'remove', 'dave')
+        self.assertEqual([create_token(client) for client in clients], [rejected] * len(clients))
 
     def test_ends_with_the_password_and_the_user(self):
         for change in ('add', 'bob', '--password', 'second'), ('remove', 'bob'):

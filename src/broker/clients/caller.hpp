@@ -46,6 +46,7 @@ struct authenticated_identity {
   principal user;
   std::vector<std::string> groups;
   std::string token_id;
+  bool is_scram_user = false;
 };
 
 struct caller {
@@ -59,6 +60,7 @@ struct caller {
   const security::access_policy* policy = nullptr;
   std::vector<std::string> groups = {};  // sorted and distinct, without the prefix "Group:"
   std::string token_id = {};             // of the delegation token that the caller authenticated with
+  bool is_scram_user = false;            // authenticated with a SCRAM credential in the metadata log
 };
 using caller_ptr = std::shared_ptr<const caller>;
 

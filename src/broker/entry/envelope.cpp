@@ -35,11 +35,13 @@ constexpr std::uint32_t latency_tag = 10001;
 constexpr std::uint32_t delegation_tag = 10002;
 constexpr std::uint32_t stamp_tag = 10003;
 constexpr std::uint32_t token_id_tag = 10004;
+constexpr std::uint32_t scram_user_tag = 10005;
 
 std::optional<authenticated_identity> identity_in(const protocol::envelope_request& envelope, bytes_view encoded) {
   auto identity = decode_forwarded_principal(encoded);
   const auto* tag = envelope.unknown_tags.find(token_id_tag);
   if (identity && tag != nullptr) identity->token_id = as_text(tag->value);
+  if (identity) identity->is_scram_user = envelope.unknown_tags.find(scram_user_tag) != nullptr;
   return identity;
 }
 
@@ -98,6 +100,7 @@ std::vector<std::byte> forwarding_envelope(const request& r, bytes_view instead,
   }
   if (!stamp.empty()) message.unknown_tags.add({stamp_tag, stamp});
   if (!r.from().token_id.empty()) message.unknown_tags.add({token_id_tag, as_bytes(r.from().token_id)});
+  if (r.from().is_scram_user) message.unknown_tags.add({scram_user_tag, bytes_view{}});
   return envelope_frame(message);
 }
 

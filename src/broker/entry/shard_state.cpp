@@ -38,6 +38,17 @@ bool hides_groups(const shard_state& shard, std::string_view listener, std::stri
   return omits_groups && coordinator::has_groups_claim(*shard.image);
 }
 
+bool uses_scram_credential(const shard_state& shard, std::string_view listener, const std::string& user,
+                           std::string_view proof) {
+  const auto scram = security::scram_mechanism_named(proof);
+  if (!scram && proof != security::plain_mechanism) return false;
+  return std::ranges::any_of(shard.server().login_policies, [&](const security::login_policy& p) {
+    if (p.listener != listener) return false;
+    if (scram) return !p.controllers.contains(metadata::scram_user{user, *scram});
+    return !p.stored_for_plain.empty() && !p.users.contains(user);
+  });
+}
+
 }  // namespace
 
 caller_ptr shard_state::caller_on(const connection_info& c, authenticated_identity identity, std::string proof) const {
@@ -46,6 +57,7 @@ caller_ptr shard_state::caller_on(const connection_info& c, authenticated_identi
   if (made.groups.empty() && hides_groups(*this, c.listener, proof)) made.groups.emplace_back(security::unknown_groups);
   if (!std::ranges::is_sorted(made.groups)) std::ranges::sort(made.groups);
   made.token_id = std::move(identity.token_id);
+  made.is_scram_user = identity.is_scram_user || uses_scram_credential(*this, c.listener, made.identity.name, proof);
   made.host = host_of(c.peer_address);
   made.proof = std::move(proof);
   made.may_do_everything =

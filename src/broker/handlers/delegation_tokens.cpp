@@ -50,6 +50,14 @@ error_code why_no_tokens(const request& r) {
   return token_secret_of(r.home()).empty() ? error_code::delegation_token_auth_disabled : error_code::none;
 }
 
+// The open connection of a deleted user must not replace the tokens that an administrator has revoked. The controller
+// checks this, because the metadata of the user's broker can lag.
+bool is_deleted_user(const metadata::image& image, const caller& from) {
+  using enum metadata::scram_mechanism;
+  return from.is_scram_user && image.find_credential({from.identity.name, sha_256}) == nullptr &&
+         image.find_credential({from.identity.name, sha_512}) == nullptr;
+}
+
 std::pair<std::string_view, std::string_view> parts_of_principal(std::string_view principal) {
   const auto colon = principal.find(':');
   return {principal.substr(0, colon), principal.substr(colon + 1)};
@@ -120,6 +128,11 @@ void handle_create_delegation_token(request_ptr r) {
   run_change(
       std::move(c),
       [wish](token_creation& it, const metadata::image& image, random_source& random) {
+        if (is_deleted_user(image, it.r->from())) {
+          controller::decision<controller::made_token> rejected;
+          rejected.reply.outcome.code = error_code::delegation_token_request_not_allowed;
+          return rejected;
+        }
         return controller::create_token(image, wish, it.asked.max_lifetime_ms, times_of(it.config()),
                                         it.r->home().now.wall, random);
       },
