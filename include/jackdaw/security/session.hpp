@@ -57,7 +57,7 @@ class session_signer {
 // after sign-in applies too. A group without ACLs affects no decision, and is omitted.
 class session_group_names {
  public:
-  // Sorted and distinct. If only `Group:*` can match, the result is "*", because that ACL needs at least one group.
+  // Sorted and distinct.
   std::vector<std::string> resolve(const session_signer& signer, const metadata::image& image, std::string_view hashes);
 
  private:

@@ -104,8 +104,6 @@ std::vector<std::string> session_group_names::resolve(const session_signer& sign
     const auto [first, last] = by_hash_.equal_range(hashes.substr(at, group_hash_bytes));
     for (auto it = first; it != last; ++it) groups.insert(it->second);
   }
-  const std::string every_group(metadata::any_name);
-  if (groups.empty() && by_hash_.contains(signer.hash_groups({every_group}))) return {every_group};
   return {groups.begin(), groups.end()};
 }
 

@@ -68,7 +68,7 @@ TEST(console_session, fits_the_most_groups_and_resolves_them_by_the_current_acls
   };
   EXPECT_TRUE(after_acl_for("Group:other").empty());
   EXPECT_TRUE(after_acl_for("User:" + groups[0]).empty());
-  EXPECT_EQ(after_acl_for("Group:*"), std::vector<std::string>{"*"});
+  EXPECT_TRUE(after_acl_for("Group:*").empty());  // not a wildcard
   EXPECT_EQ(after_acl_for("Group:" + groups.back()), std::vector<std::string>{groups.back()});
 
   claims.group_hashes.clear();  // as release 0.2.0 parses the cookie
