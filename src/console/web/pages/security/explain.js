@@ -62,7 +62,7 @@ function explanation(params) {
 /** @param {import('../../lib/kit.js').Page} page */
 export function explain({ query }) {
   const params = Object.fromEntries(['principal', 'operation', 'resource_type', 'resource_name', 'group',
-    'transactional_id', 'host'].map((name) => [name, query.get(name) ?? '']));
+    'transactional_id', 'member_of', 'host'].map((name) => [name, query.get(name) ?? '']));
   params.principal ||= session.principal;
   params.operation = params.operation.toUpperCase();
   params.resource_type = params.resource_type.toUpperCase();
@@ -81,6 +81,7 @@ export function explain({ query }) {
         operationField(params, ['', 'Each operation']),
         when(onTopic('READ'), text('group', 'Consumer group')),
         when(onTopic('WRITE'), text('transactional_id', 'Transactional ID')),
+        text('member_of', 'Member of (comma-separated)'),
         text('host', 'Client IP address')))),
     (params.resource_name || params.resource_type === 'CLUSTER') && explanation(params),
   ];
