@@ -1,7 +1,6 @@
 #include "jackdaw/audit/record_queue.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "jackdaw/audit/ocsf.hpp"
@@ -24,25 +23,12 @@ void add_to_count(record& total, const record& entry, std::uint64_t count) noexc
 
 }  // namespace
 
-void record_queue::push(record entry) {
-  const auto has_error = [](const resource& one) { return !one.error.empty(); };
-  if (std::ranges::none_of(entry.resources, has_error)) return push_parts(std::move(entry));
-  auto resources = std::exchange(entry.resources, {});
-  record succeeded = entry;
-  succeeded.result = outcome::success;
-  succeeded.error.clear();
-  for (auto& one : resources) (has_error(one) ? entry : succeeded).resources.push_back(std::move(one));
-  if (entry.result == outcome::success) entry.result = outcome::failed;
-  if (!succeeded.resources.empty()) push_parts(std::move(succeeded));
-  push_parts(std::move(entry));
-}
-
 // Truncating the list instead would let a client hide one resource among many.
-void record_queue::push_parts(record entry) {
+void record_queue::push(record entry) {
   if (entry.resources.size() > max_resources_per_record) {
     for (auto& one : std::exchange(entry.resources, {})) {
       if (entry.resources.size() == max_resources_per_record) {
-        push_parts(entry);
+        push(entry);
         entry.resources.clear();
       }
       entry.resources.push_back(std::move(one));

@@ -43,7 +43,7 @@ struct actor {
   access_path path = access_path::kafka;
 };
 
-// If any resource of a record has an error, the request is logged as successful for the resources that have none.
+// A request with mixed results needs a record for each outcome, because only successes are exempt from the rate limit.
 struct resource {
   std::string type{};  // in lower case: "topic", "group", "cluster", "transactional_id", "user", "subject"
   std::string name{};

@@ -32,7 +32,7 @@ class record_queue {
 
   explicit record_queue(std::size_t max_bytes_per_series) : max_bytes_(max_bytes_per_series) {}
 
-  // Splits a record that has many resources, or both successful and failed ones.
+  // Splits a record that has many resources.
   void push(record entry);
   // The activity series ends with a count of the records that were dropped since the previous call.
   std::deque<record> take(series which);
@@ -55,7 +55,6 @@ class record_queue {
   // Whether the attempt is an authentication, its result, the principal and the host.
   using client_key = std::tuple<bool, outcome, std::string, std::string>;
 
-  void push_parts(record entry);
   void enqueue(waiting& to, record entry);
   bool admit_attempt(const record& entry);
 

@@ -104,17 +104,16 @@ TEST(audit_queue, counts_a_flood_and_keeps_the_records_of_other_clients) {
   EXPECT_EQ(total, 6001U);
 }
 
-TEST(audit_queue, keeps_every_successful_resource_of_a_partly_denied_request) {
+TEST(audit_queue, splits_a_long_list_of_resources_and_keeps_the_result) {
   record_queue queue(16 << 20);
   auto entry = request_of("User:alice", outcome::denied);
   entry.resources.resize(250, resource{"topic", "a"});
   entry.resources[7].error = "TOPIC_AUTHORIZATION_FAILED";
   queue.push(entry);
-  const auto activity_records = queue.take(series::activity);
-  ASSERT_EQ(activity_records.size(), 3U);
-  EXPECT_EQ(activity_records.back().resources.size(), 49U);
-  EXPECT_TRUE(activity_records.back().result == outcome::success);
-  EXPECT_EQ(queue.take(series::attempts).at(0).resources.size(), 1U);
+  EXPECT_TRUE(queue.take(series::activity).empty());
+  const auto attempts = queue.take(series::attempts);
+  ASSERT_EQ(attempts.size(), 3U);
+  EXPECT_EQ(attempts.back().resources.size(), 50U);
 }
 
 TEST(audit_queue, records_the_number_of_dropped_records) {
