@@ -10,8 +10,8 @@ namespace {
 // Collects the texts behind references, what others refer to first. No recursion: chains may be as long as users like.
 class dependency_walk {
  public:
-  // `reader`: who is shown the texts, and must have the right to read them; null: nobody.
-  dependency_walk(const registry_table& table, std::string_view type, schema_age age, const inquiry* reader = nullptr)
+  // `reader` needs permission to read every referenced subject. Null disables the check.
+  dependency_walk(const registry_table& table, std::string_view type, schema_age age, const inquiry* reader)
       : table_(table), type_(type), age_(age), reader_(reader) {}
 
   // Gives references to the latest version its number.
@@ -50,7 +50,6 @@ class dependency_walk {
     const auto version = resolve(top.subject, reference);
     if (!version) return version.error();
     const subject_name subject = named_from(top.subject, reference.subject);
-    if (reader_ && !reader_->is_allowed(needed_right::read, subject.full())) return denied(subject.full());
     const auto* stored = table_.find_subject(subject.full())->versions.find(*version);
     const auto& schema = *table_.find_schema(subject.context, stored->schema_id)->schema;
     if (schema.type != type_)
@@ -63,6 +62,8 @@ class dependency_walk {
 
   refusable<std::int32_t> resolve(const subject_name& from, const metadata::schema_reference& reference) const {
     const std::string subject = named_from(from, reference.subject).full();
+    // Checked first, so that the response does not reveal whether the subject or the version exists.
+    if (reader_ && !reader_->is_allowed(needed_right::read, subject)) return denied(subject);
     const auto* entry = table_.find_subject(subject);
     const std::int32_t version = entry && reference.version == -1 ? entry->latest : reference.version;
     const auto* stored = entry ? entry->versions.find(version) : nullptr;
@@ -90,7 +91,8 @@ refusal unparsable(schema::schema_type type, const error& why) {
 refusable<candidate> parse_candidate(const inquiry& q, const subject_name& subject, schema_request request,
                                      schema_age age, bool must_normalize) {
   if (request.is_blank()) return invalid_schema("Empty schema");
-  auto dependencies = dependency_walk(q.table, schema::name_of(request.type), age).collect(subject, request.references);
+  auto dependencies =
+      dependency_walk(q.table, schema::name_of(request.type), age, &q).collect(subject, request.references);
   if (!dependencies) return dependencies.error();
   auto parsed = q.parsed.parse(request.type, request.text, *dependencies);
   if (!parsed) return unparsable(request.type, parsed.error());

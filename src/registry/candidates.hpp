@@ -19,7 +19,8 @@ struct candidate {
 using schema::schema_age;
 
 // `subject`: what references without a context of their own count from. Whatever a new schema refers to must be there;
-// old ones may refer to versions that were deleted softly since.
+// old ones may refer to versions that were deleted softly since. The caller needs permission to read every direct and
+// transitive reference, because even a parse error can reveal the contents of a referenced schema.
 refusable<candidate> parse_candidate(const inquiry& q, const subject_name& subject, schema_request request,
                                      schema_age age, bool must_normalize);
 
@@ -29,6 +30,6 @@ enum class shown_references : bool { no, yes };
 // A stored one. It may fail: a subject that it refers to may have been deleted permanently.
 refusable<schema::schema_ptr> parse_stored(const inquiry& q, const subject_name& subject,
                                            const metadata::registered_schema& schema,
-                                           shown_references shown = shown_references::no);
+                                           shown_references shown = shown_references::yes);
 
 }  // namespace jackdaw::registry

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json/array.hpp>
+#include <optional>
 
 #include "contracts.hpp"
 #include "jackdaw/schema/compatibility.hpp"
@@ -43,7 +44,7 @@ refusable<rest_decision> checked(const inquiry& q, const subject_name& subject,
     return answer_json(boost::json::object{{"is_compatible", false}, {"messages", messages}});
   }
   if (!brought) return brought.error();
-  const auto why = why_incompatible(q, subject, *brought, earlier);
+  const auto why = why_incompatible(q, subject, *brought, earlier, unreadable_references::deny);
   if (!why) return why.error();
   boost::json::object o{{"is_compatible", why->empty()}};
   if (q.is_set("verbose")) o["messages"] = boost::json::array(why->begin(), why->end());
@@ -54,7 +55,8 @@ refusable<rest_decision> checked(const inquiry& q, const subject_name& subject,
 
 refusable<std::vector<std::string>> why_incompatible(const inquiry& q, const subject_name& subject,
                                                      const candidate& brought,
-                                                     const std::vector<found_version>& earlier) {
+                                                     const std::vector<found_version>& earlier,
+                                                     unreadable_references if_unreadable) {
   const auto& settings = settings_in_scope(q.table, subject);
   const auto level = level_of(settings, q.options.default_level);
   const bool must_check_fields = settings.validate_fields.value_or(false);
@@ -62,13 +64,20 @@ refusable<std::vector<std::string>> why_incompatible(const inquiry& q, const sub
   if (must_check_fields)
     messages = reserved_field_faults(*brought.schema, earlier.empty() ? nullptr : earlier.back().schema);
   std::vector<schema::earlier_version> history;
+  std::optional<refusal> denial;
   for (const auto& v : versions_to_check(earlier, settings, level, *brought.schema)) {
     auto parsed = parse_stored(q, v.subject, *v.schema);
-    if (!parsed) return parsed.error();
+    if (!parsed && parsed.error().code == denied({}).code && if_unreadable == unreadable_references::omit_reasons) {
+      denial = parsed.error();
+      parsed = parse_stored(q, v.subject, *v.schema, shown_references::no);
+    }
+    if (!parsed) return denial ? *denial : parsed.error();
     history.push_back({v.version, std::move(*parsed)});
   }
   auto verdict = schema::check(*brought.parsed, history, level, policy_in_scope(q.table, subject));
   if (!verdict.is_compatible) {
+    if (denial)
+      verdict.messages = {"The reasons are omitted because they can reveal a referenced schema. " + denial->message};
     messages.insert(messages.end(), verdict.messages.begin(), verdict.messages.end());
     if (messages.empty()) messages.emplace_back("Incompatible with an earlier version");
   }

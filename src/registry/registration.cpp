@@ -135,7 +135,7 @@ refusable<rest_decision> stored(const inquiry& q, const registration& r, const c
 }
 
 refusable<void> check_compatible(const inquiry& q, const registration& r, const candidate& brought) {
-  const auto why = why_incompatible(q, r.subject, brought, r.live);
+  const auto why = why_incompatible(q, r.subject, brought, r.live, unreadable_references::omit_reasons);
   if (!why) return why.error();
   if (why->empty()) return {};
   std::string details;

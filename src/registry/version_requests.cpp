@@ -80,8 +80,10 @@ refusable<rest_decision> get_referrers(const inquiry& q) {
   const auto found = read_found(q, true);
   if (!found) return found.error();
   std::set<std::int32_t> ids;
-  for (const auto& at : q.table.referrers_of({found->subject.full(), found->version}))
-    ids.insert(q.table.find_subject(at.subject)->versions.find(at.version)->schema_id);
+  for (const auto& at : q.table.referrers_of({found->subject.full(), found->version})) {
+    if (q.is_allowed(needed_right::read, at.subject))
+      ids.insert(q.table.find_subject(at.subject)->versions.find(at.version)->schema_id);
+  }
   const std::vector<std::int32_t> all(ids.begin(), ids.end());
   const auto [first, end] = page_of(q, all.size(), all.size());
   return answer_json(boost::json::array(all.data() + first, all.data() + end));

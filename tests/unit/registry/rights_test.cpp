@@ -129,5 +129,70 @@ TEST_F(rights_of_callers, references_and_aliases_show_nothing_that_may_not_be_re
   EXPECT_EQ(answer("GET", {"schemas"}, "", {{"aliases", "true"}}).body.find("mine"), std::string::npos);
 }
 
+// `teams-value` references `staff-value`, which has a confidential field name.
+class hidden_references : public rights_of_callers {
+ protected:
+  hidden_references() {
+    EXPECT_EQ(client.call("POST", {"subjects", "staff-value", "versions"}, record("Employee", "salary", "int")).status,
+              200);
+    EXPECT_EQ(client.call("POST", {"subjects", "teams-value", "versions"}, team()).status, 200);
+  }
+
+  static std::string record(const std::string& name, const std::string& field, const std::string& type,
+                            const std::string& references = "") {
+    return R"({"schema":"{\"type\":\"record\",\"name\":\")" + name + R"(\",\"fields\":[{\"name\":\")" + field +
+           R"(\",\"type\":\")" + type + R"(\"}]}","references":[)" + references + "]}";
+  }
+  static std::string reference(const std::string& name, const std::string& subject, int version = 1) {
+    return R"({"name":")" + name + R"(","subject":")" + subject + R"(","version":)" + std::to_string(version) + "}";
+  }
+  static std::string team() { return record("Team", "lead", "Employee", reference("Employee", "staff-value")); }
+  // A self-contained Team, whose Employee has these fields.
+  static std::string inlined_team(const std::string& fields) {
+    return R"({"schema":"{\"type\":\"record\",\"name\":\"Team\",\"fields\":[{\"name\":\"lead\",\"type\":)"
+           R"({\"type\":\"record\",\"name\":\"Employee\",\"fields\":[)" +
+           fields + R"(]}}]}"})";
+  }
+};
+
+TEST_F(hidden_references, a_submitted_schema_requires_permission_on_direct_and_transitive_references) {
+  client.call("PUT", {"config", "orders-value"}, R"({"compatibility":"NONE"})");
+  const std::vector<std::string> check = {"compatibility", "subjects", "orders-value", "versions"};
+  const std::vector<std::string> look_up = {"subjects", "orders-value"};
+  const std::vector<std::string> add = {"subjects", "orders-value", "versions"};
+  const auto transitive = record("Order", "team", "Team", reference("Team", "teams-value"));
+  const auto missing_version = record("Order", "by", "Employee", reference("Employee", "staff-value", 9));
+  has = {{read, "orders"}, {write, "orders"}, {read, "teams"}};
+  for (const auto& path : {check, look_up, add}) {
+    for (const auto& body : {team(), transitive, missing_version})
+      EXPECT_EQ(answer("POST", path, body, {{"verbose", "true"}}).status, 403) << path.front() << body;
+  }
+  has.insert({read, "staff"});
+  EXPECT_EQ(status("POST", check, transitive), 200);
+  EXPECT_EQ(status("POST", add, transitive), 200);
+}
+
+TEST_F(hidden_references, a_comparison_does_not_reveal_the_references_of_an_earlier_version) {
+  const std::vector<std::string> add = {"subjects", "teams-value", "versions"};
+  const auto no_fields = inlined_team("");
+  client.call("PUT", {"config", "teams-value"}, R"({"compatibility":"FULL"})");
+  has = {{read, "teams"}, {write, "teams"}};
+  EXPECT_EQ(status("POST", {"compatibility", "subjects", "teams-value", "versions", "latest"}, no_fields), 403);
+  const auto rejected = answer("POST", add, no_fields);
+  EXPECT_EQ(rejected.status, 409);
+  EXPECT_EQ(rejected.body.find("salary"), std::string::npos) << rejected.body;
+  EXPECT_EQ(status("POST", add, inlined_team(R"({\"name\":\"salary\",\"type\":\"int\"})")), 200);
+  has.insert({read, "staff"});
+  EXPECT_NE(answer("POST", add, no_fields).body.find("salary"), std::string::npos);
+}
+
+TEST_F(hidden_references, referencedby_lists_only_readable_schemas) {
+  const std::vector<std::string> path = {"subjects", "staff-value", "versions", "1", "referencedby"};
+  has = {{read, "staff"}};
+  EXPECT_EQ(answer("GET", path).body, "[]");
+  has.insert({read, "teams"});
+  EXPECT_EQ(answer("GET", path).body, "[4]");
+}
+
 }  // namespace
 }  // namespace jackdaw::registry
