@@ -1,5 +1,6 @@
 #include "jackdaw/admin/node_problems.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -51,19 +52,27 @@ std::vector<broker_id> find_brokers_down(net::client& client, const std::set<bro
   return up;
 }
 
-// A broker's own values, of the keys that groups and transactions depend on.
-void look_at_settings(net::client& client, broker_id broker,
-                      std::map<std::string, std::map<broker_id, std::string>>& out) {
+// Empty if the request fails or is denied.
+std::map<std::string, std::string> read_settings_of_broker(net::client& client, broker_id broker) {
+  std::map<std::string, std::string> out;
   protocol::describe_configs_request request;
   const auto number = std::to_string(broker.value());
   auto& resource = request.resources.emplace_back();
   resource.resource_type = 4;  // a broker
   resource.resource_name = number;
   const auto answered = client.call<protocol::describe_configs_response>(request, broker);
-  if (!answered || answered->body.results.size() != 1) return;
-  for (const auto& c : answered->body.results.front().configs) {
-    const auto* key = find_key(config_scope::broker, c.name);
-    if (key != nullptr && is_for_coordinator(*key)) out[std::string(c.name)][broker] = c.value.value_or("");
+  if (!answered || answered->body.results.size() != 1) return out;
+  for (const auto& c : answered->body.results.front().configs) out[std::string(c.name)] = c.value.value_or("");
+  return out;
+}
+
+void check_node_passwords(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  omissions ignored;
+  const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
+  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, ignored)) {
+    if (!is_from_release_0_1(response.body)) continue;
+    if (auto problem = node_password_exposed(id, read_settings_of_broker(client, id)))
+      out.emplace_back(std::move(*problem)).broker = id;
   }
 }
 
@@ -82,13 +91,25 @@ void check_placement(net::client& client, const std::vector<broker_id>& brokers,
 
 void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
   std::map<std::string, std::map<broker_id, std::string>> all;
-  for (const broker_id b : brokers) look_at_settings(client, b, all);
+  for (const broker_id b : brokers) {
+    for (const auto& [name, value] : read_settings_of_broker(client, b)) {
+      const auto* key = find_key(config_scope::broker, name);
+      if (key != nullptr && is_for_coordinator(*key)) all[name][b] = value;
+    }
+  }
   for (const auto& [key, by_broker] : all) {
     if (auto differ = settings_differ(key, by_broker)) out.push_back(std::move(*differ));
   }
 }
 
 }  // namespace
+
+// Apache Kafka has no Jackdaw features, and every later release reports the controller status.
+bool is_from_release_0_1(const protocol::api_versions_response& response) {
+  const auto is_own = [](const auto& feature) { return std::string_view(feature.name).starts_with("jackdaw."); };
+  return std::ranges::any_of(response.supported_features, is_own) &&
+         response.unknown_tags.find(protocol::controller_status_tag) == nullptr;
+}
 
 // A node that has just started holds this request until it has joined its cluster.
 void check_serving(net::client& client, std::string_view name) {
@@ -181,6 +202,7 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
     const auto up = find_brokers_down(client, stale, out.nodes);
     for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
     compare_settings(client, up, out.nodes);
+    check_node_passwords(client, up, out.nodes);
     check_placement(client, up, out.nodes);
     for (auto& problem : check_links(client, ignored))
       out.nodes.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
