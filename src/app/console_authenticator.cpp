@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "process.hpp"
 
@@ -64,6 +65,11 @@ void check_credentials(http_logins& logins, security::http_credentials credentia
                });
 }
 
+audit::actor console_actor(broker::outside_caller caller, std::string address) {
+  caller.address = std::move(address);
+  return broker::audit_actor_of(caller, audit::access_path::console, "CONSOLE");
+}
+
 }  // namespace
 
 console_authenticator::console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules,
@@ -112,7 +118,10 @@ void console_authenticator::sign_in(security::http_credentials credentials, std:
                   [this, claims = std::move(claims), stored = std::move(stored),
                    done = std::move(done)](http_logins::outcome checked) mutable {
                     if (auto* refusal = std::get_if<http::response>(&checked)) return done(std::move(*refusal));
-                    done(start_session(std::move(claims), stored, std::get<http_logins::login>(checked)));
+                    const auto& login = std::get<http_logins::login>(checked);
+                    broker::audit_http_authentication(logins_.shard(),
+                                                      console_actor(login.caller, login.caller.address));
+                    done(start_session(std::move(claims), stored, login));
                   });
   });
 }
@@ -130,10 +139,15 @@ void console_authenticator::start_oidc_session(std::string subject, std::vector<
 }
 
 void console_authenticator::sign_out(const http::request& request, callback done) {
-  host_.run_at(session_shard, [this, cookies = http::cookies_of(request), done = std::move(done)]() mutable {
+  host_.run_at(session_shard, [this, cookies = http::cookies_of(request), address = request.peer_address,
+                               done = std::move(done)]() mutable {
     console::authenticated signed_out{{}, console::session_cookie{signer().cookie_name()}};
     const auto found = verify_cookie(cookies);
     if (!found || found->claims.expires <= net::system_now().wall) return done(std::move(signed_out));
+    broker::audit_http_request(logins_.shard(), {.kind = audit::record_kind::sign_out,
+                                                 .time = net::system_now().wall,
+                                                 .who = console_actor(found->user.caller, std::move(address)),
+                                                 .operation = "SignOut"});
     revoked_.revoke(session_principal(found->user), {found->claims.issued, found->claims.id}, found->claims.expires,
                     [signed_out = std::move(signed_out), done = std::move(done)](bool is_stored) mutable {
                       signed_out.is_revocation_pending = !is_stored;

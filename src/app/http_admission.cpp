@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/security/acl_words.hpp"
 
@@ -30,9 +31,36 @@ void http_admission::serves(broker::node& node) {
   node_ = &node;
 }
 
-http::handler http_admission::for_callers(caller_handler answer) const {
-  return [this, answer = std::move(answer)](http::request asked, http::responder respond) {
-    if (node_.load() == nullptr) return respond(not_serving());
+http_admission::caller_handler http_admission::with_audit(audit::access_path path, const http::request& asked,
+                                                          http::responder& respond, caller_handler answer) const {
+  const bool is_registry = path == audit::access_path::registry;
+  const auto entry = std::make_shared<audit::record>();
+  entry->kind = audit::record_kind::data_access;
+  entry->who = broker::audit_actor_of(asked.peer_address, path, asked.listener);
+  entry->operation = asked.method + ' ' + (is_registry ? std::string("/*") : asked.path);
+  respond = [this, entry, is_registry, send = std::move(respond)](http::response response) mutable {
+    broker::set_audit_status(*entry, response.status);
+    if (auto* node = node_.load()) {
+      host_.run_at(shard_id_, [&shard = node->at(shard_id_), entry, is_registry] {
+        // The broker records the registry calls that it executes.
+        if (is_registry && !entry->who.principal.empty()) return broker::audit_http_authentication(shard, entry->who);
+        broker::audit_http_request(shard, std::move(*entry));
+      });
+    }
+    send(std::move(response));
+  };
+  return [entry, path, answer = std::move(answer)](const broker::outside_caller& requester, http::request admitted,
+                                                   http::responder send) {
+    entry->who = broker::audit_actor_of(requester, path, admitted.listener);
+    answer(requester, std::move(admitted), std::move(send));
+  };
+}
+
+http::handler http_admission::for_callers(caller_handler handler, audit::access_path path) const {
+  return [this, path, handler = std::move(handler)](http::request asked, http::responder respond) {
+    const auto* node = node_.load();
+    if (node == nullptr) return respond(not_serving());
+    const auto answer = node->info().audit ? with_audit(path, asked, respond, handler) : handler;
     auto greeting = greet(rules_, asked);
     if (auto* refusal = std::get_if<http::response>(&greeting)) return respond(std::move(*refusal));
     if (const auto* requester = std::get_if<broker::outside_caller>(&greeting))
@@ -52,8 +80,8 @@ http::handler http_admission::for_callers(caller_handler answer) const {
 }
 
 http::handler http_admission::for_callers_who_may(metadata::acl_operation what, caller_handler answer) const {
-  return for_callers([this, what, answer = std::move(answer)](const broker::outside_caller& requester,
-                                                              http::request asked, http::responder respond) {
+  auto check_permission = [this, what, answer = std::move(answer)](const broker::outside_caller& requester,
+                                                                   http::request asked, http::responder respond) {
     auto* node = node_.load();
     if (node == nullptr) return respond(not_serving());
     host_.run_at(shard_id_, [this, node, what, answer, requester, asked = std::move(asked),
@@ -63,7 +91,8 @@ http::handler http_admission::for_callers_who_may(metadata::acl_operation what, 
         return respond(not_allowed(requester, what));
       answer(requester, std::move(asked), std::move(respond));
     });
-  });
+  };
+  return for_callers(std::move(check_permission), audit::access_path::metrics);
 }
 
 }  // namespace jackdaw::app

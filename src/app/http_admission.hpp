@@ -7,6 +7,7 @@
 
 #include "http_logins.hpp"
 #include "http_rules.hpp"
+#include "jackdaw/audit/record.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/http/message.hpp"
 #include "jackdaw/metadata/acl_records.hpp"
@@ -25,7 +26,7 @@ class http_admission {
 
   // For http::routes, or for all requests of a listener. Authenticates the caller and calls `answer`, or refuses: 401
   // for a login that is missing or wrong, 503 while this node doesn't serve. This object outlives it.
-  http::handler for_callers(caller_handler answer) const;
+  http::handler for_callers(caller_handler answer, audit::access_path path = audit::access_path::registry) const;
   // The same, but only callers to whom the ACLs allow `what` on the cluster are let in; others get 403.
   http::handler for_callers_who_may(metadata::acl_operation what, caller_handler answer) const;
 
@@ -36,6 +37,9 @@ class http_admission {
   void stops() noexcept { node_ = nullptr; }
 
  private:
+  // Makes `respond` complete the audit record, and returns a handler that adds the caller to it and calls `answer`.
+  caller_handler with_audit(audit::access_path path, const http::request& asked, http::responder& respond,
+                            caller_handler answer) const;
   void check(broker::node& node, security::http_credentials given, std::string address,
              http_logins::outcome_function done) const;
 

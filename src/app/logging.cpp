@@ -82,7 +82,7 @@ class component_loggers final : public broker::logger_control {
     for (std::size_t i = 0; i < components; ++i) {
       all_[i] = std::make_shared<spdlog::async_logger>(std::string(broker::log_components[i].name), sink, writer_,
                                                        spdlog::async_overflow_policy::overrun_oldest);
-      all_[i]->set_level(configured);
+      all_[i]->set_level(inherited_level(i));
       // A program that reads the log through a pipe gets each line at once.
       all_[i]->flush_on(spdlog::level::trace);
     }
@@ -111,6 +111,11 @@ class component_loggers final : public broker::logger_control {
   }
 
  private:
+  // Kafka writes the authorizer's lines to a separate file. Here they would displace all other lines.
+  level_enum inherited_level(std::size_t component) const noexcept {
+    return component == static_cast<std::size_t>(broker::log_component::authorizer) ? spdlog::level::warn : root_;
+  }
+
   // Without a level: the component gets the level of root again, and root the configured one.
   bool change(std::string_view name, std::optional<level_enum> level) {
     const std::lock_guard guard(lock_);
@@ -121,7 +126,7 @@ class component_loggers final : public broker::logger_control {
       if (it == all_.end()) return false;
       own_[static_cast<std::size_t>(it - all_.begin())] = level;
     }
-    for (std::size_t i = 0; i < components; ++i) all_[i]->set_level(own_[i].value_or(root_));
+    for (std::size_t i = 0; i < components; ++i) all_[i]->set_level(own_[i].value_or(inherited_level(i)));
     return true;
   }
 

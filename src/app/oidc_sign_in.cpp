@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/security/access.hpp"
@@ -98,13 +99,18 @@ void oidc_sign_in::admit(result<security::verified_token> token, pending_sign_in
   }
   // An ID token only proves the sign-in, and often expires within minutes, so its lifetime does not limit the session.
   const timestamp_ms expires{net::system_now().wall.value + settings_.session_timeout_ms};
-  sessions_.start_oidc_session(user, std::move(token->groups), expires,
-                               [this, sign_in = std::move(sign_in)](console::authenticator::outcome started) mutable {
-                                 if (const auto* rejection = std::get_if<http::response>(&started))
-                                   return reject(sign_in, "rejected", rejection->error_message);
-                                 sign_in.outcome.session = std::get<console::authenticated>(started).cookie;
-                                 sign_in.done(std::move(sign_in.outcome));
-                               });
+  sessions_.start_oidc_session(
+      user, std::move(token->groups), expires,
+      [this, sign_in = std::move(sign_in)](console::authenticator::outcome started) mutable {
+        if (const auto* rejection = std::get_if<http::response>(&started))
+          return reject(sign_in, "rejected", rejection->error_message);
+        auto& session = std::get<console::authenticated>(started);
+        session.user.caller.address = sign_in.address;
+        broker::audit_http_authentication(
+            node_.at(oidc_shard), broker::audit_actor_of(session.user.caller, audit::access_path::console, "CONSOLE"));
+        sign_in.outcome.session = session.cookie;
+        sign_in.done(std::move(sign_in.outcome));
+      });
 }
 
 // Empty if the provider's user can have this name.

@@ -164,6 +164,7 @@ std::string_view path_name(access_path value) noexcept {
     case access_path::registry: return "registry";
     case access_path::metrics: return "metrics";
     case access_path::link: return "link";
+    case access_path::http: return "http";
   }
   return "unknown";
 }

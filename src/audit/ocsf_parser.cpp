@@ -48,7 +48,8 @@ actor parse_actor(const json_value& json) {
             .mechanism = text_at(json, {"unmapped", "mechanism"})};
   for (const auto& group : array_at(json, {"actor", "user", "groups"})) who.groups.push_back(text_at(group, {"name"}));
   const auto service = text_at(json, {"service", "name"}) + text_at(json, {"api", "service", "name"});
-  for (const auto path : {access_path::console, access_path::registry, access_path::metrics, access_path::link}) {
+  for (const auto path :
+       {access_path::console, access_path::registry, access_path::metrics, access_path::link, access_path::http}) {
     if (service == path_name(path)) who.path = path;
   }
   return who;

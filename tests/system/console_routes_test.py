@@ -5,9 +5,10 @@ import json
 import struct
 import unittest
 
+import audit_records
 import kafka
 import rdkafka
-from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
+from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, USERS, Consoles, wait_until
 from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
 
 PUBLIC = {'getSession', 'signIn', 'signOut', 'startOidcSignIn', 'finishOidcSignIn'}
@@ -48,7 +49,7 @@ class EveryRoute(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Consoles(secured=True, settings=[*PLAIN_BROKER, 'auto.leader.rebalance.enable=false',
+        cls.cluster = Consoles(secured=True, settings=[*PLAIN_BROKER, 'auto.leader.rebalance.enable=false', audit_records.ENABLE,
                                                        'offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'])
         cls.cluster.brokers[3].arguments += ['--override', 'jackdaw.console.read.only=true']
         cls.enterClassContext(cls.cluster)
@@ -154,6 +155,19 @@ class EveryRoute(unittest.TestCase):
         wait_until(lambda: len(self.audited_events()) > len(before[0]), 'an event with a principal', 10)
         self.assertIn('principal=User:admin client=127.0.0.1 client_id=jackdaw-console', self.audited_events()[0])
 
+    def check_audit_records(self):
+        expected = set()
+        for route in self.routes:
+            operation = f'{route.method} /api/v1{route.path}'
+            if route.name not in PUBLIC:
+                expected |= {(operation, 'User:admin', 'success'), (operation, '', 'denied'),
+                             (operation, 'User:alice', 'success' if route.name in FILTERED else 'denied')}
+        audit_records.wait_for(self.cluster, expected)
+        reads = [record for record in audit_records.read(self.cluster) if record.operation == 'Fetch' and record.service == 'console']
+        self.assertIn(('User:admin', ('topic', 'orders')), {(r.principal, *r.resources) for r in reads if r.ranges})
+        text = audit_records.text(self.cluster)
+        self.assertEqual([secret for secret in (RECORD_VALUE, *USERS.values(), 'app-secret', 'node-secret') if secret in text], [])
+
     def test_only_session_routes_are_public(self):
         self.assertEqual({route.name for route in self.routes if route.is_public}, PUBLIC)
 
@@ -170,6 +184,7 @@ class EveryRoute(unittest.TestCase):
             if route.is_change:
                 with self.subTest(route.name):
                     self.check_change(route)
+        self.check_audit_records()
 
 
 if __name__ == '__main__':

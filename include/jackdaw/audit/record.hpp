@@ -20,8 +20,8 @@ enum class record_kind : std::uint8_t {
   lifecycle,       // 6002: only the writer creates these
 };
 
-// The interface that the client used.
-enum class access_path : std::uint8_t { kafka, console, registry, metrics, link };
+// The interface that the client used. `http` is any of the HTTP interfaces, which share their password check.
+enum class access_path : std::uint8_t { kafka, console, registry, metrics, link, http };
 
 // OCSF's classification of an API activity. Produce is `create` and Fetch is `read`.
 enum class activity : std::uint8_t { other, create, read, update, remove };

@@ -21,6 +21,7 @@ enum class log_component : std::uint8_t {
   security,
   requests,
   events,
+  authorizer,
 };
 
 struct log_component_row {
@@ -47,6 +48,8 @@ inline constexpr std::array log_components{
     log_component_row{log_component::requests, "requests", "Client requests; at DEBUG, one line per response"},
     log_component_row{log_component::events, "events",
                       "cluster events: admin changes, failovers, ISR changes and rebalances"},
+    log_component_row{log_component::authorizer, "kafka.authorizer.logger",
+                      "At INFO, one line per denied operation; at DEBUG, also per allowed operation"},
 };
 
 constexpr std::string_view name_of(log_component component) noexcept {

@@ -37,8 +37,9 @@ struct connection {
   bool is_for_nodes = true;                 // other nodes may use it, too
   bool is_recovery_only = false;            // authenticated with metadata that may be stale
   bool is_delegated = false;                // stands for a console user, for one request
-  std::unique_ptr<client_login> login{};    // null: its listener has no logins
-  std::string refusal{};                    // why nothing is answered on it; empty: it is
+  bool is_audited_as_node = false;
+  std::unique_ptr<client_login> login{};  // null: its listener has no logins
+  std::string refusal{};                  // why nothing is answered on it; empty: it is
   // Requests that wait for the active controller or are there, by forwarding's numbers; they go when the connection
   // goes. And the last one that was sent there.
   std::vector<std::uint64_t> forwarded{};

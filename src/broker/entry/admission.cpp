@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "auditor.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/access.hpp"
@@ -27,9 +28,14 @@ void meet_client(const shard_state& shard, connection& c) {
     const auto user = policy->certificates.user_of(c.info.certificate_subject);
     if (!user) {
       c.refusal = "authentication failed: no rule in ssl.principal.mapping.rules matches " + c.info.certificate_subject;
+      if (shard.auditor) {
+        shard.auditor->authentication_failed({c.info.listener, "mTLS", c.info.peer_address, c.info.certificate_subject,
+                                              "no rule in ssl.principal.mapping.rules matches the certificate"});
+      }
       return;
     }
     c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, "a certificate");
+    if (shard.auditor) shard.auditor->authenticated(c, "mTLS");
     if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
       c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
   }
@@ -55,6 +61,7 @@ bool must_use_another_broker(const shard_state& shard, const connection& c, cons
 std::string why_not_asked(const shard_state& shard, const connection& c, const api_entry& entry,
                           const protocol::api_description& api, time_point now) {
   if (!is_answered_on(entry, c)) {
+    if (shard.auditor) shard.auditor->rejected(c, api.name, "the API is not supported on this listener");
     return fmt::format("{} is not supported on listener {}, which is for {}", api.name, c.info.listener,
                        c.is_for_controller ? "controllers" : "clients");
   }
@@ -64,6 +71,7 @@ std::string why_not_asked(const shard_state& shard, const connection& c, const a
   if (must_use_another_broker(shard, c, entry))
     return fmt::format("{} request rejected: this broker is fenced and its metadata is stale", api.name);
   const auto why = c.login ? c.login->why_not(entry.key, now) : std::string_view();
+  if (shard.auditor && !why.empty()) shard.auditor->rejected(c, api.name, why);
   return why.empty() ? std::string() : fmt::format("{} request rejected: {}", api.name, why);
 }
 
@@ -91,6 +99,12 @@ std::string why_no_node(const shard_state& shard, const connection& c, time_poin
       "authorization failed: denied CLUSTER_ACTION for an inter-node request (principal={} host={}). If this principal "
       "is a cluster node, add it to super.users on every node",
       c.from->name, c.from->host);
+}
+
+std::string admit_peer_message(const shard_state& shard, connection& c, time_point now) {
+  auto why = why_no_node(shard, c, now);
+  if (shard.auditor) why.empty() ? shard.auditor->acts_as_node(c) : shard.auditor->rejected(c, "PeerMessage", why);
+  return why;
 }
 
 // Whether the request comes in the middle of a login: some clients take the refusal of a token for a success, and go

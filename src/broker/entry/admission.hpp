@@ -16,6 +16,9 @@ void meet_client(const shard_state& shard, connection& c);
 // Why this caller isn't taken for a node of the cluster; empty if it is.
 std::string why_no_node(const shard_state& shard, const connection& c, time_point now);
 
+// As why_no_node, for a message of the quorum. The audit log gets the decision.
+std::string admit_peer_message(const shard_state& shard, connection& c, time_point now);
+
 // Why requests of this kind have no answer on this connection now; empty if they have.
 std::string why_not_asked(const shard_state& shard, const connection& c, const api_entry& entry,
                           const protocol::api_description& api, time_point now);

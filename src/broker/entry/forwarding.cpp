@@ -227,6 +227,7 @@ void forwarding::send_settled(number n) {
 
 void forwarding::hand_back(number n, const passed& p) {
   forget(n, *p.r);
+  if (auto* notes = p.r->notes()) notes->about.is_recorded_elsewhere = true;
   const auto own_part = p.entry->answer_own_part;
   own_part != nullptr ? own_part(*p.r, p.answer) : p.r->respond_bytes(p.answer);
 }

@@ -4,6 +4,7 @@
 
 #include <cstring>
 
+#include "auditor.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -22,6 +23,8 @@ request::request(shard_state& shard, connection_id connection, caller_ptr from, 
       begun_(shard.env.read_clock()) {
   JD_ASSERT(from_ != nullptr, connection_.value());
   shard.activity.times.begins(begun_);
+  if (shard.auditor) notes_ = shard.auditor->begin(*this);
+  is_traced_ = notes_ || (shard.access.is_enforced && shard.env.is_logged(log_level::debug, log_component::authorizer));
 }
 
 void request::release_frame() {
@@ -58,6 +61,10 @@ void request::deliver(reply r) {
   r.admits = has_logged_in_;
   auto sink = std::exchange(sink_, nullptr);
   JD_ASSERT(sink, api_->name, header_.correlation_id.value());  // it is answered once
+  if (notes_) {
+    notes_->about.is_closed = r.what == reply::action::close;
+    shard_->auditor->finish(*this, std::move(notes_));
+  }
   // The connection may have gone while the request was away; its sink leads nowhere then.
   const auto* from = client();
   if (from == nullptr) return;

@@ -6,7 +6,9 @@
 #include <deque>
 #include <memory>
 #include <string>
+#include <utility>
 
+#include "audit_notes.hpp"
 #include "clients/caller.hpp"
 #include "clients/client_quotas.hpp"
 #include "clients/connection.hpp"
@@ -61,10 +63,14 @@ class request {
       return false;
     }
     if (refusal_ != protocol::error_code::none) return refuse_whole(message, refusal_, true);
-    return from_->may_do_everything || is_admitted(message);
+    return (from_->may_do_everything && !is_traced_) || is_admitted(message);
   }
   // The handler that decodes the request answers it with this error, whatever the request asks for.
   void refuse_with(protocol::error_code why) noexcept { refusal_ = why; }
+  // Null unless the audit log records this request, and after the response.
+  audit_notes* notes() const noexcept { return notes_.get(); }
+  // Whether allowed operations are reported too: to the audit log or to kafka.authorizer.logger.
+  bool is_traced() const noexcept { return is_traced_; }
   // Whether rows were taken out of what was decoded.
   bool has_denied_rows() const noexcept { return struck_ != nullptr; }
 
@@ -181,27 +187,13 @@ class request {
 
  private:
   template <class T>
-  bool is_admitted(T& message) {
-    struck_ = nullptr;
-    name_rights rights(*this);
-    if (const auto why = rights.why_not_on_cluster(); why != protocol::error_code::none)
-      return refuse_whole(message, why, true);
-    if constexpr (requires { message.look_at_names(rights); }) {
-      if (const auto why = message.look_at_names(rights); why != protocol::error_code::none)
-        return refuse_whole(message, why, false);
-    }
-    if constexpr (requires(protocol::struck_rows<T> rows) { message.strike(rights, rows); }) {
-      auto struck = std::make_shared<struck_from<T>>();
-      message.strike(rights, struck->rows);
-      if (!struck->rows.all.empty()) struck_ = std::move(struck);
-    }
-    return true;
-  }
+  bool is_admitted(T& message);
 
   // Puts the error into the answer's own field if there is one, else into each row; if it is about the cluster, into
   // both.
   template <class T>
   bool refuse_whole(const T& message, protocol::error_code why, bool is_of_cluster) {
+    if (notes_) notes_->fail(why);
     if constexpr (requires { message.acks; }) {
       if (message.acks == 0) {
         close_connection("authorization failed for a request with acks=0");
@@ -238,6 +230,7 @@ class request {
   std::size_t frame_bytes_ = frame_ ? frame_->size() : 0;
   std::size_t body_at_;
   reply_sink sink_;
+  std::unique_ptr<audit_notes> notes_;
   std::deque<std::string> kept_;
   std::string_view last_words_;                 // why the connection ends after the answer; empty: it doesn't
   error_counts errors_;                         // of its answer
@@ -255,7 +248,27 @@ class request {
   bool is_of_follower_ = false;
   bool is_refused_ = false;
   bool has_logged_in_ = false;
+  bool is_traced_ = false;
 };
+
+template <class T>
+bool request::is_admitted(T& message) {
+  struck_ = nullptr;
+  name_rights rights(*this);
+  if (const auto why = rights.why_not_on_cluster(); why != protocol::error_code::none)
+    return refuse_whole(message, why, true);
+  if constexpr (requires { message.look_at_names(rights); }) {
+    if (const auto why = message.look_at_names(rights); why != protocol::error_code::none)
+      return refuse_whole(message, why, false);
+  }
+  if constexpr (requires(protocol::struck_rows<T> rows) { message.strike(rights, rows); }) {
+    struck_from<T> struck;
+    message.strike(rights, struck.rows);
+    if (!struck.rows.all.empty()) struck_ = std::make_shared<struck_from<T>>(std::move(struck));
+  }
+  if (notes_) note_request(*this, *notes_, std::as_const(message));
+  return true;
+}
 
 template <class T>
 void request::complete(T& message) {
@@ -266,6 +279,7 @@ void request::complete(T& message) {
 
 template <class T>
 void request::count_errors(const T& message) {
+  if (notes_) note_response(*this, *notes_, message);
   if (skips_activity_) return;
   protocol::error_fields<T>::visit(message,
                                    [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });

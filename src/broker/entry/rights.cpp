@@ -6,6 +6,8 @@
 #include <optional>
 
 #include "api_entry.hpp"
+#include "auditor.hpp"
+#include "authorizer_log.hpp"
 #include "denials.hpp"
 #include "request.hpp"
 #include "shard_state.hpp"
@@ -21,6 +23,7 @@ error_code refusal_of(resource_type on) noexcept {
     case resource_type::topic: return error_code::topic_authorization_failed;
     case resource_type::group: return error_code::group_authorization_failed;
     case resource_type::transactional_id: return error_code::transactional_id_authorization_failed;
+    case resource_type::user: return error_code::delegation_token_authorization_failed;
     default: return error_code::cluster_authorization_failed;
   }
 }
@@ -45,6 +48,16 @@ std::optional<resource_type> owner_of_settings(std::int8_t type) noexcept {
     case metadata::config_resource::client_metrics: return resource_type::cluster;
   }
   return std::nullopt;
+}
+
+// Reports only an allowed operation, for callers that have another permission to try.
+bool authorize_silently(const request& r, acl_operation what, resource_type on, std::string_view name) {
+  if (!is_allowed(r, what, on, name)) return false;
+  if (!r.is_traced()) return true;
+  const auto& shard = r.home();
+  if (r.notes() != nullptr) shard.auditor->allowed(r, on, name);
+  if (shard.access.is_enforced) log_authorization(shard, policy_for(r), r.from(), what, {on, name}, r.api().name, true);
+  return true;
 }
 
 }  // namespace
@@ -72,9 +85,16 @@ bool is_allowed(const request& r, acl_operation what, resource_type on, std::str
 }
 
 bool authorize(const request& r, acl_operation what, resource_type on, std::string_view name) {
-  if (is_allowed(r, what, on, name)) return true;
-  r.home().denials.tell(r.from(), what, on, name);
+  if (authorize_silently(r, what, on, name)) return true;
+  report_denial(r, what, on, name);
   return false;
+}
+
+void report_denial(const request& r, acl_operation what, resource_type on, std::string_view name) {
+  auto& shard = r.home();
+  shard.denials.tell(r.from(), what, on, name);
+  if (r.notes() != nullptr) shard.auditor->denied(r, what, on, name, refusal_of(on));
+  log_authorization(shard, policy_for(r), r.from(), what, {on, name}, r.api().name, false);
 }
 
 bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on) {
@@ -105,8 +125,10 @@ error_code name_rights::ask(acl_operation what, resource_type on, std::string_vi
 }
 
 error_code name_rights::ask(const access& needed, std::string_view name) const {
-  const bool is_enough = needed.or_on_cluster != acl_operation::any &&
-                         is_allowed(r_, needed.or_on_cluster, resource_type::cluster, metadata::cluster_resource);
+  const bool is_enough =
+      needed.or_on_cluster != acl_operation::any &&
+      authorize_silently(r_, needed.or_on_cluster, resource_type::cluster, metadata::cluster_resource);
+  if (is_enough && r_.notes() != nullptr) r_.home().auditor->allowed(r_, needed.on, name);
   if (is_enough) return error_code::none;
   const bool is_absent = needed.if_absent != acl_operation::any && r_.home().image->find_topic(name) == nullptr;
   return ask(is_absent ? needed.if_absent : needed.what, needed.on, name);
@@ -116,7 +138,7 @@ error_code name_rights::why_not_on_cluster() const {
   const auto is_about_it = [](const access& a) { return a.on == resource_type::cluster; };
   if (needs_.empty() || !std::all_of(needs_.begin(), needs_.end(), is_about_it)) return error_code::none;
   const bool is_allowed_one = std::any_of(needs_.begin(), needs_.end(), [this](const access& a) {
-    return is_allowed(r_, a.what, resource_type::cluster, metadata::cluster_resource);
+    return authorize_silently(r_, a.what, resource_type::cluster, metadata::cluster_resource);
   });
   return is_allowed_one ? error_code::none
                         : ask(needs_.begin()->what, resource_type::cluster, metadata::cluster_resource);

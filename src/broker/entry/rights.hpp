@@ -21,8 +21,10 @@ inline security::asker asker_of(const caller& c) noexcept { return {c.name, c.ho
 const security::access_policy& policy_for(const request& r) noexcept;
 // Asks the ACLs about the request's sender, or remembers what they said.
 bool is_allowed(const request& r, acl_operation what, resource_type on, std::string_view name);
-// The same; a refusal is told in the log.
+// The same, and reports the decision to the server log and the audit log.
 bool authorize(const request& r, acl_operation what, resource_type on, std::string_view name);
+// For a decision that was made elsewhere.
+void report_denial(const request& r, acl_operation what, resource_type on, std::string_view name);
 // Whether the sender may do this with any resource of this type.
 bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on);
 // Jackdaw's command line asks by this tagged field, empty, for more than Kafka tells, and is told in the same field.

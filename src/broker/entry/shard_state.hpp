@@ -32,6 +32,7 @@
 namespace jackdaw::broker {
 
 class active_coordinator;
+class auditor;
 class cluster_links;
 class cluster_member;
 class directory_watch;
@@ -94,7 +95,8 @@ class shard_state final : public shard_context, private partition_events {
 
   const find_api_function find_api;
   std::unordered_map<connection_id, connection> connections;
-  security::access_policy access;  // which callers need ACLs
+  security::access_policy access;            // which callers need ACLs
+  std::unique_ptr<broker::auditor> auditor;  // null if the audit log is disabled
   broker::denials denials;
   broker::legacy_principals legacy_principals;
   broker::refused_logins refused_logins;

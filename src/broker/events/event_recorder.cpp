@@ -1,5 +1,7 @@
 #include "event_recorder.hpp"
 
+#include "audit_events.hpp"
+#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/events/codec.hpp"
 
 namespace jackdaw::broker {
@@ -23,7 +25,7 @@ bool event_recorder::is_replay(metadata::log_position position, timestamp_ms tim
   return time < started_.wall && shard_.now.steady < started_.steady + catch_up_period && !shard_.is_in_service;
 }
 
-void event_recorder::on_committed(metadata::log_position position, bytes_view payload) {
+void event_recorder::on_committed(metadata::log_position position, bytes_view payload, bool is_leader) {
   const auto attached = metadata::events_in(payload);
   if (attached.empty()) return;
   auto decoded = events::decode_events(attached);
@@ -31,7 +33,10 @@ void event_recorder::on_committed(metadata::log_position position, bytes_view pa
   if (!decoded) return shard_.log(log_level::warning, "Failed to decode cluster events: " + to_string(decoded.error()));
   for (auto& e : *decoded) {
     e.id.index = position.index;
-    if (!is_replay(position, e.time)) log(e);
+    if (!is_replay(position, e.time)) {
+      log(e);
+      if (is_leader) submit_for_audit(e);
+    }
     journal_.add(std::move(e));
   }
 }
@@ -39,7 +44,14 @@ void event_recorder::on_committed(metadata::log_position position, bytes_view pa
 void event_recorder::record_local(events::event e) {
   e.time = shard_.now.wall;
   log(e);
+  submit_for_audit(e);
   journal_.add(std::move(e));
+}
+
+void event_recorder::submit_for_audit(const events::event& e) const {
+  const auto& sink = shard_.server().audit;
+  if (!sink) return;
+  if (auto entry = audit_record_of(e)) sink->submit(std::move(*entry));
 }
 
 void event_recorder::log(const events::event& e) {

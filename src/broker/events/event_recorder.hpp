@@ -17,8 +17,9 @@ class event_recorder {
 
   // At startup, with the end of the metadata log on disk and the stored term.
   void start(metadata::log_position stored);
-  // Records the events in the payload of a committed entry.
-  void on_committed(metadata::log_position position, bytes_view payload);
+  // Records the events in the payload of a committed entry. Only the quorum's leader adds them to its audit log, so
+  // that the cluster has one record of each.
+  void on_committed(metadata::log_position position, bytes_view payload, bool is_leader);
   // Records an event that only this node knows of.
   void record_local(events::event e);
   // Logs the summaries of suppressed events.
@@ -31,6 +32,7 @@ class event_recorder {
 
   bool is_replay(metadata::log_position position, timestamp_ms time) const noexcept;
   void log(const events::event& e);
+  void submit_for_audit(const events::event& e) const;
 
   shard_context& shard_;
   events::journal journal_{journal_bytes};

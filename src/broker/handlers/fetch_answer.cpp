@@ -78,6 +78,10 @@ void fetch_operation::add_row(read_item& item) {
   }
   row.records = protocol::records_view::external(item.records.size);
   if (item.records.size == 0) return;
+  if (r_->notes() != nullptr) {
+    note_offsets(*r_, item.target.topic_id,
+                 {item.target.partition, item.target.fetch_offset, offset{item.records_end.value() - 1}});
+  }
   // A search in the console is not consumer traffic.
   if (is_consumer() && !r_->is_delegated())
     r_->home().partitions.count_sent(item.target.topic_id, item.records.size,

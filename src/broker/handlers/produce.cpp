@@ -319,6 +319,7 @@ class produce_operation {
 
   void answer() {
     if (request_.acks != 0) return r_->respond(answer_);
+    if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
     for (const auto* row : rows_) {
       if (row->error_code == error_code::none) continue;
       // Without an answer, closing the connection is the only way to say that something went wrong.

@@ -6,6 +6,7 @@
 
 #include "clients/client_login.hpp"
 #include "context/waits.hpp"
+#include "entry/auditor.hpp"
 #include "entry/logged_lines.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
@@ -77,7 +78,9 @@ void log_refusal(shard_state& shard, const connection& c, const sasl_outcome& lo
                                  ? "not the password that this node generated at startup; other nodes briefly use the "
                                    "previous one after a restart"
                                  : std::string(login.reason);
-  shard.refused_logins.tell({c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, reason});
+  const refused_login failure{c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, reason};
+  if (shard.auditor) shard.auditor->authentication_failed(failure);
+  shard.refused_logins.tell(failure);
 }
 
 // The user that a client logged in as, and what ends the login.
@@ -114,6 +117,7 @@ void let_in(const shard_state& shard, connection& c, proven_login login) {
   if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
   c.quotas.reset();  // quotas belong to the user, and cached permissions to the user and its groups
   c.rights.reset();
+  if (shard.auditor) shard.auditor->authenticated(c, c.login->mechanism());
 }
 
 // With the outcome `done` the connection belongs to the user. A client that logs in again on its connection must stay

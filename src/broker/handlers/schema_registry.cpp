@@ -113,7 +113,7 @@ task<> handle_schema_registry(request_ptr r) {
     co_return request::requeue(std::move(r));
   constexpr int forbidden = 403;
   if (given.answer.status == forbidden && refused->what != acl_operation::any)
-    shard.denials.tell(r->from(), refused->what, refused->on, refused->name);
+    report_denial(*r, refused->what, refused->on, refused->name);
   respond(*r, given, is_newest);
 }
 

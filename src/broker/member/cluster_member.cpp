@@ -198,7 +198,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (c.records == nullptr && e.kind == raft::entry_kind::data) c.bytes = e.bytes();
     committed.push_back(c);
     sessions_.on_committed(e.term, c.bytes);
-    if (e.kind == raft::entry_kind::data) recorder_.on_committed(c.position, e.bytes());
+    if (e.kind == raft::entry_kind::data) recorder_.on_committed(c.position, e.bytes(), quorum_.raft()->is_leader());
     if (e.kind == raft::entry_kind::voters) voter_registration_.voters_changed();
   }
   const auto topics = state_.apply(committed);

@@ -1,6 +1,8 @@
 #include "jackdaw/broker/known_users.hpp"
 
 #include "clients/caller.hpp"
+#include "entry/auditor.hpp"
+#include "entry/authorizer_log.hpp"
 #include "entry/rights.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/security/access.hpp"
@@ -44,16 +46,22 @@ std::string session_key_of(broker::shard& shard) {
 
 metadata::image_ptr metadata_image_of(broker::shard& shard) { return shard.state().image; }
 
-void tell_refused_login(broker::shard& shard, const refused_login& login) { shard.state().refused_logins.tell(login); }
+void tell_refused_login(broker::shard& shard, const refused_login& login) {
+  if (const auto& auditor = shard.state().auditor) auditor->authentication_failed(login);
+  shard.state().refused_logins.tell(login);
+}
 
 bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_operation what,
          metadata::resource_type type, std::string_view name) {
   auto& state = shard.state();
   const auto caller = state.caller_of(requester);
-  if (caller->may_do_everything) return true;
-  if (security::decide(*state.image, state.access, asker_of(*caller), what, {type, name}).is_allowed) return true;
-  state.denials.tell(*caller, what, type, name);
-  return false;
+  const bool is_permitted =
+      caller->may_do_everything ||
+      security::decide(*state.image, state.access, asker_of(*caller), what, {type, name}).is_allowed;
+  if (state.access.is_enforced)
+    log_authorization(state, state.access, *caller, what, {type, name}, "Http", is_permitted);
+  if (!is_permitted) state.denials.tell(*caller, what, type, name);
+  return is_permitted;
 }
 
 }  // namespace jackdaw::broker

@@ -6,6 +6,7 @@
 
 #include "coordinator/active_coordinator.hpp"
 #include "entry/admission.hpp"
+#include "entry/auditor.hpp"
 #include "entry/dispatch.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/own_requests.hpp"
@@ -77,7 +78,8 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (c->certificate_names) state_->legacy_principals.update(*state_, *c);
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
-    if (auto why = why_no_node(*state_, *c, now.steady); !why.empty()) return sink(reply::refuse_node(std::move(why)));
+    auto why = admit_peer_message(*state_, *c, now.steady);
+    if (!why.empty()) return sink(reply::refuse_node(std::move(why)));
     return take_peer_message(*state_, *c, std::move(frame), std::move(sink));
   }
   protocol::reader in(frame->view());
@@ -86,8 +88,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   const auto version = header->api_version;
   const auto* entry = find_answered_api(header->api_key);
   const auto* api = protocol::find_api(header->api_key);
-  if (entry == nullptr || api == nullptr)
-    return sink(reply::close_connection(fmt::format("unsupported API key {}", header->api_key)));
+  if (!entry || !api) return sink(reply::close_connection(fmt::format("unsupported API key {}", header->api_key)));
   const bool in_range = version >= entry->version_min && version <= entry->version_max;
   if (!in_range && entry->key != protocol::api_key::api_versions)
     return sink(reply::close_connection(fmt::format("unsupported API version: {} v{} (supported: v{} to v{})",
@@ -318,6 +319,7 @@ void shard::stop(unique_function<void()> done) {
   begin_event();
   auto& s = *state_;
   static_cast<void>(s.held.end());  // the clients' connections close
+  if (s.auditor) s.auditor->stop();
   s.forwarding->stop();
   s.internal->writer.stop();
   if (s.tiering) s.tiering->stop();

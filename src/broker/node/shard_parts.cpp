@@ -7,6 +7,7 @@
 #include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
+#include "entry/auditor.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/remote_commit_sender.hpp"
 #include "entry/request.hpp"
@@ -61,6 +62,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
     : shard_context(std::move(given), environment),
       find_api(find_answered),
       access(security::access_policy_of(config())),
+      auditor(server().audit ? std::make_unique<broker::auditor>(*this, *server().audit) : nullptr),
       denials(*this),
       refused_logins(*this),
       secrets(*this),

@@ -5,10 +5,14 @@
 
 #include "browser_policy.hpp"
 #include "call_budget.hpp"
+#include "jackdaw/audit/sink.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/net/log.hpp"
+#include "jackdaw/net/outlets.hpp"
 #include "node_transport.hpp"
 #include "request_workers.hpp"
+#include "route_audit.hpp"
 #include "routes/routes.hpp"
 #include "session_routes.hpp"
 
@@ -57,10 +61,13 @@ class service::state {
  private:
   friend class service;
 
+  using audit_entry = std::shared_ptr<audit::record>;  // null if the audit log is disabled
+
   struct pending_call {
     route_match match;
     http::request request;
     http::responder respond;
+    audit_entry audited;
     std::chrono::steady_clock::time_point received = std::chrono::steady_clock::now();
     broker::outside_caller caller = {};
     std::string owner = {};
@@ -68,6 +75,7 @@ class service::state {
 
   const broker_config& config() const noexcept { return node_.info().config; }
   http::server_options server_options(std::vector<http::listener_options> listeners);
+  audit_entry begin_audit(const http::request& request, http::responder& respond);
   void dispatch(http::request request, http::responder& respond);
   void enqueue(const std::shared_ptr<pending_call>& call, authenticator::outcome outcome);
   http::response run(const pending_call& call);
@@ -105,17 +113,35 @@ http::server_options service::state::server_options(std::vector<http::listener_o
   return options;
 }
 
+// Makes `respond` complete and submit the record.
+service::state::audit_entry service::state::begin_audit(const http::request& request, http::responder& respond) {
+  if (!node_.info().audit) return nullptr;
+  auto entry = std::make_shared<audit::record>(route_audit_record(request, net::system_now().wall));
+  respond = [this, entry, send = std::move(respond)](http::response response) mutable {
+    broker::set_audit_status(*entry, response.status);
+    if (is_ready_ && !is_stopping_) {
+      host_.run_at(shard_id{0},
+                   [this, entry] { broker::audit_http_request(node_.at(shard_id{0}), std::move(*entry)); });
+    } else {
+      node_.info().audit->submit(std::move(*entry));  // the shards may not be running
+    }
+    send(std::move(response));
+  };
+  return entry;
+}
+
 // Throws api_error before it takes `respond`.
 void service::state::dispatch(http::request request, http::responder& respond) {
   if (request.segments.empty() || request.segments.front() != "api") return respond(asset_response(request));
+  auto audited = begin_audit(request, respond);
   auto match = api_routes().find(request);
   require_json_body(request);
   if (!is_ready_ || is_stopping_) throw node_not_serving();
   if (match.found->path == oidc_start_path || match.found->path == oidc_callback_path)
     return serve_oidc(oidc_, request, respond);
   if (!match.found->run) return serve_session(node_.info(), users_, request, respond);
-  const auto call =
-      std::make_shared<pending_call>(pending_call{std::move(match), std::move(request), std::move(respond)});
+  const auto call = std::make_shared<pending_call>(
+      pending_call{std::move(match), std::move(request), std::move(respond), std::move(audited)});
   users_.authenticate(call->request,
                       [this, call](authenticator::outcome outcome) { enqueue(call, std::move(outcome)); });
 }
@@ -125,6 +151,8 @@ void service::state::enqueue(const std::shared_ptr<pending_call>& call, authenti
   auto& user = std::get<authenticated>(outcome).user;
   call->owner = budget_owner(user, *call->match.found);
   call->caller = std::move(user.caller);
+  if (call->audited)
+    call->audited->who = broker::audit_actor_of(call->caller, audit::access_path::console, call->request.listener);
 
   if (!workers_.try_run(call->owner, [this, call] { call->respond(run(*call)); }))
     call->respond(to_response(is_stopping_ ? node_not_serving() : workers_busy()));

@@ -1,0 +1,82 @@
+// Creates a shard's audit records. A request is recorded by the node that executes it, because only that node knows the
+// authorization decisions and the result.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "audit_notes.hpp"
+#include "clients/connection.hpp"
+#include "jackdaw/audit/aggregator.hpp"
+#include "jackdaw/base/timer_queue.hpp"
+#include "jackdaw/broker/known_users.hpp"
+#include "jackdaw/protocol/apis.hpp"
+
+namespace jackdaw::broker {
+
+class shard_state;
+
+// Exists only if the audit log is enabled. The shard's thread only.
+class auditor {
+ public:
+  auditor(shard_state& shard, audit::sink& out) : shard_(shard), out_(out), counts_(out) {}
+  auditor(const auditor&) = delete;
+  auditor& operator=(const auditor&) = delete;
+  ~auditor();
+
+  // ---- requests (audit_requests.cpp)
+  // Null for a request that this node makes for itself.
+  std::unique_ptr<audit_notes> begin(const request& r);
+  void allowed(const request& r, metadata::resource_type on, std::string_view name);
+  void denied(const request& r, metadata::acl_operation what, metadata::resource_type on, std::string_view name,
+              protocol::error_code error);
+  // When the response is ready, even if the client has disconnected.
+  void finish(const request& r, std::unique_ptr<audit_notes> notes);
+
+  // ---- connections
+  void authenticated(const connection& c, std::string_view mechanism);
+  void authentication_failed(const refused_login& login);
+  // The broker closes the connection without executing the request.
+  void rejected(const connection& c, std::string_view operation, std::string_view reason);
+  // Routine inter-node requests are not recorded. One record per connection shows who was treated as a node.
+  void acts_as_node(connection& c);
+
+  // ---- HTTP (jackdaw/broker/http_audit.hpp)
+  void http_authenticated(const audit::actor& who);
+  void http_request(audit::record entry);
+
+  // Submits the pending counts. Later requests are submitted immediately.
+  void stop();
+
+ private:
+  static audit::access access_of(const caller& from, const connection* client) noexcept;
+  static audit::record record_of(const audit::access& key, timestamp_ms time);
+
+  audit::access access_of(const request& r, const audit_notes& notes);
+  bool is_from_node(const request& r, const audit_notes& notes) const;
+  void record_request(const request& r, audit_notes& notes);
+  void count_request(const audit_notes& notes, const audit::access& whole, bool skips_denials);
+  void submit_change(const audit_notes& notes, const audit::access& whole);
+  void count(const audit::access& key, std::span<const audit::offset_range> ranges = {});
+  void schedule_flush();
+  void flush();
+
+  shard_state& shard_;
+  audit::sink& out_;
+  audit::aggregator counts_;
+  timer_queue::handle flush_timer_{};
+  bool is_stopped_ = false;
+  std::set<std::string> http_callers_;  // whose authentication was recorded in this interval
+  std::vector<std::unique_ptr<audit_notes>> spare_notes_;
+  std::size_t spare_bytes_ = 0;
+  // Buffers that keep their capacity between requests.
+  std::vector<audit::offset_range> ranges_;
+  std::string detail_;
+  std::string error_;
+};
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,176 @@
+#!/usr/bin/env python3
+"""Every Kafka API leaves an audit record, allowed and denied. console_routes_test.py checks the same for every route."""
+import base64
+import contextlib
+import json
+import unittest
+
+import api
+import audit_records
+import kafka
+from api import codec
+from console import MECHANISM, PLAIN_BROKER, USERS, Api, Consoles, basic, wait_until
+
+PASSWORDS = {'app': 'app-secret', 'guest': 'guest-secret'}   # app is a super user; guest has no ACLs
+SETTINGS = [*PLAIN_BROKER[:2], PLAIN_BROKER[2].replace(';', ' user_guest="guest-secret";'), audit_records.ENABLE,
+            'delegation.token.secret.key=token-key-secret', 'offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1']
+AUTHENTICATION = {'sasl_handshake', 'sasl_authenticate'}
+# A user without permissions gets a filtered response, or an error that is not about authorization.
+NEVER_DENIED = {'api_versions', 'describe_cluster', 'list_groups', 'list_transactions', 'get_telemetry_subscriptions', 'push_telemetry',
+                'renew_delegation_token', 'expire_delegation_token', 'describe_delegation_token'}
+FIELDS = {'resource_type': 2, 'acks': -1, 'replica_id': -1, 'replica_state': {}, 'topic_id': bytes(16), 'cursor': None,
+          'session_epoch': -1, 'owner_principal_type': 'User', 'principal_type': 'User'}
+# Later versions identify topics by ID, and an unknown ID is never denied.
+VERSIONS = {'produce': 12, 'fetch': 12}
+CONTENT = b'confidential-content'
+
+
+def sample(description):
+    """One element in each array, and the same name in each string."""
+    def value(field):
+        if field.name in FIELDS:
+            return FIELDS[field.name]
+        one = sample(field.struct) if field.is_struct() else 'sample' if field.type == 'string' else codec.EMPTY.get(field.type, 0)
+        return [one] if field.is_array else one if field.is_struct() or field.type == 'string' else codec.default(field)
+    return {field.name: value(field) for field in description.fields}
+
+
+def operation_of(name):
+    return name.title().replace('_', '')
+
+
+@contextlib.contextmanager
+def connect(cluster, user, node=1, password=None):
+    with api.Connection(cluster.ports[node]) as client:
+        client.ask('sasl_handshake', 1, mechanism='PLAIN')
+        client.ask('sasl_authenticate', 1, auth_bytes=f'\0{user}\0{password or PASSWORDS[user]}'.encode())
+        yield client
+
+
+def produce(client, topic, count, acks=-1):
+    values = {'acks': acks, 'timeout_ms': 30_000, 'transactional_id': None,
+              'topic_data': [{'name': topic, 'partition_data': [{'records': kafka.record_batch([CONTENT] * count)}]}]}
+    return api.patiently(lambda: client.ask('produce', 9, **values)) if acks else client.send_request('produce', 9, **values)
+
+
+def fetch(client, topic, offset, **values):
+    topics = [{'topic': topic, 'partitions': [{'fetch_offset': offset, 'partition_max_bytes': 1 << 20}]}] if topic else []
+    return client.ask('fetch', 12, topics=topics, min_bytes=1, max_wait_ms=30_000, **values)
+
+
+def offsets(records, operation, topic):
+    return {offset for r in records if r.operation == operation and r.resources == [('topic', topic)]
+            for _, first, last in r.ranges for offset in range(first, last + 1)}
+
+
+class TwoNodes(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Consoles(nodes=2, secured=True, settings=SETTINGS))
+
+    def tearDown(self):
+        text = audit_records.text(self.cluster)
+        secrets = [*PASSWORDS.values(), *USERS.values(), 'node-secret', 'token-key-secret', 'wrong-password', CONTENT.decode()]
+        self.assertEqual([secret for secret in secrets if secret in text], [])
+
+    def test_every_api_allowed_and_denied(self):
+        with connect(self.cluster, 'app') as client:
+            versions = {name: VERSIONS.get(name, newest) for name, newest in client.versions().items() if name not in AUTHENTICATION}
+        expected, allowed_to_guest = set(), set()
+        for index, (name, version) in enumerate(versions.items()):
+            for user in ('guest', 'app'):
+                with connect(self.cluster, user, node=1 + index % 2) as client:
+                    client.send_request(name, version, **sample(codec.apis()[name].messages[0]))
+                    errors = api.errors(client.take_answer(name, version))
+                is_denied = any(error.endswith('AUTHORIZATION_FAILED') for error in errors)
+                self.assertFalse(is_denied and user == 'app', name)
+                if user == 'guest' and not is_denied:
+                    allowed_to_guest.add(name)
+                expected.add((operation_of(name), f'User:{user}', 'denied' if is_denied else None))
+        self.assertEqual(allowed_to_guest - NEVER_DENIED, set())
+        audit_records.wait_for(self.cluster, expected)
+
+    def test_a_change_has_one_record_with_its_result_on_either_node(self):
+        for node in self.cluster.nodes:
+            with connect(self.cluster, 'app', node) as client:
+                topics = [{'name': f'new{node}', 'num_partitions': 1, 'replication_factor': 1},
+                          {'name': f'invalid{node}', 'num_partitions': 1, 'replication_factor': 9}]
+                client.ask('create_topics', 7, allowed=['INVALID_REPLICATION_FACTOR'], topics=topics)
+
+        def results():
+            return sorted((name, r.principal, r.error) for r in audit_records.read(self.cluster) if r.operation == 'CreateTopics'
+                          for _, name in r.resources if name[:-1] in ('new', 'invalid'))
+        wait_until(lambda: len(results()) >= 4, 'the records of CreateTopics')
+        error = 'INVALID_REPLICATION_FACTOR'
+        self.assertEqual(results(), [('invalid1', 'User:app', error), ('invalid2', 'User:app', error),
+                                     ('new1', 'User:app', None), ('new2', 'User:app', None)])
+        self.cluster.jackdaw('acl', 'add', 'User:carol', 'READ', '--topic', 'new1')
+        records = audit_records.wait_for(self.cluster, [('acl_created', 'User:admin', 'success')])
+        self.assertEqual(sum(r.operation == 'acl_created' and 'User:carol' in r.line for r in records), 1)
+
+    def test_authentication_tokens_and_http(self):
+        with self.assertRaises(api.Refused), connect(self.cluster, 'mallory', password='wrong-password'):
+            pass
+        with connect(self.cluster, 'app') as client:
+            token = client.ask('create_delegation_token', 2, max_lifetime_ms=-1)
+        token_password = base64.b64encode(token['hmac']).decode()
+        registry, metrics = self.cluster.registry_ports[1], self.cluster.http_ports[1]
+        schema = {'schema': json.dumps('string')}
+        for user, password, status in ('admin', USERS['admin'], 200), ('alice', USERS['alice'], 403), ('eve', 'wrong-password', 401):
+            headers = {'Authorization': basic(user, password)}
+            self.assertEqual(Api(metrics, headers).fetch('GET', '/metrics').status, status)
+            self.assertEqual(Api(registry, headers).fetch('POST', '/subjects/audited-value/versions', schema).status, status)
+        holder = Api(registry, {'Authorization': basic(token['token_id'], token_password)})
+        self.assertEqual(holder.fetch('GET', '/subjects').status, 200)
+        records = audit_records.wait_for(self.cluster, [
+            ('Authenticate', 'User:app', 'success'), ('Authenticate', 'mallory', 'denied'), ('Authenticate', 'User:alice', 'success'),
+            ('Authenticate', 'eve', 'denied'), ('GET /metrics', 'User:admin', 'success'), ('GET /metrics', 'User:alice', 'denied'),
+            ('GET /metrics', '', 'denied'), ('POST /subjects/*/versions', 'User:admin', 'success'), ('POST /*', '', 'denied'),
+            ('POST /subjects/*/versions', 'User:alice', 'denied'), ('GET /subjects', 'User:app', 'success')])
+        self.assertEqual({r.token_id for r in records if r.operation == 'GET /subjects'}, {token['token_id']})
+        self.assertTrue(any(r.operation == 'Authenticate' and MECHANISM in r.line for r in records))
+        self.assertNotIn(token_password, audit_records.text(self.cluster))
+
+    def test_replication_is_omitted_but_a_client_with_a_replica_id_is_not(self):
+        with connect(self.cluster, 'app') as client:
+            client.ask('create_topics', 7, topics=[{'name': 'replicated', 'num_partitions': -1, 'replication_factor': -1,
+                                                    'assignments': [{'broker_ids': [1, 2]}],
+                                                    'configs': [{'name': 'retention.ms', 'value': '-1'}]}])
+            produce(client, 'replicated', 2)
+            fetch(client, 'replicated', 0, replica_id=2)
+        records = wait_until(lambda: [r for r in audit_records.read(self.cluster) if r.operation == 'Fetch' and r.ranges], 'a Fetch')
+        self.assertEqual({(r.principal, *r.resources, *r.ranges) for r in records}, {('User:app', ('topic', 'replicated'), (0, 0, 1))})
+
+    def test_authorizer_logger(self):
+        self.cluster.jackdaw('config', 'set', 'broker-logger', 1, 'kafka.authorizer.logger=DEBUG')
+        self.addCleanup(self.cluster.jackdaw, 'config', 'unset', 'broker-logger', 1, 'kafka.authorizer.logger')
+        for user in PASSWORDS:
+            with connect(self.cluster, user) as client:
+                client.ask('metadata', 9, allowed=codec.errors().values(), topics=[{'name': 'logged'}], allow_auto_topic_creation=False)
+        line = ('Principal = User:{} is {} operation = DESCRIBE from host = 127.0.0.1 on resource = Topic:LITERAL:logged '
+                'for request = Metadata with resourceRefCount = 1 based on rule {}')
+        self.cluster.brokers[1].said(line.format('guest', 'Denied', 'DefaultDeny'), line.format('app', 'Allowed', 'SuperUser'))
+
+
+class WithoutAuthorizer(unittest.TestCase):
+    def test_shutdown_writes_the_counts_and_offset_ranges(self):
+        with Consoles(nodes=1, settings=[audit_records.ENABLE]) as cluster:
+            with api.Connection(cluster.ports[1]) as client:
+                client.create_topic('orders', 1, kafka.KEEP)
+                produce(client, 'orders', 3)
+                produce(client, 'orders', 2)
+                session = fetch(client, 'orders', 3, session_epoch=0)['session_id']
+                produce(client, 'orders', 4, acks=0)
+                fetch(client, 'orders', 5, session_id=session, session_epoch=1)
+                fetch(client, None, None, session_id=session, session_epoch=2)
+            cluster.brokers[1].stop()
+            records = audit_records.read(cluster)
+            self.assertEqual(offsets(records, 'Produce', 'orders'), set(range(9)))
+            self.assertEqual(offsets(records, 'Fetch', 'orders'), set(range(3, 9)))
+            self.assertEqual([r.count for r in records if r.operation == 'Fetch'], [1, 2])
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')
