@@ -67,6 +67,11 @@ result<void> read_login(const broker_config& config, const listener_config& l, c
   if (!modules) return modules.error();
   to.login_setting = security::key_of_modules(l, to.mechanism);
   auto own = security::own_login(*modules);
+  // GSSAPI is the default, so a node can have that mechanism without using it.
+  if (to.mechanism == security::gssapi_mechanism) {
+    auto used = use_keytab_between_nodes(config, l, *modules, to);
+    if (used || (!own && !begins_alone(config))) return used;
+  }
   if (!own && begins_alone(config)) return {};
   if (!own)
     return fail(errc::invalid_argument, fmt::format("Missing inter-node credentials: listener {} authenticates nodes "

@@ -43,6 +43,17 @@ result<void> check_aws_settings(const source_security& security) {
   return {};
 }
 
+result<void> read_kerberos_settings(const metadata::config_map& stored, source_security& out) {
+  out.kerberos_service = stored_text(stored, key::kerberos_service);
+  out.keytab = stored_text(stored, key::keytab);
+  if (out.user.empty() || std::ranges::any_of(out.user, [](char c) { return static_cast<unsigned char>(c) < ' '; }))
+    return invalid_credential(key::sasl_username, "a Kerberos principal");
+  if (out.kerberos_service.empty() || !is_ascii_token(out.kerberos_service))
+    return invalid_credential(key::kerberos_service, "a service name, such as kafka");
+  if (!out.keytab.starts_with("\x05\x02")) return invalid_credential(key::keytab, "the content of a keytab file");
+  return {};
+}
+
 }  // namespace
 
 result<void> read_managed_sasl(const metadata::config_map& stored, source_security& out) {
@@ -55,6 +66,7 @@ result<void> read_managed_sasl(const metadata::config_map& stored, source_securi
   }
   out.aws_region = stored_text(stored, key::aws_region);
   out.aws_session_token = stored_text(stored, key::aws_session_token);
+  if (out.aws_region.empty() && out.mechanism == "GSSAPI") return read_kerberos_settings(stored, out);
   if (out.aws_region.empty() && out.mechanism != "AWS_MSK_IAM") return {};
   return check_aws_settings(out);
 }
@@ -84,7 +96,7 @@ result<bearer_settings> parse_bearer_settings(const metadata::config_map& stored
 
 bool is_level_4_security_key(std::string_view name) noexcept {
   return name == key::oauth_extensions || name == key::aws_region || name == key::aws_session_token ||
-         name.starts_with("schema.registry.bearer.");
+         name.starts_with("schema.registry.bearer.") || name.starts_with("sasl.kerberos.");
 }
 
 }  // namespace jackdaw::link

@@ -35,6 +35,8 @@ constexpr key_row key_rows[] = {
     {key::oauth_extensions, key_group::connection, true},
     {key::aws_region, key_group::connection},
     {key::aws_session_token, key_group::connection, true},
+    {key::kerberos_service, key_group::connection},
+    {key::keytab, key_group::connection, true},
     {key::truststore, key_group::connection, true},
     {key::truststore_password, key_group::connection, true},
     {key::keystore, key_group::connection, true},
@@ -151,15 +153,16 @@ class settings_reader {
 };
 
 void read_sasl(settings_reader& in, source_security& out) {
-  out.mechanism =
-      in.choice(key::sasl_mechanism, {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM"});
+  out.mechanism = in.choice(key::sasl_mechanism,
+                            {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM", "GSSAPI"});
   out.user = in.text(key::sasl_username);
   out.password = in.text(key::sasl_password);
   out.is_delegation_token = in.flag(key::sasl_tokenauth);
   out.oauth_endpoint = in.url(key::oauth_endpoint);
   out.oauth_scope = in.text(key::oauth_scope);
-  in.require(!out.password.empty() && (!out.user.empty() || out.mechanism == "OAUTHBEARER"),
-             "Missing SASL credentials for the source: set sasl.jaas.config in the file for --source-config");
+  in.require(
+      out.mechanism == "GSSAPI" || (!out.password.empty() && (!out.user.empty() || out.mechanism == "OAUTHBEARER")),
+      "Missing SASL credentials for the source: set sasl.jaas.config in the file for --source-config");
   if (const auto read = read_managed_sasl(in.stored(), out); !read) in.require(false, read.error().detail);
 }
 

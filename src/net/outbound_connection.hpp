@@ -94,6 +94,7 @@ class outbound_connection final : public stream_watcher {
   void allow_any_size() noexcept { reader_.allow(INT32_MAX); }
 
   bool expects_response() const noexcept { return awaits_handshake_ || requests_.has_sent_calls(); }
+  bool is_authenticating_with(const sasl_login& login) const noexcept { return login_.get() == &login; }
   const peer_versions& versions() const noexcept { return versions_; }
   // Zero: the SASL session lasts as long as the connection.
   duration session_lifetime() const noexcept { return session_lifetime_; }

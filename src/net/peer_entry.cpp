@@ -17,6 +17,9 @@ std::string why_no_login(const peer_security& own) {
   if (own.login_setting.empty())
     return "the peer requires authentication, but this node has no password for it yet: the broker sends one when it "
            "connects to this node";
+  if (own.mechanism == "GSSAPI")
+    return fmt::format("the peer requires GSSAPI authentication ({}), but this node has no keytab and principal in {}",
+                       own.mechanism_setting, own.login_setting);
   return fmt::format(
       "the peer requires {} authentication ({}), but this node has no credentials: add username=\"...\" "
       "password=\"...\" to {}",

@@ -11,6 +11,7 @@
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
+#include "jackdaw/net/options.hpp"
 #include "outbound_connection.hpp"
 #include "peer_status_log.hpp"
 
@@ -57,6 +58,7 @@ class peer_link final : outbound_connection::user {
   void on_progress() override;
   result<void> verify_peer(bytes_view response) override;
   std::shared_ptr<sasl_login> make_login() override;
+  bool defer_sasl_step(const std::shared_ptr<sasl_login>& login, const std::shared_ptr<buffer>& response) override;
   bool needs_reauthentication() override;
   void on_connected() override;
   void on_unsupported(request_queue::done_function done) override;

@@ -4,10 +4,12 @@
 
 #include <cerrno>
 
+#include "jackdaw/security/gssapi_client.hpp"
 #include "jackdaw/security/node_login.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "peer_link.hpp"
 #include "peer_links.hpp"
+#include "source_setup.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -50,9 +52,25 @@ std::shared_ptr<sasl_login> peer_link::make_login() {
   const std::string_view mechanism = security_.mechanism;
   if (mechanism.empty()) return nullptr;
   logged_in_at_ = table_.now();
+  if (mechanism == security::gssapi_mechanism && security_.kerberos) {
+    return std::make_shared<sasl_login>(security_.mechanism,
+                                        security::make_gssapi_client(security_.kerberos, to_.host));
+  }
   return std::make_shared<sasl_login>(security_.mechanism,
                                       mechanism == security::node_mechanism ? security::plain_mechanism : mechanism,
                                       security::sasl_identity{security_.user, security_.password});
+}
+
+// The first GSSAPI token can wait for a ticket.
+bool peer_link::defer_sasl_step(const std::shared_ptr<sasl_login>& login, const std::shared_ptr<buffer>& response) {
+  if (!login->can_block() || table_.setup() == nullptr) return false;
+  auto refusal = std::make_shared<std::optional<login_refusal>>();
+  table_.setup()->run_node_sasl_step([login, response, refusal] { *refusal = login->on_response(response->view()); },
+                                     [this, login, refusal] {
+                                       if (!connection_ || !connection_->is_authenticating_with(*login)) return;
+                                       *refusal ? on_sasl_failure(**refusal) : connection_->continue_sasl();
+                                     });
+  return true;
 }
 
 // An expired session can be renewed too, so an idle link needs no timer.

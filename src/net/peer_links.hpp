@@ -74,6 +74,7 @@ class peer_links {
   timer_queue& timers() noexcept { return timers_; }
   peer_names& names() noexcept { return names_; }
   peer_names& source_names() noexcept { return source_setup_ != nullptr ? source_names_ : names_; }
+  source_setup* setup() const noexcept { return source_setup_; }  // null in the simulator
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
   mutable_bytes scratch() noexcept { return scratch_.span(); }
   // Takes a copy of the address, which the handler may change.

@@ -46,6 +46,8 @@ class sasl_login {
   // Why no login can succeed: this side doesn't know the mechanism. Nothing if it does.
   std::optional<error> obstacle() const { return exchange_ ? std::nullopt : std::optional(exchange_.error()); }
   bool is_over() const noexcept { return is_over_; }
+  // Whether the next on_response() can wait for a Kerberos ticket.
+  bool can_block() const noexcept { return !token_ && mechanism_ == "GSSAPI"; }
   // Until is_over(): the next request, and its frame with the size in front.
   protocol::api_key next_api() const noexcept;
   result<std::vector<std::byte>> next_frame(correlation_id id, std::string_view client_id) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/net/kerberos_client.hpp"
 #include "jackdaw/net/oauth_token.hpp"
 #include "jackdaw/net/tls.hpp"
 
@@ -53,8 +54,20 @@ result<oauth_token> request_source_token(const link::source_security& security,
                                       " and the client credentials in the link's source configuration");
 }
 
-void prepare_source(const link::source_security& security, const std::shared_ptr<const cancellation>& cancel,
-                    source_preparation& job) {
+// An administrator creates a link remotely, so it has no access to this broker's keytab or ticket cache.
+std::shared_ptr<security::gss_initiator> source_initiator(const std::shared_ptr<const link::source_security>& source) {
+  kerberos_client_options options;
+  options.login.principal = source->user;
+  options.login.service_name = source->kerberos_service;
+  options.keytab_content = source->keytab;
+  options.owner = std::weak_ptr<const void>(source);
+  options.logs_failures = true;
+  return make_gss_initiator(std::move(options));
+}
+
+void prepare_source(const std::shared_ptr<const link::source_security>& source,
+                    const std::shared_ptr<const cancellation>& cancel, source_preparation& job) {
+  const auto& security = *source;
   if (security.uses_tls && !job.tls) {
     auto context = source_tls_context(security);
     if (!context) {
@@ -64,6 +77,7 @@ void prepare_source(const link::source_security& security, const std::shared_ptr
     job.tls = std::move(*context);
   }
   job.outcome = prepared_security{job.tls, {}};
+  if (security.mechanism == "GSSAPI") job.outcome->kerberos = source_initiator(source);
   if (!uses_token_endpoint(security)) return;
   auto token = request_source_token(security, cancel);
   // Connections are replaced after 85% of their session, and must then get a new token.
@@ -99,7 +113,7 @@ void source_credentials::prepare(const std::shared_ptr<const link::source_securi
   const bool needs_token = uses_token_endpoint(*security);
   if (needs_token && !cancellation_) cancellation_ = std::make_shared<cancellation>();
   auto job = std::make_shared<source_preparation>(source_preparation{cached.tls});
-  auto work = [security, job, cancel = cancellation_] { prepare_source(*security, cancel, *job); };
+  auto work = [security, job, cancel = cancellation_] { prepare_source(security, cancel, *job); };
   auto store = [this, security, job] {
     auto& ready = entries_[security];
     ready.tls = job->tls;
@@ -124,6 +138,10 @@ void source_credentials::reject_token(const std::shared_ptr<const link::source_s
 
 void source_credentials::run_sasl_step(unique_function<void()> work, unique_function<void()> done) {
   environment_.run_on_worker(broker::work_class::logins, std::move(work), std::move(done));
+}
+
+void source_credentials::run_node_sasl_step(unique_function<void()> work, unique_function<void()> done) {
+  lookup_threads_.run(std::move(work), std::move(done));
 }
 
 void source_credentials::cancel() noexcept {

@@ -23,6 +23,7 @@ class source_credentials final : public source_setup {
   void reject_token(const std::shared_ptr<const link::source_security>& security) override;
   void run_lookup(unique_function<void()> work, unique_function<void()> done) override;
   void run_sasl_step(unique_function<void()> work, unique_function<void()> done) override;
+  void run_node_sasl_step(unique_function<void()> work, unique_function<void()> done) override;
   // Interrupts token requests and abandons lookups, which would delay the shutdown.
   void cancel() noexcept;
 

@@ -59,6 +59,12 @@ error source_sasl_error(const link::source_security& security, std::string_view 
   const bool is_aws = !security.aws_region.empty();
   const bool has_secret = repeats(security.password) || repeats(token) || repeats(security.aws_session_token) ||
                           (is_aws && (repeats(security.user) || repeats("X-Amz-")));
+  // The error already has the fix. It can quote the source and the KDC.
+  if (security.mechanism == "GSSAPI" && refusal.what == cause::own_exchange) {
+    auto text = failed;
+    append_escaped(text, message, quote_escaping::off, 600);
+    return fail(refusal.why.code, std::move(text));
+  }
   const auto problem = failed + (has_secret ? "the source rejected the credentials" : escaped_source_text(message));
   if (refusal.what == cause::unreadable) return fail(errc::corrupt, problem);
   if (is_aws) {

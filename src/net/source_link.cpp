@@ -31,8 +31,9 @@ struct leased_response {
 
 void source_link::start(peer_links& table) {
   table_ = &table;
-  if (!to_.security->uses_tls && !uses_token_endpoint(*to_.security)) return resolve_host({});
-  if (setup_ == nullptr) return close(fail(errc::unsupported, "TLS and OAuth are not available"));
+  const bool needs_ticket = to_.security->mechanism == "GSSAPI";
+  if (!to_.security->uses_tls && !uses_token_endpoint(*to_.security) && !needs_ticket) return resolve_host({});
+  if (setup_ == nullptr) return close(fail(errc::unsupported, "TLS, OAuth and Kerberos are not available"));
   arm_timeout(source_step_timeout);
   setup_->prepare(to_.security, [self = shared_from_this()](const result<prepared_security>& prepared) {
     if (self->stage_ != stage::preparing) return;
@@ -96,7 +97,10 @@ std::shared_ptr<sasl_login> source_link::make_login() {
   // A signature expires, so each connection gets a new one.
   const security::msk_identity aws{security.user, security.password, security.aws_session_token, security.aws_region};
   std::shared_ptr<sasl_login> login;
-  if (security.mechanism == "AWS_MSK_IAM") {
+  if (prepared_.kerberos) {
+    login =
+        std::make_shared<sasl_login>(security.mechanism, security::make_gssapi_client(prepared_.kerberos, to_.at.host));
+  } else if (security.mechanism == "AWS_MSK_IAM") {
     sent_secret_ = security::msk_iam_payload(aws, to_.at.host, table_->wall_clock());
     login = std::make_shared<sasl_login>(security.mechanism, security::make_msk_iam_client(sent_secret_));
   } else {
@@ -113,12 +117,18 @@ std::shared_ptr<sasl_login> source_link::make_login() {
 bool source_link::defer_sasl_step(const std::shared_ptr<sasl_login>& login, const std::shared_ptr<buffer>& response) {
   if (setup_ == nullptr) return false;
   auto refusal = std::make_shared<std::optional<login_refusal>>();
-  setup_->run_sasl_step([login, response, refusal] { *refusal = login->on_response(response->view()); },
-                        [self = shared_from_this(), refusal, used_v0 = uses_sasl_authenticate_v0_] {
-                          if (used_v0 != self->uses_sasl_authenticate_v0_) return;  // the connection was replaced
-                          if (*refusal) return self->on_sasl_failure(**refusal);
-                          if (self->connection_) self->connection_->continue_sasl();
-                        });
+  auto work = [login, response, refusal] { *refusal = login->on_response(response->view()); };
+  // After a shutdown, another thread can destroy this callback, so it does not own the link.
+  auto done = [weak = weak_from_this(), login, refusal] {
+    const auto self = weak.lock();
+    if (!self || !self->connection_ || !self->connection_->is_authenticating_with(*login)) return;
+    *refusal ? self->on_sasl_failure(**refusal) : self->connection_->continue_sasl();
+  };
+  if (login->can_block()) {
+    setup_->run_lookup(std::move(work), std::move(done));
+  } else {
+    setup_->run_sasl_step(std::move(work), std::move(done));
+  }
   return true;
 }
 

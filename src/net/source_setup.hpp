@@ -7,6 +7,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/link/settings.hpp"
+#include "jackdaw/security/gssapi_client.hpp"
 
 namespace jackdaw::net {
 
@@ -15,6 +16,7 @@ class tls_context;
 struct prepared_security {
   std::shared_ptr<const tls_context> tls;  // null: plaintext
   std::string token;                       // from the OAuth token endpoint, if there is one
+  std::shared_ptr<security::gss_initiator> kerberos = {};
 };
 
 inline bool uses_token_endpoint(const link::source_security& security) noexcept {
@@ -34,6 +36,9 @@ class source_setup {
   virtual void run_lookup(unique_function<void()> work, unique_function<void()> done) = 0;
   // Runs `work` on a worker: the source chooses SCRAM's iteration count.
   virtual void run_sasl_step(unique_function<void()> work, unique_function<void()> done) = 0;
+  // For a connection to a node of this cluster. `work` gets its own thread, which neither waits for links nor delays a
+  // shutdown.
+  virtual void run_node_sasl_step(unique_function<void()> work, unique_function<void()> done) = 0;
 
  protected:
   ~source_setup() = default;

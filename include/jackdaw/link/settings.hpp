@@ -27,6 +27,8 @@ inline constexpr std::string_view oauth_scope = "sasl.oauthbearer.scope";
 inline constexpr std::string_view oauth_extensions = "sasl.oauthbearer.extensions";
 inline constexpr std::string_view aws_region = "aws.region";
 inline constexpr std::string_view aws_session_token = "aws.session.token";
+inline constexpr std::string_view kerberos_service = "sasl.kerberos.service.name";
+inline constexpr std::string_view keytab = "sasl.kerberos.keytab.content";
 inline constexpr std::string_view truststore = "ssl.truststore.content";
 inline constexpr std::string_view truststore_password = "ssl.truststore.password";
 inline constexpr std::string_view keystore = "ssl.keystore.content";
@@ -88,6 +90,9 @@ struct source_security {
   // If set, the link authenticates with AWS IAM: `user` is the access key ID, and `password` the secret access key.
   std::string aws_region;
   std::string aws_session_token;
+  // For GSSAPI: `user` is the principal, and `keytab` has the bytes of a keytab file.
+  std::string kerberos_service;
+  std::string keytab;
 
   bool operator==(const source_security&) const = default;
 };
@@ -149,7 +154,7 @@ struct settings {
 result<settings> parse_settings(const metadata::config_map& stored);
 // Reads only the registry's bearer token settings.
 result<bearer_settings> parse_bearer_settings(const metadata::config_map& stored);
-// Whether this is an authentication setting that 0.2.0 rejects. AWS_MSK_IAM always has one: its region.
+// Whether this is an authentication setting that 0.2.0 rejects. AWS_MSK_IAM and GSSAPI always have one.
 bool is_level_4_security_key(std::string_view name) noexcept;
 result<void> check_link_name(std::string_view name);
 

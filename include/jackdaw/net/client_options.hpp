@@ -12,6 +12,10 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/security/sasl_client.hpp"
 
+namespace jackdaw::security {
+class gss_initiator;
+}  // namespace jackdaw::security
+
 namespace jackdaw::net {
 
 struct endpoint {
@@ -34,6 +38,7 @@ struct client_security {
   security::sasl_identity identity = {};
   // Asked at each login where an identity ends and gets a successor, as tokens do; empty: it is always `identity`.
   std::function<security::sasl_identity()> latest_identity = {};
+  std::shared_ptr<security::gss_initiator> kerberos = {};  // for GSSAPI, in place of `identity`
 };
 
 struct client_options {

@@ -13,6 +13,10 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/security/rate.hpp"
 
+namespace jackdaw::security {
+class gss_initiator;
+}  // namespace jackdaw::security
+
 namespace jackdaw::net {
 
 class claim_limiter;
@@ -86,6 +90,7 @@ struct peer_security {
   std::string login_setting;
   // Tried when the other node's certificate was refused by `tls`; null: nothing else is.
   std::shared_ptr<const tls_context> tls_once_refused = {};
+  std::shared_ptr<security::gss_initiator> kerberos = {};  // for GSSAPI; `user` is then its principal
 };
 
 // What the links to other nodes may hold, and how they begin.

@@ -58,11 +58,10 @@ inline constexpr std::string_view no_purgatory =
     "there is no purgatory; a delayed request is released when it completes";
 inline constexpr std::string_view fixed_waits = "inter-node timeouts and backoffs are fixed";
 inline constexpr std::string_view fixed_pieces = "the size is fixed at 1 MiB";
-inline constexpr std::string_view no_kerberos = "the Kerberos library decides when to renew a ticket";
+inline constexpr std::string_view no_kerberos = "tickets are renewed from the keytab at half their lifetime";
 inline constexpr std::string_view no_oauth = "it applies only to OAuth clients or to Kafka's own token validator";
 inline constexpr std::string_view newest_tls = "the highest TLS version that both peers support is negotiated";
-inline constexpr std::string_view no_refresh =
-    "nodes authenticate to each other with PLAIN or SCRAM credentials, which do not expire";
+inline constexpr std::string_view no_refresh = "nodes do not authenticate to each other with OAuth tokens";
 inline constexpr std::string_view any_names = "a replacement certificate is accepted regardless of its names";
 inline constexpr std::string_view no_samples = "the rate is enforced by pacing, without sample windows";
 inline constexpr std::string_view says_what_is_served = "it controls only `consumer`, `share` and `streams`";

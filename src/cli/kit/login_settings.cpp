@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/java_options.hpp"
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/net/kerberos_client.hpp"
 #include "jackdaw/security/client_token.hpp"
 #include "jackdaw/security/jaas.hpp"
 #include "jackdaw/security/web_tokens.hpp"
@@ -81,14 +82,34 @@ std::string setting_of(const client_settings& all, std::string_view key, std::st
   return found == all.end() ? otherwise : found->second;
 }
 
+result<security::kerberos_login> read_kerberos_login(const client_settings& all,
+                                                     const security::jaas_modules& modules) {
+  auto login = security::kerberos_login_of(modules);
+  if (!login)
+    return fail(errc::invalid_argument,
+                "sasl.mechanism is GSSAPI (Kerberos, the default), but the JAAS entry has no Krb5LoginModule; add one, "
+                "or set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+  if (login->uses_keytab ? login->principal.empty() : !login->uses_ticket_cache)
+    return fail(errc::invalid_argument,
+                R"(Krb5LoginModule requires useTicketCache=true, or useKeyTab=true keyTab="PATH" principal="NAME")");
+  auto service = security::kerberos_service_name(*login, setting_of(all, "sasl.kerberos.service.name"));
+  if (!service) return service.error();
+  if (service->empty())
+    return fail(errc::invalid_argument, "GSSAPI requires sasl.kerberos.service.name, which is usually kafka");
+  login->service_name = std::move(*service);
+  return std::move(*login);
+}
+
 result<void> read_login(const client_settings& all, net::client_security& to) {
   to.mechanism = setting_of(all, "sasl.mechanism", "GSSAPI");
-  if (to.mechanism == "GSSAPI")
-    return fail(errc::unsupported,
-                "unsupported sasl.mechanism GSSAPI (Kerberos, the default); set it to PLAIN, SCRAM-SHA-256, "
-                "SCRAM-SHA-512 or OAUTHBEARER");
   const auto modules = modules_of(all);
   if (!modules) return modules.error();
+  if (to.mechanism == security::gssapi_mechanism) {
+    auto login = read_kerberos_login(all, *modules);
+    if (!login) return login.error();
+    to.kerberos = net::make_gss_initiator({std::move(*login)});
+    return {};
+  }
   const auto& options = modules->front().options;
   if (to.mechanism == security::oauth_mechanism) return follow_token(all, options, to);
   to.identity.user = setting_of(options, "username");

@@ -6,11 +6,11 @@
 namespace jackdaw::cli {
 namespace {
 
-// As the ACLs have it. Of certificates and tokens only the broker knows whose they are.
+// The user name in ACLs. Only the broker knows the user of a certificate, a token or a Kerberos ticket.
 std::string user_of(const net::client_security& login) {
   if (login.mechanism.empty()) return login.tls ? "USER" : "ANONYMOUS";
   const bool is_token = login.mechanism == security::oauth_mechanism || login.identity.is_delegated;
-  return is_token ? "USER" : word_for_shell(login.identity.user);
+  return is_token || login.kerberos ? "USER" : word_for_shell(login.identity.user);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "jackdaw/base/text.hpp"
+#include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/http_client.hpp"
 #include "jackdaw/security/jaas.hpp"
 #include "kit/bearer_properties.hpp"
@@ -140,16 +141,36 @@ void add_source_oauth(const client_settings& properties, link_changes& out) {
   out.set(link::key::oauth_scope, setting_of(properties, link::key::oauth_scope, setting_of(options, "scope")));
 }
 
+// The link stores the keytab's content. A broker never reads a file for a link.
+void add_source_kerberos(const client_settings& properties, link_changes& out) {
+  const auto text = setting_of(properties, "sasl.jaas.config");
+  result<security::jaas_modules> modules = security::jaas_modules{};
+  if (!text.empty()) modules = security::parse_jaas_modules(text);
+  if (!modules) throw invalid_source_config("sasl.jaas.config: " + modules.error().detail);
+  const auto login = read_kerberos_login(properties, *modules);
+  if (!login) throw invalid_source_config(login.error().detail);
+  if (!login->uses_keytab || login->keytab.empty())
+    throw invalid_source_config(
+        R"(a link cannot use a ticket cache; set useKeyTab=true keyTab="PATH" principal="NAME")");
+  auto keytab = disk::whole_file(login->keytab);
+  if (!keytab) throw invalid_source_config("cannot read the keytab: " + keytab.error().detail);
+  out.set(link::key::sasl_username, login->principal);
+  out.set(link::key::kerberos_service, login->service_name);
+  out.set(link::key::keytab, std::move(*keytab));
+}
+
 void add_source_sasl(const std::string& bootstrap, const client_settings& properties, link_changes& out) {
   const auto mechanism = setting_of(properties, link::key::sasl_mechanism, "GSSAPI");
   out.set(link::key::sasl_mechanism, mechanism);
   if (uses_aws_iam(mechanism, properties)) return add_source_aws(bootstrap, properties, out);
+  if (mechanism == "GSSAPI") return add_source_kerberos(properties, out);
   if (mechanism == "OAUTHBEARER") return add_source_oauth(properties, out);
   if (mechanism == "PLAIN" || mechanism == "SCRAM-SHA-256" || mechanism == "SCRAM-SHA-512")
     return add_source_password(properties, out);
   throw invalid_source_config(fmt::format(
-      "unsupported sasl.mechanism {}{}; links support PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and AWS_MSK_IAM",
-      mechanism, properties.contains(link::key::sasl_mechanism) ? "" : " (the default)"));
+      "unsupported sasl.mechanism {}; links support PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI and "
+      "AWS_MSK_IAM",
+      mechanism));
 }
 
 std::string source_protocol(const client_settings& properties) {

@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "jackdaw/security/gssapi_client.hpp"
+
 namespace jackdaw::net {
 namespace {
 
@@ -55,6 +57,10 @@ void client_link::on_progress() {
 std::shared_ptr<sasl_login> client_link::make_login() {
   const auto& as = options_.security;
   if (as.mechanism.empty()) return nullptr;
+  if (as.kerberos) {
+    login_ = std::make_shared<sasl_login>(as.mechanism, security::make_gssapi_client(as.kerberos, at_.host));
+    return login_;
+  }
   login_ =
       std::make_shared<sasl_login>(as.mechanism, as.mechanism, as.latest_identity ? as.latest_identity() : as.identity);
   if (const auto why = login_->obstacle()) fail_with(*why);

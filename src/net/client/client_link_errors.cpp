@@ -52,6 +52,11 @@ void client_link::on_sasl_failure(const login_refusal& refusal) {
   using cause = login_refusal::cause;
   const auto& as = options_.security;
   if (refusal.what == cause::own_exchange) return fail_with(refusal.why);
+  if (refusal.what == cause::credentials && as.kerberos)
+    return fail_with(fail(errc::invalid_argument,
+                          fmt::format("{}: Kerberos authentication failed: {}. The broker's log has the cause, such as "
+                                      "clock skew, an outdated keytab or no matching name rule",
+                                      to_string(at_), refusal.why.detail)));
   if (refusal.what == cause::credentials)
     return fail_with(fail(errc::invalid_argument, fmt::format("{}: authentication failed for user {}: {}",
                                                               to_string(at_), as.identity.user, refusal.why.detail)));

@@ -17,6 +17,36 @@ constexpr std::string_view principal_name_oid = "\x2a\x86\x48\x86\xf7\x12\x01\x0
 
 gss_OID_desc gss_oid_of(std::string_view der) { return {static_cast<OM_uint32>(der.size()), gss_input(der).value}; }
 
+template <class Resolve>
+void bind_ticket_functions(gss_library& to, const Resolve& resolve) {
+  resolve(to.build_principal, "krb5_build_principal");
+  resolve(to.cc_close, "krb5_cc_close");
+  resolve(to.cc_default, "krb5_cc_default");
+  resolve(to.cc_destroy, "krb5_cc_destroy");
+  resolve(to.cc_get_name, "krb5_cc_get_name");
+  resolve(to.cc_get_principal, "krb5_cc_get_principal");
+  resolve(to.cc_initialize, "krb5_cc_initialize");
+  resolve(to.cc_new_unique, "krb5_cc_new_unique");
+  resolve(to.cc_resolve, "krb5_cc_resolve");
+  resolve(to.cc_store_cred, "krb5_cc_store_cred");
+  resolve(to.free_cred_contents, "krb5_free_cred_contents");
+  resolve(to.free_creds, "krb5_free_creds");
+  resolve(to.free_error_message, "krb5_free_error_message");
+  resolve(to.free_host_realm, "krb5_free_host_realm");
+  resolve(to.free_principal, "krb5_free_principal");
+  resolve(to.free_unparsed_name, "krb5_free_unparsed_name");
+  resolve(to.get_credentials, "krb5_get_credentials");
+  resolve(to.get_error_message, "krb5_get_error_message");
+  resolve(to.get_host_realm, "krb5_get_host_realm");
+  resolve(to.get_init_creds_keytab, "krb5_get_init_creds_keytab");
+  resolve(to.kt_close, "krb5_kt_close");
+  resolve(to.kt_default, "krb5_kt_default");
+  resolve(to.kt_resolve, "krb5_kt_resolve");
+  resolve(to.parse_name, "krb5_parse_name");
+  resolve(to.timeofday, "krb5_timeofday");
+  resolve(to.unparse_name, "krb5_unparse_name");
+}
+
 result<gss_library> bind_gss_functions(void* handle) {
   gss_library to;
   std::string missing;
@@ -41,6 +71,7 @@ result<gss_library> bind_gss_functions(void* handle) {
   resolve(to.free_default_realm, "krb5_free_default_realm");
   resolve(to.get_default_realm, "krb5_get_default_realm");
   resolve(to.init_context, "krb5_init_context");
+  bind_ticket_functions(to, resolve);
   if (missing.empty()) return to;
   return fail(errc::unsupported,
               std::string(gss_library_file) + " has no function " + missing + ": install MIT Kerberos 1.18 or later");

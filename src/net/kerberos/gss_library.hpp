@@ -36,6 +36,33 @@ struct gss_library {
   decltype(&::krb5_free_default_realm) free_default_realm = nullptr;
   decltype(&::krb5_get_default_realm) get_default_realm = nullptr;
   decltype(&::krb5_init_context) init_context = nullptr;
+  // For clients.
+  decltype(&::krb5_build_principal) build_principal = nullptr;
+  decltype(&::krb5_cc_close) cc_close = nullptr;
+  decltype(&::krb5_cc_default) cc_default = nullptr;
+  decltype(&::krb5_cc_destroy) cc_destroy = nullptr;
+  decltype(&::krb5_cc_get_name) cc_get_name = nullptr;
+  decltype(&::krb5_cc_get_principal) cc_get_principal = nullptr;
+  decltype(&::krb5_cc_initialize) cc_initialize = nullptr;
+  decltype(&::krb5_cc_new_unique) cc_new_unique = nullptr;
+  decltype(&::krb5_cc_resolve) cc_resolve = nullptr;
+  decltype(&::krb5_cc_store_cred) cc_store_cred = nullptr;
+  decltype(&::krb5_free_cred_contents) free_cred_contents = nullptr;
+  decltype(&::krb5_free_creds) free_creds = nullptr;
+  decltype(&::krb5_free_error_message) free_error_message = nullptr;
+  decltype(&::krb5_free_host_realm) free_host_realm = nullptr;
+  decltype(&::krb5_free_principal) free_principal = nullptr;
+  decltype(&::krb5_free_unparsed_name) free_unparsed_name = nullptr;
+  decltype(&::krb5_get_credentials) get_credentials = nullptr;
+  decltype(&::krb5_get_error_message) get_error_message = nullptr;
+  decltype(&::krb5_get_host_realm) get_host_realm = nullptr;
+  decltype(&::krb5_get_init_creds_keytab) get_init_creds_keytab = nullptr;
+  decltype(&::krb5_kt_close) kt_close = nullptr;
+  decltype(&::krb5_kt_default) kt_default = nullptr;
+  decltype(&::krb5_kt_resolve) kt_resolve = nullptr;
+  decltype(&::krb5_parse_name) parse_name = nullptr;
+  decltype(&::krb5_timeofday) timeofday = nullptr;
+  decltype(&::krb5_unparse_name) unparse_name = nullptr;
 };
 
 // Loads the library once and never unloads it. Any thread. Everything below requires that this has succeeded.

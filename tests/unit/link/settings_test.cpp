@@ -45,6 +45,19 @@ TEST(link_settings, aws_keys_and_bearer_tokens_never_go_to_a_new_address) {
   EXPECT_EQ(changed_settings(stored, {{"bootstrap.servers", "b:9092"}, {"schema.registry.url", "http://b"}}), moved);
 }
 
+TEST(link_settings, gssapi_requires_its_own_secret_keytab_and_level_4) {
+  auto stored = with_password();
+  stored["sasl.mechanism"] = "GSSAPI";
+  stored["sasl.kerberos.service.name"] = "kafka";
+  EXPECT_FALSE(parse_settings(stored));
+  stored["sasl.kerberos.keytab.content"] = "/etc/krb5.keytab";
+  EXPECT_FALSE(parse_settings(stored));
+  stored["sasl.kerberos.keytab.content"] = "\x05\x02";
+  EXPECT_TRUE(parse_settings(stored));
+  EXPECT_TRUE(is_secret(key::keytab));
+  EXPECT_TRUE(is_level_4_security_key(key::keytab));
+}
+
 TEST(link_settings, rejects_separators_in_extensions_and_tokens) {
   for (const auto& [name, value] :
        {std::pair(key::oauth_extensions, "a=b\001c=d"), std::pair(key::oauth_extensions, "auth=b"),

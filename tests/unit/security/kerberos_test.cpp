@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "jackdaw/security/gssapi_client.hpp"
 #include "jackdaw/security/gssapi_server.hpp"
 
 namespace jackdaw::security {
@@ -90,6 +91,42 @@ TEST(gssapi_server, a_step_can_run_after_its_connection_has_closed) {
   const auto work = fake_gssapi_exchange()->blocking_work(fake_ticket(""));
   ASSERT_TRUE(work);
   work();
+}
+
+struct unprotected_client_context final : gss_context, gss_pending_context, gss_initiator {
+  result<std::string> wrap(std::string_view message) override { return std::string(message); }
+  result<std::string> unwrap(std::string_view token) override { return std::string(token); }
+  result<std::unique_ptr<gss_context>> finish(std::string_view response) override {
+    if (response != "AP-REP") return fail(errc::invalid_argument, "invalid token");
+    return std::unique_ptr<gss_context>(std::make_unique<unprotected_client_context>());
+  }
+  result<initiated_context> initiate(std::string_view) override {
+    return initiated_context{fake_ticket("mutual"), std::make_unique<unprotected_client_context>()};
+  }
+};
+
+TEST(gssapi_client, finishes_only_when_the_server_has_accepted_the_layer_choice) {
+  const auto client = make_gssapi_client(std::make_shared<unprotected_client_context>(), "a");
+  const auto server = fake_gssapi_exchange();
+  sasl_outcome outcome;
+  for (int round = 0; round < 3; ++round) outcome = server->step(client->answer(outcome.answer).value());
+  EXPECT_EQ(outcome.user, "ann");
+  EXPECT_FALSE(client->is_over());
+  EXPECT_TRUE(client->answer(outcome.answer));
+  EXPECT_TRUE(client->is_over());
+}
+
+TEST(gssapi_client, rejects_an_unverified_server_and_security_layers) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"", std::string("\x01\0\0\0", 4)}, {"AP-REP", std::string("\x04\0\0\0", 4)}, {"AP-REP", ""}};
+  for (const auto& [proof, offer] : cases) {
+    const auto client = make_gssapi_client(std::make_shared<unprotected_client_context>(), "a");
+    ASSERT_TRUE(client->answer(""));
+    EXPECT_EQ(client->answer(proof).has_value(), !proof.empty());
+    EXPECT_FALSE(client->answer(offer));
+    EXPECT_FALSE(client->answer(""));
+    EXPECT_FALSE(client->is_over());
+  }
 }
 
 }  // namespace
