@@ -67,7 +67,9 @@ struct broker_process::parts final : broker::node_host {
         console_listeners(std::move(secured.console)),
         keys(config, std::move(secured.keys)),
         workers(worker_threads(config)),
-        http_callers(std::move(secured.who_over_http), *this),
+        metrics_callers(std::move(secured.metrics_rules), *this),
+        registry_callers(std::move(secured.registry_rules), *this),
+        console_rules(std::move(secured.console_rules)),
         server(network_options(config, shard_count, std::move(secured)), workers) {}
 
   broker::environment& environment_of(shard_id id) override { return server.environment(id); }
@@ -93,12 +95,14 @@ struct broker_process::parts final : broker::node_host {
   key_watch keys;
   disk::posix_disk disk;
   disk::worker_pools workers;
-  http_admission http_callers;
+  http_admission metrics_callers;
+  http_admission registry_callers;
+  const http_rules console_rules;
   net::server server;
   std::shared_ptr<audit_writer> audit_log;  // null if it is disabled
   std::unique_ptr<broker::node> node;
   std::vector<std::unique_ptr<shard_handler>> handlers;
-  registry_service registry{*this, http_callers};
+  registry_service registry{*this, registry_callers};
   std::shared_ptr<link_schemas> schema_copies = std::make_shared<link_schemas>(*this);
   std::unique_ptr<http_service> http;
   std::unique_ptr<console_host> console;  // null if it is disabled
@@ -120,7 +124,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
     for (auto* listeners : {&http_listeners, &console_listeners})
       *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
   }
-  http = std::make_unique<http_service>(std::move(http_listeners), options.config, *this, http_callers);
+  http = std::make_unique<http_service>(std::move(http_listeners), options.config, *this, metrics_callers);
   http->start();
   auto opened = broker::node::open(std::move(options), disk, *this);
   if (!opened) return opened.error();
@@ -135,7 +139,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   }
   server.start(all, [this](auto stopped) { node->stop(std::move(stopped)); });
   if (!console_listeners.empty())
-    console = std::make_unique<console_host>(std::move(console_listeners), *node, *this, http_callers,
+    console = std::make_unique<console_host>(std::move(console_listeners), *node, *this, console_rules,
                                              std::move(*for_console));
   // A node that needs other nodes has to be reachable first; clients that connect meanwhile wait in their shards. A
   // node that is alone opens its listeners later, when the limits from before the restart are known.
@@ -190,7 +194,8 @@ result<void> broker_process::parts::start_node() {
   node->start([this, ready](result<void> came) {
     // On shard 0, before a client that waited is answered: that client may ask the registry next.
     if (came) {
-      http_callers.serves(*node);
+      metrics_callers.serves(*node);
+      registry_callers.serves(*node);
       registry.serves(*node);
       if (console) console->service().set_ready();
     }
@@ -284,7 +289,8 @@ void broker_process::stop() {
   if (parts_->node) parts_->hand_over();
   const bool has_stuck_handler = parts_->console && !parts_->console->service().stop();
   parts_->schema_copies->stop();
-  parts_->http_callers.stops();
+  parts_->metrics_callers.stops();
+  parts_->registry_callers.stops();
   if (parts_->http) parts_->http->stop();
   parts_->server.stop();
   parts_->server.join();

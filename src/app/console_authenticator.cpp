@@ -20,13 +20,13 @@ using security::session_origin;
 constexpr shard_id session_shard{0};  // other shards can stall on a data disk
 constexpr std::size_t session_id_bytes = 12;
 
-std::vector<authentication_method> console_methods(const console_access& access, const accepted_credentials& accepted,
+std::vector<authentication_method> console_methods(const http_access& access, const accepted_credentials& accepted,
                                                    bool has_oidc) {
   std::vector<authentication_method> methods;
   if (has_oidc) methods.push_back(authentication_method::oidc);
   if (accepted.has_passwords()) methods.push_back(authentication_method::password);
   if (accepted.has_bearer_tokens()) methods.push_back(authentication_method::token);
-  if (access.accepts_certificates) methods.push_back(authentication_method::certificate);
+  if (access.accepts_certificates()) methods.push_back(authentication_method::certificate);
   return methods;
 }
 
@@ -75,15 +75,10 @@ audit::actor console_actor(broker::outside_caller caller, std::string address) {
 console_authenticator::console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules,
                                              std::string oidc_settings)
     : host_(host),
-      access_(console_access_of(node.info().config)),
-      logins_(node.info(), credentials_of_listeners(node.info(), access_.sasl_listeners), node.at(session_shard),
+      logins_(node.info(), credentials_of(node.info(), rules.access), node.at(session_shard),
               host.environment_of(session_shard)),
-      // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
-      rules_{.has_logins = access_.requires_authentication,
-             .allows_anonymous = false,
-             .certificates = rules.certificates,
-             .accepts_certificates = access_.accepts_certificates},
-      methods_(console_methods(access_, logins_.accepted(), !oidc_settings.empty())),
+      rules_(rules),
+      methods_(console_methods(rules_.access, logins_.accepted(), !oidc_settings.empty())),
       session_timeout_ms_(node.info().config.console_session_timeout_ms),
       session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")),
       bearer_settings_(bearer_session_settings(logins_.accepted())),
@@ -93,7 +88,7 @@ void console_authenticator::authenticate(const http::request& request, callback 
   auto greeting = greet(rules_, request);
   if (!rules_.has_logins) return done(outcome_without_credentials(std::move(greeting)));
   const bool prefers_session = request.header("authorization") == nullptr || console::is_browser_request(request);
-  auto cookies = prefers_session ? http::cookies_of(request) : std::string();
+  auto cookies = prefers_session && has_second_factor(rules_, request) ? http::cookies_of(request) : std::string();
   host_.run_at(session_shard, [this, greeting = std::move(greeting), cookies = std::move(cookies),
                                address = request.peer_address, done = std::move(done)]() mutable {
     auto found = find_session(cookies);

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "console_access.hpp"
 #include "http_admission.hpp"
 #include "jackdaw/broker/session_revoker.hpp"
 #include "jackdaw/console/authenticator.hpp"
@@ -20,7 +19,7 @@ class console_authenticator final : public console::authenticator {
   console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules,
                         std::string oidc_settings);
 
-  bool is_required() const noexcept override { return access_.requires_authentication; }
+  bool is_required() const noexcept override { return rules_.has_logins; }
   const std::vector<console::authentication_method>& methods() const noexcept override { return methods_; }
   void authenticate(const http::request& request, callback done) override;
   void sign_in(security::http_credentials credentials, std::string address, callback done) override;
@@ -46,7 +45,6 @@ class console_authenticator final : public console::authenticator {
                         const http_logins::login& login) const;
 
   broker::node_host& host_;
-  const console_access access_;
   http_logins logins_;
   const http_rules rules_;
   const std::vector<console::authentication_method> methods_;

@@ -19,10 +19,10 @@ std::vector<http::listener_options> with_public_host(std::vector<http::listener_
 }  // namespace
 
 console_host::console_host(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-                           const http_admission& admission, console_settings settings)
+                           const http_rules& rules, console_settings settings)
     : config_(node.info().config),
       settings_(std::move(settings)),
-      users_(node, host, admission.rules(), settings_.oidc ? settings_.oidc->fingerprint() : std::string()),
+      users_(node, host, rules, settings_.oidc ? settings_.oidc->fingerprint() : std::string()),
       oidc_(settings_.oidc ? std::make_unique<oidc_sign_in>(*settings_.oidc, *settings_.url, node, host, users_)
                            : nullptr),
       service_(with_public_host(std::move(listeners), settings_.url), node, host, users_, oidc_.get()) {

@@ -14,7 +14,7 @@ class console_host {
  public:
   // Opens the listeners. One that fails is logged and does not fail startup. The references outlive this object.
   console_host(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
-               const http_admission& admission, console_settings settings);
+               const http_rules& rules, console_settings settings);
 
   console::service& service() noexcept { return service_; }
   void log_urls() const;

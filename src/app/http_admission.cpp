@@ -26,7 +26,7 @@ http::response not_allowed(const broker::outside_caller& requester, metadata::ac
 }  // namespace
 
 void http_admission::serves(broker::node& node) {
-  logins_ = std::make_unique<http_logins>(node.info(), all_credentials(node.info()), node.at(shard_id_),
+  logins_ = std::make_unique<http_logins>(node.info(), credentials_of(node.info(), rules_.access), node.at(shard_id_),
                                           host_.environment_of(shard_id_));
   node_ = &node;
 }

@@ -30,8 +30,6 @@ class http_admission {
   // The same, but only callers to whom the ACLs allow `what` on the cluster are let in; others get 403.
   http::handler for_callers_who_may(metadata::acl_operation what, caller_handler answer) const;
 
-  const http_rules& rules() const noexcept { return rules_; }
-
   // Called when clients are served: from then on callers can log in, until stops(). The shards end before this object.
   void serves(broker::node& node);
   void stops() noexcept { node_ = nullptr; }

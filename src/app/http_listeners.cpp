@@ -2,16 +2,47 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/net/log.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
+namespace {
+
+// The Kafka listeners' own contexts, so that reloads and dynamic updates apply to HTTP at the same moment.
+std::vector<http::truststore> truststores_of(const http_access& access, const keys_in_use& own,
+                                             const std::vector<keys_in_use>& opened) {
+  std::vector<http::truststore> stores;
+  bool has_truststore = false;
+  const auto add = [&](const std::string& name, const keys_in_use& keys) {
+    const bool admits = std::ranges::count(access.trusted_listeners, name) != 0;
+    if (!admits && std::ranges::count(access.certificate_listeners, name) == 0) return;
+    stores.push_back({name, keys.context, admits});
+    has_truststore |= admits && !keys.made_of.trust.bytes.empty();
+  };
+  add(std::string(own_truststore), own);
+  for (const auto& keys : opened) {
+    if (!keys.is_for_peers) add(keys.listener.name, keys);
+  }
+  if (!stores.empty() && !has_truststore) {
+    net::server_log().warn(
+        "No truststore for HTTPS client certificates (listener={}): all certificates are rejected. Set "
+        "ssl.truststore.location, or set {}ssl.client.auth=none",
+        own.listener.name, listener_prefix(own.listener.name));
+  }
+  return stores;
+}
+
+}  // namespace
+
 result<std::vector<http::listener_options>> open_http_listeners(const broker_config& config,
                                                                 const std::vector<listener_config>& listeners,
+                                                                const http_access& access,
                                                                 std::vector<keys_in_use>& shown) {
   const auto names = setting<config_list>(config, "jackdaw.http.host.names");
   for (const auto& name : names) {
@@ -22,6 +53,7 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
   }
   std::vector<http::listener_options> all;
   std::shared_ptr<const net::tls_context> tls;  // one for all listeners: they share a name, and so the settings
+  std::vector<http::truststore> truststores;
   for (const auto& l : listeners) {
     auto& made = all.emplace_back();
     made.name = url_of(l);
@@ -33,9 +65,11 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
       auto keys = open_keys(config, l, false);
       if (!keys) return keys.error();
       tls = keys->context;
+      truststores = truststores_of(access, *keys, shown);
       shown.push_back(std::move(*keys));
     }
     made.tls = tls;
+    made.truststores = truststores;
   }
   return all;
 }

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "http_access.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/http/server.hpp"
@@ -11,9 +12,11 @@
 namespace jackdaw::app {
 
 // For `listeners`, which are those of broker_config for HTTP, in their order; the caller that starts a server with them
-// sets their handlers. `shown` gets the keys of listeners with TLS. Errors name the listener and the setting.
+// sets their handlers. `shown` has the keys of the Kafka listeners, and gets those of listeners with TLS. Errors name
+// the listener and the setting.
 result<std::vector<http::listener_options>> open_http_listeners(const broker_config& config,
                                                                 const std::vector<listener_config>& listeners,
+                                                                const http_access& access,
                                                                 std::vector<keys_in_use>& shown);
 
 // Lets the listeners accept this machine's host name, their own hosts and the advertised ones in the Host header.

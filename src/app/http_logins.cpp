@@ -62,15 +62,14 @@ http::response busy(int status, duration wait, std::string_view why) {
   return refusal;
 }
 
-std::vector<const security::login_policy*> policies_of_clients(const broker::server_info& server) {
-  const auto& listeners =
-      server.config.listeners.empty() ? server.config.controller_listeners : server.config.listeners;
-  std::vector<const security::login_policy*> all;
-  for (const auto& p : server.login_policies) {
-    if (std::any_of(listeners.begin(), listeners.end(), [&p](const auto& l) { return l.name == p.listener; }))
-      all.push_back(&p);
-  }
-  return all;
+// Whether the endpoint lists every mechanism by which the users of this broker listener could authenticate over HTTP.
+bool is_enabled_by_endpoint(const broker_config& config, const security::login_policy& policy,
+                            const http_access& access) {
+  const auto is_missing = [&](std::string_view mechanism) {
+    return policy.serves(mechanism) && std::ranges::count(access.extra_mechanisms, mechanism) == 0;
+  };
+  return std::ranges::count(config.listeners, policy.listener, &listener_config::name) != 0 &&
+         !is_missing(security::plain_mechanism) && !is_missing(security::oauth_mechanism);
 }
 
 // "127.0.0.1:4711" without the port.
@@ -87,19 +86,18 @@ bool accepted_credentials::has_passwords() const {
 
 bool accepted_credentials::has_bearer_tokens() const { return std::ranges::any_of(policies, verifies_signatures); }
 
-accepted_credentials all_credentials(const broker::server_info& server) {
-  return {policies_of_clients(server), {metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512}};
-}
-
-accepted_credentials credentials_of_listeners(const broker::server_info& server,
-                                              const std::vector<std::string>& listeners) {
+accepted_credentials credentials_of(const broker::server_info& server, const http_access& access) {
   accepted_credentials accepted;
-  for (const auto& policy : server.login_policies) {
-    if (std::ranges::count(listeners, policy.listener) == 0) continue;
-    accepted.policies.push_back(&policy);
-    for (const auto& name : policy.mechanisms) {
+  const auto add_scram = [&accepted](const auto& mechanisms) {
+    for (const auto& name : mechanisms) {
       if (const auto scram = security::scram_mechanism_named(name)) accepted.scram.insert(*scram);
     }
+  };
+  add_scram(access.extra_mechanisms);
+  for (const auto& policy : server.login_policies) {
+    const bool is_for_clients = std::ranges::count(access.sasl_listeners, policy.listener) != 0;
+    if (is_for_clients) add_scram(policy.mechanisms);
+    if (is_for_clients || is_enabled_by_endpoint(server.config, policy, access)) accepted.policies.push_back(&policy);
   }
   return accepted;
 }

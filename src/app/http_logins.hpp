@@ -1,5 +1,5 @@
-// Checks the names, passwords and tokens that come with requests over HTTP: against all credentials with which clients
-// can log in to the broker.
+// Checks the names, passwords and tokens that come with requests over HTTP: against the credentials that the
+// client listeners accept.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "http_access.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/known_users.hpp"
@@ -30,11 +31,7 @@ struct accepted_credentials {
   bool has_passwords() const;
   bool has_bearer_tokens() const;
 };
-// For metrics and the registry: those of all broker listeners, and all SCRAM users.
-accepted_credentials all_credentials(const broker::server_info& server);
-// Only what one of these listeners accepts.
-accepted_credentials credentials_of_listeners(const broker::server_info& server,
-                                              const std::vector<std::string>& listeners);
+accepted_credentials credentials_of(const broker::server_info& server, const http_access& access);
 
 // Runs on the thread of one shard. A worker makes the slow checks.
 class http_logins {

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
 
-#include "console_access.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
@@ -28,22 +30,74 @@ bool do_clients_log_in(const broker_config& config) {
   return !all.empty() && std::all_of(all.begin(), all.end(), [&](const auto& l) { return asks_for_login(config, l); });
 }
 
+bool is_trusted_by(const http::request& asked, const std::string& listener) {
+  return std::ranges::count(asked.certificate_trusted_by, listener) != 0;
+}
+
+// Nothing if the request has no certificate that is sufficient by itself.
+std::optional<http_greeting> greet_certificate(const http_rules& rules, const http::request& asked) {
+  const auto& subject = asked.certificate_subject;
+  if (subject.empty()) return std::nullopt;
+  std::set<std::pair<std::string, std::string>> users;  // each with its legacy name
+  bool is_trusted = false;
+  const auto add_user = [&](const security::principal_mapping& mapping) {
+    is_trusted = true;
+    if (const auto user = mapping.user_of(subject)) users.emplace(*user, mapping.legacy_user_of(subject, *user));
+  };
+  for (const auto& [listener, mapping] : rules.certificates) {
+    if (is_trusted_by(asked, listener)) add_user(mapping);
+  }
+  const auto trusts = [&asked](const std::string& listener) { return is_trusted_by(asked, listener); };
+  if (users.empty() && std::ranges::any_of(rules.access.fallback_listeners, trusts)) add_user(rules.own_mapping);
+  if (!is_trusted) return std::nullopt;
+  if (users.empty())
+    return login_refusal("Authentication failed: no rule in ssl.principal.mapping.rules matches " + subject);
+  // Choosing one of the principals could bypass a DENY ACL for another.
+  if (users.size() > 1) {
+    return login_refusal(
+        fmt::format("Authentication failed: the client listeners map {} to different principals. Set "
+                    "ssl.principal.mapping.rules with this endpoint's listener prefix",
+                    subject));
+  }
+  broker::outside_caller requester;
+  requester.address = asked.peer_address;
+  requester.name = users.begin()->first;
+  requester.legacy_name = users.begin()->second;
+  requester.proof = "a certificate";
+  return requester;
+}
+
 }  // namespace
 
-result<http_rules> http_rules_of(const broker_config& config) {
-  http_rules rules{do_clients_log_in(config), config.http_allows_anonymous};
-  for (const auto& l : all_http_listeners(config)) {
-    constexpr std::string_view key = "ssl.principal.mapping.rules";
-    auto names = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
-    if (!names)
-      return fail(names.error().code, fmt::format("Invalid {} for {}: {}", key, url_of(l), names.error().detail));
-    rules.certificates.emplace(url_of(l), std::move(*names));
+result<http_rules> http_rules_of(const broker_config& config, const std::vector<listener_config>& endpoint,
+                                 const std::vector<security::login_policy>& policies) {
+  http_rules rules{do_clients_log_in(config), config.http_allows_anonymous, http_access_of(config, endpoint)};
+  if (endpoint.empty()) return rules;
+  const auto& l = endpoint.front();
+  if (l.name == "CONSOLE") {
+    rules.has_logins = needs_console_sign_in(config);
+    // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
+    rules.allows_anonymous = false;
+  }
+  constexpr std::string_view key = "ssl.principal.mapping.rules";
+  auto own = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
+  if (!own) return fail(own.error().code, fmt::format("Invalid {} for {}: {}", key, url_of(l), own.error().detail));
+  rules.own_mapping = std::move(*own);
+  for (const auto& policy : policies) {
+    if (std::ranges::count(rules.access.certificate_listeners, policy.listener) == 0) continue;
+    rules.certificates.emplace(policy.listener,
+                               has_own_setting(config, l, key) ? rules.own_mapping : policy.certificates);
   }
   return rules;
 }
 
+bool has_second_factor(const http_rules& rules, const http::request& asked) {
+  return std::ranges::all_of(rules.access.two_factor_listeners,
+                             [&asked](const std::string& listener) { return is_trusted_by(asked, listener); });
+}
+
 std::string warning_of_readable_passwords(const broker_config& config) {
-  if (!do_clients_log_in(config) && !console_access_of(config).requires_authentication) return {};
+  if (!do_clients_log_in(config) && !needs_console_sign_in(config)) return {};
   std::string open;
   for (const auto& l : do_clients_log_in(config) ? all_http_listeners(config) : config.console_listeners) {
     if (!has_tls(l.security) && !is_loopback(l.host)) open += (open.empty() ? "" : ", ") + url_of(l);
@@ -65,25 +119,15 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
     auto credentials = security::parse_authorization(*authorization);
     if (!credentials)
       return login_refusal("Invalid Authorization header: expected Basic with a user name and password, or Bearer");
+    if (!has_second_factor(rules, asked))
+      return login_refusal("Authentication failed: a SASL_SSL listener does not trust the client certificate");
     return std::move(*credentials);
   }
-  broker::outside_caller requester;
-  requester.address = asked.peer_address;
-  if (rules.accepts_certificates && !asked.certificate_subject.empty()) {
-    const auto names = rules.certificates.find(asked.listener);
-    const auto user = names == rules.certificates.end() ? asked.certificate_subject
-                                                        : names->second.user_of(asked.certificate_subject);
-    if (!user)
-      return login_refusal("Authentication failed: no rule in ssl.principal.mapping.rules matches " +
-                           asked.certificate_subject);
-    requester.name = *user;
-    if (names != rules.certificates.end())
-      requester.legacy_name = names->second.legacy_user_of(asked.certificate_subject, *user);
-    requester.proof = "a certificate";
-    return requester;
-  }
+  if (auto greeting = greet_certificate(rules, asked)) return std::move(*greeting);
   if (rules.has_logins && !rules.allows_anonymous)
     return login_refusal("Authentication required: provide the name and password of a cluster user");
+  broker::outside_caller requester;
+  requester.address = asked.peer_address;
   return requester;
 }
 

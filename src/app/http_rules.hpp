@@ -4,11 +4,14 @@
 #include <map>
 #include <string>
 #include <variant>
+#include <vector>
 
+#include "http_access.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/http/message.hpp"
 #include "jackdaw/security/http_credentials.hpp"
+#include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/principal_mapping.hpp"
 
 namespace jackdaw::app {
@@ -18,12 +21,17 @@ struct http_rules {
   // passwords in requests are ignored.
   bool has_logins = false;
   bool allows_anonymous = false;  // requests without a login are let in all the same
-  // How the users of client certificates are named, by listener.
+  http_access access = {};
+  // For each of access.certificate_listeners: that listener's mapping, unless the endpoint overrides it.
   std::map<std::string, security::principal_mapping, std::less<>> certificates = {};
-  bool accepts_certificates = true;
+  security::principal_mapping own_mapping = {};  // for access.fallback_listeners
 };
-// Errors name the setting.
-result<http_rules> http_rules_of(const broker_config& config);
+// `endpoint` is one of the lists of HTTP listeners in `config`. Errors name the setting.
+result<http_rules> http_rules_of(const broker_config& config, const std::vector<listener_config>& endpoint,
+                                 const std::vector<security::login_policy>& policies);
+
+// Whether the request has the certificate that passwords, tokens and sessions also need, if they need one.
+bool has_second_factor(const http_rules& rules, const http::request& asked);
 
 // A warning about listeners to which passwords are sent in plain text; empty if there are none.
 std::string warning_of_readable_passwords(const broker_config& config);

@@ -145,12 +145,37 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
   return {};
 }
 
+// Kafka also falls back to the default CAs, so this is no error.
+void warn_of_system_cas(const keys_in_use& keys) {
+  if (keys.made_of.from_clients == net::client_certificates::none || !keys.made_of.trust.bytes.empty()) return;
+  net::server_log().warn(
+      "No truststore for client certificates (listener={}): the listener accepts certificates from all of the system's "
+      "CAs. Set ssl.truststore.location",
+      keys.listener.name);
+}
+
 void warn_of_re2_rules(std::string_view listener, const security::principal_mapping& mapping) {
   for (const auto& warning : mapping.syntax_warnings())
     net::server_log().warn(
         "Reading a principal mapping pattern as RE2 syntax (listener={}): {}. Kafka may map principals differently; "
         "rewrite it in ssl.principal.mapping.rules",
         listener, warning);
+}
+
+result<void> open_http_endpoints(const broker_config& config, secure_listeners& out) {
+  for (const auto& [listeners, options, rules] :
+       {std::tuple(&config.http_listeners, &out.http, &out.metrics_rules),
+        std::tuple(&config.registry_listeners, &out.registry, &out.registry_rules),
+        std::tuple(&config.console_listeners, &out.console, &out.console_rules)}) {
+    auto read = http_rules_of(config, *listeners, out.policies);
+    if (!read) return read.error();
+    *rules = std::move(*read);
+    if (!listeners->empty()) warn_of_re2_rules(listeners->front().name, rules->own_mapping);
+    auto made = open_http_listeners(config, *listeners, rules->access, out.keys);
+    if (!made) return made.error();
+    *options = std::move(*made);
+  }
+  return {};
 }
 
 }  // namespace
@@ -175,6 +200,7 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
       if (has_tls(l.security)) {
         auto keys = open_keys(config, l, false);
         if (!keys) return keys.error();
+        warn_of_system_cas(*keys);
         o.tls = keys->context;
         o.takes_plain_text = o.use == listener_use::controllers && config.controllers_tls != "required";
         out.keys.push_back(std::move(*keys));
@@ -183,18 +209,8 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
     }
   }
   if (auto opened = open_ways_to_others(config, *jaas, out); !opened) return opened.error();
-  auto rules = http_rules_of(config);
-  if (!rules) return rules.error();
   for (const auto& policy : out.policies) warn_of_re2_rules(policy.listener, policy.certificates);
-  for (const auto& [url, mapping] : rules->certificates) warn_of_re2_rules(url, mapping);
-  out.who_over_http = std::move(*rules);
-  for (const auto& [listeners, to] :
-       {std::pair(&config.http_listeners, &out.http), std::pair(&config.registry_listeners, &out.registry),
-        std::pair(&config.console_listeners, &out.console)}) {
-    auto made = open_http_listeners(config, *listeners, out.keys);
-    if (!made) return made.error();
-    *to = std::move(*made);
-  }
+  if (auto opened = open_http_endpoints(config, out); !opened) return opened.error();
   return out;
 }
 

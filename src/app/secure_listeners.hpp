@@ -27,7 +27,9 @@ struct secure_listeners {
   std::vector<http::listener_options> http;
   std::vector<http::listener_options> registry;
   std::vector<http::listener_options> console;
-  http_rules who_over_http;
+  http_rules metrics_rules;
+  http_rules registry_rules;
+  http_rules console_rules;
   std::vector<keys_in_use> keys;  // the keys of all these listeners
 };
 

@@ -135,6 +135,11 @@ void connection::ask_handler() {
   asked.listener = rules_.name;
   asked.peer_address = peer_address_;
   asked.certificate_subject = certificate_subject_;
+  auto trusted_by = stream_->verify_peer();
+  if (!trusted_by)
+    return send_answer(error_response(403, "Authentication failed: the client certificate is no longer trusted"),
+                       false);
+  asked.certificate_trusted_by = std::move(*trusted_by);
   phase_ = phase::answering;
   table_.wait_for_handler(*this);
   deadline_.cancel();

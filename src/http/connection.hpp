@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "answer_inbox.hpp"
 #include "answer_text.hpp"
@@ -27,6 +28,7 @@ struct listener_rules {
   browser_rules browsers;
   std::shared_ptr<const net::tls_context> tls;
   void (*finish)(response&) = nullptr;
+  std::vector<truststore> truststores = {};
 };
 
 // greeting -> idle -> reading (-> inviting -> reading) -> answering -> sending -> idle

@@ -17,7 +17,7 @@ connection_table::~connection_table() { inbox_->close(); }
 
 void connection_table::adopt(asio_socket socket, const listener_rules& rules) {
   if (is_stopping_ || (connections_.size() >= limits_.connections_max && !make_room())) return;
-  auto stream = make_transport(std::move(socket), rules.tls.get());
+  auto stream = make_transport(std::move(socket), rules.tls.get(), rules.truststores);
   if (!stream) return;
   const auto made = std::make_shared<connection>(*this, ++last_id_, std::move(stream), rules);
   connections_.emplace(made->id(), made);

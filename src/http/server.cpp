@@ -44,12 +44,14 @@ struct server::state {
 
 void server::state::serve(listener_options one, open_listener open) {
   const bool has_tls = one.tls != nullptr;
+  if (has_tls && one.truststores.empty()) one.truststores.push_back({"", one.tls});
   listener_rules rules{
       std::move(one.name),
       std::move(one.answer),
       {open.is_loopback, has_tls, std::move(one.own_hosts), std::move(one.node_names), one.requires_known_host},
       std::move(one.tls),
-      one.finish};
+      one.finish,
+      std::move(one.truststores)};
   auto& running = listeners.emplace_back(running_listener{std::move(rules), std::move(open.sockets)});
   for (auto& socket : running.sockets) accept_next(running.rules, socket);
 }

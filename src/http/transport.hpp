@@ -7,10 +7,14 @@
 #include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "asio_types.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/http/server.hpp"
 #include "jackdaw/net/tls.hpp"
 
 namespace jackdaw::http {
@@ -27,10 +31,13 @@ class transport {
   virtual void say_goodbye(io_done done) = 0;                                            // nothing was cut off
   // By the client's certificate; empty: it showed none.
   virtual std::string peer_subject() = 0;
+  // The listeners that trust the client's certificate now; empty without one. Nothing: no truststore admits it.
+  virtual std::optional<std::vector<std::string>> verify_peer() = 0;
   virtual asio_socket& socket() noexcept = 0;
 };
 
-// `tls`: null for plain text. Null: there is no memory for TLS.
-std::unique_ptr<transport> make_transport(asio_socket socket, const net::tls_context* tls);
+// `tls`: null for plain text. Null: there is no memory for TLS. `truststores` outlive the transport.
+std::unique_ptr<transport> make_transport(asio_socket socket, const net::tls_context* tls,
+                                          std::span<const truststore> truststores);
 
 }  // namespace jackdaw::http

@@ -26,6 +26,8 @@ struct request {
   std::string listener;
   std::string peer_address;         // "127.0.0.1:4711"
   std::string certificate_subject;  // as broker::connection_info has it
+  // The listeners in listener_options::truststores that trust the certificate at the time of this request.
+  std::vector<std::string> certificate_trusted_by = {};
   // The value of the first header of that name; null if there is none.
   const std::string* header(std::string_view name) const noexcept;
 };

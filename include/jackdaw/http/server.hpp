@@ -18,6 +18,13 @@ class tls_context;
 
 namespace jackdaw::http {
 
+// The live TLS context of a listener, which verifies the certificates of HTTP clients.
+struct truststore {
+  std::string listener;
+  std::shared_ptr<const net::tls_context> context;
+  bool admits = true;  // false: it is only reported in request::certificate_trusted_by
+};
+
 // A listener on a loopback address answers browsers only if their Host header names such an address, "localhost" or one
 // of `own_hosts` (else 421): a page whose name was pointed there later gets nothing. With `own_hosts` that holds for
 // all clients. With `node_names`, other plaintext listeners reject browsers that use an unknown public DNS name. Web
@@ -33,6 +40,8 @@ struct listener_options {
   // Replaces the Host rules above: every client must use an IP address, localhost, `node_names` or `own_hosts`.
   bool requires_known_host = false;
   void (*finish)(response&) = nullptr;  // edits every response, including the server's own errors
+  // One of them must admit a client's certificate, in the handshake and for every request. Empty: `tls` must.
+  std::vector<truststore> truststores = {};
 };
 
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.

@@ -13,7 +13,8 @@ constexpr std::string_view listener_key_prefix = "listener.name.";
 
 // In lower case: this node's own listeners, and those of other nodes that it connects to.
 std::set<std::string, std::less<>> listener_names(const settings& from, const broker_config& config) {
-  std::set<std::string, std::less<>> names{"http", "registry", to_lower(from.text("inter.broker.listener.name"))};
+  std::set<std::string, std::less<>> names{"http", "registry", "console",
+                                           to_lower(from.text("inter.broker.listener.name"))};
   for (const auto& l : config.listeners) names.insert(to_lower(l.name));
   for (const auto& name : from.list("controller.listener.names")) names.insert(to_lower(name));
   return names;

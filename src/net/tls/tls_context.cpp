@@ -237,6 +237,24 @@ std::shared_ptr<SSL_CTX> tls_context::native() const {
   return context_;
 }
 
+bool tls_context::trusts_client(X509& certificate, stack_st_X509* chain) const {
+  const auto context = native();
+  // Only a configured truststore fills this list.
+  if (sk_X509_NAME_num(SSL_CTX_get_client_CA_list(context.get())) <= 0) return false;
+  const std::unique_ptr<X509_STORE_CTX, free_by<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
+  ERR_set_mark();
+  bool is_trusted = false;
+  if (check && X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context.get()), &certificate, chain) == 1 &&
+      X509_STORE_CTX_set_default(check.get(), "ssl_client") == 1) {
+    auto* const parameters = X509_STORE_CTX_get0_param(check.get());
+    X509_VERIFY_PARAM_set_auth_level(parameters, SSL_CTX_get_security_level(context.get()));
+    is_trusted = X509_VERIFY_PARAM_set1(parameters, SSL_CTX_get0_param(context.get())) == 1 &&
+                 X509_verify_cert(check.get()) == 1;
+  }
+  ERR_pop_to_mark();
+  return is_trusted;
+}
+
 std::optional<timestamp_ms> tls_context::shown_until() const {
   const auto context = native();
   const X509* const own = SSL_CTX_get0_certificate(context.get());

@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "console_access.hpp"
-
 namespace jackdaw::app {
 namespace {
 
@@ -17,7 +15,8 @@ broker_config config_of(std::vector<std::string> overrides) {
 }
 
 http_rules rules_of(std::vector<std::string> overrides) {
-  auto rules = http_rules_of(config_of(std::move(overrides)));
+  const auto config = config_of(std::move(overrides));
+  auto rules = http_rules_of(config, config.http_listeners, {});
   EXPECT_TRUE(rules) << rules.error().detail;
   return rules ? *rules : http_rules();
 }
@@ -27,6 +26,7 @@ http::request request_with(http::header_list headers, std::string certificate = 
   asked.headers = std::move(headers);
   asked.listener = "https://:9644";
   asked.peer_address = "10.0.0.1:4711";
+  if (!certificate.empty()) asked.certificate_trusted_by.emplace_back(own_truststore);
   asked.certificate_subject = std::move(certificate);
   return asked;
 }
@@ -71,8 +71,9 @@ TEST(http_rules, with_logins_nobody_is_anonymous_unless_that_is_allowed) {
 }
 
 TEST(http_rules, a_certificate_names_the_caller_by_the_rules_of_its_listener) {
-  const auto rules = rules_of({authorizer, "jackdaw.http.listeners=https://:9644",
-                               "listener.name.http.ssl.principal.mapping.rules=RULE:^CN=([^,]+),O=Kit$/$1/"});
+  const auto rules =
+      rules_of({authorizer, "jackdaw.http.listeners=https://:9644", "listener.name.http.ssl.client.auth=requested",
+                "listener.name.http.ssl.principal.mapping.rules=RULE:^CN=([^,]+),O=Kit$/$1/"});
   const auto alice = greet(rules, request_with({}, "CN=alice,O=Kit"));
   ASSERT_NE(caller_in(alice), nullptr);
   EXPECT_EQ(caller_in(alice)->name, "alice");
@@ -83,7 +84,8 @@ TEST(http_rules, a_certificate_names_the_caller_by_the_rules_of_its_listener) {
 }
 
 TEST(http_rules, a_bad_mapping_is_told_with_its_setting) {
-  const auto rules = http_rules_of(config_of({"listener.name.http.ssl.principal.mapping.rules=RULE:nonsense"}));
+  const auto config = config_of({"listener.name.http.ssl.principal.mapping.rules=RULE:nonsense"});
+  const auto rules = http_rules_of(config, config.http_listeners, {});
   ASSERT_FALSE(rules);
   EXPECT_NE(rules.error().detail.find("ssl.principal.mapping.rules"), std::string::npos) << rules.error().detail;
 }
@@ -98,31 +100,48 @@ TEST(http_rules, passwords_that_others_can_read_are_warned_of) {
   EXPECT_NE(warning({authorizer, "jackdaw.http.listeners=http://:9644"}).find("http://:9644"), std::string::npos);
 }
 
-console_access access_with(const std::string& protocols, std::vector<std::string> more = {}) {
+broker_config config_with_protocols(const std::string& protocols, std::vector<std::string> more = {}) {
   more.insert(more.begin(), {"listeners=CLIENTS://:9092,NODES://:9093", "inter.broker.listener.name=NODES",
                              "ssl.client.auth=required", "jackdaw.console.listeners=http://:9680",
                              "listener.security.protocol.map=" + protocols});
-  return console_access_of(config_of(std::move(more)));
+  return config_of(std::move(more));
+}
+
+http_access access_with(const std::string& protocols, std::vector<std::string> more = {}) {
+  const auto config = config_with_protocols(protocols, std::move(more));
+  return http_access_of(config, config.console_listeners);
 }
 
 TEST(console_rules, one_authenticating_client_listener_requires_sign_in) {
-  EXPECT_TRUE(access_with("CLIENTS:SASL_SSL,NODES:PLAINTEXT").requires_authentication);
-  EXPECT_TRUE(access_with("CLIENTS:SSL,NODES:PLAINTEXT").requires_authentication);
-  EXPECT_FALSE(access_with("CLIENTS:PLAINTEXT,NODES:SSL").requires_authentication);
-  EXPECT_TRUE(access_with("CLIENTS:PLAINTEXT,NODES:SSL", {"listeners=CLIENTS://localhost:9092,NODES://:9093"})
-                  .requires_authentication);
+  EXPECT_TRUE(needs_console_sign_in(config_with_protocols("CLIENTS:SASL_SSL,NODES:PLAINTEXT")));
+  EXPECT_TRUE(needs_console_sign_in(config_with_protocols("CLIENTS:SSL,NODES:PLAINTEXT")));
+  EXPECT_FALSE(needs_console_sign_in(config_with_protocols("CLIENTS:PLAINTEXT,NODES:SSL")));
+  EXPECT_TRUE(needs_console_sign_in(
+      config_with_protocols("CLIENTS:PLAINTEXT,NODES:SSL", {"listeners=CLIENTS://localhost:9092,NODES://:9093"})));
 }
 
 TEST(console_rules, accepts_only_what_a_client_listener_accepts) {
   const std::string https = "jackdaw.console.listeners=https://:9680";
   const auto mtls = access_with("CLIENTS:SSL,NODES:SSL", {https});
-  EXPECT_TRUE(mtls.accepts_certificates && mtls.sasl_listeners.empty());
+  EXPECT_TRUE(mtls.accepts_certificates() && mtls.sasl_listeners.empty());
+  EXPECT_EQ(mtls.trusted_listeners, std::vector<std::string>{"CLIENTS"});
   const std::string sasl = "CLIENTS:SASL_SSL,NODES:SSL";
-  EXPECT_FALSE(access_with(sasl, {https}).accepts_certificates);
+  EXPECT_FALSE(access_with(sasl, {https}).accepts_certificates());
   const std::string two_factors = "listener.name.clients.ssl.client.auth=required";
   EXPECT_TRUE(access_with(sasl, {two_factors}).sasl_listeners.empty());
   const auto both = access_with(sasl, {two_factors, https, "listener.name.console.ssl.client.auth=required"});
-  EXPECT_TRUE(!both.accepts_certificates && both.sasl_listeners.size() == 1);
+  EXPECT_TRUE(!both.accepts_certificates() && both.sasl_listeners.size() == 1);
+  EXPECT_EQ(both.two_factor_listeners, std::vector<std::string>{"CLIENTS"});
+}
+
+TEST(http_rules, a_password_needs_a_certificate_that_its_listener_trusts) {
+  const http_rules rules{.has_logins = true, .access = {.two_factor_listeners = {"CLIENTS"}}};
+  auto asked = request_with({{"authorization", "Basic YWxpY2U6c2VjcmV0"}}, "CN=alice");
+  EXPECT_EQ(status_of(greet(rules, asked)), 401);
+  asked.certificate_trusted_by = {"CLIENTS"};
+  EXPECT_TRUE(std::holds_alternative<security::http_credentials>(greet(rules, asked)));
+  asked.headers.clear();
+  EXPECT_EQ(status_of(greet(rules, asked)), 401);
 }
 
 TEST(console_rules, is_off_by_default_and_on_dedicated_controllers) {

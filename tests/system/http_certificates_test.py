@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""HTTP endpoints accept the certificates and passwords that a Kafka client listener accepts, as the same principal."""
+import base64
+import http.client
+import json
+import pathlib
+import shutil
+import ssl
+import subprocess
+import tempfile
+import time
+import unittest
+
+from broker import BIN, Broker, free_port
+
+PATHS = {'console': '/api/v1/session', 'registry': '/subjects', 'http': '/metrics'}
+ISSUERS = {'node': None, 'old': None, 'new': None, 'system': None, 'issuing': 'old', 'alice': 'issuing', 'bob': 'new'}
+SHORT_NAMES = 'ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/'
+
+
+@unittest.skipUnless(shutil.which('openssl'), 'openssl is not installed (./dev deps test)')
+class HttpCertificates(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        for name, issuer in ISSUERS.items():
+            signer = ['-CA', f'{issuer}.crt', '-CAkey', f'{issuer}.key'] if issuer else []
+            subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj',
+                            f'/CN={name}', '-addext', 'subjectAltName=IP:127.0.0.1', '-keyout', f'{name}.key', '-out', f'{name}.crt',
+                            *signer], cwd=cls.folder, check=True, capture_output=True)
+            cls.join(f'{name}.pem', f'{name}.key', f'{name}.crt', *([f'{issuer}.crt'] if issuer else []))
+
+    @classmethod
+    def join(cls, target, *sources):
+        (cls.folder / target).write_text(''.join((cls.folder / source).read_text() for source in sources))
+        return cls.folder / target
+
+    def trust(self, listener, *cas):
+        path = self.join(f'{listener}.trust', *(f'{ca}.crt' for ca in cas))
+        return f'listener.name.{listener}.ssl.truststore.location={path}'
+
+    def start(self, *settings, protocols='NODES:PLAINTEXT,A:SSL,B:SSL'):
+        port, self.ports = free_port(), {endpoint: free_port() for endpoint in PATHS}
+        others = ','.join(f'{entry.split(":")[0]}://127.0.0.1:{free_port()}' for entry in protocols.split(','))
+        self.broker = self.enterContext(Broker([
+            f'listeners=PLAINTEXT://127.0.0.1:{port},{others}', f'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,{protocols}',
+            'inter.broker.listener.name=NODES', f'ssl.keystore.location={self.folder}/node.pem', 'ssl.client.auth=required',
+            'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found=true',
+            f'jackdaw.console.listeners=https://127.0.0.1:{self.ports["console"]}',
+            f'jackdaw.schema.registry.listeners=https://127.0.0.1:{self.ports["registry"]}',
+            f'jackdaw.http.listeners=https://127.0.0.1:{self.ports["http"]}', *settings],
+            port=port, environment={'SSL_CERT_FILE': str(self.folder / 'system.crt')}))
+
+    def admin(self, *words):
+        return subprocess.check_output([BIN / 'jackdaw', '-b', f'127.0.0.1:{self.broker.port}', *words], text=True, timeout=60)
+
+    def connect(self, endpoint, certificate=None):
+        context = ssl.create_default_context(cafile=self.folder / 'node.crt')
+        if certificate:
+            context.load_cert_chain(self.folder / f'{certificate}.pem')
+        connection = http.client.HTTPSConnection('127.0.0.1', self.ports[endpoint], context=context, timeout=30)
+        connection.endpoint = endpoint
+        self.addCleanup(connection.close)
+        return connection
+
+    def get(self, connection, login=None):
+        """(status, body). The status is None if the handshake fails."""
+        headers = {'Authorization': 'Basic ' + base64.b64encode(login.encode()).decode()} if login else {}
+        deadline = time.monotonic() + 30
+        while True:
+            try:
+                connection.request('GET', PATHS[connection.endpoint], headers=headers)
+                response = connection.getresponse()
+                status, body = response.status, response.read()
+            except (ssl.SSLError, ConnectionResetError, BrokenPipeError):
+                return None, b''
+            if status != 503 or time.monotonic() > deadline:
+                return status, body
+            time.sleep(0.05)
+
+    def principal(self, certificate):
+        status, body = self.get(self.connect('console', certificate))
+        return json.loads(body).get('principal') if status == 200 else None
+
+    def statuses(self, certificate):
+        return {self.get(self.connect(endpoint, certificate))[0] for endpoint in PATHS}
+
+    def wait_for_rejection(self, certificate):
+        deadline = time.monotonic() + 30
+        while self.statuses(certificate) != {None}:
+            self.assertLess(time.monotonic(), deadline, 'the certificate is still accepted')
+            time.sleep(0.2)
+
+    def test_removed_ca_is_rejected_on_open_connections(self):
+        self.start(self.trust('a', 'old', 'new'), f'ssl.truststore.location={self.folder}/old.crt', 'node.id=1',
+                   protocols='NODES:PLAINTEXT,A:SSL')
+        kept = [self.connect(endpoint, 'alice') for endpoint in PATHS]
+        self.assertEqual({self.get(connection)[0] for connection in kept}, {200})
+        has_ticket = kept[0].sock.session.has_ticket
+        self.admin('config', 'set', 'broker', '1', f'listener.name.a.ssl.truststore.location={self.folder}/new.crt')
+        self.wait_for_rejection('alice')
+        self.assertEqual({self.get(connection)[0] for connection in kept}, {403})
+        self.assertEqual(self.statuses('bob'), {200})
+        self.assertFalse(has_ticket)
+
+    def test_principal_comes_from_the_listeners_that_trust_the_certificate(self):
+        self.start(self.trust('a', 'old', 'new'), f'listener.name.a.{SHORT_NAMES}', self.trust('b', 'new'), self.trust('nodes', 'node'),
+                   f'listener.name.registry.{SHORT_NAMES}', protocols='NODES:SSL,A:SSL,B:SSL')
+        self.assertEqual(self.principal('alice'), 'User:alice')
+        self.assertIsNone(self.principal('bob'))
+        self.assertIn(b'different principals', self.get(self.connect('http', 'bob'))[1])
+        self.assertEqual(self.get(self.connect('registry', 'bob'))[0], 200)
+        self.assertEqual(self.statuses('node') | self.statuses('system'), {None})
+        self.trust('a', 'new')
+        self.wait_for_rejection('alice')
+
+    def test_own_truststore_replaces_the_listeners_trust(self):
+        self.start(self.trust('a', 'old', 'node'), f'listener.name.a.{SHORT_NAMES}', self.trust('console', 'old', 'new'))
+        self.assertEqual([self.principal(name) for name in ('alice', 'bob', 'node')], ['User:alice', 'User:CN=bob', None])
+        self.assertEqual(self.statuses('system'), {None}, 'listener B has no truststore')
+
+    def password_statuses(self, *settings):
+        """The registry's and then the metrics' statuses for a client, a node and a SCRAM user."""
+        jaas = 'plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required'
+        self.start('ssl.client.auth=none', 'sasl.enabled.mechanisms=PLAIN', 'sasl.mechanism.inter.broker.protocol=PLAIN',
+                   f'listener.name.nodes.{jaas} username="node" password="n" user_node="n";', f'listener.name.a.{jaas} user_app="a";',
+                   *settings, protocols='NODES:SASL_PLAINTEXT,A:SASL_PLAINTEXT')
+        scram = 'scraper:' + self.admin('user', 'add', 'scraper').split('password: ')[1].split()[0]
+        return [[self.get(self.connect(endpoint), login)[0] for login in ('app:a', 'node:n', scram)] for endpoint in ('registry', 'http')]
+
+    def test_passwords_are_those_of_client_listeners(self):
+        self.assertEqual(self.password_statuses(), [[200, 401, 401], [200, 401, 200]])
+
+    def test_endpoint_can_enable_other_mechanisms(self):
+        self.assertEqual(self.password_statuses('listener.name.registry.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
+                                                'listener.name.http.sasl.enabled.mechanisms=PLAIN'), [[200, 401, 200], [200, 200, 401]])
+
+
+if __name__ == '__main__':
+    unittest.main()
