@@ -70,10 +70,15 @@ class GroupAcls(unittest.TestCase):
     def test_groups_apply_on_every_node(self):
         self.cluster = Jackdaws(SETTINGS, shape='combined')
         self.cluster.wait_for = self.wait_for
-        for node in WITH_CLAIM:
-            self.cluster.brokers[node].arguments += ['--override', 'listener.name.plaintext.jackdaw.oauth.groups.claim=groups']
         self.enterContext(self.cluster)
+        before_claim = self.alice(WITHOUT_CLAIM, 'temps')
+        for node in WITH_CLAIM:
+            self.cluster.stop(node)
+            self.cluster.brokers[node].arguments += ['--override', 'listener.name.plaintext.jackdaw.oauth.groups.claim=groups']
+            self.cluster.launch(node)
+            self.wait_for()
         self.add_acls()
+        self.assertEqual((describe(before_claim, 'own-secret'), create(before_claim, 'own-secret2')), (DENIED, DENIED))
         for node in WITH_CLAIM:
             self.check_broker(node)
         self.check_broker_without_claim()

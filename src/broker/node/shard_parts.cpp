@@ -21,6 +21,7 @@
 #include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/coordinator/broker_settings.hpp"
 #include "links/cluster_links.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
@@ -121,6 +122,23 @@ void shard_state::catch_up() {
   is_catching_up_ = false;
 }
 
+namespace {
+
+// Connections that authenticated before any broker set the groups claim would otherwise bypass group DENY ACLs.
+void mark_unknown_groups(shard_state& shard, const metadata::delta& change) {
+  if (change.brokers.empty() || !coordinator::has_groups_claim(*change.after) ||
+      coordinator::has_groups_claim(*change.before))
+    return;
+  for (auto& [id, c] : shard.connections) {
+    auto updated = shard.caller_on(c.info, identity_of_caller(*c.from), c.from->proof);
+    if (updated->groups == c.from->groups) continue;
+    c.from = std::move(updated);
+    c.rights.reset();
+  }
+}
+
+}  // namespace
+
 void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   // A quorum recovery can replace a log in which no cluster was created.
   JD_ASSERT(change->after->position().index >= image->position().index || image->cluster_id().empty(),
@@ -129,6 +147,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   note_leaving(forwarding->leaders(), *change);
   note_lost_brokers(*change);
   note_settings(*change);
+  mark_unknown_groups(*this, *change);
   quotas.apply(*change);
   note_subscriptions(*change);
   if (is_in_service) {
