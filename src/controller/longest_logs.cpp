@@ -59,6 +59,16 @@ broker_id longest_log(const metadata::broker_list& candidates, const replica_ext
                            [&](broker_id a, broker_id b) { return rank(a) < rank(b); });
 }
 
+bool may_precede_deleted_decrease(broker_id id, const replica_extents& extents,
+                                  const metadata::broker_list& last_in_sync) {
+  if (last_in_sync.contains(id) || !extents.contains(id)) return false;
+  const log_extent& own = extents.at(id);
+  return std::ranges::any_of(extents, [&](const auto& entry) {
+    const log_extent& other = entry.second;
+    return other.last < own.last && other.end > own.end && other.last_epoch_start >= own.end;
+  });
+}
+
 broker_id first_silent(const cluster_rules& rules, const metadata::partition_state& state,
                        const replica_extents& extents) {
   for (const broker_id id : state.replicas) {
@@ -94,8 +104,10 @@ decision<verdict> elect_longest(const metadata::image& image, const broker_confi
     const bool is_complete = compares_with_last_known_elr(rules, state)
                                  ? last.size() == 1 || are_all_measured(last, extents)
                                  : are_all_measured(state.replicas, extents);
-    if (!is_complete && !rules.demands_of(*topic).allows_unclean_election) continue;
-    if (auto next = in_line(rules, *topic, state, leader_choice::unclean, &extents))
+    auto next = in_line(rules, *topic, state, leader_choice::unclean, &extents);
+    if (!next) continue;
+    const bool is_safe = is_complete && !may_precede_deleted_decrease(next->leader, extents, last);
+    if (is_safe || rules.demands_of(*topic).allows_unclean_election)
       out.records.push_back(metadata::partition_changed{which.first, which.second, std::move(*next)});
   }
   return out;

@@ -42,6 +42,11 @@ using log_extents = std::map<partition_number, replica_extents>;
 broker_id longest_log(const metadata::broker_list& candidates, const replica_extents& extents,
                       const metadata::broker_list& last_in_sync);
 
+// Whether the replica is outside the last known ELR and ends before the last epoch of a longer log. It then either
+// follows a later election or is stale and ends before a deleted epoch decrease. The logs do not show which.
+bool may_precede_deleted_decrease(broker_id id, const replica_extents& extents,
+                                  const metadata::broker_list& last_in_sync);
+
 // Partitions without a leader that would get one by an unclean election, as their topics allow it, and have several
 // replicas to choose from; or that have no replica left with a right to lead, though all replicas are there; or whose
 // last leader came back after an unclean end, as others did. At most so many.

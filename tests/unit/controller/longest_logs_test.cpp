@@ -42,6 +42,14 @@ TEST(longest_log_choice, a_longer_diverged_log_loses_to_a_later_epoch) {
   EXPECT_EQ(longest_of_three(extents, {}), 2);
 }
 
+TEST(longest_log_choice, the_last_leader_is_trusted_after_an_unclean_election) {
+  const replica_extents extents{{broker_id(1), {leader_epoch(7), offset(10), {}, offset(8)}},
+                                {broker_id(2), {leader_epoch(8), offset(5), {}, offset(4)}}};
+  EXPECT_EQ(longest_of_three(extents, {broker_id(2)}), 2);
+  EXPECT_FALSE(may_precede_deleted_decrease(broker_id(2), extents, {broker_id(2)}));
+  EXPECT_TRUE(may_precede_deleted_decrease(broker_id(2), extents, {broker_id(3)}));
+}
+
 TEST(longest_log_choice, the_complete_log_wins_with_any_epoch_history) {
   for (unsigned seed = 0; seed < 5000; ++seed) {
     std::mt19937 random(seed);
@@ -55,6 +63,10 @@ TEST(longest_log_choice, the_complete_log_wins_with_any_epoch_history) {
       extents[id] = imported_extent(epochs, below(end), end);
     }
     ASSERT_EQ(longest_of_three(extents, {complete}), complete.value()) << "seed " << seed;
+    ASSERT_FALSE(may_precede_deleted_decrease(complete, extents, {})) << "seed " << seed;
+    // Without the last leader's log, the complete log wins or the election waits.
+    const broker_id winner(longest_of_three(extents, {}));
+    ASSERT_TRUE(winner == complete || may_precede_deleted_decrease(winner, extents, {})) << "seed " << seed;
     // A follower that has copied the log from Jackdaw's leader does not have to be in the last known ELR.
     extents[complete].superseded = {offset(INT64_MAX), leader_epoch(5)};
     ASSERT_EQ(longest_of_three(extents, {}), complete.value()) << "seed " << seed;

@@ -127,6 +127,17 @@ TEST_P(first_leaders, out_of_sync_replica_does_not_win_with_an_epoch_from_before
   }
 }
 
+TEST_P(first_leaders, no_replica_is_elected_if_a_deleted_epoch_decrease_could_change_the_result) {
+  partition.leader = broker_id{};
+  partition.isr = ids({});
+  const controller::log_extent from_8_to_10{leader_epoch{1}, offset{10}, {}, offset{8}};
+  extents = {{1, {}}, {2, from_8_to_10}, {3, {leader_epoch{900}, offset{6}}}};
+  EXPECT_EQ(elected("kkk"), std::set{-1});
+  // Both logs have offset 8, so they have diverged and the later epoch wins.
+  extents.at(3).end = offset{9};
+  EXPECT_EQ(elected("kkk"), std::set{3});
+}
+
 TEST_P(first_leaders, comparison_waits_for_a_member_that_has_registered_but_is_still_fenced) {
   do_all_register_first = true;
   EXPECT_EQ(elected("mkk"), std::set{3});
