@@ -200,6 +200,19 @@ class Topics(LinkTest):
         with member(target, 'billing') as consumer:
             self.assertEqual(read(consumer, 5), numbers(5, 10))
 
+    def test_failover_rewinds_a_running_group_that_committed_beyond_the_log_end(self):
+        source, target = self.linked(records=5)
+        source.stop()
+        target.commit('billing', 'orders', 8)
+        with member(target, 'billing') as consumer:
+            def has_joined():
+                consumer.poll(50)
+                return target.request('describe_groups', 0, groups=['billing'])['groups'][0]['group_state']
+            self.wait_for(target, has_joined, 'Stable')
+            done = target.link('failover', '--execute')
+            self.assertEqual(target.committed('billing', 'orders'), 5)
+        self.assertIn('billing', output(done))
+
     def test_recopy_of_a_replicated_topic(self):
         source, target = self.start(), self.enterContext(ThreeNodes())
         source.create('orders')

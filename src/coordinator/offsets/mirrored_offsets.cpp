@@ -235,8 +235,7 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
         skipped_.push_back(example->group_id);
       }
     } else if (request_.for_failover) {
-      const bool is_running = conflict_of_group(runtime, record.group).has_value();
-      if (auto example = rewind_to_log_ends(image, request_, *at.value(), is_running, record)) {
+      if (auto example = rewind_to_log_ends(image, request_, *at.value(), record)) {
         example->group_id = names_->emplace_back(record.group);
         conflicts_.push_back(*example);
       }
