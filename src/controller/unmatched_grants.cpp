@@ -29,12 +29,12 @@ bool has_pattern_for_literal(const std::set<metadata::acl>& acls, metadata::acl 
 }
 
 bool is_exempt_grant(const metadata::acl& entry, const grant_check& check) {
-  using operation = metadata::acl_operation;
+  using metadata::acl_operation;
   if (std::ranges::find(check.super_users, entry.principal) != check.super_users.end()) return true;
   // The link's principal already reads the records at the source.
   return entry.principal == check.link_principal &&
-         (entry.operation == operation::read || entry.operation == operation::describe ||
-          entry.operation == operation::describe_configs);
+         (entry.operation == acl_operation::read || entry.operation == acl_operation::describe ||
+          entry.operation == acl_operation::describe_configs);
 }
 
 }  // namespace
