@@ -295,6 +295,7 @@ TEST_F(consistent_point, omits_a_first_backup_that_starts_after_the_checkpoint) 
 TEST_F(consistent_point, names_groups_that_can_skip_input) {
   using named = decltype(planned.skipping_groups);
   segment(orders, 10, 20);
+  store.objects[tier::start_mark_key({roots, orders, {}, p0, ""}, {offset{10}})] = {};  // expired, not lost
   others = {commit_at("behind", "orders", 5), commit_at("g", "orders", 15)};
   restore();
   EXPECT_TRUE((planned.skipping_groups ==
