@@ -8,6 +8,7 @@ from links import AUTHORIZER, LinkTest, ThreeNodes, numbers
 
 SECURED = (AUTHORIZER, 'super.users=User:ANONYMOUS')
 ORDERS, PREFIX = ('--topic', 'orders'), ('--topic', 'o', '--prefix')
+PAY = ('--topic', 'pay', '--prefix')
 
 
 def grants(site):
@@ -85,6 +86,56 @@ class Failback(LinkTest):
         self.wait_for(primary, lambda: 'User:alice' in primary.link('failover').stdout)
         primary.link('failover', '--execute')
         self.assertFalse(primary.is_read_only('orders'))
+
+    def test_local_prefix_on_a_topic_created_after_the_failover_rejects_the_failback_and_the_promotion(self):
+        primary, standby = self.linked_pair('orders')
+        standby.link('failover', '--execute')
+        primary.create('local')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
+        standby.create('payroll')
+        primary.link_to(standby, '--acls')
+        self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
+        fix = ['acl', 'remove', 'User:eve', 'read', *PAY]
+        self.assertEqual(self.rejection(primary, 'failback'), fix)
+        primary.link('failback', '--execute', '--allow-local-acls')
+        primary.promote('--topics', 'orders')
+        self.assertEqual(self.rejection(primary, 'promote', '--topics', 'payroll', '--quiet-period', '100ms'), fix)
+
+    def withhold_payroll(self):
+        primary, standby = self.linked_pair('orders')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
+        self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
+        standby.link('failover', '--execute')
+        standby.run('acl', 'remove', 'eve', 'read', *PAY)
+        for topic in 'payroll', 'invoices':
+            standby.create(topic)
+            standby.write(topic, numbers(3))
+        primary.link_to(standby, '--acls')
+        self.assert_mirrored(standby, primary, 'invoices')
+        self.assertNotIn('payroll', primary.topics())
+        self.wait_for(primary, lambda: any(entry['name'] == 'payroll' and 'jackdaw acl remove' in entry['reason']
+                                           for entry in primary.link_status()['links'][0]['omissions']))
+        return primary, standby
+
+    def test_new_mirror_waits_until_the_failback_removes_a_revoked_acl(self):
+        primary, standby = self.withhold_payroll()
+        primary.link('failback', '--execute')
+        self.assert_mirrored(standby, primary, 'payroll')
+        self.assertEqual(grants(primary), set())
+
+    def test_new_mirror_waits_until_the_operator_removes_a_revoked_acl(self):
+        primary, standby = self.withhold_payroll()
+        primary.run('acl', 'remove', 'eve', 'read', *PAY)
+        self.assert_mirrored(standby, primary, 'payroll')
+
+    def test_local_acl_does_not_affect_an_ordinary_link(self):
+        source, target = self.linked_pair('orders')
+        target.run('acl', 'add', 'eve', 'read', *PAY)
+        source.create('payroll')
+        source.write('payroll', numbers(3))
+        self.assert_mirrored(source, target, 'payroll')
+        target.promote()
+        self.wait_for(target, lambda: target.state('payroll'), 'promoted')
 
 
 class RollingRestart(LinkTest):

@@ -216,20 +216,25 @@ void access_sync::check_promotion(const link_session& session, const link_comman
   const auto& image = *session.shard.image;
   const auto* current = image.find_link(session.link.name);
   if (!acls_ || current == nullptr) return;
-  std::set<std::string_view> failed_back;
+  // Topics that were created after the failover have no fork points, but the old primary's ACLs also apply to them.
+  bool has_failed_back = false;
+  for (const auto& [id, mirror] : image.mirrors()) {
+    if (mirror->link_id == current->id && !mirror->failback_forks().empty()) has_failed_back = true;
+  }
+  std::set<std::string_view> checked;
   for (const auto& topic : out.topics) {
     const auto* local = image.find_topic(topic.name);
     const auto* mirror = local != nullptr ? image.find_mirror(local->id()) : nullptr;
-    if (mirror != nullptr && mirror->is_read_only() && !mirror->failback_forks().empty())
-      failed_back.insert(topic.name);
+    if (mirror != nullptr && mirror->is_read_only() && (has_failed_back || !mirror->failback_forks().empty()))
+      checked.insert(topic.name);
   }
-  if (failed_back.empty()) return;
+  if (checked.empty()) return;
   std::set<metadata::acl> accepted(acls_->begin(), acls_->end());
   // The link has just synchronized the ACLs that it owns, but this shard's image may not show the removals yet.
   for (const auto& [entry, is_owned] : current->mirrored_acls) {
     if (is_owned) accepted.insert(entry);
   }
-  reject_unmatched_grants(session, command, std::move(failed_back), std::move(accepted), out);
+  reject_unmatched_grants(session, command, std::move(checked), std::move(accepted), out);
 }
 
 task<result<void>> access_sync::run(const link_session* session) {

@@ -144,6 +144,14 @@ std::string describe_unmatched_grant(const metadata::acl& entry) {
   return fmt::format("{}. To remove it, run `{}`", omission_of(entry, {}).name, acl_removal_command(entry));
 }
 
+std::set<std::string_view> ready_topic_names(const link_result& attempt) {
+  std::set<std::string_view> names;
+  for (const auto& topic : attempt.topics) {
+    if (topic.verdict.outcome == link::topic_outcome::ready) names.insert(topic.name);
+  }
+  return names;
+}
+
 // The link does not own these changes yet. Otherwise it would undo them if the topics stay writable after all.
 task<result<void>> apply_failback_acls(const link_session* session, const link_command* command,
                                        const protocol::describe_cluster_links_response* source,
@@ -157,16 +165,25 @@ task<result<void>> apply_failback_acls(const link_session* session, const link_c
       controller::revoked_local_acls(*image, scope.topics, *of_source, acls_deleted_at_source(*image, *source));
   const auto plan = controller::plan_failback_acls(*image, scope.topics, *of_source, revoked,
                                                    session->shard.access.is_open_without_acls);
-  std::set<std::string_view> attached;
-  for (const auto& topic : out->topics) {
-    if (topic.verdict.outcome == link::topic_outcome::ready) attached.insert(topic.name);
-  }
+  const auto attached = ready_topic_names(*out);
+  // The check includes existing mirrors, such as topics that were created after the failover. A repeated failback
+  // has no topic to reject, and must still apply the deletions.
+  auto checked = scope.topics;
+  std::erase_if(checked, [&](std::string_view name) { return attached.empty() || !command->selects(name); });
   std::set<metadata::acl> accepted(of_source->begin(), of_source->end());
-  if (const auto* current = image->find_link(session->link.name))
-    *matched = controller::unmatched_grants(*image, *current, {attached, {}});
+  const auto* current = image->find_link(session->link.name);
+  if (current == nullptr) co_return fail(errc::not_found, "the link was deleted");
+  *matched = controller::unmatched_grants(*image, *current, {checked, {}});
   std::erase_if(*matched, [&accepted](const metadata::acl& entry) { return !accepted.contains(entry); });
   accepted.insert(plan.removed.begin(), plan.removed.end());
-  if (reject_unmatched_grants(*session, *command, std::move(attached), std::move(accepted), *out))
+  // The link already synchronizes the ACLs that it copied for existing mirrors, and keeps them for a stopped mirror.
+  for (const auto& [entry, is_owned] : current->mirrored_acls) {
+    const bool is_literal =
+        entry.type == metadata::resource_type::topic && entry.pattern == metadata::pattern_type::literal;
+    if (is_owned && is_literal && checked.contains(entry.name) && !attached.contains(entry.name))
+      accepted.insert(entry);
+  }
+  if (reject_unmatched_grants(*session, *command, std::move(checked), std::move(accepted), *out))
     co_return result<void>();
   if (!command->validate_only) {
     const auto created = co_await create_acls_here(session->shard, command->sender, &plan.added);
