@@ -109,11 +109,12 @@ class partition_survey {
   void skip_expired_offsets(const std::string& prefix) {
     auto epoch = highest_epoch(prefix);
     for (const auto& range : known_.ranges) epoch = std::max(epoch, range.upload_epoch);
-    const auto first_stored = segments_.empty() ? end_ : segments_.front().base;
     for (const auto& object : listed_) {
       const auto mark = object.key.starts_with(prefix) ? tier::parse_start_mark(object.key) : std::nullopt;
-      if (mark && mark->recoveries >= recovery_generation(epoch))
-        start_ = std::max(start_, std::min(mark->start, first_stored));
+      if (!mark || mark->recoveries < recovery_generation(epoch)) continue;
+      // Without segments, the mark is the only record of the offsets that the log has used since the snapshot.
+      start_ = std::max(start_, segments_.empty() ? mark->start : std::min(mark->start, segments_.front().base));
+      end_ = std::max(end_, start_);
     }
   }
 

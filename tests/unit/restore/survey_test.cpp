@@ -93,7 +93,7 @@ TEST_F(restore_survey, a_start_mark_explains_missing_objects_but_drops_none) {
   store.objects[tier::start_mark_key(where, {offset{90}})] = {};
   EXPECT_EQ(point(), "20: 0-30 (10)");
   lose(children[2]);
-  EXPECT_EQ(point(), "30: (0)");
+  EXPECT_EQ(point(), "90: (0)") << "offsets that expired after the snapshot are not reused";
 }
 
 TEST_F(restore_survey, a_start_mark_does_not_explain_offsets_reused_after_a_quorum_recovery) {
