@@ -98,7 +98,7 @@ class Failback(LinkTest):
         fix = ['acl', 'remove', 'User:eve', 'read', *PAY]
         self.assertEqual(self.rejection(primary, 'failback'), fix)
         primary.link('failback', '--execute', '--allow-local-acls')
-        primary.promote('--topics', 'orders')
+        primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
         self.assertEqual(self.rejection(primary, 'promote', '--topics', 'payroll', '--quiet-period', '100ms'), fix)
 
     def withhold_payroll(self):
