@@ -19,6 +19,7 @@ using security::session_origin;
 
 constexpr shard_id session_shard{0};  // other shards can stall on a data disk
 constexpr std::size_t session_id_bytes = 12;
+constexpr std::size_t session_id_prefix_bytes = 4;
 
 std::vector<authentication_method> console_methods(const http_access& access, const accepted_credentials& accepted,
                                                    bool has_oidc) {
@@ -81,6 +82,7 @@ console_authenticator::console_authenticator(broker::node& node, broker::node_ho
       methods_(console_methods(rules_.access, logins_.accepted(), !oidc_settings.empty())),
       session_timeout_ms_(node.info().config.console_session_timeout_ms),
       session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")),
+      session_id_prefix_(random_secret().substr(0, session_id_prefix_bytes)),
       bearer_settings_(bearer_session_settings(logins_.accepted())),
       oidc_settings_(std::move(oidc_settings)) {}
 
@@ -137,8 +139,14 @@ void console_authenticator::sign_out(const http::request& request, callback done
   host_.run_at(session_shard, [this, cookies = http::cookies_of(request), address = request.peer_address,
                                done = std::move(done)]() mutable {
     console::authenticated signed_out{{}, console::session_cookie{signer().cookie_name()}};
+    const auto claims = security::parse_session(http::find_cookie(cookies, signer().cookie_name()));
+    if (!claims || claims->expires <= net::system_now().wall) return done(std::move(signed_out));
     const auto found = verify_cookie(cookies);
-    if (!found || found->claims.expires <= net::system_now().wall) return done(std::move(signed_out));
+    if (!found) {
+      // A broker with other settings or newer metadata may accept this cookie.
+      signed_out.is_revocation_pending = true;
+      return done(std::move(signed_out));
+    }
     broker::audit_http_request(logins_.shard(), {.kind = audit::record_kind::sign_out,
                                                  .time = net::system_now().wall,
                                                  .who = console_actor(found->user.caller, std::move(address)),
@@ -159,6 +167,7 @@ console::authenticator::outcome console_authenticator::start_session(security::s
                                                                      std::string_view credential,
                                                                      const http_logins::login& login) const {
   if (claims.origin == session_origin::bearer_token) claims.subject = login.caller.name;
+  claims.id.replace(0, session_id_prefix_.size(), session_id_prefix_);
   claims.issued = net::system_now().wall;
   claims.expires = timestamp_ms{claims.issued.value + session_timeout_ms_};
   if (login.expires) claims.expires = std::min(claims.expires, *login.expires);
@@ -195,13 +204,19 @@ std::optional<console_authenticator::session> console_authenticator::verify_cook
   return session{std::move(*claims), std::move(*user)};
 }
 
+// Users can still sign in to a broker with stale metadata, so that they can diagnose it.
+bool console_authenticator::may_be_revoked_elsewhere(const security::session_claims& claims) const {
+  const auto since = revoked_.stale_since();
+  return since && (claims.issued < *since || !claims.id.starts_with(session_id_prefix_));
+}
+
 std::optional<console_authenticator::session> console_authenticator::find_session(std::string_view cookies) const {
   auto found = verify_cookie(cookies);
   if (!found) return std::nullopt;
   const auto& claims = found->claims;
   // A shorter timeout also applies to sessions that already exist.
   const auto expires = std::min(claims.expires, timestamp_ms{claims.issued.value + session_timeout_ms_});
-  if (expires <= net::system_now().wall ||
+  if (expires <= net::system_now().wall || may_be_revoked_elsewhere(claims) ||
       revoked_.is_revoked(session_principal(found->user), {claims.issued, claims.id}))
     return std::nullopt;
   found->user.session_expires = expires;

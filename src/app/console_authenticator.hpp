@@ -38,6 +38,7 @@ class console_authenticator final : public console::authenticator {
   // These, logins_ and revoked_ belong to shard 0.
   security::session_signer signer() const;
   std::optional<session> verify_cookie(std::string_view cookies) const;  // even if it is revoked or expired
+  bool may_be_revoked_elsewhere(const security::session_claims& claims) const;
   std::optional<session> find_session(std::string_view cookies) const;
   std::optional<console::identity> user_of(const security::session_claims& claims) const;
   std::optional<std::string> credential_of(const security::session_claims& claims) const;
@@ -50,6 +51,7 @@ class console_authenticator final : public console::authenticator {
   const std::vector<console::authentication_method> methods_;
   const std::int64_t session_timeout_ms_;
   const std::string session_secret_;
+  const std::string session_id_prefix_;  // random; identifies the sessions that this process issued
   // Session signatures cover these settings, so a session ends when they change.
   const std::string bearer_settings_;  // empty without a groups claim, as in release 0.2.0
   const std::string oidc_settings_;    // empty: OpenID Connect is disabled

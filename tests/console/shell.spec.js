@@ -79,6 +79,18 @@ test('signs in, keeps a form when the session ends, and signs out', async ({ pag
   await expect(page).toHaveTitle('Sign in · Jackdaw');
 });
 
+test('warns if a sign-out has not reached all brokers', async ({ page, ui, cluster }) => {
+  test.skip(!cluster.secured);
+  await ui.open('#/topics');
+  await page.route('**/api/v1/session', async (route) => {
+    if (route.request().method() !== 'DELETE') return route.fallback();
+    await page.context().clearCookies();
+    return route.fulfill({ json: { revocation_pending: true } });
+  });
+  await button(page, 'Sign out').click();
+  await expect(page.getByRole('alert')).toContainText('other brokers may still accept');
+});
+
 test('Escape closes neither the sign-in form nor the dialog behind it', async ({ page, context, ui, cluster }) => {
   test.skip(!cluster.secured);
   await ui.open('#/topics');

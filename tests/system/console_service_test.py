@@ -6,6 +6,7 @@ import hashlib
 import hmac as hmacs
 import pathlib
 import re
+import signal
 import socket
 import subprocess
 import time
@@ -171,6 +172,20 @@ class Sessions(unittest.TestCase):
         self.cluster.start(1)
         self.assertEqual([self.principals(cookie) for cookie in (first, second, kept)], [{None}, {None}, {'User:alice'}])
 
+    def test_isolated_broker_rejects_sessions_that_may_have_been_revoked(self):
+        earlier = [sign_in(self.cluster, 'alice', node=node) for node in (1, 2)]
+        try:
+            for node in (2, 3):
+                self.cluster.brokers[node].process.send_signal(signal.SIGSTOP)
+            wait_until(lambda: [principal(self.cluster, cookie) for cookie in earlier] == [None, None])
+            self.assertEqual(principal(self.cluster, sign_in(self.cluster, 'alice')), 'User:alice')
+        finally:
+            for node in (2, 3):
+                self.cluster.kill(node)
+            self.addCleanup(self.cluster.start, 2, 3)
+        # Refused connections confirm that no quorum exists that could store a revocation.
+        wait_until(lambda: {principal(self.cluster, cookie) for cookie in earlier} == {'User:alice'})
+
     def test_other_users_cannot_read_secrets(self):
         data = self.cluster.brokers[3].folder / 'data'
         log = data / '__cluster_metadata-0'
@@ -219,6 +234,8 @@ class Sessions(unittest.TestCase):
             wait_until(lambda cookie=cookie: self.principals(cookie) == {'User:bob'})
             self.cluster.jackdaw('user', *change, '--mechanism', MECHANISM)
             wait_until(lambda cookie=cookie: self.principals(cookie) == {None})
+            # A broker cannot revoke a cookie that it cannot verify, and must not claim to have done so.
+            self.assertTrue(Api(self.anonymous.port, {'Cookie': cookie}).delete('/session')['revocation_pending'])
 
     def test_ends_with_its_delegation_token(self):
         client = self.cluster.jackdaw('token', 'create', '--print-client', 'java', user='alice', node=1)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "jackdaw/base/unique_function.hpp"
@@ -18,6 +19,9 @@ class session_revoker {
   explicit session_revoker(broker::shard& home);
 
   bool is_revoked(const std::string& principal, const metadata::revoked_session& session) const;
+  // The time since which other brokers may have stored revocations that this broker lacks. Nothing if its metadata is
+  // current, during a controller failover, or if the cluster is known to have no quorum.
+  std::optional<timestamp_ms> stale_since() const;
   // `done` is called within a few seconds. If the metadata log does not have the revocation by then, this broker keeps
   // it in memory and retries until the session expires.
   void revoke(std::string principal, metadata::revoked_session session, timestamp_ms expires,

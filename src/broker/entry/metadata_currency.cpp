@@ -25,6 +25,7 @@ task<bool> publish_if_caught_up(cluster_member* member) {
 
 void metadata_currency::controller_moved() {
   has_caught_up_ = false;
+  if (!behind_since_) behind_since_ = shard_.now.steady;
   ++generation_;
   if (shard_.controller.is_known()) tasks_.spawn(catch_up(generation_));
 }
@@ -35,6 +36,7 @@ task<> metadata_currency::catch_up(std::uint64_t generation) {
                                               [](shard_state& s) { return publish_if_caught_up(s.metadata.get()); });
     if (is_current && generation == generation_) {
       has_caught_up_ = true;
+      behind_since_.reset();
       co_return;
     }
     co_await pause(shard_, catch_up_poll_interval);

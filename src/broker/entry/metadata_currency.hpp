@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "shard_state.hpp"
 
@@ -17,6 +18,8 @@ class metadata_currency {
   // If true, errors that are fatal for a producer or reset a consumer must be replaced by retriable ones: a newer
   // leader may have the records that this broker lacks.
   bool may_be_stale() const noexcept { return !has_caught_up_ || shard_.held.is_holding(); }
+  // When this shard lost the last controller with which it had caught up. Nothing once it has caught up again.
+  std::optional<time_point> behind_since() const noexcept { return behind_since_; }
 
  private:
   task<> catch_up(std::uint64_t generation);
@@ -25,6 +28,7 @@ class metadata_currency {
   // With the current controller. A broker that reconnects knows the controller before it has the missed metadata, and
   // holds no requests meanwhile if its connections were reset rather than silent.
   bool has_caught_up_ = false;
+  std::optional<time_point> behind_since_;
   std::uint64_t generation_ = 0;  // counts controller changes
   task_scope tasks_{shard_.tasks};
 };

@@ -5,6 +5,7 @@
 
 #include "context/waits.hpp"
 #include "entry/broker_calls.hpp"
+#include "entry/forwarding.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/metadata/session_revocations.hpp"
@@ -24,6 +25,8 @@ using pending_revocations_ptr = std::shared_ptr<pending_revocations>;
 
 constexpr duration revocation_timeout = std::chrono::seconds(3);
 constexpr duration revocation_backoff = std::chrono::seconds(1);
+// Enough time to elect a controller or to confirm that there is no quorum.
+constexpr duration stale_revocations_grace = std::chrono::seconds(10);
 
 // Returns whether the metadata log has the revocations.
 task<bool> send_revocations(shard_state& shard, std::string principal, metadata::session_revocations added) {
@@ -80,6 +83,15 @@ session_revoker::session_revoker(broker::shard& home)
 bool session_revoker::is_revoked(const std::string& principal, const metadata::revoked_session& session) const {
   return metadata::is_revoked(pending_->all, principal, session) ||
          metadata::is_revoked(shard_.state().image->revocations(), principal, session);
+}
+
+std::optional<timestamp_ms> session_revoker::stale_since() const {
+  auto& state = shard_.state();
+  if (state.forwarding->outage().status().verdict == outage_verdict::confirmed) return std::nullopt;
+  auto since = state.forwarding->currency().behind_since();
+  if (!since || state.now.steady < *since + stale_revocations_grace) since = state.monitor().self_fenced_since();
+  if (!since) return std::nullopt;
+  return subtract_ms(state.now.wall, to_ms(state.now.steady - *since));
 }
 
 void session_revoker::revoke(std::string principal, metadata::revoked_session session, timestamp_ms expires,

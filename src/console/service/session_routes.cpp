@@ -54,7 +54,7 @@ inline json_type describe(tag<session_status>) {
                   field("read_only", &T::read_only), field("node_id", &T::node_id), field("cluster_id", &T::cluster_id),
                   field("version", &T::version),
                   field("revocation_pending", &T::revocation_pending,
-                        "True after a sign-out that so far applies only to this broker; otherwise null")});
+                        "True after a sign-out if other brokers may still accept the cookie; otherwise null")});
 }
 
 namespace {

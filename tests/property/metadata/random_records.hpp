@@ -98,7 +98,7 @@ class record_source {
   record of_users() {
     const std::string name = std::to_string(random_.below(3));
     const bool is_there = random_.one_in(2);
-    switch (random_.below(4)) {
+    switch (random_.below(5)) {
       case 0:
         return client_quota_changed{{{{"user", name}}},
                                     random_.one_in(2) ? "producer_byte_rate" : "consumer_byte_rate",
@@ -110,6 +110,11 @@ class record_source {
       case 2:
         return delegation_token_changed{
             name, is_there ? std::optional(delegation_token{"User:a", "User:b", {}, {}, {}, {}}) : std::nullopt};
+      case 3: {
+        const session_revocations revoked{
+            {{timestamp_ms{whole()}, text()}}, timestamp_ms{whole()}, timestamp_ms{whole()}};
+        return sessions_revoked{random_.one_in(4) ? "" : name, is_there ? std::optional(revoked) : std::nullopt};
+      }
       default:
         return acl_changed{{resource_type::topic, random_.one_in(2) ? pattern_type::literal : pattern_type::prefixed,
                             name, "User:a", acl_permission::allow, acl_operation::read, "*"},

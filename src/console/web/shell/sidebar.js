@@ -32,8 +32,8 @@ function toggleMenu() {
 }
 
 async function signOut() {
-  await api.delete('session');
-  location.reload();
+  if ((await api.delete('session')).revocation_pending) location.search = 'revocation_pending';
+  else location.reload();
 }
 
 function groups() {

@@ -12,7 +12,8 @@ const oidcErrors = new Map([
   ['rejected', 'The broker rejected the sign-in. Its server log has the cause.'],
 ]);
 let oidcError = oidcErrors.get(new URLSearchParams(location.search).get('sign_in_error') ?? '');
-if (oidcError) history.replaceState(null, '', location.pathname + location.hash);
+let revocationPending = new URLSearchParams(location.search).has('revocation_pending');
+if (oidcError || revocationPending) history.replaceState(null, '', location.pathname + location.hash);
 
 /** Leaves the page. The provider sends the browser back to the current view. */
 async function startOidc() {
@@ -64,6 +65,7 @@ function open(done) {
     cover.remove();
     document.title = title;
     pending = oidcError = undefined;
+    revocationPending = false;
     done();
   }
 
@@ -75,6 +77,8 @@ function open(done) {
       h('div', null, h('h1', null, 'Sign in to Jackdaw'),
         muted(session.principal ? 'Your session has expired.' : hint)),
       oidcError && h('div', { role: 'alert' }, notice('danger', oidcError)),
+      revocationPending && h('div', { role: 'alert' }, notice('warning', 'This browser is signed out, but other '
+        + 'brokers may still accept a copy of its session cookie. If it may have been stolen, tell an administrator.')),
       hasOidc && form({ submit: 'Sign in with SSO', onSubmit: startOidc }),
       hasOidc && method && muted('Or use the same credentials as your Kafka clients.'),
       method && form({ submit: 'Sign in', onSubmit }, fields(method)),
