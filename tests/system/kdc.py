@@ -95,6 +95,25 @@ default = FILE:{self.directory}/kdc.log
     def admin(self, *arguments: str) -> None:
         self._run('kadmin.local', '-r', self.realm, *arguments)
 
+    def enable_pkinit(self, user: str) -> None:
+        """Adds a certificate to krb5.conf with which every program on the host can authenticate as `user`."""
+        def certificate(name: str, *options: str) -> str:
+            path = self.directory / name
+            self._run('openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', f'/CN={name}',
+                      '-keyout', f'{path}.key', '-out', f'{path}.pem', *options)
+            return f'FILE:{path}.pem,{path}.key'
+        certificate('ca')
+        signed = ('-CA', f'{self.directory}/ca.pem', '-CAkey', f'{self.directory}/ca.key')
+        common = f'pkinit_anchors = FILE:{self.directory}/ca.pem\npkinit_eku_checking = none\n'
+        server = certificate('kdc', *signed, '-addext', 'subjectAltName=DNS:kdc.test')
+        with self.conf.open('a') as conf:
+            conf.write(f'[libdefaults]\n{common}pkinit_kdc_hostname = kdc.test\npkinit_identities = {certificate(user, *signed)}\n'
+                       f'[kdcdefaults]\n{common}pkinit_identity = {server}\n')
+        self.admin('modprinc', '+requires_preauth', user)
+        self.admin('setstr', user, 'pkinit_cert_match', f'<SUBJECT>CN={user}')
+        self.interrupt()
+        self.start()
+
     def keytab(self, *principals: str) -> Path:
         """Creates the principals, and returns a keytab with their keys."""
         for principal in principals:

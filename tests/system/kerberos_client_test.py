@@ -53,7 +53,8 @@ class KerberosClients(LinkTest):
 
     def test_nodes_the_cli_and_a_link(self):
         kdc = self.enterContext(Kdc(ticket_seconds=TICKET_SECONDS, clock_skew_seconds=2))
-        keytab = kdc.keytab('alice')
+        old_keytab, keytab = kdc.keytab('alice'), kdc.new_keys('alice')
+        kdc.enable_pkinit('alice')
         source = self.start_source(kdc)
         expired_at = time.monotonic() + TICKET_SECONDS + 2
         source.create('orders')
@@ -65,6 +66,8 @@ class KerberosClients(LinkTest):
         target.link_to(self.address, '--source-config', self.properties(kdc, kdc.jaas('alice', keytab)))
         self.assert_mirrored(source, target, 'orders')
         self.check_cli(kdc, keytab)
+        # Links request their tickets with the same code, and must not get the identity in the host's certificate.
+        self.assertIn('Preauthentication failed', self.list_topics(kdc.environment, self.properties(kdc, kdc.jaas('alice', old_keytab))))
         keytab.unlink()  # the link has its own copy
 
         wait_for(lambda: time.monotonic() > expired_at, True, 60)

@@ -39,6 +39,9 @@ void bind_ticket_functions(gss_library& to, const Resolve& resolve) {
   resolve(to.get_error_message, "krb5_get_error_message");
   resolve(to.get_host_realm, "krb5_get_host_realm");
   resolve(to.get_init_creds_keytab, "krb5_get_init_creds_keytab");
+  resolve(to.get_init_creds_opt_alloc, "krb5_get_init_creds_opt_alloc");
+  resolve(to.get_init_creds_opt_free, "krb5_get_init_creds_opt_free");
+  resolve(to.get_init_creds_opt_set_pa, "krb5_get_init_creds_opt_set_pa");
   resolve(to.kt_close, "krb5_kt_close");
   resolve(to.kt_default, "krb5_kt_default");
   resolve(to.kt_resolve, "krb5_kt_resolve");

@@ -57,6 +57,9 @@ struct gss_library {
   decltype(&::krb5_get_error_message) get_error_message = nullptr;
   decltype(&::krb5_get_host_realm) get_host_realm = nullptr;
   decltype(&::krb5_get_init_creds_keytab) get_init_creds_keytab = nullptr;
+  decltype(&::krb5_get_init_creds_opt_alloc) get_init_creds_opt_alloc = nullptr;
+  decltype(&::krb5_get_init_creds_opt_free) get_init_creds_opt_free = nullptr;
+  decltype(&::krb5_get_init_creds_opt_set_pa) get_init_creds_opt_set_pa = nullptr;
   decltype(&::krb5_kt_close) kt_close = nullptr;
   decltype(&::krb5_kt_default) kt_default = nullptr;
   decltype(&::krb5_kt_resolve) kt_resolve = nullptr;

@@ -86,11 +86,23 @@ class ticket_request {
                              : gss().kt_resolve(context_, ("FILE:" + path).c_str(), &keytab);
     if (code != 0) return code;
     krb5_creds granting{};
-    code = gss().get_init_creds_keytab(context_, &granting, client_, keytab, 0, nullptr, nullptr);
+    code = request_granting_ticket(keytab, granting);
     gss().kt_close(context_, keytab);
     if (code != 0) return code;
     code = store(granting, cache);
     gss().free_cred_contents(context_, &granting);
+    return code;
+  }
+
+  // The library prefers the certificates in krb5.conf's pkinit_identities to the keytab, so a link with invalid keys
+  // could authenticate as the broker's host. An explicit identity replaces that list, and this one is empty.
+  krb5_error_code request_granting_ticket(krb5_keytab keytab, krb5_creds& granting) {
+    krb5_get_init_creds_opt* options = nullptr;
+    auto code = gss().get_init_creds_opt_alloc(context_, &options);
+    if (code != 0) return code;
+    code = gss().get_init_creds_opt_set_pa(context_, options, "X509_user_identity", "FILE:/dev/null");
+    if (code == 0) code = gss().get_init_creds_keytab(context_, &granting, client_, keytab, 0, nullptr, options);
+    gss().get_init_creds_opt_free(context_, options);
     return code;
   }
 
