@@ -28,19 +28,8 @@ result<void> open_keytabs(std::vector<security::login_policy>& policies) {
 
 result<void> use_keytab_between_nodes(const broker_config& config, const listener_config& l,
                                       const security::jaas_modules& modules, net::peer_security& to) {
-  auto login = security::kerberos_login_of(modules);
-  if (!login || !login->uses_keytab || login->principal.empty() || login->principal == "*") {
-    return fail(errc::invalid_argument, "Missing inter-node credentials: listener " + l.name +
-                                            " authenticates nodes with GSSAPI (" + to.mechanism_setting +
-                                            "). Choose another mechanism, or add Krb5LoginModule with useKeyTab=true " +
-                                            R"(keyTab="PATH" principal="kafka/HOST@REALM" to )" + to.login_setting);
-  }
-  const auto configured = value_of_listener(config, l.name, "sasl.kerberos.service.name");
-  const auto service =
-      security::kerberos_service_name(*login, configured.is_null() ? std::string() : configured.text());
-  if (!service) return service.error();
-  login->service_name = service->empty() ? login->principal.substr(0, login->principal.find_first_of("/@")) : *service;
-  login->uses_ticket_cache = false;
+  auto login = security::node_kerberos_login(config, l, to.mechanism_setting, modules);
+  if (!login) return login.error();
   to.user = login->principal;
   to.kerberos = net::make_gss_initiator({.login = std::move(*login), .logs_failures = true});
   return {};

@@ -22,6 +22,10 @@ struct gssapi_policy {
 result<gssapi_policy> gssapi_policy_of(const broker_config& config, const listener_config& l,
                                        const jaas_modules& modules);
 
+// The credentials with which this node authenticates to others on that listener. `mechanism_key` selected GSSAPI.
+result<kerberos_login> node_kerberos_login(const broker_config& config, const listener_config& l,
+                                           std::string_view mechanism_key, const jaas_modules& modules);
+
 // Every step calls the library, so the owner should run its blocking_work() on a worker first.
 std::unique_ptr<sasl_exchange> make_gssapi_exchange(gssapi_policy policy);
 

@@ -23,7 +23,6 @@ struct kerberos_login {
   std::string service_name;  // Kafka's serviceName option
   bool uses_keytab = false;
   bool uses_ticket_cache = false;
-  bool is_initiator = true;
 };
 
 // The options of the first Krb5LoginModule, or nothing if there is none.

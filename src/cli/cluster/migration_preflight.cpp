@@ -12,6 +12,7 @@
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/migration/settings_check.hpp"
 #include "jackdaw/net/kerberos.hpp"
+#include "jackdaw/net/kerberos_client.hpp"
 #include "jackdaw/net/tls_settings.hpp"
 #include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/unenforced_restrictions.hpp"
@@ -64,7 +65,13 @@ void check_unenforced_restrictions(const broker_config& config, const security::
   }
 }
 
+result<void> request_node_ticket(const security::kerberos_login& login, const std::string& host) {
+  const auto initiated = net::make_gss_initiator({.login = login})->initiate(host);
+  return initiated ? result<void>() : initiated.error();
+}
+
 void check_keytabs(const broker_config& config, const security::jaas_entries& jaas, migration::findings& found) {
+  for (auto& f : migration::check_node_tickets(config, jaas, request_node_ticket)) found.push_back(std::move(f));
   const auto policies = security::login_policies(config, jaas, "unused");
   if (!policies) return;  // check_authentication() reports it
   for (const auto& policy : *policies) {

@@ -100,7 +100,7 @@ findings check_node_settings(const running_node& node, const broker_config& opti
   if (node.static_values) std::erase_if(found, [](const finding& f) { return f.code == "default_retention"; });
   // JAAS files are checked on the nodes.
   const security::jaas_module password{"any", {{"username", "any"}, {"password", "any"}}};
-  const security::jaas_module keytab{"Krb5LoginModule", {{"useKeyTab", "true"}, {"principal", "*"}}};
+  const security::jaas_module keytab{"Krb5LoginModule", {{"useKeyTab", "true"}, {"principal", "any"}}};
   append(found, check_authentication(*config, {{"KafkaServer", {password, keytab}}}));
   append(found, check_dynamic_broker_values(*config, node.dynamic_values));
   append(found, check_unclean_election(node.dynamic_values));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
+#include <set>
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
@@ -32,6 +33,19 @@ std::vector<node_mechanism> node_mechanisms(const broker_config& config) {
   }
   if (const auto l = listener_of_controllers(config)) add(*l, "sasl.mechanism.controller.protocol");
   return all;
+}
+
+// Other brokers' addresses are in the metadata. Each broker checks its own.
+std::set<std::string> configured_node_hosts(const broker_config& config, const node_mechanism& m) {
+  std::set<std::string> hosts;
+  if (m.key == "sasl.mechanism.controller.protocol") {
+    for (const auto& voter : config.controller_quorum_voters) hosts.insert(voter.host);
+    for (const auto& server : config.controller_quorum_bootstrap_servers) hosts.insert(server.host);
+  }
+  for (const auto& l : config.advertised_listeners) {
+    if (l.name == m.listener.name && !l.host.empty()) hosts.insert(l.host);
+  }
+  return hosts;
 }
 
 bool uses_password(std::string_view mechanism) {
@@ -201,13 +215,39 @@ findings check_authentication(const broker_config& config, const security::jaas_
     }
   }
   for (const auto& m : checks::node_mechanisms(config)) {
-    if (begins_alone(config) || !checks::uses_password(m.name)) continue;
+    const bool uses_keytab = m.name == security::gssapi_mechanism;
+    if (begins_alone(config) || (!uses_keytab && !checks::uses_password(m.name))) continue;
     const auto modules = security::login_modules(config, m.listener, m.name, jaas);
     if (!modules) {
       block(modules.error().detail);
+    } else if (uses_keytab) {
+      if (const auto login = security::node_kerberos_login(config, m.listener, m.key, *modules); !login)
+        block(login.error().detail);
     } else if (!security::own_login(*modules)) {
       block(security::key_of_modules(m.listener, m.name) +
             " has no username and password for connections to other nodes");
+    }
+  }
+  return found;
+}
+
+findings check_node_tickets(const broker_config& config, const security::jaas_entries& jaas,
+                            const ticket_request_function& request_ticket) {
+  findings found;
+  for (const auto& m : checks::node_mechanisms(config)) {
+    if (m.name != security::gssapi_mechanism) continue;
+    const auto modules = security::login_modules(config, m.listener, m.name, jaas);
+    if (!modules) continue;  // check_authentication() reports invalid credentials
+    const auto login = security::node_kerberos_login(config, m.listener, m.key, *modules);
+    if (!login) continue;
+    for (const auto& host : checks::configured_node_hosts(config, m)) {
+      const auto ticket = request_ticket(*login, host);
+      if (ticket) continue;
+      found.push_back(checks::waivable(config, m.key, "kerberos",
+                                       fmt::format("This node could not authenticate to others on listener {}: {}",
+                                                   m.listener.name, ticket.error().detail),
+                                       "Correct this, or choose another mechanism"));
+      break;  // each further host could wait for the same KDC
     }
   }
   return found;

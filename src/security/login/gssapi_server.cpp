@@ -125,6 +125,12 @@ class gssapi_server_exchange final : public sasl_exchange {
   std::shared_ptr<gssapi_negotiation> negotiation_;
 };
 
+result<std::string> service_name_of_listener(const broker_config& config, const listener_config& l,
+                                             const kerberos_login& login) {
+  const auto configured = value_of_listener(config, l.name, "sasl.kerberos.service.name");
+  return kerberos_service_name(login, configured.is_null() ? std::string() : configured.text());
+}
+
 }  // namespace
 
 result<gssapi_policy> gssapi_policy_of(const broker_config& config, const listener_config& l,
@@ -136,13 +142,29 @@ result<gssapi_policy> gssapi_policy_of(const broker_config& config, const listen
                                             "=com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true "
                                             R"(storeKey=true keyTab="PATH" principal="kafka/HOST@REALM";)");
   }
-  const auto configured = value_of_listener(config, l.name, "sasl.kerberos.service.name");
-  auto service = kerberos_service_name(*login, configured.is_null() ? std::string() : configured.text());
+  auto service = service_name_of_listener(config, l, *login);
   if (!service) return service.error();
   const auto rules = value_of_listener(config, l.name, "sasl.kerberos.principal.to.local.rules");
   auto names = kerberos_name_rules::parse(rules.list());
   if (!names) return fail(errc::invalid_argument, "sasl.kerberos.principal.to.local.rules: " + names.error().detail);
   return gssapi_policy{std::move(*login), std::move(*service), std::move(*names), nullptr};
+}
+
+result<kerberos_login> node_kerberos_login(const broker_config& config, const listener_config& l,
+                                           std::string_view mechanism_key, const jaas_modules& modules) {
+  auto login = kerberos_login_of(modules);
+  if (!login || !login->uses_keytab || login->principal.empty() || login->principal == "*") {
+    return fail(errc::invalid_argument, "Missing inter-node credentials: listener " + l.name +
+                                            " authenticates nodes with GSSAPI (" + std::string(mechanism_key) +
+                                            "). Choose another mechanism, or add Krb5LoginModule with useKeyTab=true " +
+                                            R"(keyTab="PATH" principal="kafka/HOST@REALM" to )" +
+                                            key_of_modules(l, gssapi_mechanism));
+  }
+  const auto service = service_name_of_listener(config, l, *login);
+  if (!service) return service.error();
+  login->service_name = service->empty() ? login->principal.substr(0, login->principal.find_first_of("/@")) : *service;
+  login->uses_ticket_cache = false;
+  return std::move(*login);
 }
 
 std::unique_ptr<sasl_exchange> make_gssapi_exchange(gssapi_policy policy) {

@@ -22,7 +22,6 @@ std::optional<kerberos_login> kerberos_login_of(const jaas_modules& modules) {
   login.service_name = option("serviceName");
   login.uses_keytab = to_lower(option("useKeyTab")) == "true";
   login.uses_ticket_cache = to_lower(option("useTicketCache")) == "true";
-  login.is_initiator = !found->options.contains("isInitiator") || to_lower(option("isInitiator")) == "true";
   return login;
 }
 

@@ -88,6 +88,29 @@ TEST(settings_check, lists_every_startup_error) {
   EXPECT_EQ(codes(check_authentication(config_with(sasl_listener), {})), "authentication_settings");
 }
 
+TEST(settings_check, checks_kerberos_between_nodes) {
+  const std::string broker =
+      "process.roles=broker\nnode.id=4\nlisteners=SASL_PLAINTEXT://b4:9092\ninter.broker.listener.name=SASL_PLAINTEXT\n"
+      "listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT\n"
+      "controller.listener.names=CONTROLLER\ncontroller.quorum.voters=1@c1:9093,2@c2:9093\n";
+  const auto config = config_with(broker);
+  const auto jaas_with = [](const std::string& principal) {
+    const security::jaas_module keytab{"Krb5LoginModule", {{"useKeyTab", "true"}, {"principal", principal}}};
+    return security::jaas_entries{{"KafkaServer", {keytab}}};
+  };
+  EXPECT_EQ(codes(check_authentication(config, jaas_with("*"))), "authentication_settings authentication_settings");
+  EXPECT_EQ(codes(check_authentication(config, jaas_with("kafka/b4"))), "");
+
+  std::string requested;
+  const auto kdc = [&requested](const security::kerberos_login& login, const std::string& host) -> result<void> {
+    requested += login.service_name + '/' + host + ' ';
+    if (host == "c2") return fail(errc::invalid_argument, "not found in Kerberos database");
+    return {};
+  };
+  EXPECT_EQ(codes(check_node_tickets(config, jaas_with("kafka/b4"), kdc)), "kerberos");
+  EXPECT_EQ(requested, "kafka/b4 kafka/c1 kafka/c2 ");
+}
+
 TEST(settings_check, prints_no_secret) {
   const auto text = text_of(check_static_settings(config_with(
       "ldap.password=S3cret\nsasl.oauthbearer.client.credentials.client.secret=S3cret\nS3cret\neyJ.S3cret.x\n")));
