@@ -29,7 +29,7 @@ bool do_listeners_need_sign_in(const broker_config& config) {
   return config.is_authorization_enforced || (has_inter_broker_mtls && !has_equally_open_listener);
 }
 
-// The inter-broker listener counts only if clients can authenticate nowhere else: its users are super users.
+// The inter-broker listener is a client listener only if clients can authenticate nowhere else.
 // A dedicated controller has only its controller listeners.
 std::vector<listener_config> authenticating_client_listeners(const broker_config& config) {
   auto listeners = config.listeners.empty() ? config.controller_listeners : config.listeners;
@@ -40,12 +40,21 @@ std::vector<listener_config> authenticating_client_listeners(const broker_config
   return listeners;
 }
 
+bool has_own_truststore(const broker_config& config, const listener_config& l) {
+  return has_own_setting(config, l, "ssl.truststore.location") ||
+         has_own_setting(config, l, "ssl.truststore.certificates");
+}
+
 bool uses_separate_truststore(const broker_config& config, const listener_config& l) {
-  if (has_own_setting(config, l, "ssl.truststore.location") ||
-      has_own_setting(config, l, "ssl.truststore.certificates"))
-    return true;
+  if (has_own_truststore(config, l)) return true;
+  const auto uses_unprefixed_truststore = [&config](const listener_config& c) {
+    return effective_client_auth(config, c) != "none" && !has_own_truststore(config, c);
+  };
+  // A scraper's certificate must work on every node.
+  const bool is_for_scrapers = l.name == "HTTP" && effective_client_auth(config, l) != "none" &&
+                               std::ranges::none_of(config.controller_listeners, uses_unprefixed_truststore);
   // A controller listener may trust only nodes, and a dedicated controller does not know the brokers' client listeners.
-  return config.listeners.empty() && has_own_setting(config, l, "ssl.client.auth") &&
+  return config.listeners.empty() && (is_for_scrapers || has_own_setting(config, l, "ssl.client.auth")) &&
          (config.settings.contains("ssl.truststore.location") ||
           config.settings.contains("ssl.truststore.certificates"));
 }
@@ -64,6 +73,25 @@ bool enables_certificates(const broker_config& config, const listener_config& l,
   if (l.name == "CONSOLE") return sets_client_auth && !has_two_factors;
   return sets_client_auth || uses_separate_truststore(config, l) ||
          has_own_setting(config, l, "ssl.principal.mapping.rules");
+}
+
+// Applications often share the inter-broker listener, so metrics and the registry also accept its clients. It never
+// replaces a client listener's certificate check, because a firewall may keep that listener's clients away from it.
+void add_inter_broker_listener(const broker_config& config, const listener_config& own, http_access& access) {
+  const auto l = std::ranges::find(config.listeners, config.inter_broker_listener, &listener_config::name);
+  if (l == config.listeners.end()) return;
+  const auto client_auth = effective_client_auth(config, *l);
+  if (has_sasl(l->security)) {
+    if (client_auth != "required" && std::ranges::count(access.sasl_listeners, l->name) == 0)
+      access.sasl_listeners.push_back(l->name);
+    return;
+  }
+  // The listener's own rules may map every certificate to a super user.
+  if (client_auth == "none" || effective_client_auth(config, own) == "none" || access.accepts_certificates() ||
+      has_own_setting(config, *l, "ssl.principal.mapping.rules"))
+    return;
+  access.fallback_listeners = {l->name};
+  if (!has_own_truststore(config, *l)) access.trusted_listeners = {l->name};
 }
 
 }  // namespace
@@ -95,18 +123,20 @@ http_access http_access_of(const broker_config& config, const std::vector<listen
     if (needs_certificate) two_factor.push_back(l.name);
     if (!needs_certificate || enforces_certificates) access.sasl_listeners.push_back(l.name);
   }
-  if (std::ranges::all_of(endpoint, has_client_auth("none"))) return access;
-  const bool uses_own_truststore = uses_separate_truststore(config, own) || (mtls.empty() && two_factor.empty());
-  if (uses_own_truststore) {
-    access.trusted_listeners.emplace_back(own_truststore);
-  } else {
-    access.trusted_listeners = mtls;
-    access.trusted_listeners.insert(access.trusted_listeners.end(), two_factor.begin(), two_factor.end());
-    if (enforces_certificates) access.two_factor_listeners = two_factor;
+  if (!std::ranges::all_of(endpoint, has_client_auth("none"))) {
+    const bool uses_own_truststore = uses_separate_truststore(config, own) || (mtls.empty() && two_factor.empty());
+    if (uses_own_truststore) {
+      access.trusted_listeners.emplace_back(own_truststore);
+    } else {
+      access.trusted_listeners = mtls;
+      access.trusted_listeners.insert(access.trusted_listeners.end(), two_factor.begin(), two_factor.end());
+      if (enforces_certificates) access.two_factor_listeners = two_factor;
+    }
+    if (mtls.empty() ? enables_certificates(config, own, !two_factor.empty()) : uses_own_truststore)
+      access.fallback_listeners = access.trusted_listeners;
+    access.certificate_listeners = std::move(mtls);
   }
-  if (mtls.empty() ? enables_certificates(config, own, !two_factor.empty()) : uses_own_truststore)
-    access.fallback_listeners = access.trusted_listeners;
-  access.certificate_listeners = std::move(mtls);
+  if (own.name != "CONSOLE" && two_factor.empty()) add_inter_broker_listener(config, own, access);
   return access;
 }
 

@@ -18,18 +18,18 @@ namespace {
 std::vector<http::truststore> truststores_of(const http_access& access, const keys_in_use& own,
                                              const std::vector<keys_in_use>& opened) {
   std::vector<http::truststore> stores;
-  bool has_truststore = false;
   const auto add = [&](const std::string& name, const keys_in_use& keys) {
-    const bool admits = std::ranges::count(access.trusted_listeners, name) != 0;
-    if (!admits && std::ranges::count(access.certificate_listeners, name) == 0) return;
-    stores.push_back({name, keys.context, admits});
-    has_truststore |= admits && !keys.made_of.trust.bytes.empty();
+    const auto is_in = [&name](const auto& listeners) { return std::ranges::count(listeners, name) != 0; };
+    const bool is_trusted = is_in(access.trusted_listeners);
+    if (!is_trusted && !is_in(access.certificate_listeners) && !is_in(access.fallback_listeners)) return;
+    // The system's CAs count only through a Kafka listener that trusts them.
+    stores.push_back({name, keys.context, is_trusted && (name != own_truststore || !keys.made_of.trust.bytes.empty())});
   };
   add(std::string(own_truststore), own);
   for (const auto& keys : opened) {
     if (!keys.is_for_peers) add(keys.listener.name, keys);
   }
-  if (!stores.empty() && !has_truststore) {
+  if (!stores.empty() && std::ranges::none_of(stores, &http::truststore::admits)) {
     net::server_log().warn(
         "No truststore for HTTPS client certificates (listener={}): all certificates are rejected. Set "
         "ssl.truststore.location, or set {}ssl.client.auth=none",

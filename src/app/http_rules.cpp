@@ -52,7 +52,11 @@ std::optional<http_greeting> greet_certificate(const http_rules& rules, const ht
   if (!is_trusted) return std::nullopt;
   if (users.empty())
     return login_refusal("Authentication failed: no rule in ssl.principal.mapping.rules matches " + subject);
-  // Choosing one of the principals could bypass a DENY ACL for another.
+  // The endpoint's rules select one of the listeners that trust the certificate. Any other choice would be arbitrary.
+  if (const auto own = users.size() > 1 ? rules.own_mapping.user_of(subject) : std::nullopt) {
+    const std::pair<std::string, std::string> user(*own, rules.own_mapping.legacy_user_of(subject, *own));
+    if (users.contains(user)) users = {user};
+  }
   if (users.size() > 1) {
     return login_refusal(
         fmt::format("Authentication failed: the client listeners map {} to different principals. Set "

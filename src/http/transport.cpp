@@ -37,6 +37,11 @@ bool use_truststores(SSL* session, std::span<const truststore> truststores) {
     if (!store.admits) continue;
     const auto context = store.context->native();
     const auto* const more = SSL_CTX_get_client_CA_list(context.get());
+    // The system's CAs are not listed, and only an empty list lets a client choose a certificate from one of them.
+    if (sk_X509_NAME_num(more) <= 0) {
+      while (sk_X509_NAME_num(names) > 0) X509_NAME_free(sk_X509_NAME_pop(names));
+      break;
+    }
     for (int i = 0; i < sk_X509_NAME_num(more); ++i) {
       const auto* const name = sk_X509_NAME_value(more, i);
       bool is_listed = false;

@@ -107,8 +107,7 @@ class HttpCertificates(unittest.TestCase):
         self.start(self.trust('a', 'old', 'new'), f'listener.name.a.{SHORT_NAMES}', self.trust('b', 'new'), self.trust('nodes', 'node'),
                    f'listener.name.registry.{SHORT_NAMES}', protocols='NODES:SSL,A:SSL,B:SSL')
         self.assertEqual(self.principal('alice'), 'User:alice')
-        self.assertIsNone(self.principal('bob'))
-        self.assertIn(b'different principals', self.get(self.connect('http', 'bob'))[1])
+        self.assertEqual(self.principal('bob'), 'User:CN=bob', 'as on listener B, which uses the unprefixed rules')
         self.assertEqual(self.get(self.connect('registry', 'bob'))[0], 200)
         self.assertEqual(self.statuses('node') | self.statuses('system'), {None})
         self.trust('a', 'new')
@@ -117,7 +116,12 @@ class HttpCertificates(unittest.TestCase):
     def test_own_truststore_replaces_the_listeners_trust(self):
         self.start(self.trust('a', 'old', 'node'), f'listener.name.a.{SHORT_NAMES}', self.trust('console', 'old', 'new'))
         self.assertEqual([self.principal(name) for name in ('alice', 'bob', 'node')], ['User:alice', 'User:CN=bob', None])
-        self.assertEqual(self.statuses('system'), {None}, 'listener B has no truststore')
+        self.assertIsNone(self.principal('system'))
+        self.assertEqual(self.get(self.connect('registry', 'system'))[0], 200, 'listener B has no truststore')
+
+    def test_system_cas_are_not_trusted_without_an_mtls_listener(self):
+        self.start('listener.name.registry.ssl.client.auth=required', protocols='NODES:PLAINTEXT')
+        self.assertEqual(self.statuses('system'), {None})
 
     def password_statuses(self, *settings):
         """The registry's and then the metrics' statuses for a client, a node and a SCRAM user."""
@@ -128,12 +132,12 @@ class HttpCertificates(unittest.TestCase):
         scram = 'scraper:' + self.admin('user', 'add', 'scraper').split('password: ')[1].split()[0]
         return [[self.get(self.connect(endpoint), login)[0] for login in ('app:a', 'node:n', scram)] for endpoint in ('registry', 'http')]
 
-    def test_passwords_are_those_of_client_listeners(self):
-        self.assertEqual(self.password_statuses(), [[200, 401, 401], [200, 401, 200]])
+    def test_passwords_are_those_of_broker_listeners(self):
+        self.assertEqual(self.password_statuses(), [[200, 200, 401], [200, 200, 200]])
 
     def test_endpoint_can_enable_other_mechanisms(self):
         self.assertEqual(self.password_statuses('listener.name.registry.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
-                                                'listener.name.http.sasl.enabled.mechanisms=PLAIN'), [[200, 401, 200], [200, 200, 401]])
+                                                'listener.name.http.sasl.enabled.mechanisms=PLAIN'), [[200, 200, 200], [200, 200, 401]])
 
 
 if __name__ == '__main__':

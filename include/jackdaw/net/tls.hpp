@@ -61,8 +61,8 @@ class tls_context {
   std::shared_ptr<ssl_ctx_st> native() const;
   // When the first of the certificates ends that are shown; nothing: none is.
   std::optional<timestamp_ms> shown_until() const;
-  // Whether a handshake that began now would accept this client certificate by a configured truststore. The system's
-  // CAs never count. `chain` has the other certificates that the client sent, and may be null.
+  // Whether a handshake that began now would accept this client certificate. Without a truststore, the system's
+  // CAs apply. `chain` has the other certificates that the client sent, and may be null.
   bool trusts_client(x509_st& certificate, stack_st_X509* chain) const;
   bool checks_host() const noexcept { return checks_host_; }
 

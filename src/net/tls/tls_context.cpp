@@ -239,8 +239,6 @@ std::shared_ptr<SSL_CTX> tls_context::native() const {
 
 bool tls_context::trusts_client(X509& certificate, stack_st_X509* chain) const {
   const auto context = native();
-  // Only a configured truststore fills this list.
-  if (sk_X509_NAME_num(SSL_CTX_get_client_CA_list(context.get())) <= 0) return false;
   const std::unique_ptr<X509_STORE_CTX, free_by<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
   ERR_set_mark();
   bool is_trusted = false;

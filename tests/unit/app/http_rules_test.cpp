@@ -134,6 +134,40 @@ TEST(console_rules, accepts_only_what_a_client_listener_accepts) {
   EXPECT_EQ(both.two_factor_listeners, std::vector<std::string>{"CLIENTS"});
 }
 
+TEST(http_rules, the_inter_broker_listener_does_not_replace_a_client_listeners_certificate_check) {
+  using names = std::vector<std::string>;
+  const auto registry = [](const std::string& protocols, names more = {}) {
+    more.emplace_back("jackdaw.schema.registry.listeners=https://:8081");
+    const auto config = config_with_protocols(protocols, std::move(more));
+    return http_access_of(config, config.registry_listeners);
+  };
+  const std::string sasl = "CLIENTS:SASL_SSL,NODES:SSL";
+  const std::string two_factors = "listener.name.clients.ssl.client.auth=required";
+  EXPECT_EQ(registry(sasl).fallback_listeners, names{"NODES"});
+  EXPECT_EQ(registry(sasl).trusted_listeners, names{"NODES"});
+  EXPECT_FALSE(registry(sasl, {two_factors}).accepts_certificates());
+  EXPECT_FALSE(
+      registry(sasl, {"listener.name.nodes.ssl.principal.mapping.rules=RULE:.*/node/"}).accepts_certificates());
+  EXPECT_TRUE(registry("CLIENTS:SSL,NODES:SSL").fallback_listeners.empty());
+  EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL").sasl_listeners, (names{"CLIENTS", "NODES"}));
+  EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL", {two_factors}).sasl_listeners, names{"CLIENTS"});
+}
+
+TEST(http_rules, a_certificate_gets_only_a_principal_that_a_listener_gives_it) {
+  const auto mapping = [](std::string_view text) { return *security::principal_mapping::parse(text); };
+  http_rules rules{.has_logins = true};
+  rules.certificates.emplace("A", mapping("RULE:^CN=(.*)$/a-$1/"));
+  rules.certificates.emplace("B", mapping("RULE:^CN=(.*)$/b-$1/"));
+  rules.own_mapping = mapping("DEFAULT");
+  auto asked = request_with({}, "CN=alice");
+  asked.certificate_trusted_by = {"A", "B"};
+  EXPECT_EQ(status_of(greet(rules, asked)), 401);
+  rules.own_mapping = rules.certificates.at("B");
+  const auto alice = greet(rules, asked);
+  ASSERT_NE(caller_in(alice), nullptr);
+  EXPECT_EQ(caller_in(alice)->name, "b-alice");
+}
+
 TEST(http_rules, a_password_needs_a_certificate_that_its_listener_trusts) {
   const http_rules rules{.has_logins = true, .access = {.two_factor_listeners = {"CLIENTS"}}};
   auto asked = request_with({{"authorization", "Basic YWxpY2U6c2VjcmV0"}}, "CN=alice");
