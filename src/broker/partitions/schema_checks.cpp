@@ -39,7 +39,7 @@ bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::opti
                               log::append_outcome& out) {
   must_wait_ = !plain || !is_current();
   if (must_wait_) return false;
-  const known_schemas known{registry_, shard_.pools().schemas->snapshot()};
+  const known_schemas known{registry_, shard_.pools().schemas->snapshot(), shard_.config().is_authorization_enforced};
   schema_validator judge(*rules_, topic_, known, limits_on_shard());
   judge_plain(judge, batch, *plain);
   const auto& refused = judge.refused();
@@ -90,9 +90,10 @@ task<> schema_checks::decide(check_ptr check) {
 task<> schema_checks::run(schema_check* check, bool is_newest) {
   const auto table = registry_;
   const auto cache = shard_.pools().schemas;
+  const bool has_authorizer = shard_.config().is_authorization_enforced;
   // The worker reads and fills the cache, so checks that many shards have queued parse a schema only once.
   co_await on_worker(shard_, work_class::checks, [&] {
-    check->run({table, cache->snapshot()}, is_newest);
+    check->run({table, cache->snapshot(), has_authorizer}, is_newest);
     cache->add(std::exchange(check->newly_read(), {}));
   });
 }

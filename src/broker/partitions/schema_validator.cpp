@@ -50,6 +50,11 @@ class plain_fields {
   const std::byte* end_;
 };
 
+bool has_alias(const registry::registry_table& table, std::string_view subject) {
+  const auto* settings = table.find_settings(subject);
+  return settings != nullptr && settings->alias && !settings->alias->empty();
+}
+
 }  // namespace
 
 judging_limits limits_on_shard() noexcept { return {false, 1 << 20, 1000}; }
@@ -77,6 +82,12 @@ void schema_validator::look_at_part(std::int32_t index, part which, bytes_view b
   }
   left_ -= cost;
   if (const auto fits = m.schema->check_value(use->described(room_)); !fits) {
+    if (m.is_confidential) {
+      return refuse(index,
+                    fmt::format("{} is not valid against schema {}: the details are omitted because the topic's ACLs "
+                                "do not cover the whole schema",
+                                name_of(which), m.id));
+    }
     refuse(index, fmt::format("{} is not valid against schema {} of subject {}: {}", name_of(which), m.id, m.subject,
                               fits.error().detail));
   }
@@ -118,27 +129,35 @@ schema_validator::meaning schema_validator::find_meaning(part which, std::int32_
   const auto* stored = registry::find_by_id(*known_.table, id);
   meaning m;
   m.id = id;
-  const bool must_read = rules_.reads_payload || rule.strategy != subject_strategy::topic_name;
+  const bool uses_record_name = rule.strategy != subject_strategy::topic_name;
+  const bool must_read = rules_.reads_payload || uses_record_name;
   const schema::parsed_schema* schema = nullptr;
   if (stored != nullptr && must_read) {
     const auto* has_read = read(id, *stored);
     if (has_read == nullptr) return m;
     schema = has_read->parsed.get();
     if (schema == nullptr) {
-      m.why_refused = fmt::format("{} has schema {}, which cannot be parsed: {}", name, id, has_read->fault);
+      m.why_refused = fmt::format("{} has schema {}, which cannot be parsed", name, id);
+      if (!known_.has_authorizer) m.why_refused += ": " + has_read->fault;
       return m;
     }
   }
   m.subject = subject_of(which, schema);
   if (stored == nullptr || !registry::is_registered(*known_.table, m.subject, id)) {
     is_unsure_ = true;
-    m.why_refused = m.subject.empty() ? fmt::format("{} has schema {}, which is not registered", name, id)
-                                      : fmt::format("{} has schema {}, which is not registered under subject {}", name,
-                                                    id, m.subject);
+    m.why_refused = fmt::format("{} has schema {}, which is not registered", name, id);
+    if (known_.has_authorizer && uses_record_name) {
+      m.why_refused += " under the subject for its record name";
+    } else if (!m.subject.empty()) {
+      m.why_refused += " under subject " + m.subject;
+    }
     return m;
   }
   if (!rules_.reads_payload) return m;
   m.schema = schema;
+  // Permission to write to the topic implies permission to read the topic's own subjects, but no other subjects.
+  m.is_confidential =
+      known_.has_authorizer && (uses_record_name || !stored->references.empty() || has_alias(*known_.table, m.subject));
   if (schema->type() == schema::schema_type::json) m.cost = json_cost;
   return m;
 }

@@ -31,6 +31,7 @@ using read_schemas = std::map<std::int32_t, std::shared_ptr<const read_schema>>;
 struct known_schemas {
   std::shared_ptr<const registry::registry_table> table;
   std::shared_ptr<const read_schemas> read;
+  bool has_authorizer = false;  // so a producer may lack permission to read some of the schemas
 };
 
 // How much may be done on a thread that other work waits for.
@@ -74,6 +75,7 @@ class schema_validator {
     std::int32_t id = 0;
     std::string why_refused;
     std::string subject;
+    bool is_confidential = false;                   // errors must not describe the schema
     const schema::parsed_schema* schema = nullptr;  // only if payloads are read
     std::uint64_t cost = 1;                         // of a byte of payload
   };

@@ -17,7 +17,9 @@ using ::testing::HasSubstr;
 class judging : public ::testing::Test {
  protected:
   void add(std::string_view subject, std::string_view body) {
-    registry::rest_call call{"POST", {"subjects", std::string(subject), "versions"}, {}, std::string(body)};
+    apply({"POST", {"subjects", std::string(subject), "versions"}, {}, std::string(body)});
+  }
+  void apply(const registry::rest_call& call) {
     auto decided = registry_.answer(table_, call, timestamp_ms{1}, {});
     ASSERT_EQ(decided.answer.status, 200) << decided.answer.body;
     for (const auto& change : decided.changes) table_.replay(change);
@@ -104,6 +106,29 @@ TEST_F(judging, reads_payloads_where_the_topic_asks_for_it) {
   EXPECT_THAT(why, HasSubstr("value is not valid against schema 1 of subject orders-value"));
   EXPECT_THAT(why, HasSubstr("item")) << "the field that is missing";
   EXPECT_NE(why_refused({}, with_id(1, order(1, "tea") + "more")), "");
+}
+
+TEST_F(judging, with_an_authorizer_errors_describe_only_the_topics_own_schemas) {
+  add("shop.order", order_schema);
+  add("orders-value", R"({"schema": "[\"null\", \"shop.order\"]", )"
+                      R"("references": [{"name": "shop.order", "subject": "shop.order", "version": 1}]})");
+  add("orders-key", order_schema);
+  rules_.reads_payload = true;
+  rules_.keys.is_on = true;
+  const auto truncated = with_id(1, "\2");
+  const auto omitted = ::testing::AllOf(HasSubstr("the details are omitted"), ::testing::Not(HasSubstr("item")));
+  EXPECT_THAT(why_refused({}, with_id(2, "\2\2")), HasSubstr("item"));
+  known_.has_authorizer = true;
+  EXPECT_THAT(why_refused({}, with_id(2, "\2\2")), omitted) << "a reference";
+  EXPECT_THAT(why_refused(truncated, {}), HasSubstr("item"));
+  apply({"PUT", {"config", "orders-key"}, {}, R"({"alias": "shop.order"})"});
+  EXPECT_THAT(why_refused(truncated, {}), omitted) << "an alias";
+  rules_.values.strategy = subject_strategy::record_name;
+  EXPECT_THAT(why_refused({}, truncated), omitted) << "a record name";
+  EXPECT_EQ(why_refused({}, with_id(1, order(1, "tea"))), "");
+  rules_.values.strategy = subject_strategy::topic_record_name;
+  EXPECT_EQ(why_refused({}, truncated),
+            "value has schema 1, which is not registered under the subject for its record name");
 }
 
 TEST_F(judging, finds_schemas_by_the_guid_in_a_header) {
