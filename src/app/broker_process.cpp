@@ -111,7 +111,7 @@ struct broker_process::parts final : broker::node_host {
 
 result<void> broker_process::parts::open(broker_config config, const build_info& build,
                                          std::shared_ptr<broker::logger_control> loggers) {
-  auto for_console = read_console_settings(config);
+  auto for_console = read_console_settings(config, policies);
   if (!for_console) return for_console.error();
   if (const auto bound = server.bind(); !bound) return bound.error();
   for (auto& l : registry_listeners) {

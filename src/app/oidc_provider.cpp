@@ -19,10 +19,14 @@ constexpr duration oidc_request_timeout = std::chrono::seconds(5);
 error oidc_busy() { return fail(errc::busy, "too many requests to the identity provider are in progress"); }
 
 // verify_token names the settings of a SASL listener.
-error with_oidc_setting_names(error invalid) {
-  constexpr std::pair<std::string_view, std::string_view> names[] = {
+error with_oidc_setting_names(error invalid, const oidc_settings& settings) {
+  const std::pair<std::string_view, std::string_view> names[] = {
       {"sasl.oauthbearer.expected.issuer", "jackdaw.console.oidc.issuer.url"},
-      {"sasl.oauthbearer.expected.audience", "jackdaw.console.oidc.client.id"}};
+      {"sasl.oauthbearer.expected.audience", "jackdaw.console.oidc.client.id"},
+      {"oauth.custom.claim.check",
+       settings.claim_check.is_inherited
+           ? "a listener's oauth.custom.claim.check (jackdaw.console.oidc.claim.check overrides it)"
+           : "jackdaw.console.oidc.claim.check"}};
   for (const auto& [from, to] : names) {
     if (const auto at = invalid.detail.find(from); at != std::string::npos) invalid.detail.replace(at, from.size(), to);
   }
@@ -142,8 +146,9 @@ result<security::verified_token> oidc_provider::fetch_identity(const security::o
   rules.nonce = attempt.nonce;
   rules.subject_claim = settings_.principal_claim;
   rules.groups_claim = settings_.groups_claim;
+  rules.claim_check = settings_.claim_check.filter;
   auto verified = security::verify_token(*id_token, rules, net::system_now().wall);
-  if (!verified) return with_oidc_setting_names(verified.error());
+  if (!verified) return with_oidc_setting_names(verified.error(), settings_);
   return verified;
 }
 

@@ -83,6 +83,19 @@ result<security::claim_path> read_console_groups_claim(const broker_config& conf
   return security::claim_path{};
 }
 
+result<security::oidc_claim_check> read_oidc_claim_check(const broker_config& config,
+                                                         const std::vector<security::login_policy>& policies) {
+  constexpr std::string_view key = "jackdaw.console.oidc.claim.check";
+  std::vector<std::shared_ptr<const security::claim_filter>> of_listeners;
+  for (const auto& policy : policies) {
+    if (policy.tokens.claim_check && std::ranges::count(config.listeners, policy.listener, &listener_config::name) != 0)
+      of_listeners.push_back(policy.tokens.claim_check);
+  }
+  auto check = security::make_oidc_claim_check(setting<std::string>(config, key), of_listeners);
+  if (!check) return fail(errc::invalid_argument, fmt::format("Invalid {}: {}", key, check.error().detail));
+  return check;
+}
+
 result<oidc_settings> read_oidc_settings(const broker_config& config, const console::public_url& url) {
   const auto text = [&config](std::string_view key) { return setting<std::string>(config, key); };
   oidc_settings out;
@@ -110,7 +123,7 @@ result<oidc_settings> read_oidc_settings(const broker_config& config, const cons
 
 std::string oidc_settings::fingerprint() const {
   return client.issuer + '\0' + client.id + '\0' + client.scope + '\0' + principal_claim + '\0' + principal_prefix +
-         '\0' + groups_claim.text;
+         '\0' + groups_claim.text + '\0' + claim_check.text;
 }
 
 bool is_https_or_loopback(const std::string& url) {
@@ -122,7 +135,8 @@ bool is_https_or_loopback(const std::string& url) {
   return address->is_secure || host == "localhost" || host == "::1" || is_ipv4_loopback;
 }
 
-result<console_settings> read_console_settings(const broker_config& config) {
+result<console_settings> read_console_settings(const broker_config& config,
+                                               const std::vector<security::login_policy>& policies) {
   console_settings out;
   if (config.console_listeners.empty()) return out;
   const auto is_set = [&config](std::string_view key) { return !setting<std::string>(config, key).empty(); };
@@ -137,6 +151,9 @@ result<console_settings> read_console_settings(const broker_config& config) {
   }
   auto oidc = read_oidc_settings(config, *out.url);
   if (!oidc) return oidc.error();
+  auto check = read_oidc_claim_check(config, policies);
+  if (!check) return check.error();
+  oidc->claim_check = std::move(*check);
   out.oidc = std::move(*oidc);
   return out;
 }

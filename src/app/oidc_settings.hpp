@@ -5,10 +5,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/console/oidc.hpp"
 #include "jackdaw/security/claims.hpp"
+#include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/oidc.hpp"
 
 namespace jackdaw::net {
@@ -22,10 +24,11 @@ struct oidc_settings {
   std::string principal_claim;
   std::string principal_prefix;
   security::claim_path groups_claim;
+  security::oidc_claim_check claim_check;
   std::int64_t session_timeout_ms = 0;
   std::shared_ptr<const net::tls_context> tls;  // null: the system's certificate authorities
 
-  // Session signatures cover this text, so sessions end when a setting changes how users are identified.
+  // Session signatures cover this text, so sessions end when a setting changes how users are admitted or identified.
   std::string fingerprint() const;
 };
 
@@ -35,7 +38,8 @@ struct console_settings {
 };
 
 // Reads the CA file, but does not contact the provider. Errors name the setting.
-result<console_settings> read_console_settings(const broker_config& config);
+result<console_settings> read_console_settings(const broker_config& config,
+                                               const std::vector<security::login_policy>& policies);
 
 // Whether the URL is valid, and uses HTTPS or a loopback host.
 bool is_https_or_loopback(const std::string& url);

@@ -53,9 +53,6 @@ refused_keys sort_out(const config_map& changed, bool all_brokers) {
 }
 
 verdict check_broker_value(const std::string& name, const std::string& text) {
-  if (const auto loss = loss_if_ignored(name, text); loss && loss->restricts_access)
-    return refuse(error_code::invalid_request,
-                  name + " selects a plugin or feature that Jackdaw does not have: " + std::string(loss->consequence));
   const config_key* key = find_key(config_scope::broker, key_without_listener(name));
   if (key == nullptr) return {};
   const auto value = parse(*key, text);
@@ -184,6 +181,15 @@ verdict check_broker_changes(const config_map& changed, bool all_brokers) {
                       listed(keys.of_one_broker));
   for (const auto& [name, text] : changed) {
     if (auto v = check_broker_value(name, text); !v.ok()) return v;
+  }
+  return {};
+}
+
+verdict check_access_restrictions(const config_map& before, const config_map& changed) {
+  for (const auto& [name, text] : changed) {
+    // AlterConfigs repeats all values, including any that an earlier version accepted.
+    if (const auto stored = before.find(name); stored != before.end() && stored->second == text) continue;
+    if (auto why = why_unenforced_if_dynamic(name, text)) return refuse(error_code::invalid_request, std::move(*why));
   }
   return {};
 }

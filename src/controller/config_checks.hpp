@@ -18,6 +18,8 @@ verdict check_client_metrics_resource(std::string_view name);
 
 // `changed` has the keys that the request sets for one broker, or for all.
 verdict check_broker_changes(const config_map& changed, bool all_brokers);
+// Rejects new values that an administrator would expect to restrict access, but that no node would enforce.
+verdict check_access_restrictions(const config_map& before, const config_map& changed);
 // While the cluster keeps eligible replicas (KIP-966) all brokers have the same min.insync.replicas.
 verdict check_min_insync_replicas(const metadata::image& image, std::string_view broker, const config_map& before,
                                   const config_map& after);

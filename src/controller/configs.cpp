@@ -85,6 +85,7 @@ class config_changer {
       if (at != after.configs.end()) changed.insert(*at);
     }
     if (auto v = check_broker_changes(changed, r.name == metadata::default_broker_resource); !v.ok()) return v;
+    if (auto v = check_access_restrictions(before(r), changed); !v.ok()) return v;
     if (auto v = check_min_insync_replicas(image_, r.name, before(r), after.configs); !v.ok()) return v;
     if (auto v = check_tiered_defaults(image_, r.name, after.configs, layers_); !v.ok()) return v;
     if (has_cordon(changed) && row.name != std::to_string(std::stoi(row.name)))

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Single sign-on with OpenID Connect, and the console behind a proxy. tests/console/keycloak.js uses a real provider."""
 import concurrent.futures
+import types
 import unittest
 
 from broker import Broker, free_port
@@ -179,6 +180,20 @@ class Settings(unittest.TestCase):
             browser.sign_in(preferred_username='dave')
             self.assertEqual(browser.session()['principal'], 'User:dave')
 
+    def test_the_listeners_claim_check_applies_unless_overridden(self):
+        port, console_port = free_port(), free_port()
+        listener = [f'listeners=PLAINTEXT://127.0.0.1:{port},SASL_PLAINTEXT://127.0.0.1:{free_port()}',
+                    f'jackdaw.console.listeners=http://127.0.0.1:{console_port}', 'sasl.enabled.mechanisms=OAUTHBEARER',
+                    'listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required '
+                    'oauth.jwks.endpoint.uri="file:///missing" oauth.check.issuer=false '
+                    'oauth.custom.claim.check="\'blocked\' nin @.roles";']
+        users = {'staff': {'roles': ['staff']}, 'blocked': {'roles': ['blocked']}, 'without the claim': {}}
+        provider = self.enterContext(Provider())
+        for more, admitted in ([], ['staff']), (['jackdaw.console.oidc.claim.check=!@.roles'], ['without the claim']):
+            with self.subTest(more), Broker(settings(provider.issuer, *listener, *more), port=port):
+                browser = Browser(types.SimpleNamespace(console_ports={1: console_port}), provider)
+                self.assertEqual([name for name, claims in users.items() if browser.sign_in(**claims) == '#/topics'], admitted)
+
     def test_an_open_cluster_requires_sign_in_and_stops_during_an_outage(self):
         with (Provider() as provider, Consoles(nodes=1, settings=settings(provider.issuer)) as cluster,
               concurrent.futures.ThreadPoolExecutor() as pool):
@@ -190,7 +205,7 @@ class Settings(unittest.TestCase):
 
     def test_invalid_settings_fail_startup(self):
         for key, value in (('oidc.issuer.url', 'http://127.example'), ('oidc.issuer.url', ''), ('oidc.client.secret', ''),
-                           ('public.url', 'http://kafka.example'), ('oidc.ca.file', 'missing.pem')):
+                           ('public.url', 'http://kafka.example'), ('oidc.ca.file', 'missing.pem'), ('oidc.claim.check', '@..a')):
             with self.subTest(key):
                 broker = Broker(settings('https://127.0.0.1', f'jackdaw.console.listeners=http://127.0.0.1:{free_port()}',
                                          f'jackdaw.console.{key}={value}'))

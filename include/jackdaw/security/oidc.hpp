@@ -1,9 +1,11 @@
 // The messages of an OpenID Connect client that uses the authorization code flow with PKCE (RFC 7636).
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
@@ -17,6 +19,19 @@ struct oidc_client {
   std::string redirect_uri;
   std::string scope;  // separated by spaces
 };
+
+class claim_filter;
+
+// The filter that ID tokens must satisfy.
+struct oidc_claim_check {
+  std::string text{};
+  std::shared_ptr<const claim_filter> filter{};  // null: none
+  bool is_inherited = false;
+};
+
+// A non-empty `own` filter replaces the filters of the listeners, all of which apply otherwise.
+result<oidc_claim_check> make_oidc_claim_check(std::string_view own,
+                                               const std::vector<std::shared_ptr<const claim_filter>>& of_listeners);
 
 struct oidc_endpoints {
   std::string authorization;

@@ -46,6 +46,9 @@ constexpr key_row broker_own_table[] = {
      "Dedicated controllers ignore this setting."},
     {"jackdaw.console.oidc.ca.file", string, null, any, read_only, low, honoured, "",
      "PEM file with the CA certificates of the OpenID Connect provider. If unset, the system's CAs are trusted."},
+    {"jackdaw.console.oidc.claim.check", string, null, any, read_only, low, honoured, "",
+     "Filter that ID tokens must satisfy, such as `'admins' in @.groups`. If unset, they must satisfy the "
+     "`oauth.custom.claim.check` of every broker listener."},
     {"jackdaw.console.oidc.client.id", string, null, any, read_only, medium, honoured, "",
      "Client ID of the console at the OpenID Connect provider."},
     {"jackdaw.console.oidc.client.secret", password, null, any, read_only, medium, honoured, "",

@@ -82,6 +82,7 @@ The *Update mode* column shows how to change a broker setting:
 
 - `read-only`: edit the static configuration (file, environment or `--override`) and restart the node.
 - `per-broker`: also changeable at runtime for one broker, with `jackdaw config` or `kafka-configs`.
+  [SASL settings](../security/unsupported-restrictions.md#dynamic-configs) are the exception: treat them as `read-only`.
 - `cluster-wide`: also changeable at runtime for one broker or as a default for all brokers.
 
 Topic, group, client metrics and quota settings are always dynamic. The order of precedence is: the value on the topic,

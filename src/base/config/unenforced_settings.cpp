@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "jackdaw/base/config.hpp"
 #include "jackdaw/base/text.hpp"
 
 namespace jackdaw {
@@ -23,7 +24,7 @@ constexpr plugin_rule plugin_rules[] = {
      " org.apache.kafka.server.interceptor.DefaultBrokerInterceptor "},
     {"client.quota.callback.class", {"its quotas would not be enforced", false}},
     {"create.topic.policy.class.name", {"topic creation would be unrestricted"}},
-    {"enable.fips", loses_tls_rules, " false False FALSE "},
+    {"enable.fips", loses_tls_rules, " false "},
     {"principal.builder.class",
      {"clients would get other principals, and match other ACLs"},
      " DefaultKafkaPrincipalBuilder io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder "},
@@ -70,8 +71,24 @@ std::optional<setting_loss> loss_if_ignored(std::string_view key, std::string_vi
   });
   if (rule == std::end(plugin_rules)) return std::nullopt;
   if (value.starts_with("org.apache.kafka.common.security.")) value.remove_prefix(value.rfind('.') + 1);
-  if (rule->built_in.find(' ' + std::string(value) + ' ') != std::string_view::npos) return std::nullopt;
+  // Java's algorithm names are case-insensitive.
+  if (to_lower(rule->built_in).find(' ' + to_lower(value) + ' ') != std::string::npos) return std::nullopt;
   return rule->loss;
+}
+
+std::optional<std::string> why_unenforced_if_dynamic(std::string_view key, std::string_view value) {
+  const std::string name(key);
+  if (const auto loss = loss_if_ignored(key, value); loss && loss->restricts_access)
+    return name + " selects a plugin or feature that Jackdaw does not have: " + std::string(loss->consequence);
+  const auto* row = find_key(config_scope::broker, key);
+  while (row == nullptr && name.starts_with("listener.name.") && key.find('.') != std::string_view::npos) {
+    key.remove_prefix(key.find('.') + 1);  // the listener and mechanism prefixes
+    row = find_key(config_scope::broker, key);
+  }
+  if (row == nullptr || row->effect == config_effect::ignored) return std::nullopt;
+  if (!key.starts_with("sasl.") && key != "connections.max.reauth.ms" && key != "jackdaw.oauth.groups.claim")
+    return std::nullopt;
+  return name + " has no effect as a dynamic config: set it in server.properties and restart the node";
 }
 
 }  // namespace jackdaw

@@ -21,6 +21,7 @@
 #include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/unenforced_settings.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "links/cluster_links.hpp"
 #include "member/cluster_member.hpp"
@@ -31,6 +32,18 @@
 namespace jackdaw::broker {
 
 namespace {
+
+// 0.2.0 stored such values. They cannot fail startup, because only a running cluster can delete them.
+void warn_of_unenforced_configs(shard_state& shard, const config_layers& layers) {
+  for (const auto* values : {layers.dynamic_broker, layers.dynamic_default}) {
+    if (values == nullptr) continue;
+    for (const auto& [key, value] : *values) {
+      if (const auto why = why_unenforced_if_dynamic(key, value))
+        shard.log(log_level::warning,
+                  "Access restriction not enforced: " + *why + ". Delete the dynamic value with jackdaw config unset");
+    }
+  }
+}
 
 void post_peer_frame(environment& env, shard_id to, connection_id connection, std::vector<std::byte> frame) {
   env.post(to, [connection, frame = std::move(frame)](shard& s) mutable {
@@ -185,6 +198,7 @@ void shard_state::note_settings(const metadata::delta& change) {
   if (!is_named && std::exchange(has_settings_, true)) return;
   has_settings_ = true;
   const auto layers = layers_for_broker(*image, config());
+  if (id() == control_shard_id) warn_of_unenforced_configs(*this, layers);
   // Before the comparison: setting the default value explicitly changes this limit.
   if (id() == control_shard_id) pools().log_openings.set_limit(log_opening_limit(server(), layers));
   auto now_set = effective_dynamic_config(layers);

@@ -82,20 +82,21 @@ constexpr comparison comparisons[] = {{"==", is_equal},
 struct operand {
   claim_path path{};  // not set for a literal
   json::value literal{};
+  bool is_null_if_absent = true;
 
-  // An absent claim is JSON's null. A null pointer means that the identity provider withheld the claim.
+  // A null pointer means that the claim's value is unknown.
   const json::value* in(const json::object& claims) const {
     if (!path.is_set()) return &literal;
     if (has_claim_overage(claims, path)) return nullptr;
     const auto* found = find_nested_claim(claims, path);
-    return found == nullptr ? &literal : found;
+    return found == nullptr && is_null_if_absent ? &literal : found;
   }
 };
 
 // Each function returns an empty value after a syntax error.
 class filter_parser {
  public:
-  explicit filter_parser(std::string_view text) : rest_(text) {}
+  filter_parser(std::string_view text, claim_filter::absent_claim absent) : rest_(text), absent_(absent) {}
 
   std::size_t unread() const { return trim(rest_).size(); }
 
@@ -191,6 +192,7 @@ class filter_parser {
     if (take("@")) {
       auto steps = take_claim_steps(rest_);
       if (!steps || steps->empty()) return std::nullopt;
+      out.is_null_if_absent = absent_ == claim_filter::absent_claim::is_null;
       out.path.text = steps->front();
       out.path.steps = std::move(*steps);
       return out;
@@ -221,16 +223,17 @@ class filter_parser {
   }
 
   std::string_view rest_;
+  claim_filter::absent_claim absent_;
 };
 
 }  // namespace
 }  // namespace claim_filtering
 
-result<claim_filter> claim_filter::parse(std::string_view text) {
+result<claim_filter> claim_filter::parse(std::string_view text, absent_claim absent) {
   text = trim(text);
-  claim_filtering::filter_parser parser(text);
+  claim_filtering::filter_parser parser(text, absent);
   auto test = parser.disjunction(0);
-  if (test && parser.unread() == 0) return claim_filter(std::move(test));
+  if (test && parser.unread() == 0) return claim_filter(text, std::move(test));
   return fail(errc::invalid_argument,
               "unsupported filter syntax at character " + std::to_string(text.size() - parser.unread() + 1) +
                   ": use claim paths and literals with ==, !=, <, <=, >, >=, =~, in, nin, anyof, noneof, subsetof, !, "

@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -19,13 +20,17 @@ class claim_filter {
   enum class truth : std::uint8_t { no, unknown, yes };
   using predicate = std::function<truth(const boost::json::object&)>;
 
+  enum class absent_claim : std::uint8_t { is_null, is_unknown };
+
   // Fails for all syntax that is not implemented.
-  static result<claim_filter> parse(std::string_view text);
+  static result<claim_filter> parse(std::string_view text, absent_claim absent = absent_claim::is_null);
+  const std::string& text() const noexcept { return text_; }
   bool accepts(const boost::json::object& claims) const { return test_(claims) == truth::yes; }
 
  private:
-  explicit claim_filter(predicate test) : test_(std::move(test)) {}
+  claim_filter(std::string_view text, predicate test) : text_(text), test_(std::move(test)) {}
 
+  std::string text_;
   predicate test_;
 };
 

@@ -14,10 +14,7 @@ namespace {
 
 // These configure the broker as an OAuth client, tune HTTP requests and metrics, or apply only to introspection or a
 // Java authorizer, which are rejected separately. A trailing `*` matches any text.
-constexpr std::string_view harmless_oauth_options[] = {"clientId",
-                                                       "clientSecret",
-                                                       "extension_*",
-                                                       "oauth.access.token",
+constexpr std::string_view harmless_oauth_options[] = {"oauth.access.token",
                                                        "oauth.access.token.location",
                                                        "oauth.audience",
                                                        "oauth.client.assertion*",
@@ -45,13 +42,7 @@ constexpr std::string_view harmless_oauth_options[] = {"clientId",
                                                        "oauth.ssl.secure.random.implementation",
                                                        "oauth.token.endpoint.uri",
                                                        "oauth.userinfo.endpoint.uri",
-                                                       "oauth.valid.token.type",
-                                                       "password",
-                                                       "scope",
-                                                       "serviceName",
-                                                       "unsecuredLogin*",
-                                                       "unsecuredValidator*",
-                                                       "username"};
+                                                       "oauth.valid.token.type"};
 
 // Removes each option when it is applied, so that the remaining ones are those without an effect.
 class oauth_option_reader {
@@ -242,6 +233,9 @@ bool selects_strimzi_validator(const broker_config& config, const listener_confi
 }
 
 bool is_harmless_oauth_option(std::string_view name) {
+  // Kafka's own handlers read no other option that restricts signed tokens, and custom handlers are rejected
+  // separately.
+  if (!name.starts_with("oauth.")) return true;
   return std::ranges::any_of(harmless_oauth_options, [name](std::string_view known) {
     return known.ends_with('*') ? name.starts_with(known.substr(0, known.size() - 1)) : name == known;
   });

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <charconv>
+#include <set>
 
+#include "claim_filter.hpp"
 #include "digests.hpp"
 #include "json_text.hpp"
 
@@ -90,6 +92,23 @@ std::optional<oidc_attempt> oidc_state_signer::verify(std::string_view cookie, t
   if (parsed.ec != std::errc{} || expires <= now || !return_to) return std::nullopt;
   return oidc_attempt{derive("state", payload), derive("nonce", payload), derive("verifier", payload),
                       std::move(*return_to)};
+}
+
+result<oidc_claim_check> make_oidc_claim_check(std::string_view own,
+                                               const std::vector<std::shared_ptr<const claim_filter>>& of_listeners) {
+  oidc_claim_check check{std::string(own), nullptr, own.empty()};
+  if (check.is_inherited) {
+    std::set<std::string> texts;  // independent of this node's number and order of listeners
+    for (const auto& filter : of_listeners) texts.insert(filter->text());
+    for (const auto& text : texts) check.text += (check.text.empty() ? "(" : " && (") + text + ')';
+  }
+  if (check.text.empty()) return check;
+  // A provider can put a claim only in access tokens, so its absence from an ID token must not satisfy a negation.
+  using absent = claim_filter::absent_claim;
+  auto filter = claim_filter::parse(check.text, check.is_inherited ? absent::is_unknown : absent::is_null);
+  if (!filter) return filter.error();
+  check.filter = std::make_shared<const claim_filter>(std::move(*filter));
+  return check;
 }
 
 result<oidc_endpoints> parse_oidc_discovery(std::string_view json, std::string_view issuer) {

@@ -6,6 +6,7 @@
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/base/unenforced_settings.hpp"
 #include "jackdaw/security/login_policy.hpp"
+#include "jackdaw/security/scram.hpp"
 #include "oauth_options.hpp"
 
 namespace jackdaw::security {
@@ -52,7 +53,13 @@ std::vector<listener_config> kafka_and_http_listeners(const broker_config& confi
 std::vector<std::string> enabled_mechanisms(const broker_config& config, const listener_config& l) {
   if (!has_sasl(l.security)) return {};
   const auto enabled = value_of_listener(config, l.name, "sasl.enabled.mechanisms");
-  return enabled.list();
+  std::vector<std::string> names = enabled.list();
+  // No client can authenticate with an unsupported mechanism, so its plugins restrict nothing.
+  std::erase_if(names, [](const std::string& name) {
+    return name != plain_mechanism && name != oauth_mechanism && name != gssapi_mechanism &&
+           !scram_mechanism_named(name);
+  });
+  return names;
 }
 
 bool applies_to_listener(const broker_config& config, const listener_config& l, std::string_view key) {
@@ -60,6 +67,8 @@ bool applies_to_listener(const broker_config& config, const listener_config& l, 
   if (key.starts_with("listener.name.")) return false;
   if (key.starts_with("ssl.") || key == "enable.fips") return has_tls(l.security);
   if (key == "security.providers") return has_tls(l.security) || has_sasl(l.security);
+  if (key.starts_with("sasl.oauthbearer."))
+    return std::ranges::count(enabled_mechanisms(config, l), oauth_mechanism) != 0;
   if (key.starts_with("sasl.")) return has_sasl(l.security);
   const auto mechanism_end = key.find(".sasl.");
   if (mechanism_end == std::string_view::npos) return true;
@@ -139,7 +148,7 @@ void add_global_strimzi_options(const environment_pairs& environment, unenforced
   const auto add = [&to](const std::string& name) {
     auto option = to_lower(name);
     std::ranges::replace(option, '_', '.');
-    if (!option.starts_with("oauth.") || is_harmless_oauth_option(option)) return;
+    if (is_harmless_oauth_option(option)) return;
     to.push_back({name, "Jackdaw does not read the Strimzi option " + name + " from the environment or JVM options",
                   "Move it to the listener's sasl.jaas.config as " + option});
   };

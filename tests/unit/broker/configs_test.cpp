@@ -133,7 +133,8 @@ TEST_F(configs, settings_of_one_listener_are_shown_and_secrets_among_them_hidden
   test_broker b;
   ASSERT_EQ(alter(b, broker_type, "1", "listener.name.plaintext.ssl.keystore.location", "/a"), error_code::none);
   ASSERT_EQ(alter(b, broker_type, "1", "listener.name.plaintext.ssl.keystore.password", "hunter2"), error_code::none);
-  ASSERT_EQ(alter(b, broker_type, "1", "listener.name.plaintext.plain.sasl.jaas.config", "hunter2"), error_code::none);
+  const std::string of_mechanism = "listener.name.plaintext.plain.sasl.oauthbearer.client.credentials.client.secret";
+  ASSERT_EQ(alter(b, broker_type, "1", of_mechanism, "hunter2"), error_code::none);
   ASSERT_EQ(alter(b, broker_type, "1", "listener.name.other.max.connections", "10"), error_code::none);
   std::vector<row> shown;
   for (const auto& c : describe(b, broker_type, "1").configs) {
@@ -143,7 +144,7 @@ TEST_F(configs, settings_of_one_listener_are_shown_and_secrets_among_them_hidden
   for (const auto& c : shown) {
     EXPECT_EQ(c.config_source, from_broker) << c.name;
     EXPECT_TRUE(c.read_only) << c.name;
-    const bool is_secret = c.name.ends_with("password") || c.name.ends_with("jaas.config");
+    const bool is_secret = c.name.ends_with("password") || c.name == of_mechanism;
     EXPECT_EQ(c.is_sensitive, is_secret) << c.name;
     EXPECT_EQ(c.value.has_value(), !is_secret) << c.name;
   }

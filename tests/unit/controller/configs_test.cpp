@@ -141,10 +141,7 @@ TEST(incremental_alter_configs, pairs_are_appended_without_doubles_and_blanks) {
 
 // Only what lies in key and trust stores is of one listener each (refused below).
 TEST(incremental_alter_configs, one_broker_takes_security_settings_for_all_its_listeners) {
-  const std::vector<edit> edits{{"sasl.enabled.mechanisms", SET, "PLAIN"},
-                                {"sasl.jaas.config", SET, "secret"},
-                                {"sasl.kerberos.service.name", SET, "kafka"},
-                                {"sasl.login.refresh.buffer.seconds", SET, "60"},
+  const std::vector<edit> edits{{"sasl.login.refresh.buffer.seconds", SET, "60"},
                                 {"ssl.cipher.suites", SET, "TLS_AES_128_GCM_SHA256"},
                                 {"ssl.client.auth", SET, "required"},
                                 {"ssl.enabled.protocols", SET, "TLSv1.3"},
@@ -152,24 +149,24 @@ TEST(incremental_alter_configs, one_broker_takes_security_settings_for_all_its_l
   const auto d = incremental(with_topic(), {{BROKER, "1", edits}});
   EXPECT_EQ(text(d.reply[0].outcome), "0");
   EXPECT_EQ(d.records.size(), edits.size());
-  EXPECT_EQ(d.reply[0].notes.size(), 5U) << "and says which have no effect: keys and protocols of TLS have one";
-  EXPECT_TRUE(incremental(with_topic(), {{BROKER, "1", {{"principal.builder.class", SET, "a.B"}}}}).records.empty())
-      << "a plugin that restricts access is rejected";
+  EXPECT_EQ(d.reply[0].notes.size(), 2U) << "and says which have no effect: keys and protocols of TLS have one";
+}
+
+TEST(incremental_alter_configs, an_unenforced_access_restriction_is_rejected_unless_it_is_already_stored) {
+  for (const std::string key :
+       {"principal.builder.class", "sasl.enabled.mechanisms", "sasl.kerberos.principal.to.local.rules",
+        "listener.name.a.plain.sasl.jaas.config", "listener.name.a.oauthbearer.sasl.oauthbearer.expected.audience",
+        "listener.name.a.plain.connections.max.reauth.ms"}) {
+    cluster c = with_topic();
+    EXPECT_FALSE(incremental(c, {{BROKER, "1", {{key, SET, "a.B"}}}}).reply[0].outcome.ok()) << key;
+    c.config(config_resource::broker, "1", key, "a.B");
+    EXPECT_TRUE(incremental(c, {{BROKER, "1", {{key, SET, "a.B"}}}}).reply[0].outcome.ok()) << key;
+  }
 }
 
 TEST(incremental_alter_configs, keys_of_one_listener_are_taken_up_and_nothing_is_said) {
   const std::string key = "listener.name.plaintext.ssl.keystore.location";
   EXPECT_TRUE(incremental(with_topic(), {{BROKER, "1", {{key, SET, "/a"}}}}).reply[0].notes.empty());
-}
-
-TEST(incremental_alter_configs, a_login_setting_of_one_listener_is_kept_and_said_to_have_no_effect) {
-  const std::string key = "listener.name.plaintext.sasl.enabled.mechanisms";
-  const auto d = incremental(with_topic(), {{BROKER, "1", {{key, SET, "/a"}}}});
-  EXPECT_EQ(text(d.reply[0].outcome), "0");
-  EXPECT_TRUE(d.records == (records{config_changed{config_resource::broker, "1", key, "/a"}}));
-  EXPECT_EQ(d.reply[0].notes,
-            std::vector<std::string>{
-                key + " has no effect as a dynamic config: each node reads it from its server.properties at startup"});
 }
 
 struct refused_change {

@@ -215,6 +215,12 @@ TEST(unenforced_restrictions, fail_startup_only_if_they_restrict_access) {
         "listener.name.sasl_ssl.scram-sha-256.sasl.server.callback.handler.class=a.B",
         "security.providers=a.B\njackdaw.import.kafka.ignore.settings=security.providers"})
     EXPECT_TRUE(is_enforced(setting)) << setting;
+  const std::string validator = "sasl.oauthbearer.jwt.validator.class=a.B\n";
+  const std::string mechanisms = "listener.name.sasl_ssl.sasl.enabled.mechanisms=PLAIN,NTLM\n";
+  EXPECT_FALSE(is_enforced(validator));
+  EXPECT_TRUE(is_enforced(mechanisms + validator));
+  EXPECT_TRUE(is_enforced(mechanisms + "listener.name.sasl_ssl.ntlm.sasl.server.callback.handler.class=a.B"));
+  EXPECT_TRUE(is_enforced("ssl.trustmanager.algorithm=pkix"));
   EXPECT_FALSE(is_enforced("", "KAFKA_OPTS", "-Xmx1g -Dcom.sun.net.ssl.checkRevocation=true"));
   EXPECT_TRUE(is_enforced("", "KAFKA_OPTS", "-Dcom.sun.net.ssl.checkRevocation=false"));
   EXPECT_FALSE(is_enforced(strimzi, "OAUTH_USERNAME_CLAIM", "name"));

@@ -218,6 +218,7 @@ TEST(web_tokens, strimzi_options_are_applied_or_fail_startup) {
   const std::string audience = "oauth.check.audience=true oauth.client.id=kafka";
   const std::tuple<std::string, std::string, std::string> cases[] = {
       {R"(oauth.groups.claim="$.g" oauth.http.retries=1)", R"("typ":"Bearer")", "alice"},
+      {"debug=true", R"("typ":"Bearer")", "alice"},
       {"", R"("typ":"ID")", "the typ claim"},
       {"oauth.check.access.token.type=false", R"("typ":"ID")", "alice"},
       {names, R"("typ":"Bearer","u":{"n":"bob"},"c":"app")", "user-bob"},
