@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/net/log.hpp"
+#include "jackdaw/net/outlets.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
@@ -85,6 +87,26 @@ std::vector<http::listener_options> with_node_names(std::vector<http::listener_o
   std::erase_if(names, [](const auto& name) { return name.empty() || name.find(':') != std::string::npos; });
   for (auto& l : listeners) l.node_names = names;
   return listeners;
+}
+
+void audit_denials(std::vector<http::listener_options>& listeners, const std::shared_ptr<audit::sink>& out) {
+  if (!out) return;
+  for (auto& l : listeners) {
+    l.on_denial = [out, name = l.name](const http::denial& denied) {
+      audit::record entry{.time = net::system_now().wall,
+                          .who = broker::audit_actor_of(denied.peer_address, audit::access_path::http, name),
+                          .operation = "HttpRequest",
+                          .result = audit::outcome::denied,
+                          .error = denied.reason};
+      if (!denied.untrusted_subject.empty()) {
+        entry.kind = audit::record_kind::authentication;
+        entry.operation = "Authenticate";
+        entry.who.principal = denied.untrusted_subject;
+        entry.who.mechanism = "mTLS";
+      }
+      out->submit(std::move(entry));
+    };
+  }
 }
 
 }  // namespace jackdaw::app

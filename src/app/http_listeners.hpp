@@ -1,9 +1,11 @@
 // Listeners for HTTP, made from the settings and the key files that these name.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "http_access.hpp"
+#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/http/server.hpp"
@@ -23,5 +25,8 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
 std::vector<http::listener_options> with_node_names(std::vector<http::listener_options> listeners,
                                                     const std::vector<listener_config>& advertised,
                                                     const endpoint_config& quorum_endpoint);
+
+// Records the clients that the listeners deny before routing. `out` is null if the audit log is disabled.
+void audit_denials(std::vector<http::listener_options>& listeners, const std::shared_ptr<audit::sink>& out);
 
 }  // namespace jackdaw::app

@@ -28,6 +28,10 @@ bool is_same_access(const record& known, const access& key) noexcept {
          std::equal(who.groups.begin(), who.groups.end(), key.groups.begin(), key.groups.end());
 }
 
+bool is_permitted_access(const record& entry) noexcept {
+  return entry.result == outcome::success && !entry.resources.empty();
+}
+
 record record_of_access(const access& key, timestamp_ms now) {
   record made{.kind = record_kind::data_access,
               .time = now,
@@ -95,9 +99,9 @@ void aggregator::add(const access& key, timestamp_ms now, std::span<const offset
     const auto growth = (pending.ranges.capacity() - capacity) * sizeof(offset_range);
     if (growth == 0) return;
     known.bytes += growth;
-    bytes_of(key.result) += growth;
-    if (has_space(key.result, 0)) return;
-    bytes_of(key.result) -= known.bytes;
+    bytes_of(pending) += growth;
+    if (has_space(pending, 0)) return;
+    bytes_of(pending) -= known.bytes;
     out_.submit(std::move(pending));
     entries_.erase(it);
     return;
@@ -117,7 +121,7 @@ void aggregator::flush() {
     if (std::exchange(known.is_active, false)) {
       ++it;
     } else {
-      bytes_of(known.pending.result) -= known.bytes;
+      bytes_of(known.pending) -= known.bytes;
       it = entries_.erase(it);
     }
   }
@@ -125,15 +129,19 @@ void aggregator::flush() {
 
 void aggregator::remember(std::size_t hash, const record& first) {
   const auto bytes = memory_size(first) + sizeof(offset_range);
-  if (!has_space(first.result, bytes)) return;
+  if (!has_space(first, bytes)) return;
   auto& pending = entries_.emplace(hash, entry{first, bytes, true})->second.pending;
   pending.count = 0;
   pending.ranges.reserve(1);
-  bytes_of(first.result) += bytes;
+  bytes_of(first) += bytes;
 }
 
-bool aggregator::has_space(outcome result, std::size_t bytes) noexcept {
-  return bytes_of(result) + bytes <= (result == outcome::success ? max_bytes_ / 4 * 3 : max_bytes_ / 4);
+std::size_t& aggregator::bytes_of(const record& kind) noexcept {
+  return is_permitted_access(kind) ? success_bytes_ : other_bytes_;
+}
+
+bool aggregator::has_space(const record& kind, std::size_t bytes) noexcept {
+  return bytes_of(kind) + bytes <= (is_permitted_access(kind) ? max_bytes_ / 4 * 3 : max_bytes_ / 4);
 }
 
 }  // namespace jackdaw::audit

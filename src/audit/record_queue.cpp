@@ -14,6 +14,8 @@ bool is_attempt(const record& entry) noexcept {
   return entry.result != outcome::success || (is_anonymous(entry.who) && entry.resources.empty());
 }
 
+std::size_t rate_limit_cost(const record& entry) noexcept { return 1 + memory_size(entry) / 1024; }
+
 void add_to_count(record& total, const record& entry, std::uint64_t count) noexcept {
   const auto last = std::max(entry.time, entry.last_time);
   total.time = total.count == 0 ? entry.time : std::min(total.time, entry.time);
@@ -34,7 +36,7 @@ void record_queue::push(record entry) {
       entry.resources.push_back(std::move(one));
     }
   }
-  if (!is_attempt(entry)) return enqueue(activity_, std::move(entry));
+  if (!is_attempt(entry) && !exceeds_unprivileged_limit(entry)) return enqueue(activity_, std::move(entry));
   if (admit_attempt(entry)) enqueue(attempts_, std::move(entry));
 }
 
@@ -48,16 +50,24 @@ void record_queue::enqueue(waiting& to, record entry) {
   to.records.push_back(std::move(entry));
 }
 
+bool record_queue::exceeds_unprivileged_limit(const record& entry) {
+  if (!entry.resources.empty() || entry.kind == record_kind::api_activity) return false;
+  auto& used = unprivileged_used_[entry.who.principal];
+  if (used >= max_unprivileged_per_principal) return true;
+  used += rate_limit_cost(entry);
+  return false;
+}
+
 bool record_queue::admit_attempt(const record& entry) {
   // A client chooses the name in a failed authentication, so only its host identifies it.
   const bool is_authentication = entry.kind == record_kind::authentication;
-  const bool is_by_host = is_authentication || is_anonymous(entry.who);
+  const bool is_by_host = (is_authentication && entry.result != outcome::success) || is_anonymous(entry.who);
   client_key key{is_authentication, entry.result, is_by_host ? std::string() : entry.who.principal,
                  is_by_host ? entry.who.host : std::string()};
   if (clients_.size() >= max_clients && !clients_.contains(key)) key = {is_authentication, entry.result, "", ""};
   auto& from = clients_[key];
   if (from.used < min_attempts_per_client || (from.used < max_attempts_per_client && attempts_used_ < max_attempts)) {
-    const auto cost = 1 + memory_size(entry) / 1024;
+    const auto cost = rate_limit_cost(entry);
     from.used += cost;
     attempts_used_ += cost;
     return true;
@@ -95,6 +105,7 @@ void record_queue::report_suppressed() {
 void record_queue::reset_rate_limits() {
   report_suppressed();
   clients_.clear();
+  unprivileged_used_.clear();
   attempts_used_ = 0;
 }
 

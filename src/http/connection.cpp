@@ -35,9 +35,17 @@ void connection::start() {
 
 void connection::on_greeted(boost::system::error_code wrong) {
   if (phase_ == phase::closed) return;
-  if (wrong) return close();
+  if (wrong) {
+    if (auto subject = stream_->untrusted_subject())
+      report_denial(std::move(*subject), "the client certificate is not trusted");
+    return close();
+  }
   certificate_subject_ = stream_->peer_subject();
   await_request(table_.limits().header_time);
+}
+
+void connection::report_denial(std::string untrusted_subject, std::string reason) const {
+  if (rules_.on_denial) rules_.on_denial({peer_address_, std::move(untrusted_subject), std::move(reason)});
 }
 
 void connection::await_request(duration patience) {
@@ -96,6 +104,8 @@ void connection::take_head() {
   head_read_at_ = std::chrono::steady_clock::now();
   head_ = check_head(std::move(parser_->head()), rules_.browsers);
   const bool expects_body = parser_->expects_body();
+  if (head_.answer && (head_.answer->status == 403 || head_.answer->status == 421))
+    report_denial({}, "HTTP " + std::to_string(head_.answer->status));
   // After a refusal nobody knows what of the body still comes.
   if (head_.answer) return send_answer(std::move(*head_.answer), false);
   if (expects_body) set_deadline(table_.limits().body_time);
@@ -136,9 +146,11 @@ void connection::ask_handler() {
   asked.peer_address = peer_address_;
   asked.certificate_subject = certificate_subject_;
   auto trusted_by = stream_->verify_peer();
-  if (!trusted_by)
+  if (!trusted_by) {
+    report_denial(certificate_subject_, "the client certificate is no longer trusted");
     return send_answer(error_response(403, "Authentication failed: the client certificate is no longer trusted"),
                        false);
+  }
   asked.certificate_trusted_by = std::move(*trusted_by);
   phase_ = phase::answering;
   table_.wait_for_handler(*this);

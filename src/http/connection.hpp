@@ -29,6 +29,7 @@ struct listener_rules {
   std::shared_ptr<const net::tls_context> tls;
   void (*finish)(response&) = nullptr;
   std::vector<truststore> truststores = {};
+  std::function<void(const denial&)> on_denial = {};
 };
 
 // greeting -> idle -> reading (-> inviting -> reading) -> answering -> sending -> idle
@@ -67,6 +68,7 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   bool hold_body(std::size_t bytes);
   void let_go_of_body();
   void take_head();
+  void report_denial(std::string untrusted_subject, std::string reason) const;
   void invite_body();
   bool unpack_body();
   void ask_handler();

@@ -51,7 +51,8 @@ void server::state::serve(listener_options one, open_listener open) {
       {open.is_loopback, has_tls, std::move(one.own_hosts), std::move(one.node_names), one.requires_known_host},
       std::move(one.tls),
       one.finish,
-      std::move(one.truststores)};
+      std::move(one.truststores),
+      std::move(one.on_denial)};
   auto& running = listeners.emplace_back(running_listener{std::move(rules), std::move(open.sockets)});
   for (auto& socket : running.sockets) accept_next(running.rules, socket);
 }

@@ -101,6 +101,7 @@ class tls_transport final : public transport {
     const auto* certificate = SSL_get0_peer_certificate(stream_.native_handle());
     return certificate == nullptr ? std::string() : net::subject_of(*certificate);
   }
+  std::optional<std::string> untrusted_subject() const override { return untrusted_subject_; }
   trusting_listeners verify_peer() override {
     auto* const certificate = SSL_get0_peer_certificate(stream_.native_handle());
     if (certificate == nullptr) return std::vector<std::string>();
@@ -114,6 +115,7 @@ class tls_transport final : public transport {
     if (is_admitted_) return true;
     is_admitted_ =
         verify_client(truststores_, *X509_STORE_CTX_get0_cert(check), X509_STORE_CTX_get0_untrusted(check)).has_value();
+    if (!is_admitted_) untrusted_subject_ = net::subject_of(*X509_STORE_CTX_get0_cert(check));
     return is_admitted_;
   }
 
@@ -121,6 +123,7 @@ class tls_transport final : public transport {
   tls_stream stream_;
   const std::span<const truststore> truststores_;
   bool is_admitted_ = false;
+  std::optional<std::string> untrusted_subject_;
 };
 
 }  // namespace

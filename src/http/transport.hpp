@@ -31,6 +31,8 @@ class transport {
   virtual void say_goodbye(io_done done) = 0;                                            // nothing was cut off
   // By the client's certificate; empty: it showed none.
   virtual std::string peer_subject() = 0;
+  // The subject of the certificate that failed the handshake, if any.
+  virtual std::optional<std::string> untrusted_subject() const { return std::nullopt; }
   // The listeners that trust the client's certificate now; empty without one. Nothing: no truststore admits it.
   virtual std::optional<std::vector<std::string>> verify_peer() = 0;
   virtual asio_socket& socket() noexcept = 0;

@@ -3,13 +3,16 @@
 import base64
 import contextlib
 import json
+import types
 import unittest
 
 import api
 import audit_records
 import kafka
 from api import codec
+from broker import Broker, free_port
 from console import MECHANISM, PLAIN_BROKER, USERS, Api, Consoles, basic, wait_until
+from three_nodes import CLUSTER_ID
 
 PASSWORDS = {'app': 'app-secret', 'guest': 'guest-secret'}   # app is a super user; guest has no ACLs
 SETTINGS = [*PLAIN_BROKER[:2], PLAIN_BROKER[2].replace(';', ' user_guest="guest-secret";'), audit_records.ENABLE,
@@ -47,6 +50,14 @@ def connect(cluster, user, node=1, password=None):
         yield client
 
 
+def advertised(port):
+    """Includes the APIs for Jackdaw's own tools."""
+    with api.Connection(port) as client:
+        rows = client.ask('api_versions', 3, client_software_name='jackdaw', client_software_version='1')['api_keys']
+    names = {description.key: name for name, description in codec.apis().items()}
+    return {names[row['api_key']]: row['max_version'] for row in rows}
+
+
 def produce(client, topic, count, acks=-1):
     values = {'acks': acks, 'timeout_ms': 30_000, 'transactional_id': None,
               'topic_data': [{'name': topic, 'partition_data': [{'records': kafka.record_batch([CONTENT] * count)}]}]}
@@ -76,8 +87,9 @@ class TwoNodes(unittest.TestCase):
         self.assertEqual([secret for secret in secrets if secret in text], [])
 
     def test_every_api_allowed_and_denied(self):
-        with connect(self.cluster, 'app') as client:
-            versions = {name: VERSIONS.get(name, newest) for name, newest in client.versions().items() if name not in AUTHENTICATION}
+        versions = {name: VERSIONS.get(name, newest) for name, newest in advertised(self.cluster.ports[1]).items()
+                    if name not in AUTHENTICATION}
+        self.assertIn('revoke_delegation_tokens', versions)
         expected, allowed_to_guest = set(), set()
         for index, (name, version) in enumerate(versions.items()):
             for user in ('guest', 'app'):
@@ -91,6 +103,25 @@ class TwoNodes(unittest.TestCase):
                 expected.add((operation_of(name), f'User:{user}', 'denied' if is_denied else None))
         self.assertEqual(allowed_to_guest - NEVER_DENIED, set())
         audit_records.wait_for(self.cluster, expected)
+
+    def test_every_api_for_nodes_is_denied_to_a_client(self):
+        versions = advertised(self.cluster.quorum_ports[1])
+        names = versions.keys() - advertised(self.cluster.ports[1]).keys()
+        self.assertIn('envelope', names)
+        for name in names:
+            with connect(self.cluster, 'guest') as client:
+                client.send_request(name, versions[name], **sample(codec.apis()[name].messages[0]))
+                audit_records.wait_for(self.cluster, [(operation_of(name), 'User:guest', 'denied')])
+
+    def test_empty_admin_requests_are_aggregated(self):
+        with connect(self.cluster, 'guest') as client:
+            client.ask('delete_records', 1, topics=[])
+        records = audit_records.wait_for(self.cluster, [('DeleteRecords', 'User:guest', 'success')])
+        self.assertTrue(all('"aggregated":true' in r.line for r in records if r[1:4] == ('DeleteRecords', 'User:guest', 'success')))
+
+    def test_http_request_that_is_denied_before_routing(self):
+        self.assertEqual(self.cluster.api().request('GET', '/topics', headers={'Host': 'other.example'}).status, 421)
+        audit_records.wait_for(self.cluster, [('HttpRequest', '', 'denied')])
 
     def test_a_change_has_one_record_with_its_result_on_either_node(self):
         for node in self.cluster.nodes:
@@ -133,15 +164,19 @@ class TwoNodes(unittest.TestCase):
         self.assertTrue(any(r.operation == 'Authenticate' and MECHANISM in r.line for r in records))
         self.assertNotIn(token_password, audit_records.text(self.cluster))
 
-    def test_replication_is_omitted_but_a_client_with_a_replica_id_is_not(self):
+    def test_followers_and_clients_with_a_replica_id_are_readers(self):
         with connect(self.cluster, 'app') as client:
             client.ask('create_topics', 7, topics=[{'name': 'replicated', 'num_partitions': -1, 'replication_factor': -1,
                                                     'assignments': [{'broker_ids': [1, 2]}],
                                                     'configs': [{'name': 'retention.ms', 'value': '-1'}]}])
             produce(client, 'replicated', 2)
             fetch(client, 'replicated', 0, replica_id=2)
-        records = wait_until(lambda: [r for r in audit_records.read(self.cluster) if r.operation == 'Fetch' and r.ranges], 'a Fetch')
-        self.assertEqual({(r.principal, *r.resources, *r.ranges) for r in records}, {('User:app', ('topic', 'replicated'), (0, 0, 1))})
+
+        def reads():
+            return {(r.principal, *r.ranges) for r in audit_records.read(self.cluster)
+                    if r.operation == 'Fetch' and r.resources == [('topic', 'replicated')] and r.ranges}
+        wait_until(lambda: len(reads()) >= 2, 'the Fetch records')
+        self.assertEqual(reads(), {('User:app', (0, 0, 1)), ('User:node', (0, 0, 1))})
 
     def test_authorizer_logger(self):
         self.cluster.jackdaw('config', 'set', 'broker-logger', 1, 'kafka.authorizer.logger=DEBUG')
@@ -170,6 +205,37 @@ class WithoutAuthorizer(unittest.TestCase):
             self.assertEqual(offsets(records, 'Produce', 'orders'), set(range(9)))
             self.assertEqual(offsets(records, 'Fetch', 'orders'), set(range(3, 9)))
             self.assertEqual([r.count for r in records if r.operation == 'Fetch'], [1, 2])
+
+    def test_dedicated_controller_and_share_fetch(self):
+        port, controller_port = free_port(), free_port()
+        common = [f'jackdaw.cluster.id={CLUSTER_ID}', 'controller.listener.names=CONTROLLER', 'log.dirs=data', audit_records.ENABLE,
+                  f'controller.quorum.voters=1@127.0.0.1:{controller_port}', 'jackdaw.http.listeners=',
+                  'jackdaw.schema.registry.listeners=', 'offsets.topic.num.partitions=1', 'offsets.topic.replication.factor=1',
+                  'listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT']
+        controller = Broker(common, f'node.id=1\nprocess.roles=controller\nlisteners=CONTROLLER://127.0.0.1:{controller_port}')
+        self.addCleanup(controller.__exit__)
+        controller.launch()
+        broker = self.enterContext(Broker(common, f'node.id=2\nprocess.roles=broker\nlisteners=PLAINTEXT://127.0.0.1:{port}', port=port))
+        with api.Connection(port) as client:
+            client.create_topic('tasks', 1, kafka.KEEP)
+            client.ask('incremental_alter_configs', 1, resources=[
+                {'resource_type': 32, 'resource_name': 'workers', 'configs': [{'name': 'share.auto.offset.reset', 'value': 'earliest'}]}])
+            produce(client, 'tasks', 3)
+            topic_id = client.ask('metadata', 12, topics=[{'name': 'tasks'}])['topics'][0]['topic_id']
+            member = {'group_id': 'workers', 'member_id': 'A' * 21 + 'Q'}
+            api.patiently(lambda: client.ask('share_group_heartbeat', 1, subscribed_topic_names=['tasks'], **member))
+
+            def acquire():
+                response = client.ask('share_fetch', 1, max_records=10, batch_size=10, max_wait_ms=500, **member,
+                                      topics=[{'topic_id': topic_id, 'partitions': [{'partition_index': 0}]}])
+                return any(partition['acquired_records'] for topic in response['responses'] for partition in topic['partitions'])
+            wait_until(lambda: api.patiently(acquire), 'acquired records')
+        self.assertEqual(broker.stop(), 0)
+        cluster = types.SimpleNamespace(brokers={1: controller, 2: broker})
+        records = audit_records.wait_for(cluster, [('CreateTopics', 'User:ANONYMOUS', 'success')])
+        self.assertEqual(offsets(records, 'ShareFetch', 'tasks'), {0, 1, 2})
+        self.assertEqual([(r.node, 'forwarded by' in r.line) for r in records
+                          if r.operation == 'CreateTopics' and ('topic', 'tasks') in r.resources], [(1, True)])
 
 
 if __name__ == '__main__':

@@ -165,6 +165,7 @@ class EveryRoute(unittest.TestCase):
         audit_records.wait_for(self.cluster, expected)
         reads = [record for record in audit_records.read(self.cluster) if record.operation == 'Fetch' and record.service == 'console']
         self.assertIn(('User:admin', ('topic', 'orders')), {(r.principal, *r.resources) for r in reads if r.ranges})
+        self.assertTrue(any(r.ranges and 'forwarded by User:node at 127.0.0.1' in r.line for r in reads))
         text = audit_records.text(self.cluster)
         self.assertEqual([secret for secret in (RECORD_VALUE, *USERS.values(), 'app-secret', 'node-secret') if secret in text], [])
 

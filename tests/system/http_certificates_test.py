@@ -4,14 +4,19 @@ import base64
 import http.client
 import json
 import pathlib
+import re
 import shutil
+import socket
 import ssl
 import subprocess
 import tempfile
 import time
+import types
 import unittest
 
+import audit_records
 from broker import BIN, Broker, free_port
+from console import wait_until
 
 PATHS = {'console': '/api/v1/session', 'registry': '/subjects', 'http': '/metrics'}
 ISSUERS = {'node': None, 'old': None, 'new': None, 'system': None, 'issuing': 'old', 'alice': 'issuing', 'bob': 'new'}
@@ -122,6 +127,19 @@ class HttpCertificates(unittest.TestCase):
     def test_system_cas_are_not_trusted_without_an_mtls_listener(self):
         self.start('listener.name.registry.ssl.client.auth=required', protocols='NODES:PLAINTEXT')
         self.assertEqual(self.statuses('system'), {None})
+
+    def test_audit_log_has_trusted_and_untrusted_certificates(self):
+        self.start(self.trust('a', 'old'), audit_records.ENABLE, protocols='NODES:PLAINTEXT,A:SSL')
+        port = int(re.search(r'A://127.0.0.1:(\d+)', ' '.join(self.broker.arguments))[1])
+        self.assertEqual((self.principal('alice'), self.principal('bob')), ('User:CN=alice', None))
+        for name in 'alice', 'bob':
+            context = ssl.create_default_context(cafile=self.folder / 'node.crt')
+            context.load_cert_chain(self.folder / f'{name}.pem')
+            self.enterContext(context.wrap_socket(socket.create_connection(('127.0.0.1', port), 30), server_hostname='127.0.0.1'))
+        cluster = types.SimpleNamespace(brokers={1: self.broker})
+        wait_until(lambda: {(r.service, r.result) for r in audit_records.read(cluster) if r.operation == 'Authenticate'} >=
+                   {('console', 'success'), ('http', 'denied'), ('kafka', 'success'), ('kafka', 'denied')}, 'the authentication records')
+        audit_records.wait_for(cluster, [('Authenticate', 'User:CN=alice', 'success'), ('Authenticate', 'CN=bob', 'denied')])
 
     def password_statuses(self, *settings):
         """The registry's and then the metrics' statuses for a client, a node and a SCRAM user."""

@@ -38,7 +38,8 @@ class aggregator {
   static constexpr std::size_t max_ranges_per_partition = 8;
 
   // `out` must outlive the aggregator. `max_bytes` is the approximate memory limit. At the limit, each new kind of
-  // access is submitted without aggregation. Denials and failures can use only a quarter of the memory.
+  // access is submitted without aggregation. Requests that need no permission, denials and failures can use only a
+  // quarter of the memory.
   explicit aggregator(sink& out, std::size_t max_bytes = 16 << 20) : out_(out), max_bytes_(max_bytes) {}
 
   // Submits the first access immediately. A repeated access only updates a count and the ranges, and allocates memory
@@ -57,8 +58,8 @@ class aggregator {
   };
 
   void remember(std::size_t hash, const record& first);
-  std::size_t& bytes_of(outcome result) noexcept { return result == outcome::success ? success_bytes_ : other_bytes_; }
-  bool has_space(outcome result, std::size_t bytes) noexcept;
+  std::size_t& bytes_of(const record& kind) noexcept;
+  bool has_space(const record& kind, std::size_t bytes) noexcept;
 
   sink& out_;
   std::size_t max_bytes_;

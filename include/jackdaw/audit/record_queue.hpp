@@ -16,7 +16,7 @@ namespace jackdaw::audit {
 
 enum class series : std::uint8_t {
   activity,
-  attempts,  // denials, failures, and anonymous requests without a resource
+  attempts,  // denials, failures, and anonymous or excess requests without a resource
 };
 
 class record_queue {
@@ -27,6 +27,9 @@ class record_queue {
   static constexpr std::size_t max_attempts = 5000;
   // A client can record this many attempts even if other clients have reached `max_attempts`.
   static constexpr std::size_t min_attempts_per_client = 3;
+  // A principal's further authentications and requests without a resource are attempts, because they need no
+  // permission.
+  static constexpr std::size_t max_unprivileged_per_principal = 50;
   // Further clients share one limit and one count.
   static constexpr std::size_t max_clients = 1000;
 
@@ -56,6 +59,7 @@ class record_queue {
   using client_key = std::tuple<bool, outcome, std::string, std::string>;
 
   void enqueue(waiting& to, record entry);
+  bool exceeds_unprivileged_limit(const record& entry);
   bool admit_attempt(const record& entry);
 
   std::size_t max_bytes_;
@@ -63,6 +67,7 @@ class record_queue {
   waiting attempts_;
   record dropped_{.count = 0};
   std::map<client_key, client> clients_;
+  std::map<std::string, std::size_t> unprivileged_used_;  // by principal
   std::size_t attempts_used_ = 0;
   sink_statistics statistics_;
 };

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -25,6 +26,13 @@ struct truststore {
   bool admits = true;  // false: it is only reported in request::certificate_trusted_by
 };
 
+// A client that the server denies before a handler gets its request.
+struct denial {
+  std::string peer_address;
+  std::string untrusted_subject;  // empty unless the client's certificate is the cause
+  std::string reason;             // never contains text from the request
+};
+
 // A listener on a loopback address answers browsers only if their Host header names such an address, "localhost" or one
 // of `own_hosts` (else 421): a page whose name was pointed there later gets nothing. With `own_hosts` that holds for
 // all clients. With `node_names`, other plaintext listeners reject browsers that use an unknown public DNS name. Web
@@ -42,6 +50,7 @@ struct listener_options {
   void (*finish)(response&) = nullptr;  // edits every response, including the server's own errors
   // One of them must admit a client's certificate, in the handshake and for every request. Empty: `tls` must.
   std::vector<truststore> truststores = {};
+  std::function<void(const denial&)> on_denial = {};  // optional; runs on the server's thread
 };
 
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.

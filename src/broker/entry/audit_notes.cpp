@@ -38,13 +38,14 @@ void audit_notes::clear() noexcept {
   about = {};
   entries.clear();
   names.clear();
+  forwarder.clear();
   route.clear();
   last_offset_deltas.clear();
 }
 
 std::size_t audit_notes::capacity_bytes() const noexcept {
-  return sizeof(audit_notes) + entries.capacity() * sizeof(entry) + names.capacity() + route.capacity() +
-         last_offset_deltas.capacity() * sizeof(std::int32_t);
+  return sizeof(audit_notes) + entries.capacity() * sizeof(entry) + names.capacity() + forwarder.capacity() +
+         route.capacity() + last_offset_deltas.capacity() * sizeof(std::int32_t);
 }
 
 namespace {
@@ -59,6 +60,10 @@ audit_notes::entry& add_topic_note(const request& r, std::string_view name, cons
 
 }  // namespace
 
+void note_forwarder(const request& r, const request& outer) {
+  r.notes()->forwarder.assign(outer.from().name).append(" at ").append(outer.from().host);
+}
+
 void note_topic_result(const request& r, std::string_view name, const uuid& id, protocol::error_code error) {
   if (!r.notes()->about.is_follower) add_topic_note(r, name, id, error);
 }
@@ -71,8 +76,9 @@ void note_result(const request& r, std::string_view type, std::string_view name,
   r.notes()->add(type, name, error, true);
 }
 
+// Also for a follower, because a client with CLUSTER_ACTION can imitate one.
 void note_offsets(const request& r, const uuid& topic, audit::offset_range range) {
-  if (!r.notes()->about.is_follower) add_topic_note(r, {}, topic, protocol::error_code::none).range = range;
+  add_topic_note(r, {}, topic, protocol::error_code::none).range = range;
 }
 
 void note_request(const request&, audit_notes& notes, const protocol::produce_request& message) {

@@ -37,7 +37,7 @@ struct audit_notes {
   };
   struct summary {
     bool is_change = false;    // an admin change, which gets its own record
-    bool is_follower = false;  // a Fetch of a registered follower
+    bool is_follower = false;  // a Fetch of a registered follower: only the records that it gets are noted
     bool is_validation = false;
     bool is_recorded_elsewhere = false;
     bool has_denial = false;
@@ -58,12 +58,15 @@ struct audit_notes {
   summary about;
   std::vector<entry> entries;
   std::string names;                             // of all entries; the request's frame may be released before the end
+  std::string forwarder;                         // the principal and host that sent the Envelope of this request
   std::string route;                             // of a schema registry call
   std::vector<std::int32_t> last_offset_deltas;  // of a Produce request's batches, in order
 };
 
 // The functions below require r.notes().
 
+// `outer` is the Envelope that contains `r`. Its sender can choose any principal for `r`.
+void note_forwarder(const request& r, const request& outer);
 // `id` is used if `name` is empty.
 void note_topic_result(const request& r, std::string_view name, const uuid& id, protocol::error_code error);
 void note_config_result(const request& r, std::int8_t type, std::string_view name, protocol::error_code error);

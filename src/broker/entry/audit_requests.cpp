@@ -130,8 +130,7 @@ audit::access auditor::access_of(const request& r, const audit_notes& notes) {
   const auto append = [this](std::string_view text) -> std::string& {
     return detail_.append(detail_.empty() ? "" : "; ").append(text);
   };
-  if (const auto* via = r.came_directly() ? nullptr : shard_.find_connection(r.connection()))
-    append("forwarded by ").append(via->from->name).append(" at ").append(via->from->host);
+  if (!notes.forwarder.empty()) append("forwarded by ").append(notes.forwarder);
   if (notes.about.is_validation) append("validate only");
   if (r.is_refused() && notes.about.is_change) append("no response from a controller, which may have applied it");
   key.detail = detail_;
@@ -152,12 +151,12 @@ void auditor::record_request(const request& r, audit_notes& notes) {
   const auto& about = notes.about;
   // The exchange as a whole has an authentication record.
   if (api == protocol::api_key::sasl_authenticate && about.error != protocol::error_code::illegal_sasl_state) return;
+  const auto& api_row = *shard_.find_api(static_cast<std::int16_t>(api));
   const bool is_node = is_from_node(r, notes);
   if (is_node && !about.is_change &&
-      (about.is_follower || is_routine_between_nodes(api) ||
-       shard_.find_api(static_cast<std::int16_t>(api))->callers == audience::nodes)) {
+      (about.is_follower || is_routine_between_nodes(api) || api_row.callers == audience::nodes)) {
     if (auto* c = shard_.find_connection(r.connection())) acts_as_node(*c);
-    return;
+    if (!about.is_follower || notes.entries.empty()) return;
   }
   auto whole = access_of(r, notes);
   if (about.error != protocol::error_code::none) {
@@ -171,8 +170,10 @@ void auditor::record_request(const request& r, audit_notes& notes) {
     whole.error = "CONNECTION_CLOSED";
   }
   normalize_notes(notes);
+  // An admin request with an empty list needs no permission and changes nothing.
+  const bool is_empty = notes.entries.empty() && !api_row.needs.empty() && whole.result == audit::outcome::success;
   // Nodes write transaction markers and update links continuously.
-  if (about.is_change && !is_node) return submit_change(notes, whole);
+  if (about.is_change && !is_node && !is_empty) return submit_change(notes, whole);
   count_request(notes, whole, about.has_denial && !defers_denials(notes));
 }
 

@@ -95,13 +95,14 @@ result<peer_address> address_for_delegated(const shard_state& shard, broker_id i
 }  // namespace
 
 void execute_delegated(shard_state& shard, authenticated_identity identity, std::string_view address,
-                       bytes_view encoded, reply_sink done) {
+                       bytes_view encoded, const request* envelope, reply_sink done) {
   if (auto reason = delegation_rejection(shard, identity.user, encoded); !reason.empty())
     return done(reply::close_connection(std::move(reason)));
   connection_info info;
   info.peer_address = address;
   const asker user{shard.caller_on(info, std::move(identity), {}), {}, info.peer_address};
   auto r = make_request(shard, user, encoded, with_delegated_events(shard, user.from, encoded, std::move(done)));
+  if (envelope != nullptr && r->notes() != nullptr) note_forwarder(*r, *envelope);
   r->client()->is_delegated = true;
   r->client()->info.listener = listener_for_delegated(shard);
   if (exceeds_produce_quota(*r)) r->refuse_with(protocol::error_code::throttling_quota_exceeded);
@@ -117,7 +118,7 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
   const auto from = shard.caller_of(user);
   if (to == shard.node_id()) {
     return execute_delegated(
-        shard, identity_of_caller(*from), user.address, encoded,
+        shard, identity_of_caller(*from), user.address, encoded, nullptr,
         [to, done = std::move(done)](reply local) mutable { done(from_local_reply(to, std::move(local))); });
   }
   const auto address = address_for_delegated(shard, to);

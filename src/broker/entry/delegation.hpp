@@ -13,8 +13,8 @@ inline constexpr duration delegated_wait_max = std::chrono::seconds(2);
 void route_delegated(shard_state& shard, const delegated_request& delegated, delegated_sink done);
 
 // On this broker. `encoded` is a frame without its size, and can be invalid. `done` gets the response, or
-// reply::action::close and a reason.
+// reply::action::close and a reason. `envelope` is null unless another node sent the request.
 void execute_delegated(shard_state& shard, authenticated_identity identity, std::string_view address,
-                       bytes_view encoded, reply_sink done);
+                       bytes_view encoded, const request* envelope, reply_sink done);
 
 }  // namespace jackdaw::broker

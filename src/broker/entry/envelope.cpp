@@ -244,6 +244,7 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   auto inner = std::make_unique<request>(shard, from.info.id, client->from, *api, std::move(*header), std::move(frame),
                                          body_at, [outer, entry](reply r) { answer_with(**outer, *entry, r); });
   inner->on_behalf_of(std::move(client));
+  if (inner->notes() != nullptr) note_forwarder(*inner, **outer);
   inner->skip_quotas();
   inner->fencing() = std::move(*fencing);
   inner->on_no_controller([outer](const request_ptr& r) {
@@ -308,7 +309,8 @@ void handle_delegated(request_ptr outer, const protocol::envelope_request& asked
   if (is_late_change(shard, asked))
     return reject_delegated(*outer, "it was delayed in the network, or the active controller changed; try again");
   const auto frame = outer->frame();  // `asked` has views of it
-  execute_delegated(shard, std::move(*identity), as_text(asked.client_host_address), asked.request_data,
+  const request* envelope = outer.get();
+  execute_delegated(shard, std::move(*identity), as_text(asked.client_host_address), asked.request_data, envelope,
                     [outer = std::move(outer)](reply inner) { respond_delegated(*outer, std::move(inner)); });
 }
 

@@ -2,7 +2,9 @@
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -33,6 +35,30 @@ TEST(audit_file_series, rotates_within_its_limit_and_continues_after_a_restart) 
   ASSERT_GT(bytes, max_bytes / 2);
   EXPECT_EQ(*sequences.rbegin(), 1000);
   EXPECT_EQ(*sequences.begin() + std::ssize(sequences), 1001);
+}
+
+TEST(audit_file_series, completes_a_partial_line_when_the_disk_has_space_again) {
+  std::string directory = (std::filesystem::temp_directory_path() / "jackdaw-audit-XXXXXX").string();
+  ASSERT_NE(::mkdtemp(directory.data()), nullptr);
+  audit_files files(directory, {"cluster", broker_id{1}, "activity"}, 16 << 20);
+  ASSERT_TRUE(files.recover().has_value());
+  std::deque<audit::record> records(100);
+  // Like a full disk, the file size limit causes a short write and then an error.
+  rlimit original{};
+  ASSERT_EQ(::getrlimit(RLIMIT_FSIZE, &original), 0);
+  const rlimit reduced{1000, original.rlim_max};
+  const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+  ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &reduced), 0);
+  const bool has_failed = !files.write(records).has_value();
+  ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &original), 0);
+  std::signal(SIGXFSZ, handler);
+  EXPECT_TRUE(has_failed);
+  EXPECT_TRUE(files.write(records).has_value());
+  std::ifstream in(std::filesystem::directory_iterator(directory)->path());
+  std::int64_t sequence = 0;
+  for (std::string line; std::getline(in, line);) EXPECT_EQ(audit::parse_line(line).value().sequence, ++sequence);
+  EXPECT_EQ(sequence, 100);
+  std::filesystem::remove_all(directory);
 }
 
 }  // namespace

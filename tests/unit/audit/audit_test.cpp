@@ -57,13 +57,14 @@ TEST(audit_aggregator, submits_the_first_access_and_then_counts) {
   EXPECT_EQ(out.records[1].last_time.value, 99);
 }
 
-TEST(audit_aggregator, denials_leave_memory_for_allowed_access) {
+TEST(audit_aggregator, clients_without_permissions_leave_memory_for_allowed_access) {
   collecting_sink out;
   aggregator counts(out, 16 << 10);
   for (int i = 0; i < 1000; ++i)
     counts.add({.resource_type = "topic", .resource_name = std::to_string(i), .result = outcome::denied}, {1});
-  for (int i = 0; i < 10; ++i) counts.add({.principal = "User:alice"}, {1});
-  EXPECT_EQ(out.records.size(), 1001U);
+  for (int i = 0; i < 1000; ++i) counts.add({.client_id = std::to_string(i), .operation = "ApiVersions"}, {1});
+  for (int i = 0; i < 10; ++i) counts.add({.resource_type = "topic", .resource_name = "a"}, {1});
+  EXPECT_EQ(out.records.size(), 2001U);
 }
 
 TEST(audit_ocsf, escapes_and_truncates_client_text) {
@@ -102,6 +103,23 @@ TEST(audit_queue, counts_a_flood_and_keeps_the_records_of_other_clients) {
   std::uint64_t total = 0;
   for (const auto& one : attempts) total += one.count;
   EXPECT_EQ(total, 6001U);
+}
+
+TEST(audit_queue, limits_successes_that_need_no_permission) {
+  record_queue queue(16 << 20);
+  for (int i = 0; i < 3000; ++i) {
+    for (const auto kind : {record_kind::authentication, record_kind::data_access})
+      queue.push({.kind = kind, .who = {.principal = "User:guest", .client_id = std::to_string(i)}});
+  }
+  queue.report_suppressed();
+  EXPECT_EQ(queue.take(series::activity).size(), record_queue::max_unprivileged_per_principal);
+  const auto attempts = queue.take(series::attempts);
+  EXPECT_EQ(attempts.size(), 2 * record_queue::max_attempts_per_client + 2);
+  for (const auto& one : attempts) EXPECT_EQ(one.who.principal, "User:guest");
+  queue.push(request_of("User:guest", outcome::success));
+  queue.push({.who = {.principal = "User:guest"}, .operation = "CreateDelegationToken"});
+  queue.push({.kind = record_kind::authentication, .who = {.principal = "User:alice"}});
+  EXPECT_EQ(queue.take(series::activity).size(), 3U);
 }
 
 TEST(audit_queue, splits_a_long_list_of_resources_and_keeps_the_result) {
