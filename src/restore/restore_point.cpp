@@ -15,8 +15,14 @@ using tier::remote_range;
 class partition_survey {
  public:
   partition_survey(tier::object_store& store, const tier::log_location& where, const metadata::remote_log& known,
-                   std::span<const tier::object_info> listed)
-      : store_(store), where_(where), known_(known), listed_(listed), start_(known.start), end_(known.end) {}
+                   leader_epoch snapshot_epoch, std::span<const tier::object_info> listed)
+      : store_(store),
+        where_(where),
+        known_(known),
+        snapshot_epoch_(snapshot_epoch),
+        listed_(listed),
+        start_(known.start),
+        end_(known.end) {}
 
   result<restore_point> run() {
     for (const auto& range : known_.ranges) {
@@ -112,8 +118,11 @@ class partition_survey {
     for (const auto& object : listed_) {
       const auto mark = object.key.starts_with(prefix) ? tier::parse_start_mark(object.key) : std::nullopt;
       if (!mark || mark->recoveries < recovery_generation(epoch)) continue;
-      // Without segments, the mark is the only record of the offsets that the log has used since the snapshot.
-      start_ = std::max(start_, segments_.empty() ? mark->start : std::min(mark->start, segments_.front().base));
+      // Without segments, the mark is the only record of the offsets that the log has used since the snapshot. After a
+      // later quorum recovery, those offsets can belong to new records that are not uploaded yet.
+      auto limit = mark->recoveries < recovery_generation(snapshot_epoch_) ? end_ : mark->start;
+      if (!segments_.empty()) limit = segments_.front().base;
+      start_ = std::max(start_, std::min(mark->start, limit));
       end_ = std::max(end_, start_);
     }
   }
@@ -178,6 +187,7 @@ class partition_survey {
   tier::object_store& store_;
   const tier::log_location& where_;
   const metadata::remote_log& known_;
+  leader_epoch snapshot_epoch_;
   std::span<const tier::object_info> listed_;
   offset start_;  // the offsets that the bucket should contain
   offset end_;
@@ -188,8 +198,9 @@ class partition_survey {
 }  // namespace
 
 result<restore_point> find_restore_point(tier::object_store& store, const tier::log_location& where,
-                                         const metadata::remote_log& known, std::span<const tier::object_info> listed) {
-  return partition_survey(store, where, known, listed).run();
+                                         const metadata::remote_log& known, leader_epoch snapshot_epoch,
+                                         std::span<const tier::object_info> listed) {
+  return partition_survey(store, where, known, snapshot_epoch, listed).run();
 }
 
 }  // namespace jackdaw::restore

@@ -8,8 +8,10 @@
 
 namespace jackdaw::restore {
 
+// `snapshot_epoch` is the partition's leader epoch in the snapshot.
 // `listed` has the partition's objects under all roots, sorted by key.
 result<restore_point> find_restore_point(tier::object_store& store, const tier::log_location& where,
-                                         const metadata::remote_log& known, std::span<const tier::object_info> listed);
+                                         const metadata::remote_log& known, leader_epoch snapshot_epoch,
+                                         std::span<const tier::object_info> listed);
 
 }  // namespace jackdaw::restore

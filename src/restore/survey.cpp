@@ -120,7 +120,8 @@ class interval_survey {
       const auto* known = image_.find_remote_log(p.topic, p.partition);
       std::ranges::sort(listed_[i], {}, &tier::object_info::key);
       const tier::log_location where{image_.remote_roots(), p.topic, image_.remote_generation_of(p.topic), p.partition};
-      auto point = find_restore_point(store_, where, metadata::log_or_empty(known), listed_[i]);
+      const auto epoch = image_.find_partition(p.topic, p.partition)->leader_epoch;
+      auto point = find_restore_point(store_, where, metadata::log_or_empty(known), epoch, listed_[i]);
       if (!point) return point.error();
       out_.partitions.emplace(std::pair(p.topic, p.partition), std::move(*point));
     }

@@ -113,6 +113,20 @@ TEST_F(restore_survey, a_start_mark_does_not_explain_offsets_reused_after_a_quor
   EXPECT_EQ(point(), "10: (0)");
 }
 
+TEST_F(restore_survey, a_start_mark_from_before_a_quorum_recovery_does_not_extend_the_log) {
+  const auto expired = upload(0, 10);
+  commit(expired);
+  lose(expired);
+  store.objects[tier::start_mark_key(where, {offset{90}, 0})] = {};
+  auto recovered = *next_image()->find_partition(orders, p0);
+  recovered.leader_epoch = leader_epoch{static_cast<int>(recovery_epoch_step)};
+  ++recovered.partition_epoch;
+  add(metadata::partition_changed{orders, p0, recovered});
+  EXPECT_EQ(point(), "10: (0)") << "a checkpoint with later offsets is incomplete";
+  store.objects[tier::start_mark_key(where, {offset{50}, 1})] = {};
+  EXPECT_EQ(point(), "50: (0)");
+}
+
 TEST_F(restore_survey, reports_a_hole_inside_a_manifest) {
   commit_manifest();
   lose(children[1]);
