@@ -128,6 +128,19 @@ class Failback(LinkTest):
         primary.run('acl', 'remove', 'eve', 'read', *PAY)
         self.assert_mirrored(standby, primary, 'payroll')
 
+    def test_revocation_applies_to_a_topic_created_after_the_failback(self):
+        primary, standby = self.linked_pair('orders')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
+        self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
+        standby.link('failover', '--execute')
+        primary.create('local')
+        primary.link_to(standby, '--acls')
+        primary.link('failback', '--execute')
+        standby.create('payroll')
+        self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
+        standby.run('acl', 'remove', 'eve', 'read', *PAY)
+        self.wait_for(primary, lambda: grants(primary), set())
+
     def test_local_acl_does_not_affect_an_ordinary_link(self):
         source, target = self.linked_pair('orders')
         target.run('acl', 'add', 'eve', 'read', *PAY)
