@@ -158,8 +158,10 @@ class Rendering(unittest.TestCase):
 
     def test_single_sign_on_reads_its_client_secret_from_a_secret(self):
         oidc = {'issuerUrl': 'https://login.example', 'clientId': 'console', 'existingSecret': 'oidc'}
-        broker = container(render({'console': {'enabled': True, 'publicUrl': 'https://kafka.example', 'oidc': oidc}})['StatefulSet/jackdaw'])
-        self.assertRegex(' '.join(broker['args']), 'client.id=console .*issuer.url=https://login.example .*public.url=https://kafka.example')
+        console = {'enabled': True, 'publicUrl': 'https://kafka.example', 'oidc': oidc}
+        broker = container(render({'console': console})['StatefulSet/jackdaw'])
+        self.assertRegex(' '.join(broker['args']),
+                         'client.id=console .*issuer.url=https://login.example .*public.url=https://kafka.example')
         self.assertIn({'name': 'KAFKA_JACKDAW_CONSOLE_OIDC_CLIENT_SECRET',
                        'valueFrom': {'secretKeyRef': {'name': 'oidc', 'key': 'client-secret'}}}, broker['env'])
 

@@ -128,7 +128,8 @@
   {{- fail "rack.podLabel and rack.names cannot be combined" }}
 {{- end }}
 {{- with ($v.console).oidc }}
-  {{- if and (or .issuerUrl .clientId .existingSecret) (not (and .issuerUrl .clientId .existingSecret $v.console.publicUrl $v.console.enabled)) }}
+  {{- $complete := and .issuerUrl .clientId .existingSecret $v.console.publicUrl $v.console.enabled }}
+  {{- if and (or .issuerUrl .clientId .existingSecret) (not $complete) }}
     {{- fail "console.oidc requires issuerUrl, clientId, existingSecret, console.publicUrl and console.enabled=true" }}
   {{- end }}
 {{- end }}
