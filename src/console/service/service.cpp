@@ -139,7 +139,7 @@ void service::state::dispatch(http::request request, http::responder& respond) {
   if (!is_ready_ || is_stopping_) throw node_not_serving();
   if (match.found->path == oidc_start_path || match.found->path == oidc_callback_path)
     return serve_oidc(oidc_, request, respond);
-  if (!match.found->run) return serve_session(node_.info(), users_, request, respond);
+  if (!match.found->run) return serve_session(node_.info(), users_, request, respond, std::move(audited));
   const auto call = std::make_shared<pending_call>(
       pending_call{std::move(match), std::move(request), std::move(respond), std::move(audited)});
   users_.authenticate(call->request,

@@ -2,6 +2,7 @@
 
 #include "api/json_writer.hpp"
 #include "browser_policy.hpp"
+#include "jackdaw/broker/http_audit.hpp"
 #include "routes/routes.hpp"
 
 namespace jackdaw::console {
@@ -99,18 +100,22 @@ security::http_credentials sign_in_credentials(const authenticator& users, std::
 }  // namespace
 
 void serve_session(const broker::server_info& server, authenticator& users, const http::request& request,
-                   http::responder& respond) {
+                   http::responder& respond, std::shared_ptr<audit::record> audited) {
   std::optional<security::http_credentials> credentials;
   if (request.method == "POST") credentials = sign_in_credentials(users, request.body);
   // A browser must reach the sign-in form even if it sends the credentials of a proxy.
   const bool has_credentials =
       credentials || (request.header("authorization") != nullptr && !is_browser_request(request));
   const bool is_sign_out = request.method == "DELETE";
+  // The authenticator records sign-ins and sign-outs.
+  if (credentials || is_sign_out) audited = nullptr;
   auto done = [&server, &users, has_credentials, is_sign_out, is_secure = is_secure_request(request),
-               send = std::move(respond)](authenticator::outcome outcome) mutable {
+               audited = std::move(audited), send = std::move(respond)](authenticator::outcome outcome) mutable {
     if (auto* rejection = std::get_if<http::response>(&outcome))
       return send(has_credentials ? std::move(*rejection) : session_response(server, users, nullptr));
     const auto& [user, cookie, is_revocation_pending] = std::get<authenticated>(outcome);
+    if (audited && user.method)
+      audited->who = broker::audit_actor_of(user.caller, audited->who.path, audited->who.listener);
     auto response = session_response(server, users, is_sign_out ? nullptr : &user, is_revocation_pending);
     if (cookie) response.headers.emplace_back("Set-Cookie", set_cookie_header(*cookie, is_secure));
     send(std::move(response));
