@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/http_audit.hpp"
+#include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "process.hpp"
 
@@ -29,17 +29,6 @@ std::vector<authentication_method> console_methods(const http_access& access, co
   if (accepted.has_bearer_tokens()) methods.push_back(authentication_method::token);
   if (access.accepts_certificates()) methods.push_back(authentication_method::certificate);
   return methods;
-}
-
-// A session that began without a groups claim, or with another one, could bypass a group's DENY ACL.
-std::string bearer_session_settings(const accepted_credentials& accepted) {
-  std::set<std::string> claims;  // independent of this node's number and order of listeners
-  for (const auto* policy : accepted.policies) {
-    if (policy->tokens.groups_claim.is_set()) claims.insert(policy->tokens.groups_claim.text);
-  }
-  std::string settings;
-  for (const auto& claim : claims) settings.append(1, '\0').append(claim);
-  return settings;
 }
 
 // The sessions of delegation tokens count as their owner's, so that one user cannot fill the table of revocations.
@@ -83,7 +72,7 @@ console_authenticator::console_authenticator(broker::node& node, broker::node_ho
       session_timeout_ms_(node.info().config.console_session_timeout_ms),
       session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")),
       session_id_prefix_(random_secret().substr(0, session_id_prefix_bytes)),
-      bearer_settings_(bearer_session_settings(logins_.accepted())),
+      bearer_settings_(security::fingerprint_token_rules(logins_.accepted().policies)),
       oidc_settings_(std::move(oidc_settings)) {}
 
 void console_authenticator::authenticate(const http::request& request, callback done) {
@@ -226,7 +215,11 @@ std::optional<console_authenticator::session> console_authenticator::find_sessio
 // The text that a session's signature covers besides the cookie. Nothing if no such session can be valid.
 std::optional<std::string> console_authenticator::credential_of(const security::session_claims& claims) const {
   if (claims.origin == session_origin::delegation_token) return std::string();
-  if (claims.origin == session_origin::bearer_token) return bearer_settings_;
+  if (claims.origin == session_origin::bearer_token) {
+    // Until the cluster can store revocations, brokers of release 0.2.0 may have to verify the same cookie.
+    const bool is_upgraded = controller::may_store_revocations(*broker::metadata_image_of(logins_.shard()));
+    return is_upgraded ? bearer_settings_.complete : bearer_settings_.compatible;
+  }
   auto credential = claims.origin == session_origin::oidc ? oidc_settings_ : logins_.credential_of(claims.subject);
   if (credential.empty()) return std::nullopt;
   return credential;

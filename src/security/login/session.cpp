@@ -5,7 +5,9 @@
 #include <charconv>
 #include <set>
 
+#include "claim_filter.hpp"
 #include "digests.hpp"
+#include "jackdaw/security/login_policy.hpp"
 
 namespace jackdaw::security {
 namespace {
@@ -26,6 +28,17 @@ std::string to_cookie_text(std::string_view bytes) {
 
 bool parse_session_time(std::string_view text, timestamp_ms& out) {
   return std::from_chars(text.data(), text.data() + text.size(), out.value).ec == std::errc{} && out.value >= 0;
+}
+
+void append_token_rule(std::string& text, std::string_view name, std::string_view value) {
+  if (!value.empty()) text.append(name).append(1, '=').append(value).push_back('\0');
+}
+
+std::string join_token_rules(const std::set<std::string>& of_listeners) {
+  if (of_listeners.size() == 1 && of_listeners.begin()->empty()) return {};
+  std::string text;
+  for (const auto& rules : of_listeners) text.append(1, '\0').append(rules);
+  return text;
 }
 
 }  // namespace
@@ -105,6 +118,31 @@ std::vector<std::string> session_group_names::resolve(const session_signer& sign
     for (auto it = first; it != last; ++it) groups.insert(it->second);
   }
   return {groups.begin(), groups.end()};
+}
+
+token_rules_fingerprints fingerprint_token_rules(const std::vector<const login_policy*>& policies) {
+  std::set<std::string> compatible;
+  std::set<std::string> complete;
+  for (const auto* policy : policies) {
+    const auto& rules = policy->tokens;
+    if (!policy->serves(oauth_mechanism) || rules.keys_url.empty()) continue;
+    std::string text;
+    append_token_rule(text, "groups", rules.groups_claim.text);
+    if (rules.claim_check) append_token_rule(text, "check", rules.claim_check->text());
+    if (rules.requires_bearer_type) append_token_rule(text, "type", "Bearer");
+    for (const auto& claim : rules.principal_claims) {
+      append_token_rule(text, "principal", claim.path.text);
+      append_token_rule(text, "prefix", claim.prefix);
+    }
+    compatible.insert(text);
+    // The JWKS URL is omitted, because it can differ between brokers.
+    append_token_rule(text, "issuer", rules.issuer);
+    append_token_rule(text, "subject", rules.subject_claim);
+    for (const auto& audience : std::set<std::string>(rules.audiences.begin(), rules.audiences.end()))
+      append_token_rule(text, "audience", audience);
+    complete.insert(std::move(text));
+  }
+  return {join_token_rules(compatible), join_token_rules(complete)};
 }
 
 }  // namespace jackdaw::security
