@@ -60,6 +60,9 @@ class AuditFiles(unittest.TestCase):
                 self.assertIn(notice, found.stderr)
             self.assertNotIn('Sequence gap', found.stderr)
             self.assertEqual(records('--until', 'yesterday', directory), [])
+            newest = max(directory.glob('activity-*'))
+            newest.rename(f'{newest}.gz')
+            self.assertRegex(audit(directory).stderr, rf'Compressed or renamed file ignored: .*{newest.name}\.gz\n')
 
     def test_serves_clients_and_keeps_records_while_writes_fail(self):
         port = free_port()

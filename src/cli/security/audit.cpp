@@ -38,30 +38,6 @@ timestamp_ms parse_audit_time(const std::string& text, const std::string& flag) 
               ": expected today, yesterday, a duration such as 1h, or a time such as 2024-05-01T10:20:00Z");
 }
 
-// Sorted, which puts the files of each series in the order of their sequence numbers.
-std::set<std::string> find_audit_files(const std::vector<std::string>& paths) {
-  std::set<std::string> found;
-  for (const auto& given : paths) {
-    std::error_code failed;
-    auto path = std::filesystem::canonical(given, failed);
-    if (!std::filesystem::is_directory(path, failed)) {
-      found.insert(path.empty() ? given : path.string());
-      continue;
-    }
-    if (std::filesystem::is_directory(path / "audit", failed)) path /= "audit";
-    bool has_files = false;
-    for (std::filesystem::directory_iterator it(path, failed), end; !failed && it != end; it.increment(failed)) {
-      if (it->path().extension() != ".jsonl") continue;
-      found.insert(it->path().string());
-      has_files = true;
-    }
-    if (failed) throw failure{exit_status::failed, path.string() + ": " + failed.message()};
-    if (!has_files)
-      throw failure{exit_status::not_found, "No audit files in " + given + ". Check jackdaw.audit.enable on the node"};
-  }
-  return found;
-}
-
 // Clients choose most of the text, and it must not control the terminal.
 std::string escape_audit_text(std::string_view text) {
   std::string escaped;
@@ -75,6 +51,34 @@ cell audit_cell(std::string_view text) { return text.empty() ? cell() : cell(esc
 void print_audit_notice(std::string_view text) {
   std::fflush(stdout);
   std::fprintf(stderr, "%s\n", escape_audit_text(text).c_str());
+}
+
+// Sorted, which puts the files of each series in the order of their sequence numbers.
+std::set<std::string> find_audit_files(const std::vector<std::string>& paths) {
+  std::set<std::string> found;
+  for (const auto& given : paths) {
+    std::error_code failed;
+    auto path = std::filesystem::canonical(given, failed);
+    if (!std::filesystem::is_directory(path, failed)) {
+      found.insert(path.empty() ? given : path.string());
+      continue;
+    }
+    if (std::filesystem::is_directory(path / "audit", failed)) path /= "audit";
+    bool has_files = false;
+    for (std::filesystem::directory_iterator it(path, failed), end; !failed && it != end; it.increment(failed)) {
+      if (it->path().extension() == ".jsonl") {
+        found.insert(it->path().string());
+        has_files = true;
+      } else if (it->path().filename().string().find(".jsonl") != std::string::npos) {
+        // The coverage report cannot show that the newest file or a whole series is missing.
+        print_audit_notice("Compressed or renamed file ignored: " + it->path().string());
+      }
+    }
+    if (failed) throw failure{exit_status::failed, path.string() + ": " + failed.message()};
+    if (!has_files)
+      throw failure{exit_status::not_found, "No audit files in " + given + ". Check jackdaw.audit.enable on the node"};
+  }
+  return found;
 }
 
 void print_audit_summary(const audit::summary& found) {
