@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/disk/threads.hpp"
@@ -94,6 +95,31 @@ void key_watch::settings_changed(const dynamic_config& now) {
   set_ = now.tls;
 }
 
+std::vector<std::string> key_watch::settings_loaded(const dynamic_config& now) {
+  {
+    const std::lock_guard lock(mutex_);
+    // A Kafka import has already applied its dynamic settings.
+    if (std::exchange(set_, now.tls) == now.tls || !static_config_.dynamic.tls.empty()) return {};
+  }
+  const auto config = config_with(now.tls);
+  const std::lock_guard reloading(reload_mutex_);
+  std::vector<std::string> changed;
+  for (auto& one : all_) {
+    const auto& listener = one.keys.listener;
+    // The local metadata can be outdated, and old keys must not prevent the node from catching up with the quorum.
+    if (one.keys.is_for_peers ||
+        std::ranges::count(config.controller_listeners, listener.name, &listener_config::name) != 0)
+      continue;
+    const auto before = one.keys.made_of;
+    // The files were complete when the settings were accepted, so the reload need not wait for another round.
+    if (auto options = net::read_tls_options(net::listener_ssl_settings(config, listener)))
+      one.seen = std::move(*options);
+    look_at(config, one);
+    if (one.keys.made_of != before) changed.push_back(listener.name);
+  }
+  return changed;
+}
+
 broker_config key_watch::config_with(const config_map& tls) const { return with_tls_settings(static_config_, tls); }
 
 result<void> key_watch::check(const config_map& tls) {
@@ -125,15 +151,19 @@ std::vector<broker::shown_certificate> key_watch::shown() const {
 }
 
 void key_watch::run() {
+  std::unique_lock reloading(reload_mutex_);
   for (auto& one : all_) remind(one);
+  reloading.unlock();
   std::unique_lock lock(mutex_);
   while (!ended_.wait_for(lock, looked_at_every, [this] { return is_over_; })) {
     const auto config = config_with(set_);
+    reloading.lock();  // before the settings can change, so that outdated settings never replace newer ones
     lock.unlock();
     for (auto& one : all_) {
       look_at(config, one);
       remind(one);
     }
+    reloading.unlock();
     lock.lock();
   }
 }

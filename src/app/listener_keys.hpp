@@ -40,6 +40,9 @@ class key_watch {
 
   // Any thread.
   void settings_changed(const dynamic_config& now);
+  // Applies the settings immediately while the node starts, so that the static settings cannot admit a client that the
+  // dynamic settings reject. Returns the names of the listeners that changed. Reads files. Any thread.
+  std::vector<std::string> settings_loaded(const dynamic_config& now);
   // Whether each listener whose settings change can use the new ones (dynamic_config::tls). Reads files. Any thread.
   result<void> check(const config_map& tls);
   // The certificates that listeners show now. Any thread.
@@ -59,7 +62,8 @@ class key_watch {
   static void remind(watched& one);
 
   const broker_config static_config_;
-  std::vector<watched> all_;  // used on thread_ only, but for the listeners' names and the contexts
+  std::mutex reload_mutex_;  // protects all_, except the listeners' names and the contexts
+  std::vector<watched> all_;
   std::mutex mutex_;
   std::condition_variable ended_;
   config_map set_;  // over the settings of static_config_

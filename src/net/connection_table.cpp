@@ -313,6 +313,14 @@ bool connection_table::has_unsent() noexcept {
   return std::any_of(open_.begin(), open_.end(), [](const auto& c) { return c->has_unsent(); });
 }
 
+void connection_table::close_on_listener(const std::string& listener, const std::string& why) {
+  std::vector<connection*> found;
+  for (const auto& c : open_) {
+    if (name_of_listener(c->socket().listener) == listener) found.push_back(c.get());
+  }
+  for (auto* c : found) close(*c, why);
+}
+
 void connection_table::close_all(const std::string& why) {
   while (!open_.empty()) close(*open_.back(), why);
 }

@@ -62,6 +62,7 @@ class connection_table {
   void stop_reading();
   bool has_unsent() noexcept;
   void close_all(const std::string& why);
+  void close_on_listener(const std::string& listener, const std::string& why);
   // Closes the connections on which nothing has happened for longest, `count` at most: those that were forgotten for
   // `idle_for`, or if that is zero, any at listeners for clients. `why` goes to the log.
   void make_room(std::size_t count, duration idle_for, std::string_view why);

@@ -142,6 +142,14 @@ void server::set_admission(admission_options options) {
       });
 }
 
+void server::close_connections(const std::string& listener) {
+  for (std::uint32_t i = 0; i < options_.shards; ++i) {
+    run_at(shard_id{i}, [shard = shards_[i].get(), i, listener] {
+      shard->connections_of(shard_id{i}).close_on_listener(listener, "the listener's TLS settings changed");
+    });
+  }
+}
+
 void server::stop() {
   if (is_stopping_.exchange(true)) return;
   shards_.front()->run_here([this] {

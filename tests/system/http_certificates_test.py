@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """HTTP endpoints accept the certificates and passwords that a Kafka client listener accepts, as the same principal."""
 import base64
+import contextlib
 import http.client
 import json
 import pathlib
@@ -8,6 +9,7 @@ import re
 import shutil
 import socket
 import ssl
+import struct
 import subprocess
 import tempfile
 import time
@@ -17,6 +19,7 @@ import unittest
 import audit_records
 from broker import BIN, Broker, free_port
 from console import wait_until
+from three_nodes import NODES, Jackdaws
 
 PATHS = {'console': '/api/v1/session', 'registry': '/subjects', 'http': '/metrics'}
 ISSUERS = {'node': None, 'old': None, 'new': None, 'system': None, 'issuing': 'old', 'alice': 'issuing', 'bob': 'new'}
@@ -107,6 +110,45 @@ class HttpCertificates(unittest.TestCase):
         self.assertEqual({self.get(connection)[0] for connection in kept}, {403})
         self.assertEqual(self.statuses('bob'), {200})
         self.assertFalse(has_ticket)
+
+    def test_dynamic_truststore_applies_to_clients_that_connect_during_a_restart(self):
+        def send_metadata_request():
+            """Returns None if the broker rejects the certificate."""
+            context = ssl.create_default_context(cafile=self.folder / 'node.crt')
+            context.load_cert_chain(self.folder / 'alice.pem')
+            plain = self.enterContext(socket.create_connection(('127.0.0.1', port), 30))
+            with contextlib.suppress(ssl.SSLError, ConnectionError):
+                client = self.enterContext(context.wrap_socket(plain, server_hostname='127.0.0.1'))
+                client.sendall(struct.pack('>ihhihi', 14, 3, 1, 1, -1, 0))
+                return client
+
+        def is_served(client):
+            with contextlib.suppress(ssl.SSLError, ConnectionError):
+                return client is not None and client.recv(4) != b''
+            return False
+
+        def is_listening():
+            with socket.socket() as probe:
+                return probe.connect_ex(('127.0.0.1', port)) == 0
+
+        port = free_port()
+        cluster = Jackdaws(['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,A:SSL', self.trust('a', 'old'),
+                            f'ssl.keystore.location={self.folder}/node.pem', 'ssl.client.auth=required'], shape='combined')
+        self.broker = cluster.brokers[1]
+        self.broker.arguments = [f'{a},A://127.0.0.1:{port}' if a.startswith(('listeners=', 'advertised.listeners=')) else a
+                                 for a in self.broker.arguments]
+        self.enterContext(cluster)
+        self.assertTrue(is_served(send_metadata_request()))
+        self.admin('config', 'set', 'broker', '1', f'listener.name.a.ssl.truststore.location={self.folder}/new.crt')
+        for node in NODES:
+            cluster.kill(node)
+        cluster.launch(1)
+        wait_until(is_listening, 'the listener')
+        before_quorum = send_metadata_request()
+        for node in 2, 3:
+            cluster.launch(node)
+        cluster.wait_for()
+        self.assertEqual((is_served(before_quorum), is_served(send_metadata_request())), (False, False))
 
     def test_principal_comes_from_the_listeners_that_trust_the_certificate(self):
         self.start(self.trust('a', 'old', 'new'), f'listener.name.a.{SHORT_NAMES}', self.trust('b', 'new'), self.trust('nodes', 'node'),

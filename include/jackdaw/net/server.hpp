@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
@@ -59,6 +60,8 @@ class server {
   // Shard 0's thread: other limits from now on; who is connected stays so. Host names are looked up by a worker, so
   // limits that name some hold a little later.
   void set_admission(admission_options options);
+  // Any thread: closes the connections of a listener whose TLS settings changed. The listener stays open.
+  void close_connections(const std::string& listener);
 
   // Begins to stop, from any thread: no new connections; clients leave once they are answered, for some milliseconds;
   // no new requests; handlers stop; what is ready is sent; connections close; threads end.
