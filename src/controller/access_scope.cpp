@@ -74,6 +74,7 @@ access_scope::access_scope(const metadata::image& image, const metadata::cluster
   for (const auto& [id, mirror] : image.mirrors()) {
     if (mirror->source_cluster_id != current.source_cluster_id) continue;
     const std::string_view name = image.find_topic(id)->name();
+    if (mirror->link_id == current.id && !mirror->failback_forks().empty()) has_failed_back = true;
     if (!mirror->is_read_only()) {
       has_promoted = true;
     } else if (has_lost_source_topic(*mirror) || missing.contains(name)) {

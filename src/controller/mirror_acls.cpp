@@ -205,7 +205,8 @@ class acl_planner {
   // After a failback, this cluster's own ACLs are the originals of the source's. They can also match topics that the
   // source created later.
   bool is_from_before_failback(const metadata::acl& entry) const {
-    if (scope_.failed_back.empty()) return false;
+    if (scope_.failed_back.empty())
+      return scope_.has_failed_back && find_matching_topic(scope_.followed, entry) != nullptr;
     return entry.type == metadata::resource_type::group || entry.type == metadata::resource_type::transactional_id ||
            find_matching_topic(scope_.followed, entry) != nullptr;
   }
