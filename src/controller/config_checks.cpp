@@ -73,6 +73,12 @@ verdict check_broker_value(const std::string& name, const std::string& text) {
   return {};
 }
 
+// DescribeConfigs returns values in their canonical form, and tools send that form back.
+bool is_same_value(std::string_view name, std::string_view stored, std::string_view text) {
+  const config_key* key = find_key(config_scope::broker, key_without_listener(name));
+  return key == nullptr ? stored == text : canonical(*key, stored) == canonical(*key, text);
+}
+
 // A group's own value must be within the bounds in the brokers' settings.
 struct group_bound {
   std::string_view key;
@@ -188,7 +194,8 @@ verdict check_broker_changes(const config_map& changed, bool all_brokers) {
 verdict check_access_restrictions(const config_map& before, const config_map& changed) {
   for (const auto& [name, text] : changed) {
     // AlterConfigs repeats all values, including any that an earlier version accepted.
-    if (const auto stored = before.find(name); stored != before.end() && stored->second == text) continue;
+    if (const auto stored = before.find(name); stored != before.end() && is_same_value(name, stored->second, text))
+      continue;
     if (auto why = why_unenforced_if_dynamic(name, text)) return refuse(error_code::invalid_request, std::move(*why));
   }
   return {};

@@ -142,6 +142,8 @@ TEST(incremental_alter_configs, pairs_are_appended_without_doubles_and_blanks) {
 // Only what lies in key and trust stores is of one listener each (refused below).
 TEST(incremental_alter_configs, one_broker_takes_security_settings_for_all_its_listeners) {
   const std::vector<edit> edits{{"sasl.login.refresh.buffer.seconds", SET, "60"},
+                                {"sasl.kerberos.service.name", SET, "kafka"},
+                                {"sasl.mechanism.inter.broker.protocol", SET, "PLAIN"},
                                 {"ssl.cipher.suites", SET, "TLS_AES_128_GCM_SHA256"},
                                 {"ssl.client.auth", SET, "required"},
                                 {"ssl.enabled.protocols", SET, "TLSv1.3"},
@@ -149,7 +151,7 @@ TEST(incremental_alter_configs, one_broker_takes_security_settings_for_all_its_l
   const auto d = incremental(with_topic(), {{BROKER, "1", edits}});
   EXPECT_EQ(text(d.reply[0].outcome), "0");
   EXPECT_EQ(d.records.size(), edits.size());
-  EXPECT_EQ(d.reply[0].notes.size(), 2U) << "and says which have no effect: keys and protocols of TLS have one";
+  EXPECT_EQ(d.reply[0].notes.size(), 4U) << "and says which have no effect: keys and protocols of TLS have one";
 }
 
 TEST(incremental_alter_configs, an_unenforced_access_restriction_is_rejected_unless_it_is_already_stored) {
@@ -159,7 +161,8 @@ TEST(incremental_alter_configs, an_unenforced_access_restriction_is_rejected_unl
         "listener.name.a.plain.connections.max.reauth.ms"}) {
     cluster c = with_topic();
     EXPECT_FALSE(incremental(c, {{BROKER, "1", {{key, SET, "a.B"}}}}).reply[0].outcome.ok()) << key;
-    c.config(config_resource::broker, "1", key, "a.B");
+    // DescribeConfigs returns a list without its spaces.
+    c.config(config_resource::broker, "1", key, key == "sasl.enabled.mechanisms" ? " a.B " : "a.B");
     EXPECT_TRUE(incremental(c, {{BROKER, "1", {{key, SET, "a.B"}}}}).reply[0].outcome.ok()) << key;
   }
 }
