@@ -247,12 +247,14 @@ class Access(LinkTest):
         source.create('orders')
         source.run('acl', 'add', 'alice', 'read', *ORDERS)
         source.run('acl', 'add', 'monitor', 'describe', '--cluster')
+        source.run('acl', 'add', 'Group:interns', 'read', *ORDERS, '--deny')
         self.assertIn('authorizer.class.name', target.link_to(source, '--acls', check=False).stderr)
         target.link_to(source)
         self.assertIn('authorizer.class.name', target.link('alter', '--acls', check=False).stderr)
         self.assert_reported(target, '', 'use --acls')
         plan = enforcing.link_to(source, '--acls', '--dry-run')
         self.assertIn('User:monitor', plan.stdout + plan.stderr)
+        self.assertRegex(' '.join((plan.stdout + plan.stderr).split()), r'Group:interns .*Set jackdaw.oauth.groups.claim')
         self.assertEqual(acls(enforcing), set())
 
 

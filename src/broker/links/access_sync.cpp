@@ -8,7 +8,9 @@
 #include "context/node_pools.hpp"
 #include "failback_acls.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
+#include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
+#include "jackdaw/security/access.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -114,6 +116,16 @@ task<result<described_source_acls>> describe_source_acls(source_client* source, 
   co_return described_source_acls(std::move(*acls));
 }
 
+void add_unenforced_group_acls(const metadata::image& image, const std::vector<metadata::acl>& acls,
+                               std::vector<link::omission>& omitted) {
+  if (coordinator::has_groups_claim(image)) return;
+  for (const auto& a : acls) {
+    if (!a.principal.starts_with(security::group_prefix)) continue;
+    omitted.push_back(
+        omission_of(a, "it has no effect in this cluster. Set jackdaw.oauth.groups.claim on every broker"));
+  }
+}
+
 error source_authorizer_error() { return {errc::unsupported, "the source has no authorizer for ACLs"}; }
 
 }  // namespace
@@ -147,6 +159,7 @@ task<result<access_sync::source_authorizer>> access_sync::sync_acls(const link_s
                                    "it names an internal topic, or a topic here that is not a mirror of this source. "
                                    "If clients need it, run `jackdaw acl add`"));
   }
+  add_unenforced_group_acls(*image, acls, *omitted);
   auto request = session->request(link::action::update_access);
   for (const auto& name : new_mirrors_) request.mirrors.emplace_back().name = name;
   const auto* current = image->find_link(session->link.name);
