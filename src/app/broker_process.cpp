@@ -199,6 +199,7 @@ result<void> broker_process::parts::start_node() {
     // On shard 0, before a client that waited is answered: that client may ask the registry next.
     if (came) {
       is_node_ready = true;
+      for (const auto& listener : keys.node_ready()) server.close_connections(listener);
       metrics_callers.serves(*node);
       registry_callers.serves(*node);
       registry.serves(*node);

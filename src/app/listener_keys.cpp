@@ -24,6 +24,10 @@ broker_config with_tls_settings(broker_config config, const config_map& tls) {
   return config;
 }
 
+bool is_controller_listener(const broker_config& config, const listener_config& l) {
+  return std::ranges::count(config.controller_listeners, l.name, &listener_config::name) != 0;
+}
+
 // " (ssl.keystore.location=broker.p12)": the key files that are set.
 std::string files_of(const net::ssl_settings& settings) {
   std::string named;
@@ -105,19 +109,37 @@ std::vector<std::string> key_watch::settings_loaded(const dynamic_config& now) {
   const std::lock_guard reloading(reload_mutex_);
   std::vector<std::string> changed;
   for (auto& one : all_) {
-    const auto& listener = one.keys.listener;
     // The local metadata can be outdated, and old keys must not prevent the node from catching up with the quorum.
-    if (one.keys.is_for_peers ||
-        std::ranges::count(config.controller_listeners, listener.name, &listener_config::name) != 0)
-      continue;
+    if (one.keys.is_for_peers || is_controller_listener(config, one.keys.listener)) continue;
     const auto before = one.keys.made_of;
-    // The files were complete when the settings were accepted, so the reload need not wait for another round.
-    if (auto options = net::read_tls_options(net::listener_ssl_settings(config, listener)))
-      one.seen = std::move(*options);
-    look_at(config, one);
-    if (one.keys.made_of != before) changed.push_back(listener.name);
+    reload_now(config, one);
+    if (one.keys.made_of != before) changed.push_back(one.keys.listener.name);
   }
   return changed;
+}
+
+std::vector<std::string> key_watch::node_ready() {
+  std::unique_lock lock(mutex_);
+  if (set_.empty() || !static_config_.dynamic.tls.empty()) return {};
+  const auto config = config_with(set_);
+  const std::lock_guard reloading(reload_mutex_);
+  lock.unlock();
+  std::vector<std::string> changed;
+  for (auto& one : all_) {
+    if (one.keys.is_for_peers || !is_controller_listener(config, one.keys.listener)) continue;
+    reload_now(config, one);
+    // The thread may have reloaded the keys earlier, so the comparison is with the static settings.
+    const auto initial = net::read_tls_options(net::listener_ssl_settings(static_config_, one.keys.listener));
+    if (!initial || *initial != one.keys.made_of) changed.push_back(one.keys.listener.name);
+  }
+  return changed;
+}
+
+// The files were complete when the settings were accepted, so the reload need not wait for another round.
+void key_watch::reload_now(const broker_config& config, watched& one) {
+  if (auto options = net::read_tls_options(net::listener_ssl_settings(config, one.keys.listener)))
+    one.seen = std::move(*options);
+  look_at(config, one);
 }
 
 broker_config key_watch::config_with(const config_map& tls) const { return with_tls_settings(static_config_, tls); }

@@ -43,6 +43,8 @@ class key_watch {
   // Applies the settings immediately while the node starts, so that the static settings cannot admit a client that the
   // dynamic settings reject. Returns the names of the listeners that changed. Reads files. Any thread.
   std::vector<std::string> settings_loaded(const dynamic_config& now);
+  // The same for the controller listeners, once the node's metadata is current.
+  std::vector<std::string> node_ready();
   // Whether each listener whose settings change can use the new ones (dynamic_config::tls). Reads files. Any thread.
   result<void> check(const config_map& tls);
   // The certificates that listeners show now. Any thread.
@@ -59,6 +61,7 @@ class key_watch {
   void run();
   broker_config config_with(const config_map& tls) const;
   static void look_at(const broker_config& config, watched& one);
+  static void reload_now(const broker_config& config, watched& one);
   static void remind(watched& one);
 
   const broker_config static_config_;

@@ -111,16 +111,21 @@ class HttpCertificates(unittest.TestCase):
         self.assertEqual(self.statuses('bob'), {200})
         self.assertFalse(has_ticket)
 
-    def test_dynamic_truststore_applies_to_clients_that_connect_during_a_restart(self):
-        def send_metadata_request():
+    def check_client_that_connects_during_a_restart(self, controller_listeners, sends_early):
+        def connect():
             """Returns None if the broker rejects the certificate."""
             context = ssl.create_default_context(cafile=self.folder / 'node.crt')
             context.load_cert_chain(self.folder / 'alice.pem')
             plain = self.enterContext(socket.create_connection(('127.0.0.1', port), 30))
             with contextlib.suppress(ssl.SSLError, ConnectionError):
-                client = self.enterContext(context.wrap_socket(plain, server_hostname='127.0.0.1'))
-                client.sendall(struct.pack('>ihhihi', 14, 3, 1, 1, -1, 0))
-                return client
+                return self.enterContext(context.wrap_socket(plain, server_hostname='127.0.0.1'))
+
+        def send(client):
+            describe_cluster = struct.pack('>ihhihbbb', 13, 60, 0, 1, -1, 0, 0, 0)
+            with contextlib.suppress(ssl.SSLError, ConnectionError):
+                if client is not None:
+                    client.sendall(describe_cluster)
+            return client
 
         def is_served(client):
             with contextlib.suppress(ssl.SSLError, ConnectionError):
@@ -137,18 +142,25 @@ class HttpCertificates(unittest.TestCase):
         self.broker = cluster.brokers[1]
         self.broker.arguments = [f'{a},A://127.0.0.1:{port}' if a.startswith(('listeners=', 'advertised.listeners=')) else a
                                  for a in self.broker.arguments]
+        self.broker.arguments += ['--override', f'controller.listener.names={controller_listeners}']
         self.enterContext(cluster)
-        self.assertTrue(is_served(send_metadata_request()))
+        self.assertTrue(is_served(send(connect())))
         self.admin('config', 'set', 'broker', '1', f'listener.name.a.ssl.truststore.location={self.folder}/new.crt')
         for node in NODES:
             cluster.kill(node)
         cluster.launch(1)
         wait_until(is_listening, 'the listener')
-        before_quorum = send_metadata_request()
+        early = send(connect()) if sends_early else connect()
         for node in 2, 3:
             cluster.launch(node)
         cluster.wait_for()
-        self.assertEqual((is_served(before_quorum), is_served(send_metadata_request())), (False, False))
+        self.assertEqual((is_served(early if sends_early else send(early)), is_served(send(connect()))), (False, False))
+
+    def test_dynamic_truststore_applies_to_clients_that_connect_during_a_restart(self):
+        self.check_client_that_connects_during_a_restart('CONTROLLER', sends_early=True)
+
+    def test_controller_listener_closes_connections_that_only_the_static_truststore_admits(self):
+        self.check_client_that_connects_during_a_restart('CONTROLLER,A', sends_early=False)
 
     def test_principal_comes_from_the_listeners_that_trust_the_certificate(self):
         self.start(self.trust('a', 'old', 'new'), f'listener.name.a.{SHORT_NAMES}', self.trust('b', 'new'), self.trust('nodes', 'node'),
