@@ -101,6 +101,7 @@ class BadSource(LinkTest):
             del self.proxy.on_request['describe_client_quotas']
             self.target.link('alter', '--groups', 'billing')
         self.link()
+        self.target.link('sync')  # the first round also describes the quotas, and must not trigger the hook
         self.proxy.on_request['describe_client_quotas'] = alter_meanwhile
         self.target.link('alter', '--quotas')
         settings = self.target.json('link', 'describe', LINK)['settings']
