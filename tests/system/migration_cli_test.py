@@ -81,7 +81,8 @@ class CheckMigration(unittest.TestCase):
     """Jackdaw stands in for Kafka, which its settings reveal."""
 
     def test_reports_obstacles_and_what_it_may_not_read(self):
-        node = self.enterContext(Broker((AUTHORIZER, 'allow.everyone.if.no.acl.found=true', f'{POLICY}=a.B')))
+        node = self.enterContext(Broker((AUTHORIZER, 'allow.everyone.if.no.acl.found=true', f'{POLICY}=a.B',
+                                         f'jackdaw.import.kafka.ignore.settings={POLICY}')))
         server = ('-b', f'127.0.0.1:{node.port}')
         jackdaw(*server, 'topic', 'create', '_schemas')
         found = report(*server, 'cluster', 'check-migration', status=1)
