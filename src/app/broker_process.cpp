@@ -107,7 +107,7 @@ struct broker_process::parts final : broker::node_host {
   std::unique_ptr<http_service> http;
   std::unique_ptr<console_host> console;  // null if it is disabled
   bool are_listeners_open = false;
-  bool is_node_ready = false;  // shard 0's
+  bool is_metadata_current = false;  // shard 0's
 };
 
 result<void> broker_process::parts::open(broker_config config, const build_info& build,
@@ -181,7 +181,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.settings_changed = [this](const dynamic_config& now) {
     set_limits(admission, now);
     server.set_admission(admission);
-    if (is_node_ready) return keys.settings_changed(now);
+    if (is_metadata_current) return keys.settings_changed(now);
     // The clients that wait for the node were verified with the static TLS settings.
     for (const auto& listener : keys.settings_loaded(now)) server.close_connections(listener);
   };
@@ -198,8 +198,10 @@ result<void> broker_process::parts::start_node() {
   node->start([this, ready](result<void> came) {
     // On shard 0, before a client that waited is answered: that client may ask the registry next.
     if (came) {
-      is_node_ready = true;
-      for (const auto& listener : keys.node_ready()) server.close_connections(listener);
+      node->when_metadata_is_current([this] {
+        is_metadata_current = true;
+        for (const auto& listener : keys.metadata_caught_up()) server.close_connections(listener);
+      });
       metrics_callers.serves(*node);
       registry_callers.serves(*node);
       registry.serves(*node);

@@ -118,7 +118,7 @@ std::vector<std::string> key_watch::settings_loaded(const dynamic_config& now) {
   return changed;
 }
 
-std::vector<std::string> key_watch::node_ready() {
+std::vector<std::string> key_watch::metadata_caught_up() {
   std::unique_lock lock(mutex_);
   if (set_.empty() || !static_config_.dynamic.tls.empty()) return {};
   const auto config = config_with(set_);
@@ -126,8 +126,9 @@ std::vector<std::string> key_watch::node_ready() {
   lock.unlock();
   std::vector<std::string> changed;
   for (auto& one : all_) {
-    if (one.keys.is_for_peers || !is_controller_listener(config, one.keys.listener)) continue;
+    if (!one.keys.is_for_peers && !is_controller_listener(config, one.keys.listener)) continue;
     reload_now(config, one);
+    if (one.keys.is_for_peers) continue;
     // The thread may have reloaded the keys earlier, so the comparison is with the static settings.
     const auto initial = net::read_tls_options(net::listener_ssl_settings(static_config_, one.keys.listener));
     if (!initial || *initial != one.keys.made_of) changed.push_back(one.keys.listener.name);

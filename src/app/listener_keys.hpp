@@ -43,8 +43,8 @@ class key_watch {
   // Applies the settings immediately while the node starts, so that the static settings cannot admit a client that the
   // dynamic settings reject. Returns the names of the listeners that changed. Reads files. Any thread.
   std::vector<std::string> settings_loaded(const dynamic_config& now);
-  // The same for the controller listeners, once the node's metadata is current.
-  std::vector<std::string> node_ready();
+  // The same for the controller listeners and outgoing connections, once the node's metadata is current.
+  std::vector<std::string> metadata_caught_up();
   // Whether each listener whose settings change can use the new ones (dynamic_config::tls). Reads files. Any thread.
   result<void> check(const config_map& tls);
   // The certificates that listeners show now. Any thread.

@@ -162,6 +162,39 @@ class HttpCertificates(unittest.TestCase):
     def test_controller_listener_closes_connections_that_only_the_static_truststore_admits(self):
         self.check_client_that_connects_during_a_restart('CONTROLLER,A', sends_early=False)
 
+    def test_dedicated_controller_closes_connections_that_only_the_static_truststore_admits(self):
+        def string(text):
+            return struct.pack('>h', len(text)) + text.encode()
+
+        def connect():
+            with contextlib.suppress(ConnectionRefusedError):
+                return socket.create_connection(('127.0.0.1', port), 30)
+
+        port = free_port()
+        cluster = Jackdaws(['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,A:SSL', self.trust('a', 'old'),
+                            f'ssl.keystore.location={self.folder}/node.pem', 'ssl.client.auth=required'], shape='apart')
+        controller = cluster.controllers[1]
+        controller.arguments = [f'{a},A://127.0.0.1:{port}' if a.startswith('listeners=') else a for a in controller.arguments]
+        controller.arguments += ['--override', 'controller.listener.names=CONTROLLER,A']
+        self.enterContext(cluster)
+        # IncrementalAlterConfigs, because `jackdaw config set` accepts only the IDs of brokers.
+        request = (struct.pack('>hhihib', 44, 0, 1, -1, 1, 4) + string('101') + struct.pack('>i', 1) +
+                   string('listener.name.a.ssl.truststore.location') + b'\0' + string(f'{self.folder}/new.crt') + b'\0')
+        with socket.create_connection(('127.0.0.1', cluster.controllers[cluster.controller()].port), 30) as admin:
+            admin.sendall(struct.pack('>i', len(request)) + request)
+            self.assertEqual(admin.makefile('rb').read(18)[16:], b'\0\0')
+        for node in NODES:
+            cluster.kill(node)
+        controller.launch()
+        context = ssl.create_default_context(cafile=self.folder / 'node.crt')
+        context.load_cert_chain(self.folder / 'alice.pem')
+        plain = self.enterContext(wait_until(connect, 'the listener'))
+        with contextlib.suppress(ssl.SSLError, ConnectionError):
+            early = self.enterContext(context.wrap_socket(plain, server_hostname='127.0.0.1'))
+            for node in 2, 3:
+                cluster.controllers[node].launch()
+            self.assertEqual(early.recv(1), b'')
+
     def test_principal_comes_from_the_listeners_that_trust_the_certificate(self):
         self.start(self.trust('a', 'old', 'new'), f'listener.name.a.{SHORT_NAMES}', self.trust('b', 'new'), self.trust('nodes', 'node'),
                    f'listener.name.registry.{SHORT_NAMES}', protocols='NODES:SSL,A:SSL,B:SSL')

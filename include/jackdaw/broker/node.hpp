@@ -78,6 +78,9 @@ class node {
   // Called once the shards' threads run. `ready` runs on shard 0's thread: when the cluster's state is there, this
   // broker serves, and all shards know it; or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
+  // A dedicated controller is ready before it has caught up with the quorum. On shard 0's thread, between ready and
+  // stop; a stop may leave `done` uncalled.
+  void when_metadata_is_current(unique_function<void()> done);
   // Before a stop in order, while clients are still served: as shard::hand_over. Any thread.
   void hand_over(unique_function<void()> done);
   // Requests are refused from now on, logs are flushed and closed, shard 0 last, since the others report to it. `done`

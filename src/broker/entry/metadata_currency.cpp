@@ -23,6 +23,14 @@ task<bool> publish_if_caught_up(cluster_member* member) {
 
 }  // namespace
 
+task<> until_metadata_is_current(shard_state* control_shard) {
+  while (true) {
+    const bool is_current = co_await publish_if_caught_up(control_shard->metadata.get());
+    if (is_current) co_return;
+    co_await pause(*control_shard, catch_up_poll_interval);
+  }
+}
+
 void metadata_currency::controller_moved() {
   has_caught_up_ = false;
   if (!behind_since_) behind_since_ = shard_.now.steady;

@@ -8,6 +8,9 @@
 
 namespace jackdaw::broker {
 
+// Completes when this node has caught up with the quorum leader and published the entries to its shards.
+task<> until_metadata_is_current(shard_state* control_shard);
+
 // Used on one shard's thread.
 class metadata_currency {
  public:

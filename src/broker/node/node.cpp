@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
+#include "entry/metadata_currency.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -70,6 +71,13 @@ void node::start(unique_function<void(result<void>)> ready) {
     host_.run_at(shard_id{i}, [this, i] { shards_[i]->start([](const result<void>&) {}); });
   }
   host_.run_at(shard_id{0}, [this, ready = std::move(ready)]() mutable { shards_[0]->start(std::move(ready)); });
+}
+
+void node::when_metadata_is_current(unique_function<void()> done) {
+  auto& s = shards_[0]->state();
+  // A broker is ready only after it has read its own registration from the metadata log.
+  if (info_->config.is_broker || !s.metadata) return done();
+  s.tasks.spawn(then_call(until_metadata_is_current(&s), std::move(done)));
 }
 
 void node::hand_over(unique_function<void()> done) {
