@@ -68,7 +68,7 @@ void oidc_provider::submit(unique_function<void(bool)> work) {
       return;
     }
   } catch (const std::system_error&) {
-    // The process has reached its thread limit, which callers see as errc::busy.
+    return (*shared)(false);  // the process has reached its thread limit
   }
   (*shared)(false);
 }

@@ -99,7 +99,8 @@ bool append_java_replacement(std::string_view to, const std::vector<re2::StringP
   };
   for (std::size_t i = 0; i < to.size(); ++i) {
     if (to[i] != '$') {
-      if (to[i] == '\\' && ++i == to.size()) return false;
+      if (to[i] == '\\') ++i;
+      if (i == to.size()) return false;
       out += to[i];
       continue;
     }
