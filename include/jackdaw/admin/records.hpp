@@ -6,9 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/admin/record_conditions.hpp"
 #include "jackdaw/admin/record_memory.hpp"
 #include "jackdaw/admin/requests.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
+#include "jackdaw/schema/schema.hpp"
 
 namespace jackdaw::admin {
 
@@ -19,6 +21,7 @@ struct record_formats {
   requested_format key = requested_format::automatic;
   requested_format value = requested_format::automatic;
   std::size_t text_bytes_max = 0;  // for each of the key, the value and all headers
+  schema::json_style style = schema::json_style::raw;
 };
 
 // A key or value that is not null.
@@ -62,7 +65,8 @@ struct formatted_record {
   std::vector<formatted_header> headers{};
   std::size_t header_count = 0;
   std::optional<dead_letter_source> dead_letter{};
-  std::optional<record_transaction> transaction{};  // only read_record sets it
+  std::optional<record_transaction> transaction{};    // only read_record sets it
+  std::vector<std::optional<std::string>> columns{};  // by scan_request::columns; nothing: no such field
 };
 
 // A record must meet all conditions. They are case-sensitive, and apply to decoded keys and values.
@@ -74,8 +78,12 @@ struct record_filter {
   std::optional<std::string> field{};  // a path in the JSON value: "customer.id"
   std::optional<std::string> field_value{};
   bool is_malformed = false;  // the value is invalid in the requested format; by default, its schema or else JSON
+  std::vector<record_condition> conditions{};
+  condition_match match = condition_match::all;  // among `conditions`
 
-  bool is_empty() const noexcept { return !text && !key && !header && !header_value && !field && !is_malformed; }
+  bool is_empty() const noexcept {
+    return !text && !key && !header && !header_value && !field && !is_malformed && conditions.empty();
+  }
 };
 
 enum class record_order { newest_first, oldest_first };
@@ -95,6 +103,7 @@ struct scan_request {
   record_filter filter{};
   record_formats formats{};
   std::size_t limit = 0;
+  std::vector<record_field> columns{};
 };
 
 // Offsets that were deleted before the scan reached them, or that cannot be read.

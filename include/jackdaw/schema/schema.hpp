@@ -44,6 +44,18 @@ struct difference {
 // Registries have schemas that were taken before today's rules, which new ones must keep.
 enum class schema_age : bool { old, is_new };
 
+// How JSON text represents a value.
+enum class json_style : std::uint8_t {
+  raw,       // the schema language's own JSON encoding
+  readable,  // decimals, dates and other logical or well-known types as people write them
+};
+
+struct json_input_options {
+  // Nothing: raw, but a value that would have another meaning in the readable style is rejected.
+  std::optional<json_style> style{};
+  std::string_view message{};  // Protobuf only: a full or unambiguous short name. Default: the file's first message.
+};
+
 // Immutable.
 class parsed_schema {
  public:
@@ -79,6 +91,24 @@ class parsed_schema {
   virtual result<std::string> to_json_within(bytes_view value, std::size_t memory_bytes) const;
   // errc::invalid_argument names the field that doesn't fit.
   virtual result<std::vector<std::byte>> from_json(std::string_view json) const = 0;
+
+  // Like to_json_within. encode_json converts the result back to an equal value.
+  virtual result<std::string> to_readable_json(bytes_view value, std::size_t memory_bytes) const {
+    return to_json_within(value, memory_bytes);
+  }
+  // Like from_json. On an error about one field, sets `field` to its path: "items.0.price".
+  virtual result<std::vector<std::byte>> encode_json(std::string_view json, const json_input_options&,
+                                                     std::string& /*field*/) const {
+    return from_json(json);
+  }
+  // An example value of bounded size in the readable style, for a person to edit.
+  virtual result<std::string> json_template(std::string_view /*message*/) const { return std::string("{}"); }
+
+  // Protobuf only: the full names of the file's messages, the name of a value's message, and the message indexes that
+  // precede a message's bytes in a value.
+  virtual std::vector<std::string> message_names() const { return {}; }
+  virtual std::optional<std::string> message_of(bytes_view) const { return std::nullopt; }
+  virtual result<std::vector<std::byte>> message_prefix(std::string_view) const { return std::vector<std::byte>{}; }
 };
 using schema_ptr = std::shared_ptr<const parsed_schema>;
 

@@ -9,6 +9,10 @@ std::optional<std::string> record_text(const std::optional<admin::record_content
 
 }  // namespace
 
+json_type describe(tag<schema::json_style>) {
+  return enum_type<schema::json_style>({{"raw", schema::json_style::raw}, {"readable", schema::json_style::readable}});
+}
+
 json_type describe(tag<admin::requested_format>) {
   using T = admin::requested_format;
   return enum_type<T>(

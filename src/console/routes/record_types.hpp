@@ -6,6 +6,7 @@
 
 namespace jackdaw::console {
 
+json_type describe(tag<schema::json_style>);
 json_type describe(tag<admin::requested_format>);
 json_type describe(tag<admin::formatted_record>);
 json_type describe(tag<admin::scan_page>);
