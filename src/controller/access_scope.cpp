@@ -64,7 +64,8 @@ const topic_notes::value_type* find_matching_topic(const topic_notes& topics, co
 }
 
 access_scope::access_scope(const metadata::image& image, const metadata::cluster_link& current,
-                           const std::set<std::string_view>& missing, const mirror_updates& new_mirrors) {
+                           const std::set<std::string_view>& missing, const mirror_updates& new_mirrors)
+    : has_failed_back(metadata::has_failed_back(image, current)) {
   for (const auto& mirror : new_mirrors) {
     if (image.find_topic(mirror.name) == nullptr) followed.emplace(mirror.name, std::string_view());
   }
@@ -74,7 +75,6 @@ access_scope::access_scope(const metadata::image& image, const metadata::cluster
   for (const auto& [id, mirror] : image.mirrors()) {
     if (mirror->source_cluster_id != current.source_cluster_id) continue;
     const std::string_view name = image.find_topic(id)->name();
-    if (mirror->link_id == current.id && !mirror->failback_forks().empty()) has_failed_back = true;
     if (!mirror->is_read_only()) {
       has_promoted = true;
     } else if (has_lost_source_topic(*mirror) || missing.contains(name)) {
@@ -89,7 +89,7 @@ access_scope::access_scope(const metadata::image& image, const metadata::cluster
   // Clients can create topics in a source that restarted empty. Only a topic from before the loss disproves it.
   if (!kept.empty() && oldest_followed > newest_vanished) source_loss = kept_as_lost;
   if (followed.empty()) frozen = source_loss.empty() && has_promoted ? kept_as_promoted : source_loss;
-  if (!has_promoted && failed_back.empty()) return;
+  if (!has_promoted && !has_failed_back) return;
   // Applications that have moved also create topics here, and a failback can leave topics writable.
   for (const auto& [id, topic] : image.topics()) {
     if (!has_promoted && !link::can_be_mirrored(topic->name())) continue;

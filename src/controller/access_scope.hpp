@@ -36,7 +36,7 @@ struct access_scope {
   topic_notes followed;     // the mirrors whose source topic exists
   topic_notes failed_back;  // those of them that were once writable here
   topic_notes kept;         // the topics whose access must not change, with the reason
-  // Remains true after the failed-back topics are promoted, because the link can still add mirrors.
+  // Remains true after the failed-back topics are promoted or deleted, because the link can still add mirrors.
   bool has_failed_back = false;
   // The reasons why nothing changes, and why only the followed topics lose ACLs. Empty if they do not apply.
   std::string_view frozen;

@@ -40,6 +40,7 @@ class mirror_updater {
     create_pending();
     // At the end, so that the partition records before them merge into one.
     out_.records.insert(out_.records.end(), states_.begin(), states_.end());
+    remember_failbacks(image_, with_new_source_, out_.records);
     if (is_atomic && !std::ranges::all_of(out_.reply, &verdict::ok)) {
       out_.records.clear();
       std::ranges::replace_if(out_.reply, &verdict::ok,
@@ -266,7 +267,8 @@ class mirror_updater {
   }
 
   verdict attach(const metadata::topic& topic, const mirror_update& u) {
-    if (const auto* old = image_.find_mirror(topic.id()); old != nullptr && old->is_read_only())
+    const auto* old = image_.find_mirror(topic.id());
+    if (old != nullptr && old->is_read_only())
       return reject_update("Topic {} is already a mirror of cluster link {}.", u.name, old->link);
     if (auto v = check_source_numbers(u); !v.ok()) return v;
     if (auto v = check_failback(image_, topic, u); !v.ok()) return v;
@@ -279,6 +281,7 @@ class mirror_updater {
     if (u.configs) set_followed_configs(image_, topic.name(), followed.configs, mirror, out_.records);
     mirror.fork_epoch = u.fork_epoch;
     for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
+    if (old != nullptr && old->source_cluster_id != link_.source_cluster_id) with_new_source_.insert(topic.id());
     store(topic.id(), std::move(mirror));
     return followed.outcome;
   }
@@ -295,6 +298,7 @@ class mirror_updater {
   std::map<std::string_view, pending_creation> pending_;
   protocol::create_topics_request creations_;
   std::vector<metadata::record> states_;
+  std::set<uuid> with_new_source_;
   decision<std::vector<verdict>> out_;
 };
 

@@ -35,6 +35,15 @@ const char* name_of(mirror_state state) noexcept {
   return "unknown";
 }
 
+bool has_failed_back(const image& cluster, const cluster_link& link) noexcept {
+  if (link.had_failed_back_topic) return true;
+  // The link ID is not compared, because a link can be deleted and re-created after its failback.
+  for (const auto& [id, mirror] : cluster.mirrors()) {
+    if (mirror->source_cluster_id == link.source_cluster_id && !mirror->failback_forks().empty()) return true;
+  }
+  return false;
+}
+
 broker_id link_coordinator(const image& cluster) noexcept {
   for (const auto& [id, broker] : cluster.brokers()) {
     if (!broker->fenced && !broker->shutting_down) return id;

@@ -128,7 +128,7 @@ class Failback(LinkTest):
         primary.run('acl', 'remove', 'eve', 'read', *PAY)
         self.assert_mirrored(standby, primary, 'payroll')
 
-    def check_revocation_for_a_later_topic(self, promotes):
+    def check_revocation_for_a_later_topic(self, promotes, deletes=False):
         primary, standby = self.linked_pair('orders')
         primary.run('acl', 'add', 'eve', 'read', *PAY)
         self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
@@ -138,6 +138,8 @@ class Failback(LinkTest):
         primary.link('failback', '--execute')
         if promotes:
             primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
+        if deletes:
+            primary.run('topic', 'delete', 'orders')
         standby.create('payroll')
         self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
         standby.run('acl', 'remove', 'eve', 'read', *PAY)
@@ -148,6 +150,9 @@ class Failback(LinkTest):
 
     def test_revocation_applies_to_a_topic_created_after_the_failed_back_topics_were_promoted(self):
         self.check_revocation_for_a_later_topic(promotes=True)
+
+    def test_revocation_applies_to_a_topic_created_after_the_failed_back_topics_were_deleted(self):
+        self.check_revocation_for_a_later_topic(promotes=True, deletes=True)
 
     def test_local_acl_does_not_affect_an_ordinary_link(self):
         source, target = self.linked_pair('orders')

@@ -25,6 +25,8 @@ struct cluster_link {
   std::vector<client_quota_changed> mirrored_quotas{};
   // Promoted topics that were deleted here, oldest first. The link does not mirror them again. Needs level 4.
   std::vector<std::string> deleted_topics{};
+  // A topic that failed back from this source was deleted, or has another source now. Needs level 4.
+  bool had_failed_back_topic = false;
   bool operator==(const cluster_link&) const = default;
 };
 
@@ -131,6 +133,9 @@ inline bool is_read_only_mirror(const image& cluster, const uuid& topic) noexcep
   const auto* mirror = cluster.find_mirror(topic);
   return mirror != nullptr && mirror->is_read_only();
 }
+
+// Whether a topic has ever failed back from the link's source, so that this cluster is the source's old primary.
+bool has_failed_back(const image& cluster, const cluster_link& link) noexcept;
 
 // The broker that polls the sources and switches topics: the unfenced one with the lowest ID, or -1.
 broker_id link_coordinator(const image& cluster) noexcept;

@@ -230,10 +230,7 @@ void access_sync::check_promotion(const link_session& session, const link_comman
   const auto* current = image.find_link(session.link.name);
   if (!acls_ || current == nullptr) return;
   // Topics that were created after the failover have no fork points, but the old primary's ACLs also apply to them.
-  bool has_failed_back = false;
-  for (const auto& [id, mirror] : image.mirrors()) {
-    if (mirror->link_id == current->id && !mirror->failback_forks().empty()) has_failed_back = true;
-  }
+  const bool has_failed_back = metadata::has_failed_back(image, *current);
   std::set<std::string_view> checked;
   for (const auto& topic : out.topics) {
     const auto* local = image.find_topic(topic.name);

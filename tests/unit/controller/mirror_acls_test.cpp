@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "jackdaw/controller/mirror_access.hpp"
+#include "jackdaw/controller/topics.hpp"
 #include "link_support.hpp"
 
 namespace jackdaw::controller::mirror_acls_test {
@@ -263,6 +264,63 @@ TEST_F(mirror_acls, a_revocation_between_a_failback_and_the_next_round_applies) 
   EXPECT_TRUE(has(local));
   copy({});
   EXPECT_FALSE(has(local));
+}
+
+// The local topic "t" has failed back.
+class acls_after_failback : public mirror_acls {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(send(link::action::create).ok());
+    auto attach = update_of(link::mirror_change::attach, "t");
+    attach.source_epoch = attach.fork_epoch = leader_epoch{11'000};
+    attach.forks.push_back({leader_epoch{0}, offset{40}, 0, {}});
+    ASSERT_TRUE(update({attach}).ok());
+  }
+
+  void delete_failed_back_topic() {
+    protocol::delete_topics_request request;
+    request.topic_names.emplace_back("t");
+    ASSERT_TRUE(commit(delete_topics(c_.image(), request, config_)).at(0).outcome.ok());
+  }
+  void promote_and_recreate_link() {
+    ASSERT_TRUE(update(link::mirror_change::promote, "t").ok());
+    ASSERT_TRUE(send(link::action::remove).ok());
+    ASSERT_TRUE(send(link::action::create).ok());
+  }
+  void expect_revocation_on_new_mirror() {
+    const auto original = allow("eve", "payroll");
+    c_.apply(std::vector<metadata::record>{metadata::acl_changed{original, true}});
+    ASSERT_TRUE(update(link::mirror_change::create, "payroll").ok());
+    copy({original});
+    EXPECT_TRUE(has(original));
+    copy({});
+    EXPECT_FALSE(has(original));
+  }
+};
+
+TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted) {
+  delete_failed_back_topic();
+  expect_revocation_on_new_mirror();
+}
+
+TEST_F(acls_after_failback, a_revocation_applies_after_the_link_is_recreated) {
+  promote_and_recreate_link();
+  expect_revocation_on_new_mirror();
+}
+
+TEST_F(acls_after_failback, a_revocation_applies_after_the_link_is_recreated_and_the_topic_is_deleted) {
+  promote_and_recreate_link();
+  delete_failed_back_topic();
+  expect_revocation_on_new_mirror();
+}
+
+TEST_F(acls_after_failback, a_new_wildcard_does_not_apply_to_local_topics_after_the_topic_is_deleted) {
+  c_.topic("local");
+  delete_failed_back_topic();
+  ASSERT_TRUE(update(link::mirror_change::create, "payroll").ok());
+  copy({allow("eve", "*")});
+  EXPECT_TRUE(has(allow("eve", "payroll")));
+  EXPECT_FALSE(has(allow("eve", "*")));
 }
 
 }  // namespace
