@@ -1,17 +1,9 @@
 // Produces single records with acks=all. Creates no topic and never retries. Only for a client inside a node.
 #pragma once
 
-#include "jackdaw/admin/records.hpp"
+#include "jackdaw/admin/record_encoder.hpp"
 
 namespace jackdaw::admin {
-
-enum class input_format { text, hex, base64, registry };
-
-struct record_input {
-  std::optional<std::string> text;  // nothing: null
-  input_format format = input_format::text;
-  std::optional<std::int32_t> schema_id{};  // default: the latest version of TOPIC-key or TOPIC-value
-};
 
 struct produce_input {
   std::string topic;
@@ -20,6 +12,7 @@ struct produce_input {
   record_input key;
   record_input value;
   std::vector<std::pair<std::string, record_input>> headers{};
+  std::string proto_file{};  // for input_format::protobuf
 };
 
 struct resend_target {
@@ -28,6 +21,20 @@ struct resend_target {
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::int64_t> expected_timestamp{};  // detects that another record has taken the offset
+};
+
+struct edited_header {
+  std::optional<std::size_t> source_index{};  // copies this header of the original record instead of `key` and `value`
+  std::string key{};
+  record_input value{};
+};
+
+// Parts without a replacement are copied byte for byte. A replacement's default schema is the original's.
+struct record_edits {
+  std::optional<record_input> key{};
+  std::optional<record_input> value{};
+  std::optional<std::vector<edited_header>> headers{};
+  std::string proto_file{};  // for input_format::protobuf
 };
 
 struct produce_outcome {
@@ -39,6 +46,6 @@ struct produce_outcome {
 produce_outcome produce_record(net::client& client, const produce_input& input, record_memory& memory);
 // Copies the bytes of the key, the value and the headers. The timestamp is new, so retention starts again.
 produce_outcome resend_record(net::client& client, const record_address& source, const resend_target& target,
-                              record_memory& memory);
+                              record_memory& memory, const record_edits& edits = {});
 
 }  // namespace jackdaw::admin

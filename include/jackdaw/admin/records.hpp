@@ -14,14 +14,58 @@
 
 namespace jackdaw::admin {
 
-enum class requested_format { automatic, text, json, registry, hex };
-enum class content_format { text, json, avro, protobuf, json_schema, hex };
+class registry_client;
+
+// Numbers are big-endian, as Kafka's serializers write them. `protobuf` is a message of record_formats::proto_file.
+enum class requested_format {
+  automatic,
+  text,
+  json,
+  registry,
+  hex,
+  base64,
+  int32,
+  int64,
+  float32,
+  float64,
+  uuid,
+  protobuf
+};
+enum class content_format {
+  text,
+  json,
+  avro,
+  protobuf,
+  json_schema,
+  hex,
+  base64,
+  int32,
+  int64,
+  float32,
+  float64,
+  uuid,
+  windowed
+};
+
+// What Kafka Streams appends to a key. Times are 8 bytes, and the sequence number is 4.
+enum class window_layout {
+  none,
+  time,            // the start
+  time_changelog,  // the start and a sequence number
+  session,         // the end and the start
+};
 
 struct record_formats {
   requested_format key = requested_format::automatic;
   requested_format value = requested_format::automatic;
   std::size_t text_bytes_max = 0;  // for each of the key, the value and all headers
   schema::json_style style = schema::json_style::raw;
+  window_layout key_window = window_layout::none;  // with a window, `key` is the format of the inner key
+  std::optional<std::int64_t> window_size_ms{};    // gives time windows their end
+  std::string proto_file{};                        // the text of a .proto file
+  std::string key_message{};                       // in `proto_file`; required if that has several messages
+  std::string value_message{};
+  const registry_client* registry = nullptr;  // null: the built-in registry, which requires a client inside a node
 };
 
 // A key or value that is not null.
@@ -32,6 +76,7 @@ struct record_content {
   bool is_truncated = false;
   std::optional<std::int32_t> schema_id{};
   std::optional<std::string> fallback_reason{};
+  std::optional<std::string> message{};  // the full name of a Protobuf message
 };
 
 struct formatted_header {

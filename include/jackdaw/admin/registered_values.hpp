@@ -20,7 +20,8 @@ struct decoded_value {
   // Without `json`: why, as in "has no schema ID". `kind` is the same for all values that fail for the same cause.
   std::string kind{};
   std::string why{};
-  bool is_invalid = false;  // the value is at fault, rather than permissions, limits or the registry
+  bool is_invalid = false;               // the value is at fault, rather than permissions, limits or the registry
+  std::optional<std::string> message{};  // the full name of a Protobuf message
 };
 
 // Caches schemas, and failures to load them.

@@ -62,7 +62,7 @@ class registry_client {
   std::string url() const { return transport_->url(); }
 
  private:
-  std::unique_ptr<registry_transport> transport_;
+  std::shared_ptr<registry_transport> transport_;  // copies of a client share it
 };
 
 // The built-in registry, with the permissions of the client's caller; it needs no registry listener. Only a client
