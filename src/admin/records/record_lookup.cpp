@@ -82,7 +82,7 @@ formatted_record read_record(net::client& client, const record_address& address,
   formatted_record out;
   with_record(client, address, memory, [&](const protocol::record_view& record, const record_origin& origin) {
     memory.hold(record_memory::results, 3 * formats.text_bytes_max);
-    out = record_formatter(client, formats, memory).format(address.partition, record);
+    out = record_formatter(client, address.topic, formats, memory).format(address.partition, record);
     out.transaction = origin.transaction;
   });
   return out;

@@ -20,7 +20,7 @@ class scan_step {
         request_(request),
         memory_(memory),
         cursor_(request.cursor.empty() ? scan_cursor{{}, request.start} : decode_cursor(request.cursor)),
-        formatter_(client, request.formats, memory),
+        formatter_(client, request.topic, request.formats, memory),
         builder_(request, cursor_.is_forward(), formatter_, memory, page_) {}
 
   scan_page run(omissions& omitted);
@@ -278,6 +278,8 @@ void scan_step::finish(omissions& omitted) {
     causes.emplace(lane.unavailable->node, lane.unavailable->reason);
   }
   for (const auto& [node, reason] : causes) omitted.push_back({node, "Records were not read: " + reason});
+  if (request_.filter.is_malformed && formatter_.subject_error())
+    omitted.push_back({broker_id{-1}, "Values were not checked for a schema ID: " + *formatter_.subject_error()});
   page_.scanned_offsets -= page_.remaining_offsets;
   page_.partition_count = topic_->partitions.size();
   if (!cursor_.partitions.empty()) page_.next_cursor = encode_cursor(cursor_);

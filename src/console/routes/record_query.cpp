@@ -10,7 +10,9 @@ json_type describe(tag<record_query>) {
 
 admin::record_formats record_formats_of(const api_call& call, const record_display& display, std::size_t records) {
   const auto budget = std::min(record_text_budget, call.memory_limit / 96);
-  return {display.key_format, display.value_format, std::min(display.max_bytes, budget / records), display.style};
+  return {display.key_format, display.value_format, std::min(display.max_bytes, budget / records),
+          display.style,      display.key_window,   display.window_size_ms,
+          display.proto_file, display.key_message,  display.value_message};
 }
 
 admin::scan_request scan_request_of(const api_call& call, const std::string& topic, const record_query& query) {

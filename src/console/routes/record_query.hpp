@@ -12,6 +12,11 @@ struct record_display {
   admin::requested_format value_format{};
   schema::json_style style{};
   std::size_t max_bytes = 64 * 1024;
+  admin::window_layout key_window{};
+  std::optional<std::int64_t> window_size_ms{};
+  std::string proto_file{};
+  std::string key_message{};
+  std::string value_message{};
 };
 
 struct record_query : record_display, admin::record_filter {
@@ -46,6 +51,18 @@ json_type with_record_display(std::string_view name, std::vector<json_field> fie
   fields.push_back(field<T, std::size_t>("max_bytes", &T::max_bytes,
                                          "Truncates each key and value. On a page, at most 512 KiB divided by limit.")
                        .range(16, record_text_budget));
+  const auto text = field<T, std::string>;
+  fields.push_back(field<T, admin::window_layout>(
+      "key_window", &T::key_window, "For windowed keys of Kafka Streams. key_format then applies to the inner key."));
+  fields.push_back(
+      field<T, std::optional<std::int64_t>>("window_size_ms", &T::window_size_ms, "Gives time windows their end")
+          .range(1, INT64_MAX / 2));
+  fields.push_back(
+      text("proto_file", &T::proto_file, "The text of a .proto file for the format protobuf. Use a POST route.")
+          .range(0, proto_file_bytes_max));
+  fields.push_back(text("key_message", &T::key_message, "Required if proto_file has several messages").range(0, 1000));
+  fields.push_back(
+      text("value_message", &T::value_message, "Required if proto_file has several messages").range(0, 1000));
   return object_type(name, std::move(fields));
 }
 

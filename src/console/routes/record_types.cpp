@@ -15,8 +15,38 @@ json_type describe(tag<schema::json_style>) {
 
 json_type describe(tag<admin::requested_format>) {
   using T = admin::requested_format;
+  return enum_type<T>({{"auto", T::automatic},
+                       {"text", T::text},
+                       {"json", T::json},
+                       {"registry", T::registry},
+                       {"hex", T::hex},
+                       {"base64", T::base64},
+                       {"int32", T::int32},
+                       {"int64", T::int64},
+                       {"float", T::float32},
+                       {"double", T::float64},
+                       {"uuid", T::uuid},
+                       {"protobuf", T::protobuf}});
+}
+
+json_type describe(tag<admin::input_format>) {
+  using T = admin::input_format;
+  return enum_type<T>({{"text", T::text},
+                       {"hex", T::hex},
+                       {"registry", T::registry},
+                       {"base64", T::base64},
+                       {"int32", T::int32},
+                       {"int64", T::int64},
+                       {"float", T::float32},
+                       {"double", T::float64},
+                       {"uuid", T::uuid},
+                       {"protobuf", T::protobuf}});
+}
+
+json_type describe(tag<admin::window_layout>) {
+  using T = admin::window_layout;
   return enum_type<T>(
-      {{"auto", T::automatic}, {"text", T::text}, {"json", T::json}, {"registry", T::registry}, {"hex", T::hex}});
+      {{"none", T::none}, {"time", T::time}, {"time_changelog", T::time_changelog}, {"session", T::session}});
 }
 
 inline json_type describe(tag<admin::content_format>) {
@@ -26,16 +56,24 @@ inline json_type describe(tag<admin::content_format>) {
                        {"avro", T::avro},
                        {"protobuf", T::protobuf},
                        {"json_schema", T::json_schema},
-                       {"hex", T::hex}});
+                       {"hex", T::hex},
+                       {"base64", T::base64},
+                       {"int32", T::int32},
+                       {"int64", T::int64},
+                       {"float", T::float32},
+                       {"double", T::float64},
+                       {"uuid", T::uuid},
+                       {"windowed", T::windowed}});
 }
 
 inline json_type describe(tag<admin::record_content>) {
   using T = admin::record_content;
-  return object_type("RecordContent",
-                     {field("format", &T::format, "Values with a schema are converted to JSON text"),
-                      field("size_bytes", &T::size, "Size of the original bytes"), field("truncated", &T::is_truncated),
-                      field("schema_id", &T::schema_id),
-                      field("fallback_reason", &T::fallback_reason, "Why the expected format was not used")});
+  return object_type(
+      "RecordContent",
+      {field("format", &T::format, "Values with a schema are converted to JSON text"),
+       field("size_bytes", &T::size, "Size of the original bytes"), field("truncated", &T::is_truncated),
+       field("schema_id", &T::schema_id), field("message", &T::message, "The full name of a Protobuf message"),
+       field("fallback_reason", &T::fallback_reason, "Why the expected format was not used")});
 }
 
 inline json_type describe(tag<admin::formatted_header>) {

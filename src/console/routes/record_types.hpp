@@ -1,12 +1,16 @@
 // The JSON form of records, and what the routes that read and write them share.
 #pragma once
 
-#include "jackdaw/admin/records.hpp"
+#include "jackdaw/admin/record_encoder.hpp"
 #include "routes.hpp"
 
 namespace jackdaw::console {
 
+inline constexpr std::int64_t proto_file_bytes_max = 256 << 10;
+
 json_type describe(tag<schema::json_style>);
+json_type describe(tag<admin::input_format>);
+json_type describe(tag<admin::window_layout>);
 json_type describe(tag<admin::requested_format>);
 json_type describe(tag<admin::formatted_record>);
 json_type describe(tag<admin::scan_page>);
@@ -21,5 +25,6 @@ std::vector<json_field> record_address_fields() {
 }
 
 void add_record_write_routes(route_table& routes);
+void add_record_format_routes(route_table& routes);
 
 }  // namespace jackdaw::console
