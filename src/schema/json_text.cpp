@@ -14,6 +14,9 @@ namespace {
 
 namespace json = boost::json;
 
+// The parser accepts only UTF-8, so no JSON string starts with this byte.
+constexpr std::string_view spelling_mark = "\xff";
+
 // Builds a value of what Boost's parser finds. Boost's own builder takes the parser's doubles, whose last digit may be
 // wrong; here they are read again from their text.
 class value_builder {
@@ -22,6 +25,8 @@ class value_builder {
   static constexpr std::size_t max_array_size = json::array::max_size();
   static constexpr std::size_t max_key_size = json::string::max_size();
   static constexpr std::size_t max_string_size = json::string::max_size();
+
+  explicit value_builder(bool keeps_spelling) : keeps_spelling_(keeps_spelling) {}
 
   json::value release() { return values_.release(); }
 
@@ -48,6 +53,10 @@ class value_builder {
   }
   bool on_double(double nearly, json::string_view rest, json::error_code&) {
     digits_.append(rest.data(), rest.size());
+    if (keeps_spelling_) {
+      values_.push_string(digits_.insert(0, spelling_mark));
+      return digits_.clear(), true;
+    }
     double number = nearly;
     std::from_chars(digits_.data(), digits_.data() + digits_.size(), number);  // out of range: what Boost made of it
     digits_.clear();
@@ -59,6 +68,7 @@ class value_builder {
   bool on_comment(json::string_view, json::error_code&) { return true; }
 
  private:
+  bool keeps_spelling_;
   json::value_stack values_;
   std::string digits_;  // of a number that the parser hands over in parts
 };
@@ -119,13 +129,11 @@ void write_between(std::string& out, char begin, const Elements& elements, char 
   out += end;
 }
 
-}  // namespace
-
-result<json::value> read_json(std::string_view text, std::size_t depth_max) {
+result<json::value> build_json_value(std::string_view text, std::size_t depth_max, bool keeps_spelling) {
   json::parse_options options;
   options.max_depth = depth_max;
   options.allow_comments = true;
-  json::basic_parser<value_builder> parser(options);
+  json::basic_parser<value_builder> parser(options, keeps_spelling);
   json::error_code failure;
   // Boost 1.81 returns an address instead of a count when the text ends within a comment.
   const std::size_t read = std::min(text.size(), parser.write_some(false, text.data(), text.size(), failure));
@@ -135,6 +143,21 @@ result<json::value> read_json(std::string_view text, std::size_t depth_max) {
   if (read < text.size())
     return fail(errc::invalid_argument, fmt::format("trailing text after the JSON at byte {}", read));
   return parser.handler().release();
+}
+
+}  // namespace
+
+result<json::value> read_json(std::string_view text, std::size_t depth_max) {
+  return build_json_value(text, depth_max, false);
+}
+
+result<json::value> read_exact_json(std::string_view text, std::size_t depth_max) {
+  return build_json_value(text, depth_max, true);
+}
+
+std::optional<std::string_view> spelling_of(const json::value& value) noexcept {
+  if (!value.is_string() || !view_of(value.get_string()).starts_with(spelling_mark)) return std::nullopt;
+  return view_of(value.get_string()).substr(spelling_mark.size());
 }
 
 void write_text(std::string& out, std::string_view text) {
@@ -158,6 +181,10 @@ void write_number(std::string& out, double number) { write_real(out, number); }
 void write_number(std::string& out, float number) { write_real(out, number); }
 
 void write_json(std::string& out, const json::value& value) {
+  if (const auto spelling = spelling_of(value)) {
+    out += *spelling;
+    return;
+  }
   switch (value.kind()) {
     case json::kind::null: out += "null"; break;
     case json::kind::bool_: out += value.get_bool() ? "true" : "false"; break;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,11 @@ namespace jackdaw::schema {
 // One JSON value, with C and C++ comments, as Java's readers of schemas allow them. errc::too_large: nested deeper than
 // `depth_max`; errc::invalid_argument says at which byte the text stops to be JSON.
 result<boost::json::value> read_json(std::string_view text, std::size_t depth_max);
+
+// Like read_json, but a number that is not a 64-bit integer keeps its spelling, because a double would round it.
+// Such a number is stored as a marked string: call spelling_of before treating a value as a string.
+result<boost::json::value> read_exact_json(std::string_view text, std::size_t depth_max);
+std::optional<std::string_view> spelling_of(const boost::json::value& value) noexcept;
 
 // These append to `out` what Java's registry would write: no white space, only escapes that JSON needs.
 void write_json(std::string& out, const boost::json::value& value);

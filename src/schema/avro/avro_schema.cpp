@@ -2,15 +2,14 @@
 
 #include <utility>
 
-#include "avro/limits.hpp"
 #include "avro/parser.hpp"
 #include "avro/resolution.hpp"
 #include "avro/value_reader.hpp"
+#include "avro/value_template.hpp"
 #include "avro/value_writer.hpp"
 #include "avro/writer.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/schema/schema.hpp"
-#include "json_text.hpp"
 
 namespace jackdaw::schema {
 namespace {
@@ -46,18 +45,28 @@ class avro_schema final : public parsed_schema {
   result<void> check_value(bytes_view value) const override { return avro::check_value(root_, value); }
   result<std::string> to_json(bytes_view value) const override { return avro::read_value(root_, value); }
   result<std::string> to_json_within(bytes_view value, std::size_t memory_bytes) const override {
-    // A growing string briefly takes three times its size, and one byte can become a six-character escape.
-    if (value.size() > memory_bytes / 16) return fail(errc::too_large, "the value is too large");
-    return avro::read_value(root_, value, memory_bytes / 4);
+    return read_within(avro::read_value, value, memory_bytes);
   }
   result<std::vector<std::byte>> from_json(std::string_view json) const override {
-    // A value within a union is in an object of its own.
-    const auto value = read_json(json, 2 * avro::value_depth_max);
-    if (!value) return value.error();
-    return avro::write_value(root_, *value);
+    std::string field;
+    return avro::encode_value(root_, json, json_style::raw, field);
   }
+  result<std::string> to_readable_json(bytes_view value, std::size_t memory_bytes) const override {
+    return read_within(avro::read_readable_value, value, memory_bytes);
+  }
+  result<std::vector<std::byte>> encode_json(std::string_view json, const json_input_options& options,
+                                             std::string& field) const override {
+    return avro::encode_value(root_, json, options.style, field);
+  }
+  result<std::string> json_template(std::string_view) const override { return avro::value_template(root_); }
 
  private:
+  result<std::string> read_within(decltype(avro::read_value)& read, bytes_view value, std::size_t memory_bytes) const {
+    // A growing string briefly takes three times its size, and one byte can become a six-character escape.
+    if (value.size() > memory_bytes / 16) return fail(errc::too_large, "the value is too large");
+    return read(root_, value, memory_bytes / 4);
+  }
+
   avro::definitions known_;
   const avro::type& root_;  // in known_, or a primitive one
   std::vector<std::string> defined_elsewhere_;

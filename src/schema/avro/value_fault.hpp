@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "avro/types.hpp"
 #include "jackdaw/base/result.hpp"
+#include "json_text.hpp"
 
 namespace jackdaw::schema::avro {
 
@@ -17,26 +20,44 @@ class value_fault {
  public:
   bool note(std::string reason) {
     reason_ = std::move(reason);
+    around_.clear();
     return false;
   }
-  bool within(const field& around) {
-    around_.push_back(&around);
+  bool within(const field& around) { return within(around.name); }
+  // `key` must outlive this object.
+  bool within(std::string_view key) {
+    around_.push_back({key, std::nullopt});
+    return false;
+  }
+  bool within_element(std::size_t index) {
+    around_.push_back({{}, index});
     return false;
   }
 
-  // "field order.price: 2.5 is no int"
+  // "items.0.price"
+  std::string path(std::size_t bytes_max) const {
+    std::string text;
+    for (auto at = around_.rbegin(); at != around_.rend() && text.size() <= bytes_max; ++at) {
+      if (at != around_.rbegin()) text += '.';
+      text += at->index ? std::to_string(*at->index) : std::string(at->name);
+    }
+    return shortened(std::move(text), bytes_max);
+  }
+
+  // "field order.price: 2.5 is not a valid int"
   error as_error(errc code) const {
     constexpr std::size_t path_bytes_max = 200;
-    std::string path;
-    for (auto at = around_.rbegin(); at != around_.rend() && path.size() <= path_bytes_max; ++at)
-      path.append(path.empty() ? "" : ".").append((*at)->name);
-    if (path.size() > path_bytes_max) path.replace(path_bytes_max, std::string::npos, "...");
-    return fail(code, fmt::format("{}: {}", path.empty() ? "the value" : "field " + path, reason_));
+    return fail(code, fmt::format("{}: {}", around_.empty() ? "the value" : "field " + path(path_bytes_max), reason_));
   }
 
  private:
+  struct step {
+    std::string_view name;
+    std::optional<std::size_t> index;
+  };
+
   std::string reason_;
-  std::vector<const field*> around_;  // the innermost one first
+  std::vector<step> around_;  // the innermost one first
 };
 
 }  // namespace jackdaw::schema::avro

@@ -8,9 +8,11 @@
 
 #include "avro/byte_text.hpp"
 #include "avro/limits.hpp"
+#include "avro/readable_values.hpp"
 #include "avro/value_fault.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "json_text.hpp"
+#include "readable_text.hpp"
 
 namespace jackdaw::schema::avro {
 namespace {
@@ -21,7 +23,7 @@ constexpr std::int64_t parts_min = 1'000;
 constexpr std::int64_t parts_per_byte = 16;
 
 // Most values are only checked, once for each record that is produced: then nothing about JSON is compiled in.
-template <bool makes_json>
+template <bool makes_json, bool is_readable = false>
 class value_reader {
  public:
   explicit value_reader(bytes_view value, std::size_t json_bytes_max = SIZE_MAX)
@@ -73,14 +75,14 @@ class value_reader {
       case type_kind::long_type: return read_whole_number(of);
       case type_kind::float_type: return read_real<float>();
       case type_kind::double_type: return read_real<double>();
-      case type_kind::bytes_type: return read_sized_bytes();
+      case type_kind::bytes_type: return read_sized_bytes(of);
       case type_kind::string_type: return read_text();
       case type_kind::array_type:
       case type_kind::map_type: return read_elements(of);
       case type_kind::union_type: return read_union(of);
       case type_kind::record_type: return read_record(of);
       case type_kind::enum_type: return read_symbol(of);
-      case type_kind::fixed_type: return read_bytes(of.size);
+      case type_kind::fixed_type: return read_bytes(of, of.size);
     }
     return fault_.note("unknown type");
   }
@@ -117,6 +119,8 @@ class value_reader {
         number >= std::numeric_limits<std::int32_t>::min() && number <= std::numeric_limits<std::int32_t>::max();
     if (!is_int && of.kind == type_kind::int_type)
       return fault_.note(fmt::format("{} is out of range for a 32-bit int", number));
+    if constexpr (is_readable)
+      if (const auto text = readable_integer(readable_type_of(of), number)) return write_quoted(*text), true;
     if constexpr (makes_json) json_ += std::to_string(number);
     return true;
   }
@@ -143,18 +147,23 @@ class value_reader {
   }
 
   // Confluent's format has bytes that are the whole value as they are: only within others they need a length.
-  bool read_sized_bytes() {
-    if (depth_ == 1) return read_bytes(static_cast<std::int64_t>(rest_.size()));
+  bool read_sized_bytes(const type& of) {
+    if (depth_ == 1) return read_bytes(of, static_cast<std::int64_t>(rest_.size()));
     std::int64_t size = 0;
-    return read_long(size) && read_bytes(size);
+    return read_long(size) && read_bytes(of, size);
   }
 
-  bool read_bytes(std::int64_t size) {
+  bool read_bytes(const type& of, std::int64_t size) {
     bytes_view taken;
     if (!take(size, taken)) return false;
+    if constexpr (is_readable) return write_readable_bytes(readable_type_of(of), taken), true;
     if constexpr (makes_json) write_quoted(text_of_bytes(taken));
     return true;
   }
+
+  void write_readable_bytes(const readable_type& as, bytes_view bytes);
+  std::optional<std::string> read_big_decimal();
+  bool read_variable_scale_decimal();
 
   // Of a branch or symbol of the type, which has `count`.
   bool read_position(const type& of, std::size_t count, std::size_t& position) {
@@ -170,7 +179,7 @@ class value_reader {
     std::size_t position = 0;
     if (!read_position(of, of.branches.size(), position)) return false;
     const type& branch = *of.branches[position];
-    if (branch.kind == type_kind::null_type) return read(branch);
+    if (branch.kind == type_kind::null_type || (is_readable && is_optional(of))) return read(branch);
     write("{");
     write_quoted(branch.branch_name());
     write(":");
@@ -178,6 +187,8 @@ class value_reader {
   }
 
   bool read_record(const type& of) {
+    if constexpr (is_readable)
+      if (readable_type_of(of).is_decimal() && read_variable_scale_decimal()) return true;
     write("{");
     for (const field& part : of.fields) {
       if (&part != &of.fields.front()) write(",");
@@ -229,6 +240,46 @@ class value_reader {
   value_fault fault_;
 };
 
+template <bool makes_json, bool is_readable>
+void value_reader<makes_json, is_readable>::write_readable_bytes(const readable_type& as, bytes_view bytes) {
+  const auto text =
+      as.kind == readable_kind::big_decimal ? value_reader(bytes).read_big_decimal() : readable_bytes(as, bytes);
+  if (text) return write_quoted(*text);
+  write(fmt::format(R"({{"{}":"{}"}})", base64_member, *readable_bytes({}, bytes)));
+}
+
+template <bool makes_json, bool is_readable>
+std::optional<std::string> value_reader<makes_json, is_readable>::read_big_decimal() {
+  std::int64_t size = 0;
+  std::int64_t scale = 0;
+  bytes_view unscaled;
+  if (!read_long(size) || !take(size, unscaled) || !read_long(scale)) return std::nullopt;
+  if (!rest_.empty() || !std::in_range<std::int32_t>(scale)) return std::nullopt;
+  return decimal_text(unscaled, static_cast<std::int32_t>(scale));
+}
+
+// Consumes nothing if it returns false. The caller then reads the value as an ordinary record.
+template <bool makes_json, bool is_readable>
+bool value_reader<makes_json, is_readable>::read_variable_scale_decimal() {
+  value_reader ahead(rest_);
+  std::int64_t scale = 0;
+  std::int64_t size = 0;
+  bytes_view unscaled;
+  if (!ahead.read_long(scale) || !std::in_range<std::int32_t>(scale)) return false;
+  if (!ahead.read_long(size) || !ahead.take(size, unscaled)) return false;
+  const auto text = decimal_text(unscaled, static_cast<std::int32_t>(scale));
+  if (!text) return false;
+  rest_ = ahead.rest_;
+  return write_quoted(*text), true;
+}
+
+template <bool is_readable>
+result<std::string> read_as_json(const type& of, bytes_view value, std::size_t json_bytes_max) {
+  value_reader<true, is_readable> reader(value, json_bytes_max);
+  if (reader.read_whole(of)) return reader.take_json();
+  return reader.fault().as_error(reader.is_too_large() ? errc::too_large : errc::corrupt);
+}
+
 }  // namespace
 
 result<void> check_value(const type& of, bytes_view value) {
@@ -238,9 +289,11 @@ result<void> check_value(const type& of, bytes_view value) {
 }
 
 result<std::string> read_value(const type& of, bytes_view value, std::size_t json_bytes_max) {
-  value_reader<true> reader(value, json_bytes_max);
-  if (reader.read_whole(of)) return reader.take_json();
-  return reader.fault().as_error(reader.is_too_large() ? errc::too_large : errc::corrupt);
+  return read_as_json<false>(of, value, json_bytes_max);
+}
+
+result<std::string> read_readable_value(const type& of, bytes_view value, std::size_t json_bytes_max) {
+  return read_as_json<true>(of, value, json_bytes_max);
 }
 
 }  // namespace jackdaw::schema::avro
