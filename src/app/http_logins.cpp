@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "http_rules.hpp"
+#include "jackdaw/broker/proof.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/security/scram.hpp"
 #include "jackdaw/security/web_tokens.hpp"
@@ -144,7 +145,8 @@ void http_logins::check(security::http_credentials given, std::string address, o
   // Only what its own address has sent spares an asker the wait: else a guesser who is told to wait would still learn
   // which guess is right.
   const auto host = host_of(from.address);
-  if (right_.has(at_host(a->digest, host), now)) return from.let_in(user_named(user, "a password"));
+  if (right_.has(at_host(a->digest, host), now))
+    return from.let_in(user_named(user, broker::proof_of(broker::proof_type::password)));
   if (refused_.has(a->digest, now)) {
     a->reason = wrong_password;
     a->askers.push_back(std::move(from));
@@ -160,7 +162,7 @@ void http_logins::check(security::http_credentials given, std::string address, o
   from.is_counted = true;
   if (same != under_way_.end()) return same->second->askers.push_back(std::move(from));
   if (right_.has(a->digest, now)) {
-    a->caller = user_named(user, "a password");
+    a->caller = user_named(user, broker::proof_of(broker::proof_type::password));
     return let_in(*a, from);
   }
   if (is_busy()) wrong_.was_right(host, user);  // the password isn't looked at, so it is no guess
@@ -198,7 +200,7 @@ std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) c
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
     if (token) {
       a.expires = token->expires;
-      auto user = user_named(token->subject, "a token");
+      auto user = user_named(token->subject, broker::proof_of(broker::proof_type::bearer_token));
       user.groups = token->groups;
       return user;
     }
@@ -213,9 +215,10 @@ std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a
   for (const auto* p : accepted_.policies) {
     if (p->serves(security::plain_mechanism) &&
         security::make_plain_exchange(p->users)->step(message).what == security::sasl_outcome::state::done)
-      return user_named(user, "a password");
+      return user_named(user, broker::proof_of(broker::proof_type::password));
   }
-  if (security::is_password_of_one(a.stored, password)) return user_named(user, "a password");
+  if (security::is_password_of_one(a.stored, password))
+    return user_named(user, broker::proof_of(broker::proof_type::password));
   a.reason = wrong_password;
   return std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "jackdaw/broker/proof.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
@@ -67,7 +68,7 @@ std::optional<http_greeting> greet_certificate(const http_rules& rules, const ht
   requester.address = asked.peer_address;
   requester.name = users.begin()->first;
   requester.legacy_name = users.begin()->second;
-  requester.proof = "a certificate";
+  requester.proof = broker::proof_of(broker::proof_type::certificate);
   return requester;
 }
 

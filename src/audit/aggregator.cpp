@@ -32,29 +32,24 @@ bool is_permitted_access(const record& entry) noexcept {
   return entry.result == outcome::success && !entry.resources.empty();
 }
 
-record record_of_access(const access& key, timestamp_ms now) {
-  record made{.kind = record_kind::data_access,
-              .time = now,
-              .who = {.principal = std::string(key.principal),
-                      .groups = std::vector<std::string>(key.groups.begin(), key.groups.end()),
-                      .token_id = std::string(key.token_id),
-                      .host = std::string(key.host),
-                      .listener = std::string(key.listener),
-                      .client_id = std::string(key.client_id),
-                      .mechanism = std::string(key.mechanism),
-                      .path = key.path},
-              .operation = std::string(key.operation),
-              .action = key.action,
-              .result = key.result,
-              .error = std::string(key.error),
-              .detail = std::string(key.detail),
-              .last_time = now};
-  if (!key.resource_type.empty())
-    made.resources.push_back({.type = std::string(key.resource_type), .name = std::string(key.resource_name)});
-  return made;
-}
-
 }  // namespace
+
+record record_of(const access& key, timestamp_ms time) {
+  return {.time = time,
+          .who = {.principal = std::string(key.principal),
+                  .groups = std::vector<std::string>(key.groups.begin(), key.groups.end()),
+                  .token_id = std::string(key.token_id),
+                  .host = std::string(key.host),
+                  .listener = std::string(key.listener),
+                  .client_id = std::string(key.client_id),
+                  .mechanism = std::string(key.mechanism),
+                  .path = key.path},
+          .operation = std::string(key.operation),
+          .action = key.action,
+          .result = key.result,
+          .error = std::string(key.error),
+          .detail = std::string(key.detail)};
+}
 
 std::size_t memory_size(const record& entry) noexcept {
   const auto& who = entry.who;
@@ -106,7 +101,11 @@ void aggregator::add(const access& key, timestamp_ms now, std::span<const offset
     entries_.erase(it);
     return;
   }
-  auto first = record_of_access(key, now);
+  auto first = record_of(key, now);
+  first.kind = record_kind::data_access;
+  first.last_time = now;
+  if (!key.resource_type.empty())
+    first.resources.push_back({.type = std::string(key.resource_type), .name = std::string(key.resource_name)});
   remember(hash, first);
   for (const auto& range : ranges) merge_range(first.ranges, range, max_ranges_per_partition);
   out_.submit(std::move(first));

@@ -32,6 +32,9 @@ struct access {
   std::string_view detail{};
 };
 
+// The caller adds the resources, because a record can have several.
+record record_of(const access& key, timestamp_ms time);
+
 class aggregator {
  public:
   // A partition with more separate ranges in one interval gets wider ranges, which include offsets that were skipped.

@@ -6,6 +6,7 @@
 
 #include "auditor.hpp"
 #include "jackdaw/base/node_listeners.hpp"
+#include "jackdaw/broker/proof.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/access.hpp"
 #include "rights.hpp"
@@ -34,7 +35,7 @@ void meet_client(const shard_state& shard, connection& c) {
       }
       return;
     }
-    c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, "a certificate");
+    c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, proof_of(proof_type::certificate));
     if (shard.auditor) shard.auditor->authenticated(c, "mTLS");
     if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
       c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});

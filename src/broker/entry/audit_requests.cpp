@@ -98,7 +98,7 @@ void auditor::denied(const request& r, metadata::acl_operation what, metadata::r
   const auto& added = notes.add(type, name, error, true);
   if (defers_denials(notes)) return;
   // Recorded now, because a request that waits is dropped if its client disconnects.
-  auto key = access_to_note(access_of(r, notes), notes, added);
+  auto key = access_to_note(access_of(r, notes, audit_class_of(r.api().key).action), notes, added);
   detail_.append(detail_.empty() ? "needs " : "; needs ").append(security::word_of(what));
   key.detail = detail_;
   count(key);
@@ -113,13 +113,13 @@ void auditor::finish(const request& r, std::unique_ptr<audit_notes> notes) {
 }
 
 // The views are valid until the next call.
-audit::access auditor::access_of(const request& r, const audit_notes& notes) {
+audit::access auditor::access_of(const request& r, const audit_notes& notes, audit::activity action) {
   const auto* client = r.client();
   auto key = access_of(r.from(), r.came_directly() ? client : nullptr);
   // Otherwise unauthenticated clients could cause any number of different records.
   if (client == nullptr || !client->login || client->login->is_in()) key.client_id = cut_client_id(r.client_id());
   key.operation = r.api().name;
-  key.action = audit_class_of(r.api().key).action;
+  key.action = action;
   if (!notes.route.empty()) {
     key.operation = notes.route;
     key.action = audit_activity_of(key.operation.substr(0, key.operation.find(' ')), notes.about.is_change);
@@ -137,12 +137,12 @@ audit::access auditor::access_of(const request& r, const audit_notes& notes) {
   return key;
 }
 
-bool auditor::is_from_node(const request& r, const audit_notes& notes) const {
+bool auditor::is_from_node(const request& r, const audit_notes& notes, const api_entry& entry) const {
   if (notes.about.is_follower || r.from().identity.type == node_principal_type) return true;
   const auto* c = r.came_directly() ? r.client() : nullptr;
   if (c == nullptr || !c->is_for_nodes) return false;
   const bool claims_node = (c->software_name == protocol::own_software_name && c->software_version == "node") ||
-                           shard_.find_api(static_cast<std::int16_t>(r.api().key))->callers == audience::nodes;
+                           entry.callers == audience::nodes;
   return claims_node && why_no_node(shard_, *c, shard_.now.steady).empty();
 }
 
@@ -152,13 +152,13 @@ void auditor::record_request(const request& r, audit_notes& notes) {
   // The exchange as a whole has an authentication record.
   if (api == protocol::api_key::sasl_authenticate && about.error != protocol::error_code::illegal_sasl_state) return;
   const auto& api_row = *shard_.find_api(static_cast<std::int16_t>(api));
-  const bool is_node = is_from_node(r, notes);
-  if (is_node && !about.is_change &&
-      (about.is_follower || is_routine_between_nodes(api) || api_row.callers == audience::nodes)) {
+  const auto rules = audit_class_of(api);
+  const bool is_node = is_from_node(r, notes, api_row);
+  if (is_node && (about.is_follower || rules.is_routine)) {
     if (auto* c = shard_.find_connection(r.connection())) acts_as_node(*c);
     if (!about.is_follower || notes.entries.empty()) return;
   }
-  auto whole = access_of(r, notes);
+  auto whole = access_of(r, notes, rules.action);
   if (about.error != protocol::error_code::none) {
     whole.result = audit_outcome_of(about.error);
     whole.error = protocol::name_of(about.error);
@@ -192,7 +192,7 @@ void auditor::count_request(const audit_notes& notes, const audit::access& whole
 
 // Each outcome has its own record, so that the rate limit for denials and failures cannot hide an applied change.
 void auditor::submit_change(const audit_notes& notes, const audit::access& whole) {
-  auto context = record_of(whole, shard_.now.wall);
+  auto context = audit::record_of(whole, shard_.now.wall);
   std::vector<audit::record> records;
   for (note_span rest = notes.entries; !rest.empty();) {
     const auto& e = take_equal_notes(notes, rest).front();
@@ -204,7 +204,7 @@ void auditor::submit_change(const audit_notes& notes, const audit::access& whole
     }
     resource.error = key.error;
     auto open = std::ranges::find(records, key.result, &audit::record::result);
-    if (open == records.end()) open = records.insert(open, record_of(key, shard_.now.wall));
+    if (open == records.end()) open = records.insert(open, audit::record_of(key, shard_.now.wall));
     open->resources.push_back(std::move(resource));
   }
   if (records.empty()) return out_.submit(std::move(context));

@@ -1,9 +1,11 @@
 #include "audit_rules.hpp"
 
 #include <algorithm>
+#include <array>
 
-#include "clients/caller.hpp"
+#include "api_index.hpp"
 #include "jackdaw/broker/http_audit.hpp"
+#include "jackdaw/broker/proof.hpp"
 #include "jackdaw/metadata/records.hpp"
 
 namespace jackdaw::broker {
@@ -19,35 +21,39 @@ constexpr protocol::api_key updates[] = {
     incremental_alter_configs, alter_partition_reassignments, alter_client_quotas, alter_user_scram_credentials,
     update_features, alter_share_group_offsets, recover_quorum, import_metadata, alter_cluster_link,
     update_cluster_link, mirror_offsets};
+// Nodes send these routinely, but so can any principal with CLUSTER_ACTION. SampleLogs sets which backups are kept.
+constexpr protocol::api_key updates_by_nodes[] = {
+    alter_partition, broker_registration, broker_heartbeat, allocate_producer_ids, assign_replicas_to_dirs,
+    update_raft_voter, write_share_group_state, alter_remote_logs, sample_logs};
 constexpr protocol::api_key deletions[] = {
     delete_topics, delete_records, delete_acls, expire_delegation_token, delete_groups, offset_delete,
     unregister_broker, remove_raft_voter, delete_share_group_offsets, unregister_controller, revoke_delegation_tokens};
 constexpr protocol::api_key routine[] = {
-    api_versions, sasl_handshake, list_offsets, offset_for_leader_epoch, add_partitions_to_txn, describe_producers,
-    describe_quorum, describe_cluster, describe_statistics, describe_cluster_links};
+    api_versions, sasl_handshake, list_offsets, offset_for_leader_epoch, describe_producers, describe_quorum,
+    describe_cluster, describe_statistics, describe_cluster_links, envelope, get_replica_log_info,
+    read_share_group_state};
 constexpr std::string_view registry_words[] = {
     "subjects", "schemas", "ids", "guids", "versions", "schema", "config", "mode", "compatibility", "referencedby",
     "types", "contexts", "metadata", "tags", "v1", "id", "version"};
 // clang-format on
 
-bool lists(std::span<const protocol::api_key> keys, protocol::api_key key) noexcept {
-  return std::find(keys.begin(), keys.end(), key) != keys.end();
-}
+constexpr auto by_index = [] {
+  std::array<audit_class, api_index_count> table{};
+  table[api_index_of(produce)].action = audit::activity::create;
+  for (const auto key : {fetch, share_fetch}) table[api_index_of(key)].action = audit::activity::read;
+  for (const auto key : creations) table[api_index_of(key)] = {.action = audit::activity::create, .is_change = true};
+  for (const auto key : updates) table[api_index_of(key)] = {.action = audit::activity::update, .is_change = true};
+  for (const auto key : deletions) table[api_index_of(key)] = {.action = audit::activity::remove, .is_change = true};
+  for (const auto key : updates_by_nodes) table[api_index_of(key)].action = audit::activity::update;
+  for (const auto key : routine) table[api_index_of(key)].is_routine = true;
+  return table;
+}();
 
 }  // namespace audit_classes
 
 audit_class audit_class_of(protocol::api_key key) noexcept {
-  using protocol::api_key;
-  if (key == api_key::produce) return {audit::activity::create, false};
-  if (key == api_key::fetch || key == api_key::share_fetch) return {audit::activity::read, false};
-  if (audit_classes::lists(audit_classes::creations, key)) return {audit::activity::create, true};
-  if (audit_classes::lists(audit_classes::updates, key)) return {audit::activity::update, true};
-  if (audit_classes::lists(audit_classes::deletions, key)) return {audit::activity::remove, true};
-  return {};
-}
-
-bool is_routine_between_nodes(protocol::api_key key) noexcept {
-  return audit_classes::lists(audit_classes::routine, key);
+  const auto index = api_index_of(key);
+  return index < api_index_count ? audit_classes::by_index[index] : audit_class{};
 }
 
 audit::outcome audit_outcome_of(protocol::error_code error) noexcept {
@@ -78,11 +84,16 @@ audit::activity audit_activity_of(std::string_view method, bool is_change) noexc
 }
 
 std::string_view audit_mechanism_of(std::string_view proof) noexcept {
-  if (proof == "a certificate") return "mTLS";
-  if (proof == "OpenID Connect") return "OIDC";
-  if (proof == "a password") return "Basic";
-  if (proof == bearer_proof) return "Bearer";
-  return proof == token_proof ? "DelegationToken" : proof;
+  const auto type = proof_type_of(proof);
+  if (!type) return proof;
+  switch (*type) {
+    case proof_type::certificate: return "mTLS";
+    case proof_type::password: return "Basic";
+    case proof_type::bearer_token: return "Bearer";
+    case proof_type::oidc: return "OIDC";
+    case proof_type::delegation_token: return "DelegationToken";
+  }
+  return proof;
 }
 
 std::string_view audit_type_of(metadata::resource_type type) noexcept {

@@ -16,12 +16,11 @@ namespace jackdaw::broker {
 struct audit_class {
   audit::activity action = audit::activity::other;
   bool is_change = false;  // an admin change: each request gets its own record
+  // Not recorded if a node sends it. Such an API must not read records or change state, because a client with
+  // CLUSTER_ACTION can claim to be a node.
+  bool is_routine = false;
 };
 audit_class audit_class_of(protocol::api_key key) noexcept;
-
-// Whether nodes send this client API to each other routinely. None of these APIs reads or writes records or is an admin
-// change, because a client can claim to be a node.
-bool is_routine_between_nodes(protocol::api_key key) noexcept;
 
 audit::outcome audit_outcome_of(protocol::error_code error) noexcept;
 std::string_view audit_type_of(metadata::resource_type type) noexcept;

@@ -35,28 +35,11 @@ audit::access auditor::access_of(const caller& from, const connection* client) n
           .mechanism = audit_mechanism_of(from.proof)};
 }
 
-audit::record auditor::record_of(const audit::access& key, timestamp_ms time) {
-  return {.time = time,
-          .who = {.principal = std::string(key.principal),
-                  .groups = std::vector<std::string>(key.groups.begin(), key.groups.end()),
-                  .token_id = std::string(key.token_id),
-                  .host = std::string(key.host),
-                  .listener = std::string(key.listener),
-                  .client_id = std::string(key.client_id),
-                  .mechanism = std::string(key.mechanism),
-                  .path = key.path},
-          .operation = std::string(key.operation),
-          .action = key.action,
-          .result = key.result,
-          .error = std::string(key.error),
-          .detail = std::string(key.detail)};
-}
-
 void auditor::authenticated(const connection& c, std::string_view mechanism) {
   auto key = access_of(*c.from, &c);
   key.operation = "Authenticate";
   key.mechanism = mechanism;
-  auto entry = record_of(key, shard_.now.wall);
+  auto entry = audit::record_of(key, shard_.now.wall);
   entry.kind = audit::record_kind::authentication;
   out_.submit(std::move(entry));
 }
@@ -70,7 +53,7 @@ void auditor::authentication_failed(const refused_login& login) {
                           .operation = "Authenticate",
                           .result = audit::outcome::denied,
                           .error = login.reason};
-  auto entry = record_of(key, shard_.now.wall);
+  auto entry = audit::record_of(key, shard_.now.wall);
   entry.kind = audit::record_kind::authentication;
   out_.submit(std::move(entry));
 }

@@ -19,6 +19,7 @@
 namespace jackdaw::broker {
 
 class shard_state;
+struct api_entry;
 
 // Exists only if the audit log is enabled. The shard's thread only.
 class auditor {
@@ -54,10 +55,9 @@ class auditor {
 
  private:
   static audit::access access_of(const caller& from, const connection* client) noexcept;
-  static audit::record record_of(const audit::access& key, timestamp_ms time);
 
-  audit::access access_of(const request& r, const audit_notes& notes);
-  bool is_from_node(const request& r, const audit_notes& notes) const;
+  audit::access access_of(const request& r, const audit_notes& notes, audit::activity action);
+  bool is_from_node(const request& r, const audit_notes& notes, const api_entry& entry) const;
   void record_request(const request& r, audit_notes& notes);
   void count_request(const audit_notes& notes, const audit::access& whole, bool skips_denials);
   void submit_change(const audit_notes& notes, const audit::access& whole);

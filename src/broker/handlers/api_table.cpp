@@ -1,7 +1,9 @@
 #include "api_table.hpp"
 
 #include <algorithm>
+#include <array>
 
+#include "entry/api_index.hpp"
 #include "entry/envelope.hpp"
 #include "handlers.hpp"
 
@@ -249,15 +251,19 @@ constexpr bool ascending() {
 }
 static_assert(ascending());
 
+constexpr auto api_rows_by_index = [] {
+  std::array<const api_entry*, api_index_count> table{};
+  for (const auto& entry : api_rows) table[api_index_of(entry.key)] = &entry;
+  return table;
+}();
+
 }  // namespace
 
 std::span<const api_entry> answered_apis() noexcept { return api_rows; }
 
 const api_entry* find_answered_api(std::int16_t key) noexcept {
-  const auto* at =
-      std::lower_bound(std::begin(api_rows), std::end(api_rows), key,
-                       [](const api_entry& e, std::int16_t k) { return static_cast<std::int16_t>(e.key) < k; });
-  return at != std::end(api_rows) && static_cast<std::int16_t>(at->key) == key ? at : nullptr;
+  const auto index = api_index_of(static_cast<api_key>(key));
+  return index < api_index_count ? api_rows_by_index[index] : nullptr;
 }
 
 }  // namespace jackdaw::broker
