@@ -2,6 +2,7 @@
 """Clients authenticate with SASL/GSSAPI and tickets from an MIT KDC."""
 import ctypes
 import os
+import pathlib
 import shutil
 import struct
 import subprocess
@@ -14,6 +15,7 @@ from kdc import REALM, Kdc
 
 SERVICE = 'kafka/localhost'
 SASL_HANDSHAKE, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 36, 58
+LSAN_OPTIONS = f'print_suppressions=0:suppressions={pathlib.Path(__file__).resolve().with_name("kerberos_leaks.supp")}'
 
 
 class Buffer(ctypes.Structure):
@@ -66,7 +68,7 @@ class Kerberos(unittest.TestCase):
             'inter.broker.listener.name=PLAINTEXT', 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECURE:SASL_PLAINTEXT',
             f'advertised.listeners=PLAINTEXT://127.0.0.1:{port},SECURE://localhost:{self.port}', 'sasl.kerberos.service.name=kafka',
             f'listener.name.secure.gssapi.sasl.jaas.config={self.kdc.jaas(principal, keytab or self.service_keys)}', *settings],
-            environment={'KAFKA_OPTS': self.kdc.java_options, 'KRB5RCACHEDIR': '/nonexistent'}, port=port)
+            environment={'KAFKA_OPTS': self.kdc.java_options, 'KRB5RCACHEDIR': '/nonexistent', 'LSAN_OPTIONS': LSAN_OPTIONS}, port=port)
         broker.arguments[broker.arguments.index(f'listeners=PLAINTEXT://127.0.0.1:{port}')] += f',SECURE://127.0.0.1:{self.port}'
         self.addCleanup(broker.__exit__)
         return broker

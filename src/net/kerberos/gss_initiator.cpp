@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <openssl/crypto.h>
 
 #include <algorithm>
 #include <atomic>
@@ -98,7 +99,11 @@ class ticket_store : public std::enable_shared_from_this<ticket_store> {
   result<void> start_thread() {
     if (has_thread_) return {};
     static std::once_flag once;
-    std::call_once(once, [] { static_cast<void>(std::atexit(await_ticket_threads)); });
+    std::call_once(once, [] {
+      // The library's plugins use OpenSSL. Its exit handler is registered first, so that it runs after the wait.
+      ::OPENSSL_init_crypto(OPENSSL_INIT_LOAD_CRYPTO_STRINGS, nullptr);
+      static_cast<void>(std::atexit(await_ticket_threads));
+    });
     ++ticket_threads();
     has_thread_ = true;
     // The library cannot interrupt a request to the KDC, so a shutdown must be able to leave the thread behind.
@@ -107,6 +112,8 @@ class ticket_store : public std::enable_shared_from_this<ticket_store> {
         [self = shared_from_this()]() mutable {
           disk::configure_thread("kerberos", 0);
           std::exchange(self, nullptr)->run();
+          // Once the count is zero, exit() may finalize OpenSSL before this thread's destructors run.
+          ::OPENSSL_thread_stop();
           --ticket_threads();
         },
         nullptr);
