@@ -45,6 +45,13 @@ console::authenticator::outcome outcome_without_credentials(http_greeting greeti
   return console::authenticated{std::move(user)};
 }
 
+// The sign-in form recognizes the first words.
+http::response stale_session_rejection() {
+  return login_refusal(
+      "Session rejected: this broker has no active controller or its metadata is stale, so it may have missed a "
+      "sign-out. Sign in again on this broker");
+}
+
 void check_credentials(http_logins& logins, security::http_credentials credentials, std::string address,
                        console::authenticator::callback done) {
   const auto method = is_bearer(credentials) ? authentication_method::token : authentication_method::password;
@@ -83,6 +90,10 @@ void console_authenticator::authenticate(const http::request& request, callback 
   host_.run_at(session_shard, [this, greeting = std::move(greeting), cookies = std::move(cookies),
                                address = request.peer_address, done = std::move(done)]() mutable {
     auto found = find_session(cookies);
+    if (found && may_be_revoked_elsewhere(found->claims)) {
+      if (std::holds_alternative<http::response>(greeting)) return done(stale_session_rejection());
+      found.reset();
+    }
     if (auto* credentials = std::get_if<security::http_credentials>(&greeting); credentials != nullptr && !found)
       return check_credentials(logins_, std::move(*credentials), std::move(address), std::move(done));
     if (!found) return done(outcome_without_credentials(std::move(greeting)));
@@ -205,7 +216,7 @@ std::optional<console_authenticator::session> console_authenticator::find_sessio
   const auto& claims = found->claims;
   // A shorter timeout also applies to sessions that already exist.
   const auto expires = std::min(claims.expires, timestamp_ms{claims.issued.value + session_timeout_ms_});
-  if (expires <= net::system_now().wall || may_be_revoked_elsewhere(claims) ||
+  if (expires <= net::system_now().wall ||
       revoked_.is_revoked(session_principal(found->user), {claims.issued, claims.id}))
     return std::nullopt;
   found->user.session_expires = expires;

@@ -183,8 +183,16 @@ class Sessions(unittest.TestCase):
             for node in (2, 3):
                 self.cluster.kill(node)
             self.addCleanup(self.cluster.start, 2, 3)
-        # Refused connections confirm that no quorum exists that could store a revocation.
-        wait_until(lambda: {principal(self.cluster, cookie) for cookie in earlier} == {'User:alice'})
+
+    def test_quorum_loss_requires_a_new_sign_in(self):
+        earlier = Api(self.anonymous.port, {'Cookie': sign_in(self.cluster, 'admin')})
+        self.cluster.kill(2)
+        self.cluster.kill(3)
+        self.addCleanup(self.cluster.start, 2, 3)
+        wait_until(lambda: not earlier.get('/session')['signed_in'])
+        self.assertIn('Sign in again on this broker', earlier.get('/topics', status=401)['message'])
+        self.assertEqual(principal(self.cluster, sign_in(self.cluster, 'admin')), 'User:admin')
+        self.assertEqual(self.cluster.api(user='admin').get('/session')['principal'], 'User:admin')
 
     def test_other_users_cannot_read_secrets(self):
         data = self.cluster.brokers[3].folder / 'data'

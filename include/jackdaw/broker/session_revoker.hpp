@@ -20,7 +20,7 @@ class session_revoker {
 
   bool is_revoked(const std::string& principal, const metadata::revoked_session& session) const;
   // The time since which other brokers may have stored revocations that this broker lacks. Nothing if its metadata is
-  // current, during a controller failover, or if the cluster is known to have no quorum.
+  // current, or during a controller failover.
   std::optional<timestamp_ms> stale_since() const;
   // `done` is called within a few seconds. If the metadata log does not have the revocation by then, this broker keeps
   // it in memory and retries until the session expires.

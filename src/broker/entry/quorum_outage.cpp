@@ -71,10 +71,7 @@ task<> quorum_outage::monitor() {
   time_point confirmed_at{};
   for (;;) {
     co_await pause(shard_, outage_poll_interval);
-    if (shard_.metadata->raft() == nullptr) co_return;
-    // Group heartbeats and console sessions depend on the verdict.
-    const bool has_groups = !shard_.metadata->state().groups().occupied().empty();
-    if (!has_groups && shard_.config().console_listeners.empty()) co_return;
+    if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
     const auto evidence = collect_evidence();
     auto status = assess_outage(evidence);
     if (status.verdict == outage_verdict::confirmed) confirmed_at = shard_.now.steady;
@@ -83,8 +80,7 @@ task<> quorum_outage::monitor() {
       status = status_;
     if (status.verdict != status_.verdict) changed_at = shard_.now.steady;
     if (status != status_) publish(status);
-    if (has_groups && logged != status.verdict && shard_.is_in_service &&
-        shard_.now.steady >= changed_at + outage_logged_after) {
+    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= changed_at + outage_logged_after) {
       logged = status.verdict;
       shard_.log(log_level::warning, outage_warning(status.verdict));
     }

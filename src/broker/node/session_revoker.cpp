@@ -25,7 +25,7 @@ using pending_revocations_ptr = std::shared_ptr<pending_revocations>;
 
 constexpr duration revocation_timeout = std::chrono::seconds(3);
 constexpr duration revocation_backoff = std::chrono::seconds(1);
-// Enough time to elect a controller or to confirm that there is no quorum.
+// Enough time to elect a controller.
 constexpr duration stale_revocations_grace = std::chrono::seconds(10);
 
 // Returns whether the metadata log has the revocations.
@@ -87,7 +87,6 @@ bool session_revoker::is_revoked(const std::string& principal, const metadata::r
 
 std::optional<timestamp_ms> session_revoker::stale_since() const {
   auto& state = shard_.state();
-  if (state.forwarding->outage().status().verdict == outage_verdict::confirmed) return std::nullopt;
   auto since = state.forwarding->currency().behind_since();
   if (!since || state.now.steady < *since + stale_revocations_grace) since = state.monitor().self_fenced_since();
   if (!since) return std::nullopt;

@@ -28,7 +28,7 @@ export const session = {
 
 /** Set by the shell. */
 export const hooks = {
-  /** @type {() => Promise<void>} */
+  /** @type {(cause: string) => Promise<void>} */
   signIn: async () => {},
   /** @type {(path: string, omitted: Omission[]) => void} */
   omitted: () => {},
@@ -98,7 +98,7 @@ export async function request(method, path, params = {}, body, signal) {
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       error.params = params;
-      if (error.status === 401 && path !== 'session') await hooks.signIn();
+      if (error.status === 401 && path !== 'session') await hooks.signIn(error.message);
       else if (error.status === 429 && signal && retries < retryDelaysMs.length) await sleep(retryDelaysMs[retries++]);
       else throw error;
     }

@@ -38,8 +38,8 @@ function ignoreEscape(event) {
   if (event.key === 'Escape') event.preventDefault();
 }
 
-/** @param {() => void} done */
-function open(done) {
+/** @param {string} cause The message of the 401 response, if any. @param {() => void} done */
+function open(cause, done) {
   const { title } = document;
   const methods = ['password', 'token'].filter((method) => session.methods.includes(method));
   const hasOidc = session.methods.includes('oidc');
@@ -73,9 +73,10 @@ function open(done) {
   function show(method) {
     const other = methods.find((candidate) => candidate !== method);
     const hint = hasOidc ? 'Use your company account.' : 'Use the same credentials as your Kafka clients.';
+    const ended = cause.startsWith('Session rejected') ? `${cause}.` : 'Your session has expired.';
     fill(panel, h('img', { src: 'logo.svg', alt: '', width: 44, height: 44 }),
       h('div', null, h('h1', null, 'Sign in to Jackdaw'),
-        muted(session.principal ? 'Your session has expired.' : hint)),
+        muted(session.principal ? ended : hint)),
       oidcError && h('div', { role: 'alert' }, notice('danger', oidcError)),
       revocationPending && h('div', { role: 'alert' }, notice('warning', 'This browser is signed out, but other '
         + 'brokers may still accept a copy of its session cookie. If it may have been stolen, tell an administrator.')),
@@ -95,4 +96,4 @@ function open(done) {
 }
 
 /** Resolves once the user has signed in. Concurrent callers share one form. */
-export const signIn = () => (pending ??= new Promise(open));
+export const signIn = (cause = '') => (pending ??= new Promise((done) => open(cause, () => done(undefined))));
