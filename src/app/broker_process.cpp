@@ -107,7 +107,6 @@ struct broker_process::parts final : broker::node_host {
   std::unique_ptr<http_service> http;
   std::unique_ptr<console_host> console;  // null if it is disabled
   bool are_listeners_open = false;
-  bool is_metadata_current = false;  // shard 0's
 };
 
 result<void> broker_process::parts::open(broker_config config, const build_info& build,
@@ -181,9 +180,9 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.settings_changed = [this](const dynamic_config& now) {
     set_limits(admission, now);
     server.set_admission(admission);
-    if (is_metadata_current) return keys.settings_changed(now);
     // The clients that wait for the node were verified with the static TLS settings.
-    for (const auto& listener : keys.settings_loaded(now)) server.close_connections(listener);
+    for (const auto& listener : keys.settings_changed(now)) server.close_connections(listener);
+    metrics_callers.set_truststores_stale(keys.may_be_stale());
   };
   o.connection_rates_changed = [this](const broker::connection_rates& now) {
     set_rates(admission, now);
@@ -199,8 +198,8 @@ result<void> broker_process::parts::start_node() {
     // On shard 0, before a client that waited is answered: that client may ask the registry next.
     if (came) {
       node->when_metadata_is_current([this] {
-        is_metadata_current = true;
         for (const auto& listener : keys.metadata_caught_up()) server.close_connections(listener);
+        metrics_callers.set_truststores_stale(false);
       });
       metrics_callers.serves(*node);
       registry_callers.serves(*node);

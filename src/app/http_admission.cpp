@@ -60,6 +60,12 @@ http::handler http_admission::for_callers(caller_handler handler, audit::access_
   return [this, path, handler = std::move(handler)](http::request asked, http::responder respond) {
     const auto* node = node_.load();
     if (node == nullptr) return respond(not_serving());
+    if (are_truststores_stale_ && !asked.certificate_subject.empty()) {
+      return respond(http::error_response(
+          503,
+          "Cannot verify the client certificate: this node has not caught up with the metadata quorum, so its "
+          "dynamic TLS configs may be stale"));
+    }
     const auto answer = node->info().audit ? with_audit(path, asked, respond, handler) : handler;
     auto greeting = greet(rules_, asked);
     if (auto* refusal = std::get_if<http::response>(&greeting)) return respond(std::move(*refusal));

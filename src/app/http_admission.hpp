@@ -33,6 +33,8 @@ class http_admission {
   // Called when clients are served: from then on callers can log in, until stops(). The shards end before this object.
   void serves(broker::node& node);
   void stops() noexcept { node_ = nullptr; }
+  // While the truststores may be stale, requests with a client certificate get 503. Any thread.
+  void set_truststores_stale(bool are_stale) noexcept { are_truststores_stale_ = are_stale; }
 
  private:
   // Makes `respond` complete the audit record, and returns a handler that adds the caller to it and calls `answer`.
@@ -46,6 +48,7 @@ class http_admission {
   const shard_id shard_id_{0};           // authenticates requests; other shards can stall on a data disk
   std::unique_ptr<http_logins> logins_;  // used on the thread of shard_id_ only
   std::atomic<broker::node*> node_ = nullptr;
+  std::atomic<bool> are_truststores_stale_ = false;
 };
 
 }  // namespace jackdaw::app

@@ -6,11 +6,13 @@
 #include <utility>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/random.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/certificate_end.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/net/tls_settings.hpp"
+#include "process.hpp"
 
 namespace jackdaw::app {
 namespace {
@@ -24,9 +26,23 @@ broker_config with_tls_settings(broker_config config, const config_map& tls) {
   return config;
 }
 
-bool is_controller_listener(const broker_config& config, const listener_config& l) {
-  return std::ranges::count(config.controller_listeners, l.name, &listener_config::name) != 0;
-}
+// Only the quorum knows whether the static or the stored dynamic TLS configs are current, so a node tries both in turn
+// until it has caught up. The jitter prevents two nodes from always trying incompatible configs at the same time.
+class config_alternation {
+ public:
+  bool uses_static() const noexcept { return uses_static_; }
+  // Returns whether this round switches to the other configs.
+  bool next_round() noexcept {
+    has_switched_ = !has_switched_ || random_.one_in(2);
+    if (has_switched_) uses_static_ = !uses_static_;
+    return has_switched_;
+  }
+
+ private:
+  random_source random_{random_seed()};
+  bool uses_static_ = true;
+  bool has_switched_ = false;
+};
 
 // " (ssl.keystore.location=broker.p12)": the key files that are set.
 std::string files_of(const net::ssl_settings& settings) {
@@ -75,8 +91,9 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
   return keys;
 }
 
+// A Kafka import has already applied its dynamic settings.
 key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all)
-    : static_config_(config), set_(config.dynamic.tls) {
+    : static_config_(config), set_(config.dynamic.tls), is_caught_up_(!set_.empty()) {
   for (auto& keys : all) {
     auto& one = all_.emplace_back();
     one.seen = keys.made_of;
@@ -94,44 +111,40 @@ key_watch::~key_watch() {
   if (thread_.joinable()) thread_.join();
 }
 
-void key_watch::settings_changed(const dynamic_config& now) {
-  const std::lock_guard lock(mutex_);
-  set_ = now.tls;
-}
-
-std::vector<std::string> key_watch::settings_loaded(const dynamic_config& now) {
-  {
-    const std::lock_guard lock(mutex_);
-    // A Kafka import has already applied its dynamic settings.
-    if (std::exchange(set_, now.tls) == now.tls || !static_config_.dynamic.tls.empty()) return {};
-  }
-  const auto config = config_with(now.tls);
-  const std::lock_guard reloading(reload_mutex_);
-  std::vector<std::string> changed;
-  for (auto& one : all_) {
-    // The local metadata can be outdated, and old keys must not prevent the node from catching up with the quorum.
-    if (one.keys.is_for_peers || is_controller_listener(config, one.keys.listener)) continue;
-    const auto before = one.keys.made_of;
-    reload_now(config, one);
-    if (one.keys.made_of != before) changed.push_back(one.keys.listener.name);
-  }
-  return changed;
+std::vector<std::string> key_watch::settings_changed(const dynamic_config& now) {
+  std::unique_lock lock(mutex_);
+  if (std::exchange(set_, now.tls) == now.tls || is_caught_up_) return {};
+  has_dynamic_configs_ = true;
+  return reload_all(key_use::clients, std::move(lock));
 }
 
 std::vector<std::string> key_watch::metadata_caught_up() {
   std::unique_lock lock(mutex_);
-  if (set_.empty() || !static_config_.dynamic.tls.empty()) return {};
+  is_caught_up_ = true;
+  if (!has_dynamic_configs_) return {};
+  return reload_all(key_use::quorum, std::move(lock));
+}
+
+bool key_watch::may_be_stale() {
+  const std::lock_guard lock(mutex_);
+  return has_dynamic_configs_ && !is_caught_up_;
+}
+
+key_watch::key_use key_watch::use_of(const watched& one) const {
+  const bool is_controller_listener =
+      std::ranges::count(static_config_.controller_listeners, one.keys.listener.name, &listener_config::name) != 0;
+  return one.keys.is_for_peers || is_controller_listener ? key_use::quorum : key_use::clients;
+}
+
+std::vector<std::string> key_watch::reload_all(key_use use, std::unique_lock<std::mutex> lock) {
   const auto config = config_with(set_);
   const std::lock_guard reloading(reload_mutex_);
   lock.unlock();
   std::vector<std::string> changed;
   for (auto& one : all_) {
-    if (!one.keys.is_for_peers && !is_controller_listener(config, one.keys.listener)) continue;
+    if (use_of(one) != use) continue;
     reload_now(config, one);
-    if (one.keys.is_for_peers) continue;
-    // The thread may have reloaded the keys earlier, so the comparison is with the static settings.
-    const auto initial = net::read_tls_options(net::listener_ssl_settings(static_config_, one.keys.listener));
-    if (!initial || *initial != one.keys.made_of) changed.push_back(one.keys.listener.name);
+    if (std::exchange(one.has_reloaded, false) && !one.keys.is_for_peers) changed.push_back(one.keys.listener.name);
   }
   return changed;
 }
@@ -177,13 +190,23 @@ void key_watch::run() {
   std::unique_lock reloading(reload_mutex_);
   for (auto& one : all_) remind(one);
   reloading.unlock();
+  config_alternation alternation;
   std::unique_lock lock(mutex_);
   while (!ended_.wait_for(lock, looked_at_every, [this] { return is_over_; })) {
     const auto config = config_with(set_);
+    const bool is_alternating = has_dynamic_configs_ && !is_caught_up_;
+    const bool has_switched = is_alternating && alternation.next_round();
+    const auto& quorum_config = is_alternating && alternation.uses_static() ? static_config_ : config;
     reloading.lock();  // before the settings can change, so that outdated settings never replace newer ones
     lock.unlock();
     for (auto& one : all_) {
-      look_at(config, one);
+      if (use_of(one) == key_use::clients) {
+        look_at(config, one);
+      } else if (has_switched) {
+        reload_now(quorum_config, one);
+      } else {
+        look_at(quorum_config, one);
+      }
       remind(one);
     }
     reloading.unlock();
@@ -209,6 +232,7 @@ void key_watch::look_at(const broker_config& config, watched& one) {
       one.keys.context->take_up(*newer->context);
       one.keys.made_of = std::move(newer->made_of);
       one.reminded = {};
+      one.has_reloaded = true;
       const auto until = one.keys.context->shown_until();
       net::log_of(net::log_component::security)
           .info("TLS keys reloaded for {}{}", name_of(one.keys), until ? ", valid until " + day_of(*until) : "");

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -38,13 +39,14 @@ class key_watch {
   key_watch(const key_watch&) = delete;
   key_watch& operator=(const key_watch&) = delete;
 
-  // Any thread.
-  void settings_changed(const dynamic_config& now);
-  // Applies the settings immediately while the node starts, so that the static settings cannot admit a client that the
-  // dynamic settings reject. Returns the names of the listeners that changed. Reads files. Any thread.
-  std::vector<std::string> settings_loaded(const dynamic_config& now);
+  // Until the node has caught up, this applies the settings to client listeners immediately, so that the static
+  // settings cannot admit a client that the dynamic settings reject. Returns the listeners whose connections must be
+  // closed. Reads files. Any thread.
+  std::vector<std::string> settings_changed(const dynamic_config& now);
   // The same for the controller listeners and outgoing connections, once the node's metadata is current.
   std::vector<std::string> metadata_caught_up();
+  // Whether the node has dynamic TLS configs, but has not caught up with the quorum since it started. Any thread.
+  bool may_be_stale();
   // Whether each listener whose settings change can use the new ones (dynamic_config::tls). Reads files. Any thread.
   result<void> check(const config_map& tls);
   // The certificates that listeners show now. Any thread.
@@ -57,8 +59,14 @@ class key_watch {
     net::tls_options seen;  // as at the last look
     std::string complaint;  // the last complaint in the log
     clock::time_point reminded{};
+    bool has_reloaded = false;  // since reload_all last reported it
   };
+  enum class key_use : std::uint8_t { clients, quorum };
+
   void run();
+  key_use use_of(const watched& one) const;
+  // `lock` holds mutex_. Returns the listeners that may have connections from other keys than the current ones.
+  std::vector<std::string> reload_all(key_use use, std::unique_lock<std::mutex> lock);
   broker_config config_with(const config_map& tls) const;
   static void look_at(const broker_config& config, watched& one);
   static void reload_now(const broker_config& config, watched& one);
@@ -70,6 +78,8 @@ class key_watch {
   std::mutex mutex_;
   std::condition_variable ended_;
   config_map set_;  // over the settings of static_config_
+  bool is_caught_up_;
+  bool has_dynamic_configs_ = false;  // at any time before the node caught up
   bool is_over_ = false;
   std::thread thread_;
 };

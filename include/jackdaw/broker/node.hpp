@@ -79,7 +79,8 @@ class node {
   // broker serves, and all shards know it; or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
   // A dedicated controller is ready before it has caught up with the quorum. On shard 0's thread, between ready and
-  // stop; a stop may leave `done` uncalled.
+  // stop; a stop may leave `done` uncalled. `done` must apply the dynamic TLS configs: until it returns, a node that
+  // has any rejects admin requests on its TLS controller listeners.
   void when_metadata_is_current(unique_function<void()> done);
   // Before a stop in order, while clients are still served: as shard::hand_over. Any thread.
   void hand_over(unique_function<void()> done);

@@ -117,6 +117,7 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<broker::tiering> tiering;  // null without an object store
   wait_list next_image;                      // woken at the end of apply()
   held_requests held;                        // until this node is ready for the first time
+  bool are_tls_configs_current = false;      // see node::when_metadata_is_current
   // Topics that clients named before they existed, and the tasks that wait for the controller's answer.
   std::map<std::string, wait_list> topics_in_creation;
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them

@@ -75,9 +75,15 @@ void node::start(unique_function<void(result<void>)> ready) {
 
 void node::when_metadata_is_current(unique_function<void()> done) {
   auto& s = shards_[0]->state();
+  // The host runs tasks in order, so each shard first closes the connections that `done` has asked it to close.
+  unique_function<void()> apply = [this, done = std::move(done)]() mutable {
+    done();
+    for (std::uint32_t i = 0; i < info_->shard_count; ++i)
+      host_.run_at(shard_id{i}, [this, i] { shards_[i]->state().are_tls_configs_current = true; });
+  };
   // A broker is ready only after it has read its own registration from the metadata log.
-  if (info_->config.is_broker || !s.metadata) return done();
-  s.tasks.spawn(then_call(until_metadata_is_current(&s), std::move(done)));
+  if (info_->config.is_broker || !s.metadata) return apply();
+  s.tasks.spawn(then_call(until_metadata_is_current(&s), std::move(apply)));
 }
 
 void node::hand_over(unique_function<void()> done) {

@@ -1,6 +1,10 @@
-// Which requests a shard holds at startup, after a pause, and in import mode.
+// Which requests a shard holds or rejects at startup, after a pause, and in import mode.
 #pragma once
 
+#include <algorithm>
+#include <string>
+
+#include "entry/admission.hpp"
 #include "entry/api_entry.hpp"
 #include "entry/shard_state.hpp"
 #include "entry/unreplicated_writes.hpp"
@@ -22,6 +26,26 @@ inline bool is_to_wait(const shard_state& s, const connection& c, const api_entr
       is_group_liveness_request(api) || (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
   if (may_bypass && !s.held.is_first() && !s.held.contains(c.info.id)) return false;
   return waits_for_readiness(api, header, body) || needs_stored_password(c, header, body);
+}
+
+// A controller listener may trust a removed CA until the node has caught up. Meanwhile it serves only the requests that
+// the quorum needs to form or to recover.
+inline bool needs_current_tls_configs(const shard_state& s, const connection& c, const api_entry& api) {
+  if (!c.is_for_controller || s.are_tls_configs_current || s.dynamic.tls.empty()) return false;
+  if (api.callers == audience::nodes || api.callers == audience::recovery ||
+      api.key == protocol::api_key::api_versions || client_login::is_part_of(api.key))
+    return false;
+  return std::ranges::any_of(s.config().controller_listeners,
+                             [&c](const auto& l) { return l.name == c.info.listener && has_tls(l.security); });
+}
+
+// Empty if the request may be served.
+inline std::string rejection_reason(const shard_state& s, const connection& c, const api_entry& entry,
+                                    const protocol::api_description& api, time_point now) {
+  auto why = why_not_asked(s, c, entry, api, now);
+  if (why.empty() && needs_current_tls_configs(s, c, entry))
+    why = std::string(api.name) + " request rejected: this node's dynamic TLS configs may be stale until it catches up";
+  return why;
 }
 
 }  // namespace jackdaw::broker

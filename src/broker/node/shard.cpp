@@ -96,7 +96,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   const auto body_at = in.position();
   if (header->client_id == recovery_client_id) c->is_recovery_only = true;
   const bool is_refused = is_out_of_turn(*c, *entry);
-  if (auto why = why_not_asked(*state_, *c, *entry, *api, now.steady); !is_refused && !why.empty())
+  if (auto why = rejection_reason(*state_, *c, *entry, *api, now.steady); !is_refused && !why.empty())
     return sink(reply::close_connection(std::move(why)));
   if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(body_at))) {
     state_->forwarding->limit_startup_wait(id, entry->key);
