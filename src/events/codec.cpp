@@ -1,7 +1,6 @@
 #include "jackdaw/events/codec.hpp"
 
-#include <algorithm>
-
+#include "jackdaw/events/named_event.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/cluster_events.hpp"
 #include "jackdaw/protocol/messages/cluster_events_query.hpp"
@@ -29,17 +28,15 @@ std::vector<std::byte> encode(const event_list& list) {
   return protocol::encode_message(message, 0);
 }
 
-result<event_list> decode_events(bytes_view bytes) {
+result<std::vector<named_event>> decode_named_events(bytes_view bytes) {
   // The allowance for client requests is too small for the events of a mass change.
   protocol::reader in(bytes, protocol::reader::trusted_allowance_bytes(bytes.size()));
   const auto message = protocol::decode_message<protocol::cluster_events>(in, 0);
   if (!message) return message.error();
-  event_list list;
-  const auto types = all_types();
+  std::vector<named_event> list;
   for (const auto& entry : message->events) {
-    const auto known = std::find_if(types.begin(), types.end(), [&](const auto& t) { return t.name == entry.type; });
-    if (known == types.end()) continue;
-    auto& e = list.emplace_back(known->type);
+    auto& e = list.emplace_back();
+    e.type = entry.type;
     e.time = {entry.time_ms};
     e.id = {raft_index{entry.metadata_index}, entry.sequence};
     e.fields.reserve(entry.attributes.size());
@@ -47,6 +44,21 @@ result<event_list> decode_events(bytes_view bytes) {
       e.fields.push_back({std::string(attribute.key), attribute.number});
       if (attribute.text) e.fields.back().value = std::string(*attribute.text);
     }
+  }
+  return list;
+}
+
+result<event_list> decode_events(bytes_view bytes) {
+  auto decoded = decode_named_events(bytes);
+  if (!decoded) return decoded.error();
+  event_list list;
+  for (auto& named : *decoded) {
+    const auto* known = find_type(named.type);
+    if (known == nullptr) continue;
+    auto& e = list.emplace_back(known->type);
+    e.time = named.time;
+    e.id = named.id;
+    e.fields = std::move(named.fields);
   }
   return list;
 }

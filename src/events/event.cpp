@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/events/named_event.hpp"
 
 namespace jackdaw::events {
 namespace {
@@ -74,19 +75,46 @@ std::size_t event::bytes() const noexcept {
   return sum;
 }
 
-std::string to_string(const event& e) {
-  std::string out(info_of(e.type).phrase);
-  for (const auto& f : e.fields) {
-    out += &f == e.fields.data() ? " (" : " ";
-    append_value(out, f.key);
-    out += '=';
-    if (const auto* value = std::get_if<std::string>(&f.value)) {
-      append_value(out, *value);
-    } else {
-      out += std::to_string(std::get<std::int64_t>(f.value));
-    }
-  }
-  return e.fields.empty() ? out : out + ')';
+const type_info* find_type(std::string_view name) noexcept {
+  const auto types = all_types();
+  const auto found = std::ranges::find(types, name, &type_info::name);
+  return found == types.end() ? nullptr : &*found;
 }
+
+bool is_warning(const named_event& e) noexcept {
+  const auto* known = find_type(e.type);
+  return known != nullptr && known->is_warning;
+}
+
+std::string phrase_of(const named_event& e) {
+  if (const auto* known = find_type(e.type)) return std::string(known->phrase);
+  std::string out;
+  append_value(out, e.type);
+  std::ranges::replace(out, '_', ' ');
+  if (out.front() >= 'a' && out.front() <= 'z') out.front() = static_cast<char>(out.front() - 'a' + 'A');
+  return out;
+}
+
+std::string format_value(const field& f) {
+  const auto* text = std::get_if<std::string>(&f.value);
+  if (text == nullptr) return std::to_string(std::get<std::int64_t>(f.value));
+  std::string out;
+  append_value(out, *text);
+  return out;
+}
+
+std::string format_fields(const std::vector<field>& fields) {
+  std::string out;
+  for (const auto& f : fields) {
+    out += out.empty() ? " (" : " ";
+    append_value(out, f.key);
+    out += '=' + format_value(f);
+  }
+  return out.empty() ? out : out + ')';
+}
+
+std::string to_string(const event& e) { return std::string(info_of(e.type).phrase) + format_fields(e.fields); }
+
+std::string to_string(const named_event& e) { return phrase_of(e) + format_fields(e.fields); }
 
 }  // namespace jackdaw::events

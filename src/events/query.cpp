@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "jackdaw/events/named_event.hpp"
+
 namespace jackdaw::events {
 namespace {
 
@@ -28,6 +30,15 @@ bool may_read(const event& e, const authorizer& is_authorized) {
   return allows(resource_kind::topic, topic) && allows(resource_kind::group, group);
 }
 
+template <class Event>
+void merge_any(std::vector<Event>& list, std::size_t limit) {
+  std::stable_sort(list.begin(), list.end(),
+                   [](const Event& a, const Event& b) { return a.time != b.time ? a.time < b.time : a.id < b.id; });
+  const auto is_copy = [](const Event& a, const Event& b) { return a.id == b.id && a.id != event_id{}; };
+  list.erase(std::unique(list.begin(), list.end(), is_copy), list.end());
+  if (list.size() > limit) list.erase(list.begin(), list.end() - static_cast<std::ptrdiff_t>(limit));
+}
+
 }  // namespace
 
 bool query::matches(const event& e) const noexcept {
@@ -43,12 +54,8 @@ std::optional<event> visible_part(const event& e, const authorizer& is_authorize
   return visible;
 }
 
-void merge(event_list& list, std::size_t limit) {
-  std::stable_sort(list.begin(), list.end(),
-                   [](const event& a, const event& b) { return a.time != b.time ? a.time < b.time : a.id < b.id; });
-  const auto is_copy = [](const event& a, const event& b) { return a.id == b.id && a.id != event_id{}; };
-  list.erase(std::unique(list.begin(), list.end(), is_copy), list.end());
-  if (list.size() > limit) list.erase(list.begin(), list.end() - static_cast<std::ptrdiff_t>(limit));
-}
+void merge(event_list& list, std::size_t limit) { merge_any(list, limit); }
+
+void merge(std::vector<named_event>& list, std::size_t limit) { merge_any(list, limit); }
 
 }  // namespace jackdaw::events

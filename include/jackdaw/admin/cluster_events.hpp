@@ -2,11 +2,12 @@
 #pragma once
 
 #include "jackdaw/admin/requests.hpp"
+#include "jackdaw/events/named_event.hpp"
 #include "jackdaw/events/query.hpp"
 
 namespace jackdaw::admin {
 
 // The events that the caller may see, oldest first. Throws if no broker responds.
-events::event_list read_events(net::client& client, events::query wanted, omissions& omitted);
+std::vector<events::named_event> read_events(net::client& client, events::query wanted, omissions& omitted);
 
 }  // namespace jackdaw::admin

@@ -10,23 +10,23 @@
 namespace jackdaw::admin {
 namespace {
 
-result<events::event_list> events_in_response(const protocol::describe_cluster_response& response) {
+result<std::vector<events::named_event>> events_in_response(const protocol::describe_cluster_response& response) {
   const auto* tag = response.unknown_tags.find(events::describe_cluster_tag);
   if (tag == nullptr) return fail(errc::unsupported, "cluster events require Jackdaw 0.2.0 or later");
-  return events::decode_events(tag->value);
+  return events::decode_named_events(tag->value);
 }
 
 }  // namespace
 
 // Queries every broker, because each has local events, and a restarted one has fewer replicated events.
-events::event_list read_events(net::client& client, events::query wanted, omissions& omitted) {
+std::vector<events::named_event> read_events(net::client& client, events::query wanted, omissions& omitted) {
   need(client.refresh_metadata(std::vector<std::string>{}));
   if (wanted.group) wanted.group = events::truncated(*wanted.group);
   const auto query = events::encode(wanted);
   protocol::describe_cluster_request request;
   request.unknown_tags.add({events::describe_cluster_tag, query});
   const auto make = [&request](broker_id, std::int16_t) { return request; };
-  events::event_list all;
+  std::vector<events::named_event> all;
   bool has_response = false;
   for (const auto& [broker, response] :
        fan_out<protocol::describe_cluster_response>(client, brokers_up(client), make, omitted)) {

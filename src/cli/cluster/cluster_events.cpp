@@ -5,6 +5,7 @@
 #include "cluster.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/cluster_events.hpp"
+#include "jackdaw/admin/event_sentences.hpp"
 #include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
@@ -27,7 +28,7 @@ timestamp_ms parse_since(const std::string& text) {
               "\" for --since: expected a duration such as 1h, or a time such as 2024-05-01T10:20:00Z");
 }
 
-void print_events_as_json(const events::event_list& list) {
+void print_events_as_json(const std::vector<events::named_event>& list) {
   protocol::json_printer json;
   const auto put = [&json](std::string_view key, std::string_view value) {
     json.key(key);
@@ -37,9 +38,10 @@ void print_events_as_json(const events::event_list& list) {
   for (const auto& e : list) {
     json.begin_object();
     put("time", format_time(e.time.value));
-    put("level", info_of(e.type).is_warning ? "warning" : "info");
+    put("level", events::is_warning(e) ? "warning" : "info");
     put("message", to_string(e));
-    put("event", info_of(e.type).name);
+    put("sentence", admin::describe_event(e).sentence);
+    put("event", e.type);
     for (const auto& f : e.fields) {
       json.key(f.key);
       std::visit([&json](const auto& value) { json.value(value); }, f.value);
@@ -51,10 +53,12 @@ void print_events_as_json(const events::event_list& list) {
 }
 
 // Lines, not a table: a table would cut the fields to the terminal's width.
-void print_events_as_lines(const events::event_list& list) {
-  for (const auto& e : list)
-    context::print(format_time(e.time.value) + (info_of(e.type).is_warning ? " WARN " : " INFO ") + to_string(e) +
-                   '\n');
+void print_events_as_lines(const std::vector<events::named_event>& list) {
+  for (const auto& e : list) {
+    const auto described = admin::describe_event(e);
+    context::print(format_time(e.time.value) + (events::is_warning(e) ? " WARN " : " INFO ") + described.sentence +
+                   events::format_fields(described.details) + '\n');
+  }
 }
 
 void list_events(context& ctx, const events_options& o) {

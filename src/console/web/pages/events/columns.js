@@ -8,30 +8,27 @@ import { badge, format, h, href, link, muted, timeAgo } from '../../lib/kit.js';
  * @property {string} event
  * @property {string} title
  * @property {string} message
+ * @property {string} sentence
+ * @property {string[]} detail_fields
  * @property {Record<string, string>} fields
  */
 
 /** The fields that identify a resource, with the section that shows it. @type {Record<string, string>} */
 const sections = { group: 'groups', link: 'links', subject: 'schemas', topic: 'topics' };
 const clientFields = ['principal', 'client', 'client_id'];
-const verboseFields = /_id$|epoch$|^member$|^listeners$|_offsets$/;
 
 /** @param {ClusterEvent} event */
 export const eventKey = (event) => `${event.time_ms} ${event.message}`;
 
-/** Resources come first, and each old value precedes the new one. @param {ClusterEvent} event @param {boolean} brief */
-function details({ event, message, fields }, brief) {
-  const position = (/** @type {string} */ name) => (name in sections ? -2 : message.indexOf(` ${name}=`));
-  const names = Object.keys(fields)
-    .filter((name) => !clientFields.includes(name) && !(brief && verboseFields.test(name)))
-    .filter((name) => name !== 'partition_count' || !fields.partitions)
-    .sort((a, b) => position(a) - position(b));
-  return names.slice(0, brief ? 4 : undefined).map((name) => {
-    const value = fields[name];
-    const isLink = name in sections && event !== `${name}_deleted`;
-    return h('span', null, muted(name.replaceAll('_', ' ')), ' ',
-      isLink ? link(href([sections[name], value]), value) : value);
-  });
+/**
+ * Links to the resources, and the fields that the sentence does not mention.
+ * @param {ClusterEvent} event @param {boolean} brief
+ */
+function details({ event, fields, detail_fields: others }, brief) {
+  const resources = Object.keys(sections).filter((name) => name in fields && event !== `${name}_deleted`);
+  const rest = brief ? [] : others.filter((name) => !clientFields.includes(name) && !resources.includes(name));
+  return [...resources, ...rest].map((name) => h('span', null, muted(name.replaceAll('_', ' ')), ' ',
+    resources.includes(name) ? link(href([sections[name], fields[name]]), fields[name]) : fields[name]));
 }
 
 /** @param {ClusterEvent} event */
@@ -45,7 +42,7 @@ export function eventColumns({ brief = false } = {}) {
   return [
     { title: 'Time', cell: ({ time_ms: time }) => muted(brief ? timeAgo(time)
       : h('span', { class: 'nowrap', title: format.preciseTime(time) }, format.time(time).slice(5))) },
-    { title: 'Event', cell: (event) => h('div', { class: 'pairs' }, h('strong', null, event.title),
+    { title: 'Event', cell: (event) => h('div', { class: 'pairs' }, h('span', { class: 'sentence' }, event.sentence),
       h('div', { class: 'pairs' }, event.level === 'warning' && badge('Warning', 'warning'), details(event, brief))) },
     { title: 'By', optional: true, cell: client },
   ];
