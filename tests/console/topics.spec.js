@@ -74,6 +74,17 @@ test('adds partitions, lowers the replication factor and cancels a reassignment'
   await press(page, 'Revert replicas');
   await expect(page.getByText('No reassignments')).toBeVisible();
   await expect(page.getByText('throttled to')).toBeHidden();
+
+  await ui.open('#/topics/topics.moves');
+  await openAction(page, 'Change replication factor');
+  await dialog.getByLabel('Replication factor').fill('3');
+  await press(dialog, 'Preview');
+  await expect(dialog).toContainText('at up to 50 MiB/s per broker');
+  for (const risk of await dialog.getByLabel('I accept these risks').all()) await risk.check();
+  const removal = page.waitForResponse((response) => response.request().method() === 'DELETE');
+  await press(dialog, 'Start reassignment');
+  expect((await removal).ok()).toBe(true);
+  await expect.poll(async () => (await cluster.api('GET', 'reassignments/throttle')).brokers).toEqual([]);
   await cluster.api('DELETE', 'topics/topics.moves');
 });
 

@@ -132,6 +132,29 @@ class Topics(unittest.TestCase):
             stale = self.api.post(path, {'partitions': plan['partitions'], 'confirm': True}, status=409)
             self.assertIn('since the preview', stale['message'])
 
+    def test_a_replication_factor_change_keeps_the_throttle_of_an_operator(self):
+        def wait_for_rates(brokers):
+            wait_until(lambda: self.api.get('/reassignments/throttle')['brokers'] == brokers, f'rates on {brokers}')
+
+        self.create('throttled', replication_factor=1)
+        self.produce('throttled', 3)
+        self.cluster.jackdaw('config', 'set', 'broker', 1, 'leader.replication.throttled.rate=7000000')
+        self.addCleanup(wait_for_rates, [])
+        self.addCleanup(self.api.delete, '/reassignments/throttle')
+        wait_for_rates([1])
+        plan = self.api.post('/topics/throttled/reassignments/preview', {'replication_factor': 2})
+        self.api.post('/topics/throttled/reassignments',
+                      {'partitions': plan['partitions'], 'confirm': True, 'throttle_bytes_per_second': 9_000_000})
+        wait_for_rates([1, 2, 3])
+        self.assertTrue(self.setting('/topics/throttled', 'follower.replication.throttled.replicas')['overridden'])
+        wait_until(lambda: not self.api.get('/reassignments')['total'])
+        self.api.delete('/reassignments/throttle', topic='throttled', bytes_per_second=9_000_000, keep_broker=1)
+        wait_for_rates([1])
+        self.cluster.jackdaw('reassign', 'run', 'throttled', '--replicas', 3, '--throttle', '9M', node=1)
+        wait_for_rates([1])
+        self.assertEqual(self.api.get('/reassignments/throttle')['bytes_per_second'], 7_000_000)
+        wait_until(lambda: True not in self.column('/topics/throttled/configs', 'overridden'))
+
     def test_cancelling_a_reassignment_removes_its_throttle(self):
         self.create('moving', replication_factor=1)
         self.produce('moving', 60, value='x' * 100_000)

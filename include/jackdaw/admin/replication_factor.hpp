@@ -1,4 +1,4 @@
-// Changes a topic's replication factor. Sets no throttle, because no process would remain to remove it.
+// Changes a topic's replication factor. See move_throttle for limiting the rate.
 #pragma once
 
 #include "jackdaw/admin/reassignment_progress.hpp"

@@ -43,6 +43,23 @@ struct drain_throttle {
   std::vector<std::string> remove(net::client& client) const;
 };
 
+// The throttle of one replication factor change. It only adds to the existing configuration, and removes only its own
+// additions, so an operator's throttle stays as it is.
+struct move_throttle {
+  std::uint64_t bytes_per_second = 0;  // 0: sets no throttle
+  topic_settings replicas = {};        // the entries that were added to the topics' lists
+  std::set<broker_id> brokers = {};    // that had no rate of their own
+
+  // Returns a note for each broker that keeps another rate. Call remove() if this throws.
+  std::vector<std::string> apply(net::client& client, const std::vector<partition_move>& moves);
+  // Returns false, and keeps the throttle, while one of its topics is being reassigned. Keeps the rates if another
+  // throttled reassignment depends on them.
+  bool remove(net::client& client) const;
+};
+
+// The topic's lists of throttled replicas. Empty if it has none.
+topic_settings read_throttled_replicas(net::client& client, const std::string& topic);
+
 // A sentence about automatic balancing's own throttle if it can apply to these moves, or an empty string.
 std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves);
 

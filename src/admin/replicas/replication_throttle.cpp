@@ -104,6 +104,19 @@ other_throttled_replicas find_other_replicas(net::client& client, const throttle
   return out;
 }
 
+// The entries of `list` that `other` does not contain.
+std::string throttled_entries_not_in(const std::string& list, const std::string& other) {
+  std::set<std::string> excluded;
+  for (const auto& entry : split_list(other)) excluded.emplace(entry);
+  std::string out;
+  for (const auto& entry : split_list(list)) {
+    if (excluded.contains(std::string(entry))) continue;
+    if (!out.empty()) out += ',';
+    out += entry;
+  }
+  return out;
+}
+
 std::string kept_rate_note(broker_id id, std::int64_t bytes_per_second) {
   return "broker " + std::to_string(id.value()) + " keeps its replication throttle of " +
          format_bytes(static_cast<double>(bytes_per_second)) + " per second, which applies to other replicas too";
@@ -234,6 +247,71 @@ std::vector<std::string> drain_throttle::remove(net::client& client) const {
   }
   change_topics(client, others.changed, config_operation::set);
   return notes;
+}
+
+topic_settings read_throttled_replicas(net::client& client, const std::string& topic) {
+  auto out = settings_of(client, {topic}, {leader_list_key, follower_list_key}, false);
+  std::erase_if(out[topic], [](const auto& list) { return list.second.empty(); });
+  if (out[topic].empty()) out.clear();
+  return out;
+}
+
+std::vector<std::string> move_throttle::apply(net::client& client, const std::vector<partition_move>& moves) {
+  const auto wanted = throttled_replicas(moves);
+  if (bytes_per_second == 0 || wanted.empty()) return {};
+  const auto rates = find_throttle_rates(client).by_broker;
+  std::vector<std::string> topics;
+  for (const auto& [topic, lists] : wanted) topics.push_back(topic);
+  auto existing = settings_of(client, topics, {leader_list_key, follower_list_key}, false);
+  for (const auto& [topic, lists] : wanted) {
+    for (const auto& [key, list] : lists) {
+      const auto& current = existing[topic][key];
+      const auto added = throttled_entries_not_in(list, current);
+      if (current != "*" && !added.empty()) replicas[topic][key] = added;
+    }
+  }
+  change_topics(client, replicas, config_operation::append);
+  std::vector<std::string> notes;
+  for (const broker_id id : brokers_up(client)) {
+    const auto current = rates.find(id);
+    if (current == rates.end()) {
+      brokers.insert(id);
+      limit_copying(client, id, copying::between_brokers, bytes_per_second);
+    } else if (std::cmp_not_equal(current->second, bytes_per_second)) {
+      notes.push_back(kept_rate_note(id, current->second));
+    }
+  }
+  return notes;
+}
+
+bool move_throttle::remove(net::client& client) const {
+  if (replicas.empty() && brokers.empty()) return true;
+  if (std::ranges::any_of(list_moves(client), [this](const auto& m) { return replicas.contains(m.partition.first); }))
+    return false;
+  const auto found = find_throttle(client);
+  auto lists = settings_of(client, found.topics, {leader_list_key, follower_list_key}, false);
+  topic_settings changed;
+  for (const auto& [topic, added] : replicas) {
+    for (const auto& [key, entries] : added) {
+      auto& list = lists[topic][key];
+      list = throttled_entries_not_in(list, entries);
+      changed[topic][key] = list;
+    }
+  }
+  change_topics(client, changed, config_operation::set);
+  // Lists that were there before had no effect on these brokers, so only a reassignment can depend on their rates.
+  const auto is_listed = [&lists](const ongoing_move& m) {
+    return std::ranges::any_of(lists[m.partition.first], [](const auto& list) { return !list.second.empty(); });
+  };
+  if (std::ranges::any_of(list_moves(client), is_listed)) return true;
+  throttle own;
+  for (const broker_id id : brokers) {
+    const auto current = found.by_broker.find(id);
+    if (current == found.by_broker.end() || std::cmp_equal(current->second, bytes_per_second))
+      own.brokers.push_back(id);
+  }
+  remove_throttle(client, own);
+  return true;
 }
 
 std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves) {

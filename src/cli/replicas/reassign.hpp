@@ -26,7 +26,10 @@ std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
 // Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
 // Then, if nobody else's moves are under way, takes throttles away.
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
-// The same for reassignments that remove replicas from these brokers. A plan omits those that were already in progress.
+// Only waits. Returns whether other reassignments are in progress.
+bool wait_keeping_throttles(context& ctx, const std::optional<std::set<topic_partition>>& these);
+// As wait_for_moves, for reassignments that remove replicas from these brokers. A plan omits those that were already in
+// progress.
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers);
 
 // Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,

@@ -46,11 +46,17 @@ void run(context& ctx, const run_options& o) {
     return;
   }
   ctx.note(summary_of(ctx, moves));
+  const bool changes_factor = o.plan.replicas != 0;
+  move_throttle own{rate};
   try {
-    if (rate != 0) throttle_moves(ctx.client(), moves, rate);
+    if (changes_factor) {
+      for (const auto& note : own.apply(ctx.client(), moves)) ctx.note(note);
+    } else if (rate != 0) {
+      throttle_moves(ctx.client(), moves, rate);
+    }
     start_moves(ctx, moves);
   } catch (const failure&) {
-    attempt([&] { remove_idle_throttle(ctx.client()); });
+    attempt([&] { return changes_factor ? own.remove(ctx.client()) : remove_idle_throttle(ctx.client()); });
     throw;
   }
   if (o.no_wait) {
@@ -59,7 +65,13 @@ void run(context& ctx, const run_options& o) {
   }
   std::set<topic_partition> these;
   for (const auto& m : moves) these.insert({m.topic, m.id});
-  wait_for_moves(ctx, these);
+  if (changes_factor) {
+    wait_keeping_throttles(ctx, these);
+    if (!own.remove(ctx.client()))
+      ctx.note("other partitions are still being reassigned; remove the throttle with: jackdaw reassign status --wait");
+  } else {
+    wait_for_moves(ctx, these);
+  }
   lead_as_planned(ctx, moves);
   check_arrival(ctx, moves);
   wait_for_removal(ctx, o.plan.remove);

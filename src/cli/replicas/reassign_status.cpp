@@ -53,7 +53,7 @@ void status(context& ctx, const status_options& o) {
 
 }  // namespace
 
-void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
+bool wait_keeping_throttles(context& ctx, const std::optional<std::set<topic_partition>>& these) {
   auto& client = ctx.client();
   catch_interrupts();
   progress shown;
@@ -64,9 +64,7 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
                  [&](const auto& m) { return !these || these->contains(m.partition); });
     if (left.empty()) {
       shown.clear();
-      if (!all.empty()) return;  // others still need the throttle
-      auto set = find_throttle(ctx.client());
-      return remove_throttle(ctx.client(), set);
+      return !all.empty();
     }
     if (shown.is_due()) {
       need(client.refresh_metadata(std::nullopt));
@@ -80,6 +78,11 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
           "interrupted, but the reassignment continues; run jackdaw reassign status --wait or jackdaw reassign cancel"};
     }
   }
+}
+
+void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
+  // Other reassignments still need the throttle.
+  if (!wait_keeping_throttles(ctx, these)) remove_throttle(ctx.client(), find_throttle(ctx.client()));
 }
 
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers) {

@@ -1,4 +1,5 @@
 // Reassignments, replication factor changes and preferred leader elections.
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include "jackdaw/admin/replication_factor.hpp"
 #include "jackdaw/admin/replication_throttle.hpp"
@@ -85,6 +86,7 @@ struct reassignment_start {
   std::optional<uuid> topic_id;
   std::vector<admin::partition_move> partitions;
   bool confirm = false;
+  std::optional<std::int64_t> throttle;
 };
 
 inline json_type describe(tag<reassignment_start>) {
@@ -96,7 +98,27 @@ inline json_type describe(tag<reassignment_start>) {
            .required()
            .range(1, INT32_MAX)
            .example(R"([{"partition":0,"replicas":[1],"new_replicas":[1,2]}])"),
-       field("confirm", &T::confirm, "Accepts the warnings of the preview. Otherwise, a warning causes a 409.")});
+       field("confirm", &T::confirm, "Accepts the warnings of the preview. Otherwise, a warning causes a 409."),
+       field("throttle_bytes_per_second", &T::throttle,
+             "Per broker. Default: no throttle. A broker that already has a rate keeps it. Fails with 409 if the topic "
+             "already has throttled replicas.")
+           .range(1, INT64_MAX)});
+}
+
+struct throttle_scope {
+  std::optional<std::string> topic;
+  std::int64_t bytes_per_second = 0;
+  admin::broker_ids kept_brokers;
+};
+
+inline json_type describe(tag<throttle_scope>) {
+  using T = throttle_scope;
+  return object_type(
+      {}, {field("topic", &T::topic, "Only the throttle of this topic's reassignment").range(1, 249),
+           field("bytes_per_second", &T::bytes_per_second, "With topic: brokers with another rate keep it")
+               .range(0, INT64_MAX),
+           field("keep_broker", &T::kept_brokers, "With topic: brokers that had a rate before the reassignment")
+               .range(0, 1000)});
 }
 
 namespace {
@@ -151,7 +173,16 @@ partition_changes start_reassignment(api_call& call, const topic_path& path, con
   const auto& topic = admin::expect_topic(call.client, path.topic, body.topic_id);
   require_confirmation(admin::check_moves(call.client, topic, moves), body.confirm);
   for (auto& m : moves) m.topic = path.topic;
-  return summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
+  if (body.throttle && !admin::read_throttled_replicas(call.client, path.topic).empty())
+    throw api_error(409, "The topic already has throttled replicas. Remove that throttle, or start without a new one");
+  admin::move_throttle own{static_cast<std::uint64_t>(body.throttle.value_or(0))};
+  try {
+    own.apply(call.client, moves);
+    return summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
+  } catch (...) {
+    admin::attempt([&] { return own.remove(call.client); });
+    throw;
+  }
 }
 
 partition_changes cancel_reassignments(api_call& call, const partition_scope& scope) {
@@ -170,8 +201,16 @@ throttle_report get_replication_throttle(api_call& call, const nothing&) {
   return {found.brokers, found.is_set() ? std::optional(found.bytes_per_second) : std::nullopt};
 }
 
-nothing remove_replication_throttle(api_call& call, const nothing&) {
-  if (!admin::remove_idle_throttle(call.client))
+bool remove_topic_throttle(net::client& client, const throttle_scope& scope) {
+  admin::need(client.refresh_metadata(std::vector<std::string>{}));
+  admin::move_throttle own{static_cast<std::uint64_t>(scope.bytes_per_second),
+                           admin::read_throttled_replicas(client, *scope.topic), admin::brokers_up(client)};
+  for (const broker_id id : scope.kept_brokers) own.brokers.erase(id);
+  return own.remove(client);
+}
+
+nothing remove_replication_throttle(api_call& call, const throttle_scope& scope) {
+  if (!(scope.topic ? remove_topic_throttle(call.client, scope) : admin::remove_idle_throttle(call.client)))
     throw api_error(409, "A reassignment is in progress, and may need the throttle", "REASSIGNMENT_IN_PROGRESS");
   return {};
 }
@@ -198,7 +237,9 @@ void add_reassignment_routes(route_table& routes) {
   routes.query("/topics/{topic}/reassignments/preview",
                {"previewReplicationFactor", "Plan a change of the replication factor"}, preview_replication_factor);
   routes.change("POST", "/topics/{topic}/reassignments",
-                {"startReassignment", "Start a reassignment", "Sets no replication throttle."}, start_reassignment);
+                {"startReassignment", "Start a reassignment",
+                 "A throttle remains until it is removed with DELETE /reassignments/throttle."},
+                start_reassignment);
   routes.get("/reassignments", {"listReassignments", "List reassignments in progress"}, list_reassignments);
   routes.change(
       "DELETE", "/reassignments",
@@ -206,9 +247,10 @@ void add_reassignment_routes(route_table& routes) {
       cancel_reassignments);
   routes.get("/reassignments/throttle", {"getReplicationThrottle", "Get the replication throttle"},
              get_replication_throttle);
-  routes.change("DELETE", "/reassignments/throttle",
-                {"removeReplicationThrottle", "Remove replication throttles from all brokers and topics"},
-                remove_replication_throttle);
+  routes.change(
+      "DELETE", "/reassignments/throttle",
+      {"removeReplicationThrottle", "Remove replication throttles from all brokers and topics, or from one topic"},
+      remove_replication_throttle);
   routes.change("POST", "/leader-elections", {"electPreferredLeaders", "Elect preferred leaders"},
                 elect_preferred_leaders);
 }

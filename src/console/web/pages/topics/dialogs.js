@@ -1,7 +1,7 @@
 // Changes to topics.
 import {
   api, confirmDialog, disclosure, field, format, formDialog, grid, h, href, integer, link, muted, navigate, notice,
-  prose, table, toast, when,
+  table, toast, when,
 } from '../../lib/kit.js';
 import { brokerList, reportChanges } from '../cluster/replicas.js';
 
@@ -73,22 +73,51 @@ export function addPartitions({ topic, id, partitions }) {
     'Consumers can receive the records of a key out of order.'));
 }
 
+/**
+ * Removes the throttle when the topic's reassignment has completed. Continues after navigation.
+ * @param {string} topic @param {number} rate @param {number[]} kept The brokers that already had a rate.
+ */
+async function removeThrottleWhenDone(topic, rate, kept) {
+  const scope = new URLSearchParams({ topic, bytes_per_second: String(rate) });
+  for (const id of kept) scope.append('keep_broker', String(id));
+  const { signal } = new AbortController();
+  const warn = (/** @type {Event} */ event) => event.preventDefault();
+  addEventListener('beforeunload', warn);
+  const isDone = () => api.get('reassignments', { q: topic, sort: 'topic', limit: 1000 }, signal).then(
+    ({ items }) => !items.some((/** @type {{ topic: string }} */ move) => move.topic === topic), () => false);
+  do await new Promise((resolve) => { setTimeout(resolve, 2000); });
+  while (!(await isDone()));
+  await api.delete(`reassignments/throttle?${scope}`).catch(() =>
+    toast(`Failed to remove the throttle of ${topic}. Remove it under Reassignments.`, { tone: 'danger' }));
+  removeEventListener('beforeunload', warn);
+}
+
 /** @param {Topic} described */
 export function changeReplicationFactor({ topic, id, replication_factor: current }) {
   const path = 'topics/{topic}/reassignments';
   /** @type {{ partitions: any[], warnings: string[], copy_bytes: number | null }} */
   let plan;
+  /** In bytes per second. @type {number | null} */
+  let rate = null;
+  const readThrottle = () => api.get('reassignments/throttle');
   formDialog({
     title: 'Change replication factor', submit: 'Start reassignment',
-    async preview({ factor }) {
+    async preview({ factor, throttle }) {
       plan = await api.query(`${path}/preview`, { topic }, { replication_factor: Number(factor) });
       if (!plan.partitions.length) throw new Error(`The replication factor is already ${factor}.`);
       const amount = plan.copy_bytes === null ? 'the data' : format.bytes(plan.copy_bytes);
+      const copies = plan.partitions.some((p) => p.new_replicas.length > p.replicas.length);
+      rate = copies && throttle ? Number(throttle) * 2 ** 20 : null;
+      const existing = rate ? (await readThrottle()).bytes_per_second : null;
       return [
         previewTable(plan.partitions, { title: 'Replicas', cell: (p) => brokerList(p.replicas) },
           { title: 'New replicas', cell: (p) => brokerList(p.new_replicas) }),
-        plan.copy_bytes !== 0 && notice('info', `Copies ${amount} at full speed. `,
-          prose(`To limit the rate, use \`jackdaw reassign run ${topic} --replicas ${factor} --throttle 50M\`.`)),
+        copies && notice('info', rate
+          ? `Copies ${amount} at up to ${format.byteRate(rate)} per broker. Keep the console open: it removes the `
+            + 'throttle when the copy has completed.'
+          : `Copies ${amount} without a throttle of its own.`),
+        existing !== null
+          && notice('info', `Brokers that are already throttled keep their rate of ${format.byteRate(existing)}.`),
         plan.warnings.map((text) => notice('warning', text)),
         plan.warnings.length > 0
           && field({ name: 'confirm', label: 'I accept these risks', type: 'checkbox', required: true }),
@@ -96,12 +125,17 @@ export function changeReplicationFactor({ topic, id, replication_factor: current
     },
     async onSubmit({ confirm }) {
       const body = { topic_id: id, partitions: plan.partitions, confirm: Boolean(confirm) };
-      reportChanges('Started reassigning', await api.post(path, { topic }, body),
-        link(href(['cluster', 'reassignments']), 'View progress'));
+      const kept = rate ? (await readThrottle()).brokers : [];
+      const changes = await api.post(path, { topic }, { ...body, throttle_bytes_per_second: rate });
+      if (rate) removeThrottleWhenDone(topic, rate, kept);
+      reportChanges('Started reassigning', changes, link(href(['cluster', 'reassignments']), 'View progress'));
     },
   }, field({
     name: 'factor', label: 'Replication factor', type: 'number', required: true, value: current, attributes: { min: 1 },
     hint: `Currently ${current}. The plan spreads replicas across racks and copies as little as possible.`,
+  }), field({
+    name: 'throttle', label: 'Throttle in MiB/s', type: 'number', value: 50, attributes: { min: 1 },
+    hint: 'Per broker. Must exceed the produce rate of the topic. Leave empty to copy at full speed.',
   }));
 }
 
