@@ -31,7 +31,7 @@ test('events are filtered, and show names as text', async ({ page, ui, cluster }
   await ui.open('#/events?topic=events.example');
   await expect(page.getByRole('link', { name: group })).toBeVisible();
   await page.getByLabel('Search events').fill('created');
-  await expect(page.locator('tbody tr')).toHaveText([/Topic created.*events\.example/]);
+  await expect(page.locator('tbody tr')).toHaveText([/Topic events\.example was created with \d+ partition/]);
   await page.getByLabel('Level').selectOption('Warnings');
   await expect(page.getByText('No matches')).toBeVisible();
 });
@@ -53,6 +53,7 @@ test('an empty cluster shows the first steps, and a failure its cause @full', as
     const offline = page.locator('.notice', { hasText: '1 partition offline' });
     await expect(offline.getByRole('link', { name: 'unreplicated' })).toBeVisible({ timeout: 30_000 });
     await expect(page.getByText('Get started')).toBeHidden();
+    await expect(page.getByText(/No data from broker 3 /)).toBeVisible({ timeout: 30_000 });
     await ui.expectAccessible();
     await ui.screenshot('overview-failure');
   } finally {

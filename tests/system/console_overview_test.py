@@ -51,6 +51,7 @@ class Overview(unittest.TestCase):
     def test_3_events_are_filtered_and_paged(self):
         created = self.api.get('/events', event='topic_created', q='user:admin', topic='secret')['items']
         self.assertEqual([(row['title'], row['fields']['partition_count']) for row in created], [('Topic created', '3')])
+        self.assertRegex(created[0]['sentence'], r'^Topic secret was created with 3 partitions and replication factor \d\.$')
         resets = [self.api.get('/events', event='offsets_reset', topic='orders', limit=1, offset=offset) for offset in (0, 1)]
         self.assertEqual([(page['total'], page['items'][0]['fields']['group']) for page in resets], [(2, 'hidden'), (2, 'billing')])
         self.assertEqual(self.api.get('/events', level='warning', group='billing')['total'], 0)
@@ -90,6 +91,7 @@ class Overview(unittest.TestCase):
         self.assertNotIn('offline', findings(self.alice.get('/overview')))
         for path in ('/overview', '/history', '/events'):
             self.assertIn(3, [row['node'] for row in self.api.get(path)['omitted']], path)
+        self.assertEqual({3 in point['missing_brokers'] for point in self.api.get('/history')['points']}, {True})
 
     def test_8_the_quorum_is_lost(self):
         self.cluster.kill(2)

@@ -7,8 +7,9 @@
 namespace jackdaw::admin {
 
 struct history_point {
-  std::int64_t time_ms = 0;  // the end of the interval
-  std::int32_t brokers = 0;  // that have samples in the interval
+  std::int64_t time_ms = 0;                // the end of the interval
+  std::int32_t brokers = 0;                // that have samples in the interval
+  std::vector<broker_id> missing_brokers;  // if there are any, the values are lower bounds
   traffic_rates rates;
   // Percentiles cannot be added, so these are the highest of any broker and sample. Unknown without requests.
   std::optional<double> produce_p50_ms;
@@ -28,8 +29,9 @@ struct cluster_history {
 // One broker's, oldest first.
 using history_samples = std::vector<protocol::describe_statistics_response::sample>;
 
-// Lengthens the interval as needed to return at most `points_max` points, which must be at least 2.
-cluster_history merge_history(const std::vector<history_samples>& brokers, std::int64_t points_max);
+// Lengthens the interval as needed to return at most `points_max` points, which must be at least 2. A broker that is
+// down or did not respond has no samples.
+cluster_history merge_history(const std::map<broker_id, history_samples>& brokers, std::int64_t points_max);
 
 // Requires DESCRIBE on the cluster.
 cluster_history read_history(net::client& client, std::chrono::minutes length, std::int64_t points_max,

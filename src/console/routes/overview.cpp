@@ -84,10 +84,10 @@ admin::cluster_history get_history(api_call& call, const history_parameters& par
 }  // namespace
 
 inline json_type describe(tag<overview_parameters>) {
-  return object_type({},
-                     {field("stuck_after_seconds", &overview_parameters::stuck_after_seconds,
-                            "How long records must wait at an unchanged offset before a group is stuck. Default: 120")
-                          .range(1, 604'800)});
+  return object_type(
+      {}, {field("stuck_after_seconds", &overview_parameters::stuck_after_seconds,
+                 "The minimum time that records must wait at an unchanged offset before a group is stuck. Default: 120")
+               .range(1, 604'800)});
 }
 
 inline json_type describe(tag<admin::health_status>) {
@@ -193,12 +193,15 @@ inline json_type describe(tag<admin::history_point>) {
   using T = admin::history_point;
   return object_type(
       "HistoryPoint",
-      with_rate_fields<T>({field("time_ms", &T::time_ms, "The end of the interval"),
-                           field("brokers", &T::brokers, "Brokers that have samples in the interval"),
-                           field("produce_p50_ms", &T::produce_p50_ms), field("produce_p99_ms", &T::produce_p99_ms),
-                           field("fetch_p50_ms", &T::fetch_p50_ms), field("fetch_p99_ms", &T::fetch_p99_ms),
-                           field("lag", &T::lag, "In records, over all groups"),
-                           field("lag_seconds", &T::lag_seconds, "The maximum of any group")}));
+      with_rate_fields<T>(
+          {field("time_ms", &T::time_ms, "The end of the interval"),
+           field("brokers", &T::brokers, "Brokers that have samples in the interval"),
+           field("missing_brokers", &T::missing_brokers,
+                 "Registered brokers without samples in the interval. If there are any, the values are lower bounds"),
+           field("produce_p50_ms", &T::produce_p50_ms), field("produce_p99_ms", &T::produce_p99_ms),
+           field("fetch_p50_ms", &T::fetch_p50_ms), field("fetch_p99_ms", &T::fetch_p99_ms),
+           field("lag", &T::lag, "In records, over all groups"),
+           field("lag_seconds", &T::lag_seconds, "The maximum of any group")}));
 }
 
 inline json_type describe(tag<admin::cluster_history>) {

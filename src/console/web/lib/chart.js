@@ -5,7 +5,10 @@ import { muted } from './layout.js';
 import { currentPage } from './route.js';
 
 /** @import { Chart, ChartOptions } from 'chart.js' */
-/** @typedef {{ label: string, values: (number | null)[] }} Series A null is a gap. */
+/**
+ * A null is a gap. The line is dashed where `incomplete` is true.
+ * @typedef {{ label: string, values: (number | null)[], incomplete?: boolean[] }} Series
+ */
 /** @typedef {(value: formats.Numeric) => string} Format */
 
 /** @returns {Promise<typeof Chart>} */
@@ -65,7 +68,8 @@ function chartOptions(times, series, format, style) {
       tooltip: {
         callbacks: {
           title: ([point]) => formats.time(point?.parsed.x),
-          label: (point) => ` ${point.dataset.label}: ${format(point.parsed.y)}`,
+          label: ({ dataset: { label }, datasetIndex, dataIndex, parsed }) =>
+            ` ${label}: ${format(parsed.y)}${series[datasetIndex].incomplete?.[dataIndex] ? ' (incomplete)' : ''}`,
         },
       },
     },
@@ -73,12 +77,16 @@ function chartOptions(times, series, format, style) {
 }
 
 /** @param {number[]} times @param {Series} series @param {string} color */
-function dataset(times, { label, values }, color) {
+function dataset(times, { label, values, incomplete = [] }, color) {
   return {
     label,
     data: times.map((x, index) => ({ x, y: Number(values[index] ?? NaN) })),
     borderColor: color,
     borderWidth: 1.5,
+    segment: {
+      borderDash: (/** @type {import('chart.js').ScriptableLineSegmentContext} */ { p0DataIndex, p1DataIndex }) =>
+        (incomplete[p0DataIndex] || incomplete[p1DataIndex] ? [3, 4] : undefined),
+    },
     pointBackgroundColor: color,
     // A sample between two gaps has no line.
     pointRadius: values.map((_, index) => (values[index - 1] == null && values[index + 1] == null ? 2 : 0)),
