@@ -24,7 +24,8 @@ struct statistics_query {
   std::optional<std::string> topic = {};
   // Only this group. With `groups`, also fills statistics::offsets.
   std::optional<std::string> group = {};
-  // A partition is stuck if records have waited this long while the group's offset did not change. The default is twice
+  // A partition is stuck if records have waited this long while the group's offset did not change, unless its consumer
+  // commits less often or is working through a backlog in other partitions. The default is twice
   // the commit interval of Kafka Connect.
   std::chrono::seconds stuck_after{120};
 };
@@ -80,6 +81,7 @@ struct group_statistics {
   std::int32_t members = 0;
   std::int32_t topics = 0;               // in which the group has offsets
   std::optional<consumer_lag> lag = {};  // unknown unless the leaders of all its partitions responded
+  double backlog_seconds = 0;            // the maximum of its offsets
 };
 
 struct partition_statistics {
@@ -98,6 +100,8 @@ struct offset_statistics {
   offset high_watermark;
   consumer_lag lag;
   double stalled_seconds = 0;  // how long records have waited while the offset did not change
+  // How long records had waited when the group last made progress here; 0 unless that progress is recent.
+  double backlog_seconds = 0;
 };
 
 // Partitions that have the same problem as `example`.

@@ -87,8 +87,8 @@ void add_group_findings(const std::vector<group_statistics>& groups, health_find
   };
   report(stuck, "group_stuck", finding_severity::warning,
          {" stuck", "members are connected, but committed offsets are not advancing",
-          "check the consumer's log for a failing record at or after the committed offset. To skip it, use Skip record "
-          "on the group's page"});
+          "check the consumer's log for a failing record at or after the committed offset. Only if there is one, use "
+          "Skip record on the group's page. A consumer that commits rarely needs no action"});
   report(lagging, "group_lagging", finding_severity::warning,
          {" far behind", "offsets are being committed, but far from the end of the log",
           "if the lag keeps growing, add consumers or speed up processing"});

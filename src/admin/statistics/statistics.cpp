@@ -5,6 +5,7 @@
 
 #include "jackdaw/protocol/messages/describe_statistics.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
+#include "stuck_consumers.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -85,14 +86,16 @@ class statistics_merger {
       const auto index = index_of(out_.groups, row.name);
       if (!index) continue;
       unmeasured_offsets_[*index] -= row.measured;
-      if (auto& lag = out_.groups[*index].lag) lag = lag_with(*lag, row);
+      auto& group = out_.groups[*index];
+      if (group.lag) group.lag = lag_with(*group.lag, row);
+      group.backlog_seconds = std::max(group.backlog_seconds, seconds_from_ms(row.backlog_ms));
     }
     for (const auto& p : broker.partitions)
       out_.partitions.push_back({p.partition, p.size_bytes, p.log_start, p.high_watermark, lag_with({}, p),
                                  p.remote_bytes < 0 ? std::nullopt : std::optional(p.remote_bytes)});
     for (const auto& o : broker.offsets) {
       out_.offsets.push_back({std::string(o.topic), o.partition, o.committed, o.high_watermark, lag_with({}, o),
-                              seconds_from_ms(o.stalled_ms)});
+                              seconds_from_ms(o.stalled_ms), seconds_from_ms(o.backlog_ms)});
     }
   }
 
@@ -218,9 +221,7 @@ void collect_statistics(net::client& client, const statistics_query& query, cons
   }
 }
 
-}  // namespace
-
-statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
+statistics measure_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
   auto merged = read_catalog(client, query);
   auto& cluster = merged.cluster();
   for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is down"});
@@ -238,6 +239,53 @@ statistics read_statistics(net::client& client, const statistics_query& query, o
   cluster.unresponsive = cluster.up;
   collect_statistics(client, query, targets, merged, omitted);
   return merged.take(omitted);
+}
+
+// Returns the number of partitions that remain stuck.
+std::int32_t check_stuck_members(net::client& client, const std::string& group,
+                                 std::vector<offset_statistics>& offsets) {
+  auto directory = coordinators::in_node(client);
+  return clear_waiting_partitions(offsets, describe_group(directory, group));
+}
+
+// Only a group's assignment shows whether the member that makes progress also owns the stalled partitions. Each such
+// group costs requests, so the check is bounded. An unchecked group that makes progress is not reported as stuck.
+void confirm_stuck_groups(net::client& client, const statistics_query& query, statistics& measured) {
+  constexpr std::size_t checked_max = 20;
+  const auto deadline = net::client::clock::now() + std::chrono::milliseconds(500);
+  const auto stuck_after = static_cast<double>(query.stuck_after.count());
+  std::size_t checked = 0;
+  for (auto& group : measured.groups) {
+    const bool has_stuck = group.lag ? group.lag->stuck_partitions > 0 : !measured.offsets.empty();
+    const bool is_busy = backlog_explains_stall(group.backlog_seconds, stuck_after);
+    // A query for one topic does not show the progress in other topics.
+    if (!has_stuck || (group.state && group.members == 0) || (!is_busy && !query.topic)) continue;
+    const auto stuck = attempt([&]() -> std::optional<std::int32_t> {
+      if (!group.state || ++checked > checked_max || net::client::clock::now() > deadline) return std::nullopt;
+      if (query.group) return check_stuck_members(client, group.name, measured.offsets);
+      omissions ignored;
+      const statistics_query one{.groups = true, .group = group.name, .stuck_after = query.stuck_after};
+      auto offsets = measure_statistics(client, one, ignored).offsets;
+      const auto in_all_topics = check_stuck_members(client, group.name, offsets);
+      if (!query.topic) return in_all_topics;
+      return static_cast<std::int32_t>(std::ranges::count_if(
+          offsets, [&query](const auto& o) { return o.topic == *query.topic && o.lag.stuck_partitions != 0; }));
+    });
+    if (stuck && *stuck) {
+      if (group.lag) group.lag->stuck_partitions = **stuck;
+    } else if (is_busy) {
+      if (group.lag) group.lag->stuck_partitions = 0;
+      for (auto& o : measured.offsets) o.lag.stuck_partitions = 0;
+    }
+  }
+}
+
+}  // namespace
+
+statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
+  auto measured = measure_statistics(client, query, omitted);
+  confirm_stuck_groups(client, query, measured);
+  return measured;
 }
 
 }  // namespace jackdaw::admin

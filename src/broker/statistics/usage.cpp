@@ -46,6 +46,7 @@ class usage_builder {
         set_lag(row, group.name, *end->second, at, stalls);
         ++sum.measured;
         accumulate_lag(sum, row);
+        sum.backlog_ms = std::max(sum.backlog_ms, row.backlog_ms);
         if (query.include_topics) accumulate_lag(usage_of(index), row);
         if (!out_.partitions.empty()) accumulate_lag(partition_row(id), row);
       } else if (!leads_unallocated(topic, id)) {
@@ -115,9 +116,10 @@ class usage_builder {
     row.high_watermark = end.high_watermark;
     row.lag = lag.records;
     row.lag_ms = lag.oldest_ms;
-    if (lag.oldest_ms == 0) return;
-    row.stalled_ms = std::min(lag.oldest_ms, stalls.unchanged_ms(group, end.partition, at, now_));
-    row.stuck = row.stalled_ms >= view_.query.stuck_after_ms ? 1 : 0;
+    const auto seen = stalls.observe(group, end.partition, at, lag.oldest_ms, view_.query.stuck_after_ms, now_);
+    row.stalled_ms = seen.stalled_ms;
+    row.stuck = seen.is_stuck ? 1 : 0;
+    row.backlog_ms = seen.backlog_ms;
   }
 
   const statistics_view& view_;

@@ -18,7 +18,8 @@ inline std::size_t group_partition_bytes(std::string_view topic) { return 256 + 
 template <class T>
 json_field stuck_after_field() {
   return field("stuck_after_seconds", &T::stuck_after,
-               "A partition is stuck if records have waited this long while its offset did not change")
+               "A partition is stuck if records have waited this long while its offset did not change, unless "
+               "its consumer commits less often or is working through a backlog in other partitions")
       .range(1, 86400);
 }
 inline const std::int64_t default_stuck_after_seconds = admin::statistics_query{}.stuck_after.count();

@@ -78,6 +78,7 @@ response
     lag: int64
     lag_ms: int64
     stuck: int32
+    backlog_ms: int64 tag 0
   partitions: [partition_usage]
     partition: int32 as partition_id
     size_bytes: int64
@@ -96,6 +97,7 @@ response
     lag_ms: int64
     stuck: int32
     stalled_ms: int64
+    backlog_ms: int64 tag 0
   samples: [sample]
     time_ms: int64
     bytes_in: float64

@@ -25,12 +25,39 @@ TEST(statistics, committing_the_same_offset_is_no_progress) {
   broker::stall_tracker stalls;
   const auto observe = [&stalls](std::int64_t next, std::int64_t committed_ms, std::int64_t now_ms) {
     stalls.expire({now_ms});
-    return stalls.unchanged_ms("g", {}, {offset{next}, 0, {committed_ms}}, {now_ms});
+    return stalls.observe("g", {}, {offset{next}, 0, {committed_ms}}, now_ms, 120'000, {now_ms}).stalled_ms;
   };
   EXPECT_EQ(observe(5, 1000, 3000), 2000);
   EXPECT_EQ(observe(5, 60'000, 61'000), 60'000);
   EXPECT_EQ(observe(6, 62'000, 62'500), 500);
   EXPECT_EQ(observe(6, 999'000, 1'000'000), 1000);
+}
+
+// Times are in seconds. The records that wait arrived at `arrived`; -1 means that none waits.
+broker::stall_tracker::observation observe_stall(broker::stall_tracker& stalls, std::int64_t next,
+                                                 std::int64_t committed, std::int64_t arrived, std::int64_t now) {
+  return stalls.observe("g", {}, {offset{next}, 0, {committed * 1000}}, arrived < 0 ? 0 : (now - arrived) * 1000,
+                        120'000, {now * 1000});
+}
+
+TEST(statistics, a_consumer_that_commits_rarely_is_stuck_after_two_of_its_intervals) {
+  broker::stall_tracker stalls;
+  observe_stall(stalls, 5, 1000, 1000, 1295);
+  EXPECT_FALSE(observe_stall(stalls, 9, 1300, 1300, 1305).is_stuck);
+  EXPECT_FALSE(observe_stall(stalls, 9, 1300, 1300, 1595).is_stuck);
+  EXPECT_TRUE(observe_stall(stalls, 9, 1300, 1300, 1900).is_stuck);
+  // An outage of a day does not hide the next failure for two days.
+  EXPECT_TRUE(observe_stall(stalls, 10, 90'000, 1300, 91'800).is_stuck);
+}
+
+TEST(statistics, a_backlog_is_reported_only_while_progress_is_recent) {
+  broker::stall_tracker stalls;
+  EXPECT_EQ(observe_stall(stalls, 5, 1000, 700, 1001).backlog_ms, 300'000);
+  EXPECT_EQ(observe_stall(stalls, 9, 1005, -1, 1006).backlog_ms, 300'000);
+  EXPECT_EQ(observe_stall(stalls, 9, 1125, -1, 1126).backlog_ms, 0);
+  const auto blocked = observe_stall(stalls, 9, 1300, 1130, 1301);
+  EXPECT_TRUE(blocked.is_stuck);
+  EXPECT_EQ(blocked.backlog_ms, 0);
 }
 
 TEST(statistics, extreme_committed_offsets_do_not_overflow_the_lag) {

@@ -24,7 +24,8 @@ function stuckFinding(group, positions) {
   return finding({
     what: `Partition ${first.partition} of ${first.topic} is stuck at offset ${first.current}`,
     why: `Records are waiting, but the offset has not moved for ${format.seconds(first.stalled_seconds)}.`,
-    fix: 'Check that the consumer is running. If it fails on a record, skip that record and resend it later.',
+    fix: 'Check that the consumer is running. Only if its log shows that it fails on a record, skip that record and '
+      + 'resend it later. A consumer that commits rarely needs no action.',
   }, recordButtons(group, first));
 }
 
