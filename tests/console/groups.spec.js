@@ -110,6 +110,20 @@ test('previews a reset, undoes it after a reload and deletes the group', async (
   await expect(offsets()).rejects.toThrow('does not exist');
 });
 
+test('proposes no record to skip without evidence', async ({ page, ui, cluster }) => {
+  await cluster.cli('topic create notes -p 1');
+  await cluster.cli('produce notes', 'first\nsecond\nthird\n');
+  await cluster.cli('group reset readers -t notes --to-offset 1 --execute');
+  await ui.open('#/groups/readers');
+  await click(page, 'Skip record');
+  const dialog = page.getByRole('dialog');
+  await expect(dialog).toContainText('No record stands out as malformed');
+  await expect(dialog.getByLabel('Offset in')).toHaveValue('');
+  await dialog.getByLabel('Offset in').fill('1');
+  await expect(dialog).toContainText('resume at offset 2');
+  await cluster.cli('group delete readers');
+});
+
 test('aborts a transaction, and skips within a batch', async ({ page, ui, cluster, application }) => {
   await cluster.cli('topic create transfers -p 1');
   await application('transaction', 'transfers', 'transactional.id=transfer-service').readLine();

@@ -49,8 +49,9 @@ class record_encoder {
   // schema ID for `part`, then that is the default schema, and the ID is written to the header instead of the result.
   std::optional<std::string> encode(protocol::record_part part, const record_input& input,
                                     std::vector<encoded_header>& headers);
-  // Uses the schema and the message of a record's original bytes where `input` specifies none, if they are valid.
-  void inherit_schema(protocol::record_part part, record_input& input, const protocol::schema_use& original);
+  // Uses the schema and the message of a record's original bytes where `input` specifies none. A schema ID that
+  // is not in the registry is ignored.
+  void inherit_schema(record_input& input, const protocol::schema_use& original);
 
  private:
   std::string encode_text(protocol::record_part part, const record_input& input, std::string_view text,
@@ -58,6 +59,7 @@ class record_encoder {
   std::string encode_with_registry(protocol::record_part part, const record_input& input, std::string_view json,
                                    std::vector<encoded_header>& headers);
   registered_schema schema_of(const protocol::schema_id& id);
+  std::optional<registered_schema> schema_if_registered(const protocol::schema_id& id);
 
   registry_client registry_;
   std::string topic_;
@@ -65,6 +67,7 @@ class record_encoder {
   std::string proto_file_;
   schema::schema_ptr proto_;
   std::map<protocol::schema_id, registered_schema> schemas_;
+  std::size_t schema_bytes_ = 0;                             // reserved for `proto_` and `schemas_`
   std::array<std::optional<std::int32_t>, 2> latest_ids_{};  // by record_part
 };
 

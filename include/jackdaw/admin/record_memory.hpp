@@ -11,7 +11,7 @@ namespace jackdaw::admin {
 // A reservation lasts until the call ends, so only the peak of the total is reserved.
 class record_memory {
  public:
-  enum purpose : std::size_t { positions, fetching, decompressing, schemas, decoding, results, purpose_count };
+  enum purpose : std::size_t { positions, fetching, decompressing, schemas, decoding, copies, results, purpose_count };
 
   // `reserve` adds to the caller's reservation or throws. `capacity` is the most that it can ever grant.
   record_memory(std::function<void(std::size_t)> reserve, std::size_t capacity)

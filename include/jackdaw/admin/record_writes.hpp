@@ -17,7 +17,7 @@ struct produce_input {
 
 struct resend_target {
   std::optional<std::string> topic;       // default: the record's topic
-  std::optional<partition_id> partition;  // default in the same topic: the record's partition
+  std::optional<partition_id> partition;  // default with the same topic and key: the record's partition
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::int64_t> expected_timestamp{};  // detects that another record has taken the offset

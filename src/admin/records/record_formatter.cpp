@@ -1,18 +1,23 @@
 #include "record_formatter.hpp"
 
 #include <boost/algorithm/hex.hpp>
+#include <boost/json/serialize.hpp>
 
+#include "binary_formats.hpp"
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 
 namespace jackdaw::admin {
 namespace {
 
-result<std::string> convert_within_budget(const schema::parsed_schema& with, bytes_view value, record_memory& memory) {
+result<std::string> convert_within_budget(const schema::parsed_schema& with, bytes_view value, schema::json_style style,
+                                          record_memory& memory) {
   result<std::string> json = fail(errc::too_large, "the memory limit is too low");
   for (const std::size_t bytes : {512U << 10, 4U << 20, 24U << 20}) {
     if (!memory.try_hold(record_memory::decoding, bytes)) break;
-    json = with.to_json_within(value, bytes);
+    json =
+        style == schema::json_style::readable ? with.to_readable_json(value, bytes) : with.to_json_within(value, bytes);
     if (json || json.error().code != errc::too_large) break;
   }
   if (json && with.type() == schema::schema_type::json && !is_json_text(*json))
@@ -42,6 +47,34 @@ content_format content_format_of(schema::schema_type type) {
   if (type == schema::schema_type::json) return content_format::json_schema;
   return type == schema::schema_type::avro ? content_format::avro : content_format::protobuf;
 }
+
+std::optional<content_format> scalar_format_of(requested_format wanted) {
+  switch (wanted) {
+    case requested_format::int32: return content_format::int32;
+    case requested_format::int64: return content_format::int64;
+    case requested_format::float32: return content_format::float32;
+    case requested_format::float64: return content_format::float64;
+    case requested_format::uuid: return content_format::uuid;
+    default: return std::nullopt;
+  }
+}
+
+// Nothing if the subject does not exist.
+std::optional<std::string> latest_schema_type(registry_client& registry, const std::string& subject, bool is_built_in) {
+  // A broker repeats a lookup that finds nothing at the active controller, and reading records must not wait for one.
+  // The broker responds to a listing itself, and lists a topic's subjects for every principal that can read the topic.
+  if (is_built_in) {
+    const auto listed = registry.get({.path = {"subjects"}, .query = {{"subjectPrefix", subject}}});
+    const auto is_subject = [&](const auto& name) { return name.is_string() && name.get_string() == subject; };
+    if (std::ranges::none_of(elements_of(listed), is_subject)) return std::nullopt;
+  }
+  const auto latest = attempt([&] { return fetch_version(registry, subject, "latest"); });
+  if (latest) return latest->type;
+  if (latest.error().status != failure_kind::not_found) throw latest.error();
+  return std::nullopt;
+}
+
+constexpr const char* too_large_to_decode = "is too large to decode within the memory limit";
 
 // The headers share `bytes_max` equally, so that a stack trace does not hide the headers after it.
 std::vector<formatted_header> format_record_headers(const protocol::record_headers& headers, std::size_t bytes_max) {
@@ -84,16 +117,58 @@ schema::memory_charge schema_charge(record_memory& memory) {
   };
 }
 
-record_formatter::record_formatter(net::client& client, const record_formats& formats, record_memory& memory)
+schema::schema_ptr parse_proto_file(std::string_view text, record_memory& memory) {
+  if (text.empty()) throw usage("The format \"protobuf\" requires a .proto file");
+  auto parsed = schema::parse(schema::schema_type::protobuf, text, {}, schema::schema_age::old, schema_charge(memory));
+  if (!parsed) throw usage("Invalid .proto file: " + parsed.error().detail);
+  return std::move(*parsed);
+}
+
+void require_message_name(const schema::parsed_schema& file, std::string_view message, protocol::record_part part) {
+  constexpr std::size_t list_bytes_max = 300;
+  if (!message.empty()) return;
+  const auto names = file.message_names();
+  // A nested message's name has more parts than the first message's.
+  const auto depth = std::ranges::count(file.name(), '.');
+  std::string list;
+  std::size_t count = 0;
+  for (const auto& name : names) {
+    if (std::ranges::count(name, '.') != depth) continue;
+    ++count;
+    if (list.size() <= list_bytes_max) list += (list.empty() ? "" : ", ") + name;
+  }
+  if (count <= 1) return;
+  const std::string name(protocol::name_of(part));
+  throw invalid_record_input("The Protobuf schema has several messages. Specify the " + name +
+                                 "'s message: " + std::string(utf8_prefix(list, list_bytes_max)) +
+                                 (list.size() > list_bytes_max ? "..." : ""),
+                             name);
+}
+
+record_formatter::record_formatter(net::client& client, std::string topic, const record_formats& formats,
+                                   record_memory& memory)
     : client_(client),
+      topic_(std::move(topic)),
       formats_(formats),
       memory_(memory),
+      registry_(formats.registry != nullptr ? *formats.registry : cluster_registry(client)),
       decoder_(
-          cluster_registry(client),
-          [&memory](const schema::parsed_schema& with, bytes_view value) {
-            return convert_within_budget(with, value, memory);
+          registry_,
+          [&memory, style = formats.style](const schema::parsed_schema& with, bytes_view value) {
+            return convert_within_budget(with, value, style, memory);
           },
-          schema_charge(memory)) {}
+          schema_charge(memory)) {
+  load_proto_message(protocol::record_part::key, formats.key_message);
+  load_proto_message(protocol::record_part::value, formats.value_message);
+  kept_schema_bytes_ = memory.held(record_memory::schemas);
+}
+
+void record_formatter::load_proto_message(protocol::record_part part, const std::string& message) {
+  if (format_of(part) != requested_format::protobuf) return;
+  if (!proto_) proto_ = parse_proto_file(formats_.proto_file, memory_);
+  require_message_name(*proto_, message, part);
+  proto_prefixes_[static_cast<std::size_t>(part)] = need(proto_->message_prefix(message));
+}
 
 std::optional<decoded_value> record_formatter::decode(protocol::record_part part, bytes_view bytes,
                                                       const protocol::record_headers& headers) {
@@ -108,31 +183,119 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
   auto& failed = failed_lookups_[static_cast<std::size_t>(part)];
   if (needs_lookup && failed == failed_lookups_max)
     return decoded_value{.why = "was not decoded, because too many other schema IDs could not be resolved"};
-  if (needs_lookup && memory_.held(record_memory::schemas) > memory_.capacity() / 4) {
+  if (needs_lookup && memory_.held(record_memory::schemas) > kept_schema_bytes_ + memory_.capacity() / 4) {
     decoder_.clear_cache();
-    memory_.shrink(record_memory::schemas, 0);
+    memory_.shrink(record_memory::schemas, kept_schema_bytes_);
   }
   auto decoded = decoder_.decode(part, bytes, headers);
   if (needs_lookup && !decoded.json) ++failed;
   return decoded;
 }
 
+part_text record_formatter::proto_text(protocol::record_part part, bytes_view bytes) {
+  part_text out{as_text(bytes)};
+  // The copy and the conversion exist together, so they need separate purposes.
+  if (!memory_.try_hold(record_memory::copies, bytes.size()))
+    return {.original = out.original, .why_not = too_large_to_decode};
+  std::vector<std::byte> joined;
+  const auto value = protocol::schema_use{{}, bytes, proto_prefixes_[static_cast<std::size_t>(part)]}.described(joined);
+  auto json = convert_within_budget(*proto_, value, formats_.style, memory_);
+  if (json) return {out.original, std::move(*json), content_format::protobuf, std::nullopt, proto_->message_of(value)};
+  out.is_invalid = json.error().code != errc::too_large;
+  out.why_not =
+      (out.is_invalid ? "is not valid against the .proto file: " : "cannot be decoded: ") + json.error().detail;
+  return out;
+}
+
+part_text record_formatter::text_without_window(protocol::record_part part, bytes_view bytes,
+                                                const protocol::record_headers& headers) {
+  const auto original = as_text(bytes);
+  const auto wanted = format_of(part);
+  if (wanted == requested_format::protobuf) return proto_text(part, bytes);
+  if (wanted == requested_format::base64) {
+    if (!memory_.try_hold(record_memory::decoding, 2 * bytes.size()))
+      return {.original = original, .why_not = too_large_to_decode};
+    return {original, security::to_base64(original), content_format::base64};
+  }
+  if (const auto format = scalar_format_of(wanted)) {
+    auto text = scalar_text(*format, bytes);
+    if (text) return {original, std::move(*text), *format};
+    return {.original = original, .why_not = text.error().detail, .is_invalid = true};
+  }
+  auto decoded = decode(part, bytes, headers);
+  if (!decoded) return {original};
+  if (!decoded->json)
+    return {.original = original, .why_not = std::move(decoded->why), .is_invalid = decoded->is_invalid};
+  return {original,           std::move(decoded->json),    content_format_of(decoded->type),
+          decoded->schema_id, std::move(decoded->message), decoded->type == schema::schema_type::avro};
+}
+
+part_text record_formatter::windowed_text(bytes_view bytes, const protocol::record_headers& headers) {
+  constexpr std::size_t escaped_copies = 16;  // an escape has six bytes, and the text is copied into the result
+  const auto original = as_text(bytes);
+  const auto window = take_key_window(bytes, formats_.key_window, formats_.window_size_ms);
+  if (!window) return {.original = original, .why_not = window.error().detail, .is_invalid = true};
+  auto out = text_without_window(protocol::record_part::key, bytes, headers);
+  if (!out.why_not.empty())
+    return {.original = original, .why_not = "has an inner key that " + out.why_not, .is_invalid = out.is_invalid};
+  if (!memory_.try_hold(record_memory::copies, escaped_copies * out.text().size()))
+    return {.original = original, .why_not = too_large_to_decode};
+  if (formats_.key == requested_format::hex) out.decoded = boost::algorithm::hex_lower(std::string(out.original));
+  // Hex in place of text could not be told from a key that consists of hexadecimal digits.
+  if (!out.decoded && detect_content_format(out.original, formats_.key) == content_format::hex)
+    return {.original = original, .why_not = "has an inner key that is not text. Select its format."};
+  const bool is_string = out.format == content_format::text || out.format == content_format::base64;
+  const bool is_json = (!is_string || formats_.key == requested_format::json) && is_json_text(out.text());
+  out.decoded = windowed_key_json(
+      is_json ? std::string(out.text()) : boost::json::serialize(boost::json::string_view(out.text())), *window);
+  out.original = original;
+  out.format = content_format::windowed;
+  return out;
+}
+
+part_text record_formatter::text_of(protocol::record_part part, bytes_view bytes,
+                                    const protocol::record_headers& headers) {
+  const bool has_window = part == protocol::record_part::key && formats_.key_window != window_layout::none;
+  return has_window ? windowed_text(bytes, headers) : text_without_window(part, bytes, headers);
+}
+
+// A JSON Schema subject can describe plain JSON, so it is no evidence against a value without a schema ID.
+bool record_formatter::requires_schema_id() {
+  if (formats_.value != requested_format::automatic) return false;
+  if (requires_schema_id_) return *requires_schema_id_;
+  const auto subject = topic_ + "-value";
+  const auto type = attempt([&] { return latest_schema_type(registry_, subject, formats_.registry == nullptr); });
+  if (!type) subject_error_ = "subject '" + subject + "' could not be read: " + std::string(type.error().reason());
+  requires_schema_id_ = type && (*type == "AVRO" || *type == "PROTOBUF");
+  return *requires_schema_id_;
+}
+
+bool record_formatter::is_malformed(const part_text& value) {
+  if (value.used_decoder()) return value.is_invalid;
+  if (formats_.value == requested_format::text) return !is_utf8(value.original);
+  return !is_json_text(value.original) || requires_schema_id();
+}
+
 record_content record_formatter::format_part(protocol::record_part part, bytes_view bytes,
                                              const protocol::record_headers& headers) {
   constexpr std::size_t reason_bytes_max = 500;
-  const auto decoded = decode(part, bytes, headers);
-  if (decoded && decoded->json) {
-    auto out = truncated_content(*decoded->json, content_format_of(decoded->type), formats_.text_bytes_max);
+  auto text = text_of(part, bytes, headers);
+  if (text.decoded) {
+    auto out = truncated_content(*text.decoded, text.format, formats_.text_bytes_max);
     out.size = bytes.size();
-    out.schema_id = decoded->schema_id;
+    out.schema_id = text.schema_id;
+    if (text.message) out.message = std::string(utf8_prefix(*text.message, reason_bytes_max));
     return out;
   }
+  if (part == protocol::record_part::value && !text.used_decoder() && requires_schema_id())
+    text.why_not = "has no schema ID, but subject '" + topic_ + "-value' has a schema for this topic";
   const auto wanted = format_of(part);
   auto out = truncated_content(as_text(bytes), detect_content_format(as_text(bytes), wanted), formats_.text_bytes_max);
-  std::string_view why = decoded ? utf8_prefix(decoded->why, reason_bytes_max) : "";
+  std::string_view why = utf8_prefix(text.why_not, reason_bytes_max);
   if (wanted == requested_format::text && out.format != content_format::text) why = "is not valid UTF-8";
   // Log lines often start with a bracket, too.
-  const bool resembles_json = wanted == requested_format::automatic && !decoded && out.format == content_format::text &&
+  const bool resembles_json = wanted == requested_format::automatic && why.empty() &&
+                              out.format == content_format::text &&
                               (out.text.starts_with('{') || out.text.starts_with("[{") || out.text.starts_with("[\""));
   if ((wanted == requested_format::json || resembles_json) && out.format != content_format::json)
     why = "is not valid JSON";

@@ -13,6 +13,10 @@ std::optional<std::string> bytes_from_hex(std::string_view text);
 
 // Reserves the memory of schemas while they are parsed.
 schema::memory_charge schema_charge(record_memory& memory);
+// Throws a failure if the text is empty, invalid or too large.
+schema::schema_ptr parse_proto_file(std::string_view text, record_memory& memory);
+// Throws invalid_record_input if `message` is empty and the file has several top-level messages.
+void require_message_name(const schema::parsed_schema& file, std::string_view message, protocol::record_part part);
 
 // The complete text of a key or value.
 struct part_text {
@@ -59,6 +63,7 @@ class record_formatter {
   part_text windowed_text(bytes_view bytes, const protocol::record_headers& headers);
   part_text proto_text(protocol::record_part part, bytes_view bytes);
   record_content format_part(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
+  void load_proto_message(protocol::record_part part, const std::string& message);
   bool requires_schema_id();
 
   const net::client& client_;
@@ -70,7 +75,7 @@ class record_formatter {
   registered_decoder decoder_;
   std::array<std::size_t, 2> failed_lookups_{};  // by record_part
   schema::schema_ptr proto_;
-  std::size_t proto_bytes_ = 0;                             // reserved for `proto_`
+  std::size_t kept_schema_bytes_ = 0;                       // reserved for schemas outside `decoder_`, such as `proto_`
   std::array<std::vector<std::byte>, 2> proto_prefixes_{};  // the message indexes, by record_part
   std::optional<bool> requires_schema_id_;
   std::optional<std::string> subject_error_;

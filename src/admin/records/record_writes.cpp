@@ -1,50 +1,67 @@
 #include "jackdaw/admin/record_writes.hpp"
 
+#include <list>
+
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/murmur2.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
-#include "jackdaw/security/base64.hpp"
-#include "json_scan.hpp"
-#include "record_formatter.hpp"
 #include "record_requests.hpp"
 
 namespace jackdaw::admin {
 namespace {
 
-std::optional<std::string> encode_record_input(const record_input& input, const std::string& what) {
-  if (!input.text || input.format == input_format::text) return input.text;
-  if (input.format == input_format::registry) throw usage("Invalid " + what + ": it cannot have a schema");
-  const bool is_hex = input.format == input_format::hex;
-  auto bytes = is_hex ? bytes_from_hex(*input.text) : security::from_base64(*input.text);
-  if (!bytes)
-    throw usage("Invalid " + what + ": expected " + (is_hex ? "pairs of hexadecimal digits" : "padded base64"));
-  return bytes;
-}
-
-// `part` is "key" or "value".
-std::optional<std::string> encode_record_part(net::client& client, const std::string& topic, const std::string& part,
-                                              const record_input& input, record_memory& memory) {
-  constexpr std::size_t json_tree_factor = 40;
-  constexpr std::size_t depth_max = 64;
-  const bool has_schema = input.format == input_format::registry;
-  if (input.schema_id && !has_schema) throw usage("A schema ID for the " + part + " requires the format \"registry\"");
-  if (!input.text || !has_schema) return encode_record_input(input, part);
-  if (!memory.try_hold(record_memory::decoding, json_tree_factor * input.text->size()))
-    throw usage("The " + part + " is too large to encode within the memory limit");
-  // Protobuf's parser does not limit the depth of arrays, and takes time that grows with the depth for each value.
-  if (!is_json_text(*input.text, depth_max))
-    throw usage("Invalid " + part + ": expected JSON with at most " + std::to_string(depth_max) + " levels");
-  auto registry = cluster_registry(client);
-  const auto id = input.schema_id ? *input.schema_id : fetch_version(registry, topic + '-' + part, "latest").id;
-  const auto bytes = encode_registered(find_schema(registry, id, schema_charge(memory)), *input.text);
-  if (!bytes)
-    throw usage("The " + part + " is not valid against schema " + std::to_string(id) + ": " + bytes.error().detail);
-  return std::string(as_text(*bytes));
-}
-
 std::optional<bytes_view> nullable_bytes(const std::optional<std::string>& bytes) {
   return bytes ? std::optional(as_bytes(*bytes)) : std::nullopt;
+}
+
+// The parts of a record. They point into the original record, into the request, or into `encoded`.
+struct record_draft {
+  std::optional<bytes_view> key{};
+  std::optional<bytes_view> value{};
+  std::vector<protocol::record_header> headers{};
+  std::list<std::optional<std::string>> encoded{};
+
+  std::optional<bytes_view> keep(std::optional<std::string> bytes) {
+    return nullable_bytes(encoded.emplace_back(std::move(bytes)));
+  }
+  void add_header(std::string_view name, const record_input& input) {
+    headers.push_back({name, keep(encode_header_value(input))});
+  }
+  // Call this after the headers are complete, because one of them can hold the schema ID.
+  void set(protocol::record_part part, const record_input& input, record_encoder& encoder) {
+    const auto last = std::ranges::find(headers.rbegin(), headers.rend(), protocol::schema_header_of(part),
+                                        &protocol::record_header::key);
+    std::vector<encoded_header> schema_header;
+    if (last != headers.rend() && last->value)
+      schema_header.push_back({std::string(last->key), std::string(as_text(*last->value))});
+    (part == protocol::record_part::key ? key : value) = keep(encoder.encode(part, input, schema_header));
+    if (!schema_header.empty()) last->value = keep(std::move(schema_header.front().value));
+  }
+};
+
+void apply_record_edits(record_draft& draft, const protocol::record_view& original, const record_edits& edits,
+                        record_encoder& encoder) {
+  if (edits.headers) {
+    const auto originals = std::exchange(draft.headers, {});
+    for (const auto& header : *edits.headers) {
+      if (header.source_index && *header.source_index >= originals.size())
+        throw invalid_record_input("The record has no header with index " + std::to_string(*header.source_index),
+                                   "headers");
+      if (header.source_index)
+        draft.headers.push_back(originals[*header.source_index]);
+      else
+        draft.add_header(header.key, header.value);
+    }
+  }
+  for (const auto part : {protocol::record_part::key, protocol::record_part::value}) {
+    auto input = part == protocol::record_part::key ? edits.key : edits.value;
+    if (!input) continue;
+    const auto& bytes = part == protocol::record_part::key ? original.key : original.value;
+    if (const auto use = protocol::find_schema(part, bytes.value_or(bytes_view()), original.headers))
+      encoder.inherit_schema(*input, *use);
+    draft.set(part, *input, encoder);
+  }
 }
 
 partition_id default_partition(const net::topic_metadata& topic, const std::optional<bytes_view>& key) {
@@ -101,23 +118,19 @@ produce_outcome send_one_record(net::client& client, const std::string& name, st
 }  // namespace
 
 produce_outcome produce_record(net::client& client, const produce_input& input, record_memory& memory) {
-  const auto key = encode_record_part(client, input.topic, "key", input.key, memory);
-  const auto value = encode_record_part(client, input.topic, "value", input.value, memory);
-  std::vector<std::optional<std::string>> header_values;
-  header_values.reserve(input.headers.size());  // `headers` points into it
-  std::vector<protocol::record_header> headers;
-  for (const auto& [name, content] : input.headers)
-    headers.push_back({name, nullable_bytes(header_values.emplace_back(encode_record_input(content, "header value")))});
-  const protocol::new_record record{
-      {input.timestamp.value_or(wall_clock_ms())}, nullable_bytes(key), nullable_bytes(value), headers};
+  record_encoder encoder(cluster_registry(client), input.topic, memory, input.proto_file);
+  record_draft draft;
+  for (const auto& [name, content] : input.headers) draft.add_header(name, content);
+  draft.set(protocol::record_part::key, input.key, encoder);
+  draft.set(protocol::record_part::value, input.value, encoder);
+  const protocol::new_record record{{input.timestamp.value_or(wall_clock_ms())}, draft.key, draft.value, draft.headers};
   memory.hold(record_memory::results, 4 * protocol::batch_builder::size_bound(record));
   return send_one_record(client, input.topic, input.partition, record, protocol::codec::none);
 }
 
 produce_outcome resend_record(net::client& client, const record_address& source, const resend_target& target,
-                              record_memory& memory) {
+                              record_memory& memory, const record_edits& edits) {
   const auto topic = target.topic.value_or(source.topic);
-  const auto partition = !target.partition && topic == source.topic ? source.partition : target.partition;
   produce_outcome sent;
   with_record(client, source, memory, [&](const protocol::record_view& record, const record_origin& origin) {
     if (target.expected_timestamp && *target.expected_timestamp != record.timestamp.value)
@@ -133,14 +146,22 @@ produce_outcome resend_record(net::client& client, const record_address& source,
     const auto bytes = 2 * record.size_bytes + record.headers.size() * sizeof(protocol::record_header);
     if (!memory.try_hold(record_memory::decoding, bytes))
       throw failure(failure_kind::failed, "The record is too large to resend within the memory limit");
-    std::vector<protocol::record_header> headers;
-    headers.reserve(record.headers.size());
-    for (const auto& header : record.headers) {
-      if (!target.removes_dead_letter_headers || !is_dead_letter_header(header.key)) headers.push_back(header);
-    }
+    record_draft draft{record.key, record.value};
+    draft.headers.reserve(record.headers.size());
+    for (const auto& header : record.headers) draft.headers.push_back(header);
+    record_encoder encoder(cluster_registry(client), topic, memory, edits.proto_file);
+    apply_record_edits(draft, record, edits, encoder);
+    if (target.removes_dead_letter_headers)
+      std::erase_if(draft.headers, [](const auto& header) { return is_dead_letter_header(header.key); });
+    const protocol::new_record copy{{wall_clock_ms()}, draft.key, draft.value, draft.headers};
+    if (edits.key || edits.value || edits.headers)
+      memory.hold(record_memory::results, 4 * protocol::batch_builder::size_bound(copy));
+    // A new key belongs in its own partition, or compaction and ordering by key would miss the record.
+    const bool has_same_key = draft.key && record.key ? same_bytes(*draft.key, *record.key) : !draft.key && !record.key;
+    const auto partition =
+        !target.partition && topic == source.topic && has_same_key ? source.partition : target.partition;
     // Without its codec, the record could exceed max.message.bytes.
-    sent =
-        send_one_record(client, topic, partition, {{wall_clock_ms()}, record.key, record.value, headers}, origin.codec);
+    sent = send_one_record(client, topic, partition, copy, origin.codec);
   });
   return sent;
 }

@@ -38,14 +38,19 @@ decoded_value registered_decoder::decode(protocol::record_part part, bytes_view 
   std::vector<std::byte> joined;
   const bytes_view value = use->described(joined);
   auto json = convert_ ? convert_(*with, value) : with->to_json(value);
-  if (json) return {.json = std::move(*json), .schema_id = known.found.id, .type = with->type()};
+  if (json)
+    return {.json = std::move(*json),
+            .schema_id = known.found.id,
+            .type = with->type(),
+            .message = with->message_of(value)};
   const bool is_invalid = json.error().code != errc::too_large;
   const char* verdict = is_invalid ? "is not valid against " : "cannot be decoded with ";
   return {.kind = "misfit of " + named, .why = verdict + named + ": " + json.error().detail, .is_invalid = is_invalid};
 }
 
 result<std::vector<std::byte>> encode_registered(const registered_schema& with, std::string_view json) {
-  auto value = with.schema->from_json(json);
+  std::string field;  // the error's text has it, too
+  auto value = with.schema->encode_json(json, {}, field);
   if (!value) return value.error();
   std::vector<std::byte> out(1 + sizeof with.id);  // the magic byte 0, then the schema ID
   store_be(out.data() + 1, with.id);

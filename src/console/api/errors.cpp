@@ -62,8 +62,21 @@ json_type describe(tag<api_error>) {
                                field("message", &api_error::message)});
 }
 
+struct error_field {
+  std::string path;
+};
+inline json_type describe(tag<error_field>) { return object_type({}, {field("field", &error_field::path)}); }
+
 http::response to_response(const api_error& error) {
-  http::response response{.status = error.status, .body = to_json(error), .headers = error.headers};
+  protocol::json_printer out;
+  out.begin_object();
+  write_json_fields(out, type_of<api_error>(), &error);
+  if (error.field_path) {
+    const error_field named{*error.field_path};
+    write_json_fields(out, type_of<error_field>(), &named);
+  }
+  out.end_object();
+  http::response response{.status = error.status, .body = out.text(), .headers = error.headers};
   if (error.status == 429) response.headers.emplace_back("Retry-After", "1");
   return response;
 }

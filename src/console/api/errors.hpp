@@ -15,6 +15,7 @@ struct api_error : std::exception {
   std::string message;
   std::string name;
   http::header_list headers;
+  std::optional<std::string> field_path;  // in a record that was rejected; sent as "field" only if it is set
 
   // The default `error_name` describes the status, such as NOT_FOUND.
   api_error(int http_status, std::string text, std::string_view error_name = {});

@@ -23,51 +23,119 @@ struct new_record_body {
   std::vector<new_record_header> headers;
   std::optional<partition_id> partition;
   std::optional<std::int64_t> timestamp;
+  std::optional<schema::json_style> style;
+  std::string key_message;
+  std::string value_message;
+  admin::window_layout key_window{};
+  std::string proto_file;
 };
 
-inline json_type describe(tag<admin::input_format>) {
-  using T = admin::input_format;
-  return enum_type<T>({{"text", T::text}, {"hex", T::hex}, {"base64", T::base64}, {"registry", T::registry}});
-}
+struct edited_header_body : new_record_header {
+  std::optional<std::size_t> source_index;
+};
+
+struct resend_body : admin::resend_target {
+  std::optional<admin::record_input> key;
+  std::optional<admin::record_input> value;
+  std::optional<std::vector<edited_header_body>> headers;
+  std::string proto_file;
+};
+
+inline constexpr std::int64_t record_input_bytes_max = 8 << 20;
+inline constexpr std::string_view input_style_help =
+    "How JSON represents decimals, dates and similar types. Default: raw, but a value that the readable style would "
+    "read differently is rejected.";
+inline constexpr std::string_view input_message_help =
+    "The Protobuf message. If the schema has several, it is required with json_style or proto_file. Default: the "
+    "first.";
+inline constexpr std::string_view input_window_help =
+    "For windowed keys of Kafka Streams. The key is then JSON with key, start and, for a session, end.";
+inline constexpr std::string_view input_proto_help = "The text of a .proto file for the format protobuf";
 
 inline json_type describe(tag<new_record_header>) {
   using T = new_record_header;
   return object_type("NewRecordHeader", {field("key", &T::key).required().example("source"), field("value", &T::value),
-                                         field("value_format", &T::format, "text, hex or base64")});
+                                         field("value_format", &T::format, "Any format without a schema")});
 }
 
 inline json_type describe(tag<new_record_body>) {
   using T = new_record_body;
-  constexpr std::int64_t bytes_max = 8 << 20;
   return object_type(
       "NewRecord",
-      {field("key", &T::key).range(0, bytes_max),
-       field("value", &T::value, "Null produces a tombstone").required().range(0, bytes_max).example("hello"),
+      {field("key", &T::key).range(0, record_input_bytes_max),
+       field("value", &T::value, "Null produces a tombstone")
+           .required()
+           .range(0, record_input_bytes_max)
+           .example("hello"),
        field("key_format", &T::key_format),
        field("value_format", &T::value_format, "registry encodes JSON text with a schema"),
        field("key_schema_id", &T::key_schema_id, "Default: the latest version of the subject TOPIC-key"),
        field("value_schema_id", &T::value_schema_id, "Default: the latest version of the subject TOPIC-value"),
+       field("json_style", &T::style, input_style_help),
+       field("key_message", &T::key_message, input_message_help).range(0, 1000),
+       field("value_message", &T::value_message, input_message_help).range(0, 1000),
+       field("key_window", &T::key_window, input_window_help),
+       field("proto_file", &T::proto_file, input_proto_help).range(0, proto_file_bytes_max),
        field("headers", &T::headers).range(0, 1000),
        field("partition", &T::partition, "Default: by the key's murmur2 hash, or random for a null key")
            .range(0, INT32_MAX),
        field("timestamp", &T::timestamp, "Milliseconds since the Unix epoch. Default: now").range(0, INT64_MAX)});
 }
 
-inline json_type describe(tag<admin::resend_target>) {
-  using T = admin::resend_target;
+inline json_type describe(tag<admin::record_input>) {
+  using T = admin::record_input;
+  return object_type(
+      "RecordReplacement",
+      {field("text", &T::text, "Null produces a null key or a tombstone").required().range(0, record_input_bytes_max),
+       field("format", &T::format),
+       field("schema_id", &T::schema_id,
+             "Default: the original's schema, or else the latest version of the target topic's subject"),
+       field("json_style", &T::style, input_style_help),
+       field("message", &T::message, "The Protobuf message. Default: the original's").range(0, 1000),
+       field("window", &T::window, input_window_help)});
+}
+
+inline json_type describe(tag<edited_header_body>) {
+  using T = edited_header_body;
+  return object_type("EditedRecordHeader",
+                     {field("source_index", &T::source_index,
+                            "Copies the original's header at this position, from 0, instead of key and value")
+                          .range(0, INT32_MAX),
+                      field<T, std::string>("key", &T::key), field<T, std::optional<std::string>>("value", &T::value),
+                      field<T, admin::input_format>("value_format", &T::format, "Any format without a schema")});
+}
+
+inline json_type describe(tag<resend_body>) {
+  using T = resend_body;
   return object_type(
       "ResendTarget",
-      {field("topic", &T::topic, "Default: the record's topic").range(1, 249),
-       field("partition", &T::partition, "Default: the record's partition, or by its key in another topic")
+      {field<T, std::optional<std::string>>("topic", &T::topic, "Default: the record's topic").range(1, 249),
+       field<T, std::optional<partition_id>>(
+           "partition", &T::partition,
+           "Default: the record's partition, or by the key in another topic or with another key")
            .range(0, INT32_MAX),
-       field("remove_dead_letter_headers", &T::removes_dead_letter_headers),
-       field("allow_uncommitted", &T::allows_uncommitted, "Required for a record of an aborted or open transaction"),
-       field("expected_timestamp", &T::expected_timestamp, "Fails with 409 if the record has another timestamp")});
+       field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
+       field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
+                      "Required for a record of an aborted or open transaction"),
+       field<T, std::optional<std::int64_t>>("expected_timestamp", &T::expected_timestamp,
+                                             "Fails with 409 if the record has another timestamp"),
+       field("key", &T::key, "Replaces the key. Default: the original bytes"),
+       field("value", &T::value, "Replaces the value. Default: the original bytes"),
+       field("headers", &T::headers, "Replaces all headers. Default: the original headers").range(0, 10'000),
+       field("proto_file", &T::proto_file, input_proto_help).range(0, proto_file_bytes_max)});
 }
 
 namespace {
 
-admin::record_address acknowledged_record(const admin::produce_outcome& outcome) {
+admin::record_address acknowledged_record(const std::function<admin::produce_outcome()>& produce) {
+  admin::produce_outcome outcome;
+  try {
+    outcome = produce();
+  } catch (const admin::invalid_record_input& invalid) {
+    api_error rejection(invalid);
+    rejection.field_path = invalid.field;
+    throw rejection;
+  }
   if (!outcome.unknown_because) return outcome.address;
   throw api_error(504,
                   fmt::format("The record may or may not have been written ({}). Check partition {} of topic '{}' "
@@ -77,21 +145,31 @@ admin::record_address acknowledged_record(const admin::produce_outcome& outcome)
 }
 
 admin::record_address post_record(api_call& call, const topic_path& path, const new_record_body& body) {
-  admin::produce_input input{path.topic,
-                             body.partition,
-                             body.timestamp,
-                             {body.key, body.key_format, body.key_schema_id},
-                             {body.value, body.value_format, body.value_schema_id}};
+  admin::produce_input input{
+      path.topic,
+      body.partition,
+      body.timestamp,
+      {body.key, body.key_format, body.key_schema_id, body.style, body.key_message, body.key_window},
+      {body.value, body.value_format, body.value_schema_id, body.style, body.value_message}};
+  input.proto_file = body.proto_file;
   for (const auto& header : body.headers)
     input.headers.emplace_back(header.key, admin::record_input{header.value, header.format});
   admin::record_memory memory(call.reserve, call.memory_limit);
-  return acknowledged_record(admin::produce_record(call.client, input, memory));
+  return acknowledged_record([&] { return admin::produce_record(call.client, input, memory); });
 }
 
-admin::record_address post_resend(api_call& call, const admin::record_address& source,
-                                  const admin::resend_target& target) {
+admin::record_address post_resend(api_call& call, const admin::record_address& source, const resend_body& body) {
+  admin::record_edits edits{body.key, body.value, std::nullopt, body.proto_file};
+  if (body.headers) {
+    edits.headers.emplace();
+    for (const auto& header : *body.headers) {
+      if (header.source_index && (!header.key.empty() || header.value))
+        throw api_error(400, "Specify either source_index or a header's key and value, not both");
+      edits.headers->push_back({header.source_index, header.key, {header.value, header.format}});
+    }
+  }
   admin::record_memory memory(call.reserve, call.memory_limit);
-  return acknowledged_record(admin::resend_record(call.client, source, target, memory));
+  return acknowledged_record([&] { return admin::resend_record(call.client, source, body, memory, edits); });
 }
 
 }  // namespace
@@ -99,10 +177,12 @@ admin::record_address post_resend(api_call& call, const admin::record_address& s
 void add_record_write_routes(route_table& routes) {
   constexpr std::string_view semantics =
       "Uses acks=all, creates no topic and never retries. After status 504 (OUTCOME_UNKNOWN), the record may have been "
-      "written.";
+      "written. If the input is invalid, the error's member field has its path, such as value.items.0.price.";
   routes.change("POST", "/topics/{topic}/records", {"produceRecord", "Produce a record", semantics}, post_record);
-  routes.change("POST", "/topics/{topic}/records/{partition}/{offset}/resend",
-                {"resendRecord", "Produce a copy of a record's key, value and headers", semantics}, post_resend);
+  routes.change(
+      "POST", "/topics/{topic}/records/{partition}/{offset}/resend",
+      {"resendRecord", "Produce a copy of a record, optionally with another key, value or headers", semantics},
+      post_resend);
 }
 
 }  // namespace jackdaw::console

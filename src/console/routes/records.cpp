@@ -89,6 +89,7 @@ void add_record_routes(route_table& routes) {
       .get("/topics/{topic}/records/{partition}/{offset}/download",
            {"downloadRecord", "Download the original bytes of a key or value"}, download_record)
       .reads_records = true;
+  add_record_format_routes(routes);
   add_record_write_routes(routes);
 }
 

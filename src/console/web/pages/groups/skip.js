@@ -10,10 +10,12 @@ import { applyReset } from './undo.js';
 
 /** The default of max.poll.records. A consumer can fail this far beyond its committed offset. */
 const batchRecords = 500;
+/** This many records on each side of the committed offset show the format of the topic. */
+const sampleRecords = 10;
 
 /**
  * Reads as a default consumer does, including aborted records.
- * @param {Position} position @param {{ malformed?: boolean, isolation_level?: string }} [options]
+ * @param {Position} position @param {Record<string, string | boolean>} [options]
  */
 async function firstRecord({ topic, partition, current }, options = {}) {
   let cursor;
@@ -31,19 +33,46 @@ async function firstRecord({ topic, partition, current }, options = {}) {
   return null;
 }
 
-/** `suspect` is the first malformed record of the next batch, or else `next`. @param {Position} position */
+/**
+ * The format of the values that the consumer has processed, or of the next ones if there are none. A malformed value is
+ * evidence only if it differs from them: in a plain-text topic, every value counts as malformed.
+ * @param {Position} position @param {number | bigint} next @param {string | null} schemaType
+ * @returns {Promise<'registry' | 'auto' | null>}
+ */
+async function expectedFormat({ topic, partition }, next, schemaType) {
+  const { items } = await api.get('topics/{topic}/records', {
+    topic, partition, offset: next > sampleRecords ? BigInt(next) - BigInt(sampleRecords) : 0, order: 'oldest',
+    limit: 2 * sampleRecords, max_bytes: 16, isolation_level: 'read_uncommitted',
+  });
+  /** @type {any[]} */
+  const values = items.filter((/** @type {any} */ record) => record.value_info);
+  const processed = values.filter((record) => record.offset < next);
+  const sample = (processed.length ? processed : values).map((record) => record.value_info);
+  const withSchema = sample.filter((info) => info.schema_id !== null).length;
+  const json = sample.filter((info) => info.format === 'json' && !info.fallback_reason).length;
+  const isBinarySubject = schemaType === 'AVRO' || schemaType === 'PROTOBUF';
+  if (2 * withSchema > sample.length || (withSchema && isBinarySubject)) return 'registry';
+  return json && 2 * json >= sample.length ? 'auto' : null;
+}
+
+/** `suspect` is the first malformed record of the next batch, or null. @param {Position} position */
 async function locate(position) {
-  const [next, malformed] = await Promise.all([firstRecord(position), firstRecord(position, { malformed: true })]);
+  const { topic } = position;
+  const [next, schema] = await Promise.all([firstRecord(position),
+    api.query('topics/{topic}/records/schemas', { topic }, {}).then(({ value }) => value,
+      (error) => ({ state: 'unknown', subject: `${topic}-value`, type: null, error: error.message }))]);
   if (!next) throw new Error('No record is waiting. Lag also counts transaction markers.');
-  // Every value of a plain-text topic counts as malformed, so a match after a tombstone proves nothing.
-  const isSuspect = malformed && Number(malformed.offset) - Number(next.offset) < batchRecords
-    && (next.value || malformed.value_info?.fallback_reason);
-  return { next: next.offset, suspect: (isSuspect ? malformed : next).offset };
+  const expected = await expectedFormat(position, next.offset, schema.type);
+  const found = expected && await firstRecord(position, { malformed: true, value_format: expected });
+  // A record that the console could not read has no value_info, and may be fine for the consumer.
+  const isSuspect = found?.value_info && Number(BigInt(found.offset) - BigInt(next.offset)) < batchRecords;
+  return { next: next.offset, suspect: isSuspect ? found.offset : null, schema };
 }
 
 /** @param {Position} position */
 export async function viewRecord(position) {
-  navigate(recordHref({ ...position, offset: (await locate(position)).suspect }));
+  const { next, suspect } = await locate(position);
+  navigate(recordHref({ ...position, offset: suspect ?? next }));
 }
 
 /** @param {string | null} text @param {{ truncated: boolean }} info */
@@ -71,6 +100,7 @@ function showPlan({ record, committed, change, first }) {
   return [
     keyValues([['Timestamp', format.time(record.timestamp)], ['Key', excerpt(record.key, record.key_info)],
       ['Value', excerpt(record.value, record.value_info)]]),
+    record.value_info?.fallback_reason && notice('info', `${record.value_info.fallback_reason}.`),
     record.transaction === 'aborted' && notice('info', 'This record was aborted, so read_committed consumers do not ',
       'receive it.', committed && ` Their next record is at offset ${committed.offset}.`),
     record.transaction === 'open' && notice('info', 'read_committed consumers are waiting for an ',
@@ -85,11 +115,15 @@ function showPlan({ record, committed, change, first }) {
 /** @param {string} group @param {Position} position */
 export async function skipRecord(group, position) {
   const { topic, partition } = position;
-  const { next, suspect } = await locate(position);
+  const { next, suspect, schema } = await locate(position);
   const address = { topic, partition, offset: suspect };
   /** @type {Parameters<typeof showPlan>[0] | undefined} */
   let shown;
-  const preview = load(() => planSkip(group, address, next), (plan) => showPlan(shown = plan), { poll: 2000 });
+  const preview = load(async () => (address.offset === null ? { plan: undefined }
+    : { plan: await planSkip(group, address, next) }), ({ plan }) => {
+    shown = plan;
+    return plan ? showPlan(plan) : muted('Enter an offset to see its record.');
+  }, { poll: 2000 });
   formDialog({
     title: 'Skip record',
     submit: 'Skip record',
@@ -99,11 +133,13 @@ export async function skipRecord(group, position) {
       }
       await applyReset(group, [shown.change], { ...address, first: shown.first }).finally(preview.reload);
     },
-  }, membersToStop(group), field({
-    name: 'offset', type: 'integer', value: suspect, required: true,
+  }, membersToStop(group), schema.state === 'unknown' && notice('warning',
+    `Subject ${schema.subject} could not be read, so a malformed record may have been missed: ${schema.error}`), field({
+    name: 'offset', type: 'integer', value: suspect ?? '', required: true,
     label: `Offset in partition ${partition} of ${topic}`,
-    hint: `Offset ${suspect} is the ${suspect === next ? 'next' : 'first malformed'} record. `
-      + "If the consumer's log reports another offset, enter that.",
+    hint: suspect === null
+      ? `No record stands out as malformed. Enter the offset from the consumer's log. The next offset is ${next}.`
+      : `Offset ${suspect} is the first malformed record. If the consumer's log reports another offset, enter that.`,
     onInput(value) {
       if (!/^\d+$/.test(value)) return;
       address.offset = BigInt(value);
