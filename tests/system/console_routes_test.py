@@ -99,6 +99,9 @@ class EveryRoute(unittest.TestCase):
                 return {'topic': 'growing', 'partitions': 2}
             case 'deleteRecords':
                 return {'partitions': [{'partition': 0, 'before': 1}]}
+            case 'resendRecords':
+                start = self.admin.post('/topics/orders/resend', {'search': {}, 'destination': 'orders'})
+                return {'token': start['next_token']}
             case 'deleteGroup':
                 commit_example_offset(self.cluster)
             case 'cancelReassignments':

@@ -16,6 +16,7 @@ void add_overview_routes(route_table& routes);
 void add_event_routes(route_table& routes);
 void add_topic_routes(route_table& routes);
 void add_record_routes(route_table& routes);
+void add_record_resend_routes(route_table& routes);
 void add_group_routes(route_table& routes);
 void add_schema_routes(route_table& routes);
 void add_user_routes(route_table& routes);

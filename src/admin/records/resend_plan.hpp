@@ -1,0 +1,66 @@
+// The rules for resending a record, and the state of a bulk resend between calls.
+#pragma once
+
+#include "jackdaw/admin/bulk_resend.hpp"
+#include "jackdaw/admin/idempotent_writes.hpp"
+
+namespace jackdaw::admin {
+
+// Why the record must not be resent.
+std::optional<failure> resend_obstacle(const protocol::record_view& record, const record_origin& origin,
+                                       bool allows_uncommitted);
+// The result points into the record.
+std::vector<protocol::record_header> resent_headers(const protocol::record_view& record,
+                                                    bool removes_dead_letter_headers);
+// The destination topic, or why the record is skipped. `writes` is null in a preview, which allows every topic.
+outcome<std::string> resend_topic_of(const resend_request& request, const write_state* writes,
+                                     const protocol::record_view& record, const record_origin& origin);
+
+inline constexpr std::int32_t resend_step_records_max = 200;
+inline constexpr std::int64_t resend_step_bytes_max = 512 << 10;
+
+struct resend_range {
+  partition_id partition;
+  offset low;
+  offset high;  // exclusive
+};
+
+// The records of one step. Its limits count records and bytes but not time, so that two runs plan the same steps.
+struct resend_batch {
+  partition_id partition{0};
+  std::vector<offset> offsets{};
+  std::int64_t bytes = 0;
+  bool is_closed = false;
+
+  // False if the record belongs to the next step.
+  bool add(resend_position position, std::int64_t record_bytes, std::int32_t records_max);
+};
+
+// It comes from the caller, so it is validated and grants no permission.
+struct resend_state {
+  uuid topic_id;
+  std::int64_t fingerprint = 0;
+  std::int64_t total_offsets = 0;
+  std::vector<resend_range> ranges{};  // that are not planned yet; the first one is next
+  std::int32_t step_records = resend_step_records_max;
+  std::int64_t resent_records = 0;
+  resend_batch batch{};
+  // The values of the search's conditions at the start. A relative time would otherwise move with each call.
+  std::vector<std::string> condition_values{};
+  std::optional<write_state> writes{};  // not set in a preview
+
+  std::int64_t remaining_offsets() const noexcept;
+  // Moves the start of the first range. A step does not span partitions.
+  void advance(offset to);
+};
+
+// Detects a call that does not repeat the source, the destination and the options. The selection must be sorted.
+std::int64_t resend_fingerprint(const resend_request& request);
+std::string encode_resend_state(const resend_state& state);
+// Throws a usage failure.
+resend_state decode_resend_state(std::string_view text);
+
+// Extends the last entry if it is adjacent and has the same reason.
+void add_unsent(std::vector<unsent_records>& list, unsent_records entry);
+
+}  // namespace jackdaw::admin
