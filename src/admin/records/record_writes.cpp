@@ -7,6 +7,7 @@
 #include "jackdaw/protocol/murmur2.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "record_requests.hpp"
+#include "resend_plan.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -135,14 +136,7 @@ produce_outcome resend_record(net::client& client, const record_address& source,
   with_record(client, source, memory, [&](const protocol::record_view& record, const record_origin& origin) {
     if (target.expected_timestamp && *target.expected_timestamp != record.timestamp.value)
       throw failure(failure_kind::failed, "Another record is now at this offset. The topic may have been recreated.");
-    if (origin.transaction && origin.transaction != record_transaction::committed && !target.allows_uncommitted)
-      throw failure(failure_kind::failed,
-                    "The record's transaction is aborted or open. Set allow_uncommitted to resend it.");
-    // Following the headers here would let their author choose what is copied under the caller's permissions.
-    if (const auto letter = find_dead_letter_source(record); letter && !letter->has_copy) {
-      throw usage("This dead-letter record has no copy of the key or value. Resend the original record from topic '" +
-                  letter->topic + "' instead.");
-    }
+    if (const auto obstacle = resend_obstacle(record, origin, target.allows_uncommitted)) throw failure(*obstacle);
     const auto bytes = 2 * record.size_bytes + record.headers.size() * sizeof(protocol::record_header);
     if (!memory.try_hold(record_memory::decoding, bytes))
       throw failure(failure_kind::failed, "The record is too large to resend within the memory limit");
