@@ -261,6 +261,11 @@ class Permissions(Case):
         row, = self.api.get('/transactions/partitions', topic='ledger')['items']
         self.assertEqual((row['status'], row['transactional_id']), ('unknown', None))
         self.api.post('/transactions/partitions/abort', address_of(row), status=403)
+        # A wildcard permission does not show an ID that another ACL denies.
+        for words in ('describe --transactional-id *', 'describe --transactional-id secret --deny'):
+            self.allow(words)
+            self.addCleanup(self.cluster.jackdaw, 'acl', 'remove', 'alice', *words.split())
+        self.wait_for_rows('/transactions/partitions', 'status transactional_id', [('unknown', None)], topic='ledger')
         producer.commit()
         self.wait_for_rows('/topics/ledger/records', 'value', [('pending',)], offset=10)
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Transactions stay atomic when `jackdaw quorum recover` loses metadata."""
+import json
 import struct
 import time
 import unittest
@@ -172,11 +173,36 @@ class RecoveredTransactions(RecoveryCase):
         acl = 'bob', 'write', '--transactional-id', 'live'
         self.cli('acl', 'add', *acl)
         eventually(lambda: self.assertNotIn('live', self.cli('txn', 'list')))
+        self.assertEqual(json.loads(self.cli('-o', 'json', 'txn', 'explain', 'debits'))[0]['state'], 'unknown')
+        self.assertEqual(json.loads(self.cli('-o', 'json', 'txn', 'find-hanging', '--longer-than', '0s')), [])
         for options in ('--producer-id', live.id), ():
             self.assertIn('requires DESCRIBE', jackdaw(*self.options, 'txn', 'abort', '-p', 'debits', *options).stderr)
         self.cli('acl', 'remove', *acl)
         eventually(lambda: self.assertEqual(live.commit(), 0))
         self.assertEqual(self.committed('debits', 1), ['live'])
+
+    def test_operators_abort_marker_keeps_a_live_transaction_atomic(self):
+        self.start(APART)
+        for topic, node in ('debits', 1), ('credits', 2):
+            self.create(topic, (node,))
+
+        def abort(producer, epoch):
+            marker = {'producer_id': producer.id, 'producer_epoch': epoch, 'transaction_result': False,
+                      'coordinator_epoch': 1000, 'topics': [{'name': 'debits', 'partition_indexes': [0]}]}
+            with api.Connection(self.cluster.ports[1]) as client:
+                client.ask('write_txn_markers', 1, markers=[marker])
+
+        Transactor(self.cluster, 'live')
+        live = Transactor(self.cluster, 'live')
+        live.write('debits', 1, b'aborted')
+        live.write('credits', 2, b'aborted')
+        self.assertRaisesRegex(api.Refused, 'INVALID_PRODUCER_EPOCH', abort, live, live.epoch - 1)
+        self.assertIn('Ongoing', self.cli('txn', 'describe', 'live'))
+        abort(live, live.epoch)
+        self.assertNotEqual(live.commit(), 0)
+        for topic in 'debits', 'credits':
+            self.write(topic, [b'next'])
+            self.assertEqual(self.committed(topic, 1), ['next'])
 
     def test_every_broker_reports_a_producers_transaction_to_the_cli(self):
         self.start(APART)

@@ -258,6 +258,7 @@ class GroupTools(unittest.TestCase):
         self.tool('transactions abort --topic ledger --partition 0 --start-offset 7', status=1)
         self.tool('transactions abort --topic ledger --partition 0 --start-offset 1')
         self.assertEqual(sorted(starts()), ['0', '2'])
+        self.wait_for(lambda: self.rows('transactions list --transactional-id-pattern shop-1')[0][-1] == 'CompleteAbort')
         self.tool('transactions forceTerminateTransaction --transactionalId shop-0')
         self.wait_for(lambda: starts() == ['2'])
 

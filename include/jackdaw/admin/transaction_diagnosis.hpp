@@ -1,6 +1,8 @@
 // Compares the transactions that are open in partitions with the state of their coordinators (KIP-664).
 #pragma once
 
+#include <string_view>
+
 #include "jackdaw/admin/transactions.hpp"
 
 namespace jackdaw::admin {
@@ -9,7 +11,7 @@ enum class transaction_verdict {
   tracked,  // a coordinator will complete it
   hanging,
   ended,    // it completed during the diagnosis
-  unknown,  // a broker did not respond
+  unknown,  // a broker did not respond, or ACLs hide the transactional ID
 };
 
 struct diagnosed_transaction {
@@ -25,14 +27,17 @@ struct diagnosed_transaction {
 // `open` is sorted by partition. Without `omitted`, a broker that does not respond is a failure.
 std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, const std::vector<open_transaction>& open,
                                                          omissions* omitted = nullptr);
-// Only the hanging ones.
-std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
 
-// Coordinators hide the transactional IDs that the caller may not describe, so their transactions appear to hang. This
-// tests for a wildcard permission. It cannot detect ACLs that hide individual IDs.
-bool may_describe_all_transactions(coordinators& directory);
-// The stricter test before writing a marker: it also tries every ID and prefix in the ACLs, which it must describe.
-// True without a request if every hanging transaction has a known ID.
-bool can_verify_hanging(coordinators& directory, const std::vector<diagnosed_transaction>& found);
+// Explains the verdict `unknown` of a diagnosis without `omitted`.
+inline constexpr std::string_view hidden_transaction_hint =
+    "verifying that a transaction is hanging requires DESCRIBE on its transactional ID";
+
+struct hanging_transactions {
+  std::vector<open_transaction> found;
+  std::size_t unverified = 0;  // their transactional IDs are hidden, or may be
+
+  std::string warning() const;  // for `unverified`
+};
+hanging_transactions hanging(net::client& client, const std::vector<open_transaction>& open);
 
 }  // namespace jackdaw::admin

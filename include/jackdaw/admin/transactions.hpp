@@ -47,7 +47,8 @@ std::vector<open_transaction> open_transactions(net::client& client, const parti
 // As a new producer of the id would: the coordinator ends what the old producer had open, everywhere, and lets it write
 // no more.
 void fence_producer(coordinators& directory, const std::string& transactional_id, std::int32_t timeout_ms);
-// Aborts the transaction in its partition only, past the coordinator. The client must know the topic.
+// Aborts a hanging transaction in its partition. If the transaction is live, a Jackdaw broker aborts all of it and
+// fences its producer. The client must know the topic.
 void write_abort_marker(net::client& client, const open_transaction& t);
 void write_commit_marker(net::client& client, const open_transaction& t);
 

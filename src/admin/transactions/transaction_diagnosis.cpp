@@ -3,8 +3,13 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/partial_results.hpp"
 #include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
+#include "jackdaw/protocol/messages/list_transactions.hpp"
+#include "jackdaw/protocol/open_producers_tag.hpp"
 
 namespace jackdaw::admin {
 
@@ -63,6 +68,51 @@ std::optional<std::set<std::string>> ids_with_acls(net::client& client) {
   return ids;
 }
 
+// Tests the wildcard, and every ID and prefix in the ACLs.
+bool may_hide_transactional_ids(net::client& client) {
+  protocol::describe_transactions_request request;
+  auto ids = ids_with_acls(client);
+  if (!ids) return true;
+  ids->insert("*");
+  request.transactional_ids.assign(ids->begin(), ids->end());
+  // Any broker will do, because authorization precedes the check for the coordinator.
+  const auto response = need(client.call<protocol::describe_transactions_response>(request));
+  return std::ranges::any_of(response.body.transaction_states, [](const auto& t) {
+    return t.error_code == protocol::error_code::transactional_id_authorization_failed;
+  });
+}
+
+// Returns the producers that may have an open transaction although no coordinator listed one.
+std::set<producer_id> possibly_live(net::client& client, const std::set<producer_id>& unlisted) {
+  protocol::list_transactions_request request;
+  request.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort"};
+  for (const producer_id id : unlisted) request.producer_id_filters.push_back(id.value());
+  request.unknown_tags.add({protocol::open_producers_tag, {}});
+  const auto response = need(client.call<protocol::list_transactions_response>(request));
+  if (response.body.error_code != protocol::error_code::none)
+    throw refused("the transaction coordinator", response.body.error_code);
+  const auto* tag = response.body.unknown_tags.find(protocol::open_producers_tag);
+  // Kafka and earlier releases ignore the tag.
+  if (tag == nullptr) return may_hide_transactional_ids(client) ? unlisted : std::set<producer_id>();
+  std::set<producer_id> live;
+  for (auto rest = tag->value; rest.size() >= sizeof(std::int64_t); rest = rest.subspan(sizeof(std::int64_t)))
+    live.emplace(load_be<std::int64_t>(rest.data()));
+  return live;
+}
+
+// Coordinators omit the transactional IDs that the caller may not describe.
+void mark_hidden(net::client& client, std::vector<diagnosed_transaction>& all, omissions* omitted) {
+  std::set<producer_id> unlisted;
+  for (const auto& t : all)
+    if (!t.transactional_id) unlisted.insert(t.open.producer);
+  if (unlisted.empty()) return;
+  const auto live = attempt([&] { return possibly_live(client, unlisted); });
+  if (!live) omit_or_throw(omitted, broker_id{-1}, live.error());
+  for (auto& t : all) {
+    if (!t.transactional_id && (!live || live->contains(t.open.producer))) t.verdict = transaction_verdict::unknown;
+  }
+}
+
 }  // namespace
 
 std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, const std::vector<open_transaction>& open,
@@ -82,38 +132,23 @@ std::vector<diagnosed_transaction> diagnose_transactions(net::client& client, co
     all.push_back({o, is_hanging(o, &t) ? transaction_verdict::hanging : transaction_verdict::tracked,
                    t.transactional_id, t.state, t.started_ms, t.times_out_ms()});
   }
+  mark_hidden(client, all, tolerated);
   recheck_hanging(client, all, tolerated);
   if (omitted != nullptr) omitted->insert(omitted->end(), own.begin(), own.end());
   return all;
 }
 
-std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open) {
-  std::vector<open_transaction> out;
-  for (auto& t : diagnose_transactions(client, open))
-    if (t.verdict == transaction_verdict::hanging) out.push_back(std::move(t.open));
+std::string hanging_transactions::warning() const {
+  return "warning: could not check " + counted(unverified, "transaction") + "; " + std::string(hidden_transaction_hint);
+}
+
+hanging_transactions hanging(net::client& client, const std::vector<open_transaction>& open) {
+  hanging_transactions out;
+  for (auto& t : diagnose_transactions(client, open)) {
+    if (t.verdict == transaction_verdict::unknown) ++out.unverified;
+    if (t.verdict == transaction_verdict::hanging) out.found.push_back(std::move(t.open));
+  }
   return out;
-}
-
-bool may_describe_all_transactions(coordinators& directory) {
-  const auto probe = attempt([&] { return describe_transaction(directory, "*"); });
-  return probe.has_value() || probe.error().status == failure_kind::not_found;
-}
-
-bool can_verify_hanging(coordinators& directory, const std::vector<diagnosed_transaction>& found) {
-  const auto is_unknown = [](const auto& t) {
-    return t.verdict == transaction_verdict::hanging && !t.transactional_id;
-  };
-  if (std::ranges::none_of(found, is_unknown)) return true;
-  if (!may_describe_all_transactions(directory)) return false;
-  const auto ids = ids_with_acls(directory.client());
-  if (!ids || ids->empty()) return ids.has_value();
-  protocol::describe_transactions_request request;
-  request.transactional_ids.assign(ids->begin(), ids->end());
-  // Any broker will do, because authorization precedes the check for the coordinator.
-  const auto response = need(directory.client().call<protocol::describe_transactions_response>(request));
-  return std::ranges::none_of(response.body.transaction_states, [](const auto& t) {
-    return t.error_code == protocol::error_code::transactional_id_authorization_failed;
-  });
 }
 
 }  // namespace jackdaw::admin

@@ -1,13 +1,16 @@
 // DescribeTransactions, ListTransactions (KIP-664): transactions as an administrator sees them.
+#include <algorithm>
 #include <optional>
 
 #include "ask_coordinator.hpp"
 #include "entry/group_coordinators.hpp"
 #include "group_answers.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/coordinator/transactions/transaction_filter.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/list_transactions.hpp"
+#include "jackdaw/protocol/open_producers_tag.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
@@ -73,8 +76,22 @@ bool is_producer_lookup_by_tool(const request& r) {
          !asked.producer_id_filters.empty();
 }
 
+// DescribeProducers shows these producer IDs to the same callers.
+std::vector<std::byte> encode_readable_producers(const request& r, const found_transactions& found) {
+  const auto is_readable = [&r](const auto& p) {
+    return is_allowed(r, acl_operation::read, resource_type::topic, p.topic);
+  };
+  std::vector<std::byte> bytes;
+  for (const auto& t : found.all) {
+    if (std::ranges::none_of(t->partitions, is_readable)) continue;
+    bytes.resize(bytes.size() + sizeof(std::int64_t));
+    store_be(bytes.data() + bytes.size() - sizeof(std::int64_t), t->producer_id.value());
+  }
+  return bytes;
+}
+
 void respond_own(request& r, protocol::list_transactions_response message) {
-  if (is_producer_lookup_by_tool(r)) return r.respond(message);
+  if (!r.is_addressed_here() || is_producer_lookup_by_tool(r)) return r.respond(message);
   keep_own(message.transaction_states, r.home(), coordinator::state_topic::transactions,
            [](const auto& row) { return row.transactional_id; });
   r.respond(message);
@@ -149,7 +166,10 @@ void handle_list_transactions(request_ptr r) {
           row.producer_id = t->producer_id;
           row.transaction_state = coordinator::name_of(t->state);
         }
-        it.is_addressed_here() ? respond_own(it, std::move(message)) : it.respond(message);
+        const bool wants_producers = asked.unknown_tags.find(protocol::open_producers_tag) != nullptr;
+        const auto producers = wants_producers ? encode_readable_producers(it, found) : std::vector<std::byte>();
+        if (wants_producers) message.unknown_tags.add({protocol::open_producers_tag, producers});
+        respond_own(it, std::move(message));
       });
 }
 

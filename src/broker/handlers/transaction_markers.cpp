@@ -15,6 +15,7 @@
 #include "marker_tag.hpp"
 #include "marker_timestamps.hpp"
 #include "member/cluster_member.hpp"
+#include "operator_abort.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
 #include "partitions/marker_ranges.hpp"
@@ -204,6 +205,7 @@ struct marker_question : partition_question {
   std::shared_ptr<buffer> frame{};  // the batch
   transaction_part part = transaction_part::marker;
   std::optional<marker_origin> origin{};
+  std::optional<operator_abort> by_operator{};
 };
 
 // Operators and earlier releases send no tag.
@@ -244,8 +246,23 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   owner.partitions.append(std::move(job));
 }
 
+void check_and_append_marker(shard_state& owner, marker_question& q, unique_function<void()> finished) {
+  if (!q.by_operator) return append_marker(owner, q, std::move(finished));
+  auto append = [&owner, &q](unique_function<void()> done) { append_marker(owner, q, std::move(done)); };
+  owner.tasks.spawn(run_operator_abort(owner, &q, *q.by_operator, append),
+                    [finished = std::move(finished)](bool has_finished) mutable {
+                      if (has_finished) finished();
+                    });
+}
+
 // Coordinators use the relay lane's client ID, or none.
 bool is_sent_by_operator(const request& r) { return !r.client_id().empty() && r.client_id() != relay_client_id; }
+
+// A client may omit its ID too. Only coordinators send the tag.
+bool may_be_from_operator(const request& r, const write_txn_markers_request& asked) {
+  return asked.unknown_tags.find(marker_tag::number) == nullptr &&
+         (is_sent_by_operator(r) || (r.came_directly() && r.client_id().empty()));
+}
 
 void report_marker(const request& r, producer_id producer, bool commits, std::string_view topic,
                    partition_id partition) {
@@ -302,11 +319,13 @@ void handle_write_txn_markers(request_ptr r) {
         fields.partitions = ranges.of({q.topic_id, partition});
         q.frame = marker_batch(fields, marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
+        if (!m.transaction_result && may_be_from_operator(*r, asked))
+          q.by_operator = {m.producer_id, m.producer_epoch, m.coordinator_epoch, part == transaction_part::last_marker};
       }
     }
   }
   apply_marker_tag(asked, items);
-  scatter<marker_question>::run(shard, std::move(items), append_marker,
+  scatter<marker_question>::run(shard, std::move(items), check_and_append_marker,
                                 [r = std::move(r), asked = std::move(asked)](std::vector<marker_question> filled) {
                                   answer_markers(*r, asked, filled);
                                 });

@@ -104,10 +104,9 @@ void survey_transactions(net::client& client, migration::running_cluster& to) {
   const auto open = open_transactions(client, all, &omitted);
   // Only now is it certain that __transaction_state exists. FindCoordinator would create it.
   if (!open.empty()) {
-    coordinators directory(client, coordinators::coordinated::transactions);
-    if (!may_describe_all_transactions(directory))
-      throw failure{exit_status::failed, "cannot describe all transactional IDs"};
-    for (const auto& t : hanging(client, open)) to.topics[t.topic].has_hanging_transactions = true;
+    const auto left = hanging(client, open);
+    for (const auto& t : left.found) to.topics[t.topic].has_hanging_transactions = true;
+    if (left.unverified != 0) throw failure{exit_status::failed, "cannot describe all transactional IDs"};
   }
   if (!omitted.empty()) throw failure{exit_status::failed, omitted.front().reason};
 }

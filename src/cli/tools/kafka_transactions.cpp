@@ -138,7 +138,9 @@ void find_hanging(context& ctx, const given_flags& given) {
                     {"StartOffset"},
                     {"LastTimestamp"},
                     {"Duration(min)"}});
-  for (const auto& t : hanging(ctx.client(), open)) {
+  const auto left = hanging(ctx.client(), open);
+  if (left.unverified != 0) ctx.note(left.warning());
+  for (const auto& t : left.found) {
     rows.add({t.topic, to_string(t.partition.value()), to_string(t.producer.value()), to_string(t.producer_epoch),
               to_string(t.coordinator_epoch), to_string(t.start.value()), to_string(t.last_write_ms),
               to_string((now - t.last_write_ms) / minute_ms)});
@@ -161,7 +163,7 @@ constexpr flag partition_flag{"--partition", "PARTITION", "Partition number"};
 
 action abort_action() {
   return {"abort",
-          "Abort a transaction in one partition",
+          "Abort a hanging transaction in one partition, or a live one in all",
           "txn abort --partition",
           abort_transaction,
           "--bootstrap-server --topic --partition --start-offset|--producer-id",

@@ -49,9 +49,10 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
   for (const auto& t : diagnose_transactions(client, open)) {
     const bool is_left = t.verdict == transaction_verdict::hanging;
     if (is_left) left.push_back(t.open);
+    const char* const verdict = is_left ? "hanging" : t.verdict == transaction_verdict::unknown ? "unknown" : "ended";
     rows.add({partition_name(t.open), t.open.start.value(), t.open.producer.value(),
-              t.transactional_id ? cell{*t.transactional_id} : cell{}, t.state.value_or(is_left ? "hanging" : "ended"),
-              time_of(t.started_ms), time_of(t.times_out_ms), time_of(t.open.last_write_ms)});
+              t.transactional_id ? cell{*t.transactional_id} : cell{}, t.state.value_or(verdict), time_of(t.started_ms),
+              time_of(t.times_out_ms), time_of(t.open.last_write_ms)});
   }
   if (rows.empty()) ctx.note("no open transactions on these partitions; read_committed consumers are not blocked");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);

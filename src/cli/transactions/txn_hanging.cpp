@@ -60,7 +60,8 @@ void find_hanging(context& ctx, const hanging_options& o) {
   std::erase_if(open, [limit](const auto& t) { return t.last_write_ms > limit; });
   auto left = hanging(client, open);
   table rows({{"partition"}, {"start_offset"}, {"producer_id"}, {"producer_epoch"}, {"last_write"}});
-  for (const auto& t : left) {
+  if (left.unverified != 0) ctx.note(left.warning());
+  for (const auto& t : left.found) {
     rows.add({partition_name(t), t.start.value(), t.producer.value(), std::int64_t{t.producer_epoch},
               format_time(t.last_write_ms)});
   }
@@ -81,15 +82,11 @@ struct commit_options {
   std::int64_t producer = -1;
 };
 
-// A live transaction appears to hang if the caller may not describe its transactional ID.
-std::vector<diagnosed_transaction> diagnose_for_markers(net::client& client,
-                                                        const std::vector<open_transaction>& open) {
-  auto found = diagnose_transactions(client, open);
-  coordinators directory(client, coordinators::coordinated::transactions);
-  if (!can_verify_hanging(directory, found))
-    throw failure(failure_kind::failed,
-                  "verifying that a transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
-  return found;
+void require_verified(const diagnosed_transaction& t) {
+  if (t.verdict != transaction_verdict::unknown) return;
+  throw failure(failure_kind::failed, "cannot check the transaction of producer " +
+                                          std::to_string(t.open.producer.value()) + " in " + partition_name(t.open) +
+                                          ": " + std::string(hidden_transaction_hint));
 }
 
 void complete_for_producer(context& ctx, const std::vector<std::string>& partitions, producer_id producer,
@@ -101,7 +98,8 @@ void complete_for_producer(context& ctx, const std::vector<std::string>& partiti
   if (open.empty())
     throw failure(failure_kind::not_found,
                   name + " has no open transaction in these partitions; see: jackdaw txn explain");
-  for (const auto& t : diagnose_for_markers(client, open)) {
+  for (const auto& t : diagnose_transactions(client, open)) {
+    require_verified(t);
     const bool is_hanging = t.verdict == transaction_verdict::hanging;
     // Leaders can ignore a recovered coordinator's decision, because it may be for an earlier transaction.
     const bool is_prepared = t.state == "PrepareCommit" || t.state == "PrepareAbort";
@@ -135,14 +133,17 @@ void abort_of(context& ctx, coordinators& directory, const std::string& id) {
 void abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
   auto selection = parse_selection(partitions);
   auto open = open_transactions(client, selection);
-  auto left = diagnose_for_markers(client, open);
-  std::erase_if(left, [](const auto& t) { return t.verdict != transaction_verdict::hanging; });
-  for (const auto& t : left) write_abort_marker(client, t.open);
-  if (left.size() < open.size()) {
-    ctx.note("skipped " + counted(open.size() - left.size(), "transaction") +
+  const auto left = hanging(client, open);
+  for (const auto& t : left.found) write_abort_marker(client, t);
+  if (const auto tracked = open.size() - left.found.size() - left.unverified; tracked != 0) {
+    ctx.note("skipped " + counted(tracked, "transaction") +
              " still tracked by a coordinator; abort by transactional ID instead; see: jackdaw txn explain");
   }
-  ctx.note(counted(left.size(), "hanging transaction") + " aborted");
+  ctx.note(counted(left.found.size(), "hanging transaction") + " aborted");
+  if (left.unverified != 0) {
+    throw failure(failure_kind::failed,
+                  "skipped " + counted(left.unverified, "transaction") + ": " + std::string(hidden_transaction_hint));
+  }
 }
 
 void abort_txn(context& ctx, const abort_options& o) {

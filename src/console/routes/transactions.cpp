@@ -105,14 +105,6 @@ page<admin::diagnosed_transaction> get_partition_transactions(api_call& call, co
   auto all = admin::diagnose_transactions(call.client, admin::open_transactions(call.client, topics, &call.omitted),
                                           &call.omitted);
   std::erase_if(all, [](const auto& t) { return t.verdict == transaction_verdict::ended; });
-  const auto may_be_hidden = [](const auto& t) {
-    return t.verdict == transaction_verdict::hanging && !t.transactional_id;
-  };
-  auto directory = transaction_coordinators(call);
-  if (std::ranges::any_of(all, may_be_hidden) && !admin::may_describe_all_transactions(directory)) {
-    for (auto& t : all)
-      if (may_be_hidden(t)) t.verdict = transaction_verdict::unknown;
-  }
   std::ranges::stable_partition(all, [](const auto& t) { return t.verdict == transaction_verdict::hanging; });
   return paginate(call.list, std::move(all));
 }
@@ -134,12 +126,10 @@ nothing abort_hanging_transaction(api_call& call, const nothing&, const admin::o
   const auto found = admin::diagnose_transactions(call.client, open);
   if (found.empty() || found.front().verdict == transaction_verdict::ended)
     throw api_error(404, "The producer has no open transaction that starts at this offset");
+  if (found.front().verdict == transaction_verdict::unknown)
+    throw api_error(403, "Verifying that the transaction is hanging requires DESCRIBE on its transactional ID");
   if (found.front().verdict != transaction_verdict::hanging)
     throw api_error(409, "The transaction is still tracked by a coordinator; abort it by its transactional ID instead");
-  auto directory = transaction_coordinators(call);
-  if (!admin::can_verify_hanging(directory, found))
-    throw api_error(
-        403, "Verifying that the transaction is hanging requires DESCRIBE on all transactional IDs and the cluster");
   admin::write_abort_marker(call.client, found.front().open);
   return {};
 }

@@ -61,7 +61,7 @@ function findings({ items }) {
     }),
     statuses.has('unknown') && finding({
       tone: 'info', what: 'Some transactions cannot be checked',
-      why: 'A broker is unavailable, or you lack DESCRIBE permission on all transactional IDs.',
+      why: 'A broker is unavailable, or you lack DESCRIBE permission on their transactional IDs. They may be healthy.',
     }),
   ];
 }
