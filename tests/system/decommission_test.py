@@ -188,6 +188,11 @@ class Decommission(unittest.TestCase):
         self.jackdaw('cluster decommission 3 --cancel')
         self.check_cluster([1, 2, 3])
         self.nodes.stop(3)
+        self.jackdaw('acl add admin all --topic orders')   # hides only this topic
+        self.wait_for(lambda: 'orders' not in self.jackdaw('topic list'))
+        self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
+        self.assertIn('DESCRIBE permission', self.jackdaw('cluster drain 1', FAILED))
+        self.assertIn(3, self.brokers())
         self.jackdaw('acl add admin all --topic *')   # hides the topics from everyone else
         self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
         self.jackdaw('acl add ANONYMOUS describe --topic orders')

@@ -6,6 +6,10 @@
 
 namespace jackdaw::admin {
 
+// Whether Metadata may omit topics for lack of permission. Also true if the caller may not describe the ACLs, or if
+// they hide a name that no topic has.
+bool may_hide_topics(net::client& client);
+
 // Throws if the active controller or a live broker does not respond.
 observed_cluster observe_cluster(net::client& client, const broker_ids& leaving);
 

@@ -82,7 +82,8 @@ class decommission_planner {
 
   std::optional<std::string> offline_problem() const {
     if (cluster_.may_omit_topics && !leaving(&node::is_registered).empty())
-      return "DESCRIBE permission on all topics (--topic '*') is required to find every replica";
+      return "DESCRIBE permission on all topics (--topic '*', and no ACL that denies it) is required to find "
+             "every replica";
     std::map<std::string, std::vector<partition_id>> offline;
     for (const auto& p : cluster_.partitions) {
       if (p.leader.value() < 0 && goal_.includes_any(p.replicas)) offline[p.topic].push_back(p.id);

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/nodes.hpp"
@@ -29,17 +30,6 @@ void observe_partitions(net::client& client, observed_cluster& out) {
       out.partitions.push_back(std::move(observed));
     }
   }
-}
-
-// Metadata silently omits unauthorized topics. Only a wildcard ACL is likely to cover this name.
-bool lacks_topic_permission(net::client& client) {
-  protocol::metadata_request request;
-  request.allow_auto_topic_creation = false;
-  request.topics.emplace().emplace_back().name = "-decommission-permission-check";
-  const auto response = need(client.call<protocol::metadata_response>(request));
-  return std::ranges::any_of(response.body.topics, [](const auto& t) {
-    return t.error_code == protocol::error_code::topic_authorization_failed;
-  });
 }
 
 void observe_quorum(net::client& client, observed_cluster& out) {
@@ -77,11 +67,34 @@ void observe_settings(net::client& client, broker_id id, observed_node& node) {
 
 }  // namespace
 
+bool may_hide_topics(net::client& client) {
+  const auto acls = attempt([&] { return fetch_acls(client, {.type = metadata::resource_type::topic}); });
+  if (!acls) {
+    if (acls.error().code == protocol::error_code::security_disabled) return false;
+    if (acls.error().code == protocol::error_code::cluster_authorization_failed) return true;
+    throw failure(acls.error());
+  }
+  // One name for each ACL resource, and one that only the wildcard is likely to cover.
+  const std::string suffix = "-permission-check";
+  std::set<std::string> names{suffix};
+  for (const auto& e : *acls) {
+    if (e.name != "*") names.insert(e.pattern == metadata::pattern_type::prefixed ? e.name + suffix : e.name);
+  }
+  protocol::metadata_request request;
+  request.allow_auto_topic_creation = false;
+  request.topics.emplace();
+  for (const auto& name : names) request.topics->emplace_back().name = name;
+  const auto response = need(client.call<protocol::metadata_response>(request));
+  return std::ranges::any_of(response.body.topics, [](const auto& t) {
+    return t.error_code == protocol::error_code::topic_authorization_failed;
+  });
+}
+
 observed_cluster observe_cluster(net::client& client, const broker_ids& leaving) {
   observed_cluster out;
   for (const broker_id id : leaving) out.nodes.try_emplace(id);
   observe_partitions(client, out);
-  out.may_omit_topics = lacks_topic_permission(client);
+  out.may_omit_topics = may_hide_topics(client);
   observe_quorum(client, out);
   for (const auto& b : list_nodes(client, node_kind::broker, true).nodes) {
     auto& node = out.nodes[b.id];

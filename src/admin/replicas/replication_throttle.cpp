@@ -8,6 +8,7 @@
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 
 namespace jackdaw::admin {
@@ -238,8 +239,10 @@ std::vector<std::string> drain_throttle::remove(net::client& client) const {
   const auto found = find_throttle(client);
   const auto others = find_other_replicas(client, found, sources);
   const bool was_set = !others.changed.empty();
+  // Topics that the caller may not describe can use the rates too.
+  const bool is_only_use = was_set && !others.exist && !may_hide_topics(client);
   for (const auto& [id, current] : found.by_broker) {
-    if ((was_set && !others.exist) || std::cmp_equal(current, bytes_per_second)) {
+    if (is_only_use || std::cmp_equal(current, bytes_per_second)) {
       limit_copying(client, id, copying::between_brokers, std::nullopt);
     } else if (was_set) {
       notes.push_back(kept_rate_note(id, current));

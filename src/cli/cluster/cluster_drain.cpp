@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
@@ -36,8 +37,10 @@ struct drained {
   std::size_t leads = 0;
   std::size_t holds = 0;
   std::vector<partition_finding> findings;
+  bool may_omit_topics = false;
 
-  bool is_safe() const { return leads == 0 && findings.empty(); }
+  bool is_drained() const { return leads == 0 && findings.empty(); }
+  bool is_safe() const { return is_drained() && !may_omit_topics; }
 };
 
 drained look(net::client& client, broker_id at) {
@@ -89,6 +92,10 @@ void report(context& ctx, broker_id at, const drained& now) {
     }
   }
   if (now.is_safe()) return;
+  if (now.may_omit_topics) {
+    throw failure{exit_status::failed, "cannot verify that " + named(at) +
+                                           " is safe to stop: DESCRIBE permission on all topics is required"};
+  }
   throw failure{exit_status::failed, named(at) + " is not safe to stop yet; use --wait to wait until it is"};
 }
 
@@ -106,7 +113,8 @@ void drain(context& ctx, const drain_options& o) {
   for (;;) {
     move_leaders(ctx, client, at);
     auto now = look(client, at);
-    if (!o.wait || now.is_safe() || interrupted()) {
+    if (!o.wait || now.is_drained() || interrupted()) {
+      now.may_omit_topics = may_hide_topics(client);
       shown.clear();
       return report(ctx, at, now);
     }

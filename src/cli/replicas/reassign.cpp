@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/text_input.hpp"
 
@@ -68,6 +69,8 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   if (!o.file.empty()) return read_plan(client, o.file);
+  if (!o.remove.empty() && selection.empty() && may_hide_topics(client))
+    ctx.note("warning: replicas may remain on the brokers, because you lack DESCRIBE permission on some topics");
   return plan_reassignment(client, selection, o);
 }
 
