@@ -3,6 +3,8 @@ import { isAbort, messageOf, session } from './api.js';
 import { h, uniqueId } from './dom.js';
 import { icon } from './icons.js';
 import { notice, prose } from './layout.js';
+import { checkedDenialOf, denialOf } from './permissions.js';
+import { currentPage } from './route.js';
 
 /** @import { Child } from './dom.js' */
 /**
@@ -45,22 +47,56 @@ export function button(label, onClick, { kind, icon: iconName, iconOnly, name, d
     'aria-pressed': pressed,
     // Unlike `disabled`, this keeps the button focusable, so that keyboard users can find the reason.
     'aria-disabled': disabled ? true : null,
-    onclick: (event) => onClick && whileBusy(event.currentTarget, onClick).catch((error) => {
-      if (!isAbort(error)) toast(prose(messageOf(error)), { tone: 'danger' });
-    }),
+    onclick: ({ currentTarget: control }) => {
+      // Browsers show a title only to mouse users.
+      if (control.ariaDisabled && control.title && control.title !== accessibleName) showReason(control.title);
+      return onClick && whileBusy(control, onClick).catch((error) => {
+        if (!isAbort(error)) toast(prose(messageOf(error)), { tone: 'danger' });
+      });
+    },
   }, iconName && icon(iconName), !iconOnly && label);
 }
 
+/** @param {string} reason */
+const showReason = (reason) => toast(reason, { tone: 'info' });
+
 /**
- * A button that changes the cluster, or opens a dialog that does. It is disabled in read-only mode.
- * @param {string} label @param {() => unknown} onClick @param {ButtonOptions} [options]
+ * A button or menu item that changes the cluster, or opens a dialog that does. It is disabled in read-only mode, and if
+ * the user lacks a permission in `needs`, such as `onTopic('WRITE', topic)`. Unknown permissions leave it enabled.
+ * @param {string} label @param {() => unknown} onClick
+ * @param {ButtonOptions & { needs?: import('./permissions.js').Needs }} [options]
  */
-export function actionButton(label, onClick, options) {
-  return button(label, async () => {
+export function actionButton(label, onClick, { needs, ...options } = {}) {
+  const disabled = readOnlyReason() || options.disabled;
+  const checked = !disabled && session.authorizer_enabled && needs;
+  const element = button(label, async () => {
+    if (checked) {
+      const { signal } = currentPage;
+      const denial = await checkedDenialOf(checked);
+      signal.throwIfAborted();
+      if (denial) return showReason(denial);
+    }
     const result = onClick();
     if (result instanceof Promise) await result.finally(refresh);
-  }, { ...options, disabled: readOnlyReason() || options?.disabled });
+  }, { ...options, disabled });
+  if (checked) {
+    // An attribute reaches the displayed button even if `patch` discards this element.
+    element.dataset.needs = JSON.stringify(checked);
+    showDenial(element);
+  }
+  return element;
 }
+
+/** @param {Element} control */
+function showDenial(control) {
+  const denial = denialOf(JSON.parse(control.getAttribute('data-needs') ?? '[]'));
+  const title = denial || control.ariaLabel;
+  control.ariaDisabled = denial ? 'true' : null;
+  if (title) control.setAttribute('title', title);
+  else control.removeAttribute('title');
+}
+
+addEventListener('permissions', () => document.querySelectorAll('[data-needs]').forEach(showDenial));
 
 /** A drop-down list of less common buttons. @param {string} label @param {Child[]} buttons */
 export function menu(label, ...buttons) {

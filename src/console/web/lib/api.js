@@ -16,13 +16,15 @@ export class ApiError extends Error {
     this.code = code;
     /** @type {Params} */
     this.params = {};
+    /** @type {string | undefined} The path of the invalid field in a rejected record. */
+    this.field = undefined;
   }
 }
 
 /** The response of GET /session. */
 export const session = {
   authentication_required: false, signed_in: false, methods: ['password'], principal: '', expires_at_ms: 0,
-  authenticated_by: '', read_only: false, node_id: 0, cluster_id: '', version: '',
+  authenticated_by: '', read_only: false, node_id: 0, cluster_id: '', version: '', authorizer_enabled: false,
   groups: /** @type {string[]} */ ([]),
 };
 
@@ -80,8 +82,10 @@ async function exchange(method, target, body, signal) {
       signal ? cause : `${cause} Check whether the change was applied before you retry.`);
   }
   signal?.throwIfAborted();
-  if (!response.ok) throw new ApiError(response.status, data?.error, data?.message ?? `HTTP ${response.status}`);
-  return data;
+  if (response.ok) return data;
+  const error = new ApiError(response.status, data?.error, data?.message ?? `HTTP ${response.status}`);
+  error.field = data?.field;
+  throw error;
 }
 
 /**
