@@ -12,6 +12,7 @@
 #include "json/lenient.hpp"
 #include "json/loader.hpp"
 #include "json/validator.hpp"
+#include "json/value_template.hpp"
 
 namespace jackdaw::schema {
 namespace json_schema {
@@ -63,21 +64,32 @@ class parsed_json_schema final : public parsed_schema {
     return json;
   }
   result<std::vector<std::byte>> from_json(std::string_view json) const override {
+    std::string field;
+    return encode_json(json, {}, field);
+  }
+  // Both styles are the same for JSON Schema.
+  result<std::vector<std::byte>> encode_json(std::string_view json, const json_input_options&,
+                                             std::string& field) const override {
     std::string text;
-    if (const auto checked = check(json, &text); !checked) return fail(errc::invalid_argument, checked.error().detail);
+    if (const auto checked = check(json, &text, &field); !checked)
+      return fail(errc::invalid_argument, checked.error().detail);
     const bytes_view bytes = as_bytes(text);
     return std::vector<std::byte>(bytes.begin(), bytes.end());
   }
+  result<std::string> json_template(std::string_view) const override { return value_template(*root_); }
 
  private:
-  // Also writes the value without spaces to `compact`, unless that is null.
-  result<void> check(std::string_view text, std::string* compact) const {
+  // Also writes the value without spaces to `compact`, and the path of an invalid member to `field`, if not null.
+  result<void> check(std::string_view text, std::string* compact, std::string* field = nullptr) const {
     std::array<std::byte, usual_value_bytes> first_bytes;
     std::pmr::monotonic_buffer_resource arena(first_bytes.data(), first_bytes.size());
     const auto value = parse_json_text(text, arena, fingerprints_);
     if (!value) return fail(errc::corrupt, value.error().detail);
     if (compact != nullptr) *compact = write_json_text(*value, member_order::as_written);
-    return validator(text.size()).check(*root_, *value);
+    validator rules(text.size());
+    auto checked = rules.check(*root_, *value);
+    if (!checked && field != nullptr) *field = rules.failed_field();
+    return checked;
   }
 
   std::string title_;

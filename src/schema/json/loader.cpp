@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "json/value_template.hpp"
+
 namespace jackdaw::schema::json_schema {
 namespace {
 
@@ -135,6 +137,7 @@ void loader::load_reference(schema_node& node, schema_text& text) {
 void loader::load_annotations(schema_node& node, schema_text& text) {
   for (const std::string_view keyword : {"title", "description", "$id"}) text.words.text(keyword);
   node.has_default = text.words.has("default");
+  node.example = example_of(*text.place.schema->object());
   const json_value* connect_type = text.words.value("connect.type");
   node.is_connect_bytes =
       connect_type != nullptr && connect_type->text() != nullptr && *connect_type->text() == "bytes";

@@ -29,6 +29,7 @@ class value_set {
   explicit value_set(const json_value& list);
 
   std::size_t size() const noexcept { return values_.size(); }
+  const json_array& list() const noexcept { return *text_->root().array(); }
   bool contains(const json_value& value) const;
   bool contains_all(const value_set& others) const;
 
@@ -120,6 +121,7 @@ struct schema_node {
   bool has_type_list = false;
   std::unique_ptr<const value_set> permitted;
   document_ptr constant;
+  std::unique_ptr<const std::string> example;  // JSON text for templates, which may be invalid against the schema
   std::unique_ptr<number_rules> numbers;
   std::unique_ptr<string_rules> strings;
   std::unique_ptr<array_rules> arrays;

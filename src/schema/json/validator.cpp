@@ -75,8 +75,11 @@ result<void> validator::check(const schema_node& schema, const json_value& value
 
 void validator::note_failure(const std::string& reason) {
   std::string path;
-  for (const place* at = place_; at != nullptr; at = at->outer)
-    path.insert(0, at->name.data() == nullptr ? fmt::format("/{}", at->position) : fmt::format("/{}", at->name));
+  for (const place* at = place_; at != nullptr; at = at->outer) {
+    const std::string step = at->name.data() == nullptr ? std::to_string(at->position) : std::string(at->name);
+    path.insert(0, '/' + step);
+    failed_field_.insert(0, at == place_ ? step : step + '.');
+  }
   failure_ = fmt::format("{} {}", path.empty() ? "the value" : "field " + path, reason);
 }
 

@@ -22,6 +22,8 @@ class validator {
 
   // errc::corrupt names the first member that doesn't fit.
   result<void> check(const schema_node& schema, const json_value& value);
+  // After a failed check: the path of the invalid or missing member, such as "items.0.price".
+  const std::string& failed_field() const noexcept { return failed_field_; }
 
  private:
   using question = std::pair<node_ptr, const json_value*>;
@@ -81,6 +83,7 @@ class validator {
   std::unordered_map<question, bool, question_hash> answers_;  // true, too, while it is being found
   const place* place_ = nullptr;                               // null: the whole value
   std::string failure_;
+  std::string failed_field_;
   int trials_ = 0;  // within schemas that needn't fit
   int depth_ = 0;
   std::size_t steps_left_;

@@ -53,8 +53,11 @@ bool validator::fits_object(const object_rules& rules, const json_value& value) 
 bool validator::fits_required(const object_rules& rules, const json_object& object) {
   for (const std::size_t position : rules.required) {
     const std::string& name = rules.properties[position].name;
-    if (object.find(name) == nullptr)
-      return refuse([&] { return fmt::format("is missing the required property \"{}\"", name); });
+    if (object.find(name) != nullptr) continue;
+    return refuse([&] {
+      failed_field_ = place_ == nullptr ? name : '.' + name;  // note_failure prepends the object's path.
+      return fmt::format("is missing the required property \"{}\"", name);
+    });
   }
   return true;
 }

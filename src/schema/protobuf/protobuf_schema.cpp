@@ -12,8 +12,10 @@
 #include "jackdaw/schema/schema.hpp"
 #include "protobuf/extent.hpp"
 #include "protobuf/file_comparison.hpp"
+#include "protobuf/message_lookup.hpp"
 #include "protobuf/options.hpp"
 #include "protobuf/printer.hpp"
+#include "protobuf/readable_json.hpp"
 #include "protobuf/record_value.hpp"
 #include "protobuf/reference_imports.hpp"
 #include "protobuf/substitutes.hpp"
@@ -43,6 +45,14 @@ std::unique_ptr<pb::util::TypeResolver> make_resolver(const declared_types& type
   return types.has_substitutes ? with_written_names(std::move(resolver)) : std::move(resolver);
 }
 
+result<std::vector<std::byte>> with_indexes(const named_message& message, const result<std::string>& encoded) {
+  if (!encoded) return encoded.error();
+  const bytes_view bytes = as_bytes(*encoded);
+  std::vector<std::byte> value = message.prefix;
+  value.insert(value.end(), bytes.begin(), bytes.end());
+  return value;
+}
+
 class protobuf_schema final : public parsed_schema {
  public:
   // `written`: the file as it was given.
@@ -70,9 +80,39 @@ class protobuf_schema final : public parsed_schema {
       return fail(errc::too_large, "the decoded value is too large or nested too deeply");
     return to_json(value);
   }
-  result<std::vector<std::byte>> from_json(std::string_view json) const override;
+  result<std::vector<std::byte>> from_json(std::string_view json) const override {
+    const auto message = find_message(messages_, {});
+    if (!message) return message.error();
+    return with_indexes(*message, encode_raw(*message->type, json));
+  }
+
+  result<std::string> to_readable_json(bytes_view value, std::size_t memory_bytes) const override {
+    const result<record_value> read = read_indexes(value, messages_);
+    if (!read) return read.error();
+    return print_readable({*types_.pool, types_.required}, *read, memory_bytes);
+  }
+  result<std::vector<std::byte>> encode_json(std::string_view json, const json_input_options& options,
+                                             std::string& field) const override;
+  result<std::string> json_template(std::string_view name) const override {
+    const auto message = find_message(messages_, name);
+    if (!message) return message.error();
+    return readable_template(*message->type);
+  }
+
+  std::vector<std::string> message_names() const override { return list_message_names(messages_); }
+  std::optional<std::string> message_of(bytes_view value) const override {
+    const result<record_value> read = read_indexes(value, messages_);
+    return read ? std::optional(read->type->full_name()) : std::nullopt;
+  }
+  result<std::vector<std::byte>> message_prefix(std::string_view name) const override {
+    const auto message = find_message(messages_, name);
+    if (!message) return message.error();
+    return message->prefix;
+  }
 
  private:
+  result<std::string> encode_raw(const pb::Descriptor& type, std::string_view json) const;
+
   pb::FileDescriptorProto written_;
   std::string canonical_;
   declared_types types_;
@@ -131,10 +171,20 @@ result<std::string> protobuf_schema::to_json(bytes_view value) const {
   return json;
 }
 
-result<std::vector<std::byte>> protobuf_schema::from_json(std::string_view json) const {
-  if (messages_.empty())
-    return fail(errc::unsupported, "The Protobuf schema defines no message type to convert the JSON to.");
-  const pb::Descriptor& type = *messages_.front().type;
+result<std::vector<std::byte>> protobuf_schema::encode_json(std::string_view json, const json_input_options& options,
+                                                            std::string& field) const {
+  const auto message = find_message(messages_, options.message);
+  if (!message) return message.error();
+  const message_types types{*types_.pool, types_.required};
+  if (options.style == json_style::readable)
+    return with_indexes(*message, encode_readable(types, *message->type, json, field));
+  const auto encoded = encode_raw(*message->type, json);
+  // The readable style includes the raw style, and only its encoder reports the path of an invalid field.
+  if (!encoded) static_cast<void>(encode_readable(types, *message->type, json, field));
+  return with_indexes(*message, encoded);
+}
+
+result<std::string> protobuf_schema::encode_raw(const pb::Descriptor& type, std::string_view json) const {
   std::string message;
   const auto status = pb::util::JsonToBinaryString(resolver_.get(), type_url(type),
                                                    pb::StringPiece(json.data(), json.size()), &message, {});
@@ -146,9 +196,7 @@ result<std::vector<std::byte>> protobuf_schema::from_json(std::string_view json)
   if (const auto checked = check_message({&type, bytes}, types_.required); !checked) {
     return fail(errc::invalid_argument, checked.error().detail);
   }
-  std::vector<std::byte> value{std::byte{0}};  // the indexes of the first message
-  value.insert(value.end(), bytes.begin(), bytes.end());
-  return value;
+  return message;
 }
 
 struct built_file {
