@@ -66,6 +66,21 @@ class Schemas(unittest.TestCase):
         self.assertEqual(self.api.get('/subjects/large/diff?from=1&to=2')['diff'].count('\n+    "b'), 15000)
         self.api.get('/subjects/large/diff?from=2&to=3', status=413)
 
+    def test_parsing_is_charged_to_the_memory_budget(self):
+        def values(i):
+            return ''.join(f'  C{i}_{j} = {j};\n' for j in range(250))
+
+        def enums(count, package='codes'):
+            text = ''.join(f'enum Code{i} {{\n{values(i)}}}\n' for i in range(count))
+            return {'type': 'PROTOBUF', 'schema': f'syntax = "proto3";\npackage {package};\n{text}'}
+
+        # The second schema is small, but every full name repeats its package.
+        for schema in (enums(220), enums(30, package='p' * 5000)):
+            for action in ('check', 'versions'):
+                self.api.post(f'/subjects/codes/{action}', schema, status=413)
+        self.api.get('/subjects/codes', status=404)
+        self.api.post('/subjects/codes/check', enums(60))
+
     def test_topic_acls_apply(self):
         self.cluster.jackdaw('topic', 'create', 'visible', node=1)
         self.cluster.jackdaw('acl', 'add', 'alice', 'read', '-t', 'visible', node=1)

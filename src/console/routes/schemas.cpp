@@ -5,6 +5,7 @@
 
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/registry/rights.hpp"
+#include "schema_memory.hpp"
 #include "schema_types.hpp"
 
 namespace jackdaw::console {
@@ -67,20 +68,24 @@ schema_diff get_schema_diff(api_call& call, const schema_diff_query& query) {
                              diff_comparisons_max)};
 }
 
-admin::schema_candidate schema_candidate_of(api_call& call, const schema_body& body) {
+admin::schema_candidate schema_candidate_of(api_call& call, admin::registry_client& registry,
+                                            const std::string& subject, const schema_body& body) {
   call.reserve(parsed_size(body.schema));
-  return {body.type ? *body.type : admin::guess_type({}, body.schema), body.schema, body.references,
-          body.must_normalize};
+  admin::schema_candidate candidate{body.type ? *body.type : admin::guess_type({}, body.schema), body.schema,
+                                    body.references, body.must_normalize};
+  reserve_schema_parsing(call, registry, subject, candidate);
+  return candidate;
 }
 
 admin::schema_verdict check_subject_schema(api_call& call, const subject_path& path, const schema_body& body) {
   auto registry = admin::cluster_registry(call.client);
-  return admin::check_schema(registry, path.subject, {}, schema_candidate_of(call, body));
+  return admin::check_schema(registry, path.subject, {}, schema_candidate_of(call, registry, path.subject, body));
 }
 
 admin::subject_summary post_subject_version(api_call& call, const subject_path& path, const schema_body& body) {
   auto registry = admin::cluster_registry(call.client);
-  const auto registered = admin::register_schema(registry, path.subject, schema_candidate_of(call, body));
+  const auto registered =
+      admin::register_schema(registry, path.subject, schema_candidate_of(call, registry, path.subject, body));
   return {registered.subject, registered.version, registered.id, registered.type};
 }
 
