@@ -181,13 +181,13 @@ class RecoveredTransactions(RecoveryCase):
         eventually(lambda: self.assertEqual(live.commit(), 0))
         self.assertEqual(self.committed('debits', 1), ['live'])
 
-    def test_operators_abort_marker_keeps_a_live_transaction_atomic(self):
+    def test_operators_marker_keeps_a_live_transaction_atomic(self):
         self.start(APART)
         for topic, node in ('debits', 1), ('credits', 2):
             self.create(topic, (node,))
 
-        def abort(producer, epoch):
-            marker = {'producer_id': producer.id, 'producer_epoch': epoch, 'transaction_result': False,
+        def write_marker(producer, epoch, commits=False):
+            marker = {'producer_id': producer.id, 'producer_epoch': epoch, 'transaction_result': commits,
                       'coordinator_epoch': 1000, 'topics': [{'name': 'debits', 'partition_indexes': [0]}]}
             with api.Connection(self.cluster.ports[1]) as client:
                 client.ask('write_txn_markers', 1, markers=[marker])
@@ -196,9 +196,10 @@ class RecoveredTransactions(RecoveryCase):
         live = Transactor(self.cluster, 'live')
         live.write('debits', 1, b'aborted')
         live.write('credits', 2, b'aborted')
-        self.assertRaisesRegex(api.Refused, 'INVALID_PRODUCER_EPOCH', abort, live, live.epoch - 1)
+        self.assertRaisesRegex(api.Refused, 'INVALID_PRODUCER_EPOCH', write_marker, live, live.epoch - 1)
+        self.assertRaisesRegex(api.Refused, 'INVALID_TXN_STATE', write_marker, live, live.epoch, commits=True)
         self.assertIn('Ongoing', self.cli('txn', 'describe', 'live'))
-        abort(live, live.epoch)
+        write_marker(live, live.epoch)
         self.assertNotEqual(live.commit(), 0)
         for topic in 'debits', 'credits':
             self.write(topic, [b'next'])

@@ -37,6 +37,7 @@ class Transactor:
         marker = struct.pack('>qh?', self.id, self.epoch, True) + b'\2' + bytes([len(topic) + 1]) + topic.encode()
         marker += b'\2' + struct.pack('>i', 0) + b'\0' + struct.pack('>i', 1000) + b'\0'
         with self.cluster.client(leader) as client:
+            client.client_id = 'jackdaw-relay'
             client.call(27, 1, b'\0\2' + marker + b'\0')
 
     def abort(self):

@@ -15,7 +15,7 @@
 #include "marker_tag.hpp"
 #include "marker_timestamps.hpp"
 #include "member/cluster_member.hpp"
-#include "operator_abort.hpp"
+#include "operator_marker.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
 #include "partitions/marker_ranges.hpp"
@@ -205,7 +205,7 @@ struct marker_question : partition_question {
   std::shared_ptr<buffer> frame{};  // the batch
   transaction_part part = transaction_part::marker;
   std::optional<marker_origin> origin{};
-  std::optional<operator_abort> by_operator{};
+  std::optional<operator_marker> by_operator{};
 };
 
 // Operators and earlier releases send no tag.
@@ -249,7 +249,7 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
 void check_and_append_marker(shard_state& owner, marker_question& q, unique_function<void()> finished) {
   if (!q.by_operator) return append_marker(owner, q, std::move(finished));
   auto append = [&owner, &q](unique_function<void()> done) { append_marker(owner, q, std::move(done)); };
-  owner.tasks.spawn(run_operator_abort(owner, &q, *q.by_operator, append),
+  owner.tasks.spawn(run_operator_marker(owner, &q, *q.by_operator, append),
                     [finished = std::move(finished)](bool has_finished) mutable {
                       if (has_finished) finished();
                     });
@@ -319,8 +319,9 @@ void handle_write_txn_markers(request_ptr r) {
         fields.partitions = ranges.of({q.topic_id, partition});
         q.frame = marker_batch(fields, marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
-        if (!m.transaction_result && may_be_from_operator(*r, asked))
-          q.by_operator = {m.producer_id, m.producer_epoch, m.coordinator_epoch, part == transaction_part::last_marker};
+        if (may_be_from_operator(*r, asked))
+          q.by_operator = {m.producer_id, m.producer_epoch, m.coordinator_epoch, part == transaction_part::last_marker,
+                           m.transaction_result};
       }
     }
   }

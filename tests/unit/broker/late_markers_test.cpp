@@ -4,6 +4,7 @@
 #include "entry/shard_state.hpp"
 #include "handlers/marker_queue.hpp"
 #include "handlers/marker_tag.hpp"
+#include "handlers/operator_marker.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "member/cluster_member.hpp"
 #include "partitions/marker_batch.hpp"
@@ -75,6 +76,18 @@ TEST_F(late_markers, do_not_end_the_next_transaction) {
 
   ASSERT_EQ(end(p, false, old_end).error_code, error_code::none);
   EXPECT_THAT(read_committed(0), ::testing::Contains("aborted " + std::to_string(p.id.value()) + "@2"));
+}
+
+TEST(operator_markers, contradict_a_prepared_outcome_only_after_a_quorum_recovery) {
+  using enum broker::operator_marker_action;
+  for (const bool commits : {false, true}) {
+    const auto* same = commits ? "PrepareCommit" : "PrepareAbort";
+    const auto* opposite = commits ? "PrepareAbort" : "PrepareCommit";
+    EXPECT_EQ(broker::decide_operator_marker(same, commits, false), append);
+    EXPECT_EQ(broker::decide_operator_marker(opposite, commits, false), reject);
+    EXPECT_EQ(broker::decide_operator_marker(opposite, commits, true), append);
+    EXPECT_EQ(broker::decide_operator_marker("Ongoing", commits, true), commits ? reject : abort_transaction);
+  }
 }
 
 TEST_F(late_markers, invalidate_a_verification_in_flight) {

@@ -1,4 +1,4 @@
-#include "operator_abort.hpp"
+#include "operator_marker.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -16,8 +16,8 @@ namespace {
 using protocol::error_code;
 
 // Below the default request timeout of admin clients.
-constexpr duration operator_abort_timeout = std::chrono::seconds(15);
-constexpr duration operator_abort_backoff = std::chrono::milliseconds(20);
+constexpr duration operator_marker_timeout = std::chrono::seconds(15);
+constexpr duration operator_marker_backoff = std::chrono::milliseconds(20);
 
 struct coordinator_view {
   std::string transactional_id;
@@ -26,10 +26,10 @@ struct coordinator_view {
   bool includes_partition = false;
 };
 
-class operator_abort_run {
+class operator_marker_run {
  public:
-  operator_abort_run(shard_state& owner, partition_question& entry, const operator_abort& marker)
-      : owner_(owner), entry_(entry), marker_(marker), deadline_(owner.now.steady + operator_abort_timeout) {}
+  operator_marker_run(shard_state& owner, partition_question& entry, const operator_marker& marker)
+      : owner_(owner), entry_(entry), marker_(marker), deadline_(owner.now.steady + operator_marker_timeout) {}
 
   // A result of true is valid only until the caller's next wait.
   task<bool> may_append() {
@@ -47,12 +47,10 @@ class operator_abort_run {
       const bool has_written = open_->epoch != before.epoch || open_->last_sequence != before.last_sequence;
       co_return !has_written || reject(error_code::concurrent_transactions);
     }
-    if (live->state == "PrepareCommit") {
-      // After a quorum recovery, this decision may be for an earlier transaction, and only the operator can know.
-      const bool is_recovered = marker_.producer < metadata::first_unfenced_producer_id(*owner_.image);
-      co_return is_recovered || reject(error_code::invalid_txn_state);
-    }
-    if (live->state != "Ongoing") co_return true;
+    const bool is_recovered = marker_.producer < metadata::first_unfenced_producer_id(*owner_.image);
+    const auto action = decide_operator_marker(live->state, marker_.commits, is_recovered);
+    if (action == operator_marker_action::append) co_return true;
+    if (action == operator_marker_action::reject) co_return reject(error_code::invalid_txn_state);
     entry_.error = co_await abort_at_coordinator(*live);
     co_await read_partition();
     if (has_failed()) co_return false;
@@ -91,7 +89,7 @@ class operator_abort_run {
         co_return;
       }
       if (owner_.now.steady >= deadline_) break;
-      co_await pause(owner_, operator_abort_backoff);
+      co_await pause(owner_, operator_marker_backoff);
     }
     entry_.error = error_code::request_timed_out;
   }
@@ -140,23 +138,23 @@ class operator_abort_run {
       if (view && view->started_ms != live.started_ms) co_return error_code::invalid_txn_state;
       if (view && view->state != "Ongoing")
         co_return view->state.ends_with("Abort") ? error_code::none : error_code::invalid_txn_state;
-      co_await pause(owner_, operator_abort_backoff);
+      co_await pause(owner_, operator_marker_backoff);
     }
     co_return error_code::request_timed_out;
   }
 
   shard_state& owner_;
   partition_question& entry_;
-  operator_abort marker_;
+  operator_marker marker_;
   time_point deadline_;
   std::optional<log::producer_description> open_;  // as of the last read_partition()
 };
 
 }  // namespace
 
-task<> run_operator_abort(shard_state& owner, partition_question* entry, operator_abort marker,
-                          marker_appender append) {
-  operator_abort_run run(owner, *entry, marker);
+task<> run_operator_marker(shard_state& owner, partition_question* entry, operator_marker marker,
+                           marker_appender append) {
+  operator_marker_run run(owner, *entry, marker);
   const bool is_safe = co_await run.may_append();
   if (is_safe) co_await wait_for([&](resumer<> done) { append(std::move(done)); });
 }
