@@ -182,19 +182,22 @@ class Decommission(unittest.TestCase):
                            'allow.everyone.if.no.acl.found=true')
         self.fill('orders', 3, 2)
         self.nodes.stop(3)
+        self.jackdaw('acl add admin all --topic unused')   # hides no replica, because the topic does not exist
+        for name in 'orders', '*':
+            self.jackdaw(f'acl add admin all --topic {name}')   # hides the topic from everyone else
+            self.wait_for(lambda: 'orders' not in self.jackdaw('topic list'))
+            self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
+            self.assertIn('DESCRIBE permission', self.jackdaw('cluster drain 1', FAILED))
+            self.assertIn(3, self.brokers())
+            self.jackdaw(f'acl remove admin all --topic {name}')
+            self.wait_for(lambda: 'orders' in self.jackdaw('topic list'))
         self.jackdaw('cluster decommission 3 --drain-only')
         self.nodes.launch(3)
         self.wait_for(lambda: 'broker_cordoned' in self.problems())
         self.jackdaw('cluster decommission 3 --cancel')
         self.check_cluster([1, 2, 3])
         self.nodes.stop(3)
-        self.jackdaw('acl add admin all --topic orders')   # hides only this topic
-        self.wait_for(lambda: 'orders' not in self.jackdaw('topic list'))
-        self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
-        self.assertIn('DESCRIBE permission', self.jackdaw('cluster drain 1', FAILED))
-        self.assertIn(3, self.brokers())
-        self.jackdaw('acl add admin all --topic *')   # hides the topics from everyone else
-        self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
+        self.jackdaw('acl add admin all --topic *')
         self.jackdaw('acl add ANONYMOUS describe --topic orders')
         self.jackdaw('acl add ANONYMOUS cluster-action --cluster')   # and nothing else on the cluster
         self.assertEqual(len(self.rows('reassign plan orders --replicas 1')['partitions']), 3)

@@ -8,6 +8,9 @@
 #include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
 #include "jackdaw/admin/reassignments.hpp"
+#include "jackdaw/base/endian.hpp"
+#include "jackdaw/protocol/hidden_replicas_tag.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
 
 namespace jackdaw::admin {
@@ -65,9 +68,7 @@ void observe_settings(net::client& client, broker_id id, observed_node& node) {
   node.is_cordoned = status.is_cordoned;
 }
 
-}  // namespace
-
-bool may_hide_topics(net::client& client) {
+bool acls_hide_topic_names(net::client& client) {
   const auto acls = attempt([&] { return fetch_acls(client, {.type = metadata::resource_type::topic}); });
   if (!acls) {
     if (acls.error().code == protocol::error_code::security_disabled) return false;
@@ -90,11 +91,25 @@ bool may_hide_topics(net::client& client) {
   });
 }
 
+}  // namespace
+
+bool may_hide_topics(net::client& client, const broker_ids& holders) {
+  protocol::describe_cluster_request request;
+  request.unknown_tags.add({protocol::hidden_replicas_tag, {}});
+  const auto response = need(client.call<protocol::describe_cluster_response>(request));
+  const auto* tag = response.body.unknown_tags.find(protocol::hidden_replicas_tag);
+  if (tag == nullptr) return acls_hide_topic_names(client);
+  for (auto rest = tag->value; rest.size() >= sizeof(std::int32_t); rest = rest.subspan(sizeof(std::int32_t))) {
+    if (holders.empty() || contains(holders, broker_id{load_be<std::int32_t>(rest.data())})) return true;
+  }
+  return false;
+}
+
 observed_cluster observe_cluster(net::client& client, const broker_ids& leaving) {
   observed_cluster out;
   for (const broker_id id : leaving) out.nodes.try_emplace(id);
   observe_partitions(client, out);
-  out.may_omit_topics = may_hide_topics(client);
+  out.may_omit_topics = may_hide_topics(client, leaving);
   observe_quorum(client, out);
   for (const auto& b : list_nodes(client, node_kind::broker, true).nodes) {
     auto& node = out.nodes[b.id];

@@ -1,6 +1,7 @@
 // DescribeCluster, DescribeTopicPartitions: the cluster as an administrator sees it.
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "activity.hpp"
 #include "cluster_events.hpp"
@@ -9,6 +10,8 @@
 #include "entry/forwarding.hpp"
 #include "handler_waits.hpp"
 #include "internal_topics.hpp"
+#include "jackdaw/base/endian.hpp"
+#include "jackdaw/protocol/hidden_replicas_tag.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
 #include "member/cluster_member.hpp"
@@ -82,6 +85,26 @@ task<> answer_controllers(request_ptr r, protocol::describe_cluster_response ans
   r->respond(answer);
 }
 
+void respond_with_hidden_replicas(request& r, protocol::describe_cluster_response response) {
+  if (!is_allowed(r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource))
+    return r.respond(response);
+  const auto& image = *r.home().image;
+  std::set<broker_id> holders;
+  for (const auto& [name, id] : image.names()) {
+    if (is_allowed(r, acl_operation::describe, resource_type::topic, name)) continue;
+    const auto& topic = *image.find_topic(id);
+    for (partition_id p{0}; topic.has(p); p = partition_id{p.value() + 1})
+      for (const broker_id holder : topic.partition(p).replicas) holders.insert(holder);
+  }
+  std::vector<std::byte> bytes;
+  for (const broker_id holder : holders) {
+    bytes.resize(bytes.size() + sizeof(std::int32_t));
+    store_be<std::int32_t>(bytes.data() + bytes.size() - sizeof(std::int32_t), holder.value());
+  }
+  response.unknown_tags.add({protocol::hidden_replicas_tag, bytes});
+  r.respond(response);
+}
+
 task<> respond_with_events(request_ptr r, protocol::describe_cluster_response response, result<events::query> wanted) {
   if (!wanted) co_return r->close_connection("invalid cluster events query: " + wanted.error().detail);
   const auto found = co_await find_events(r.get(), std::move(*wanted));
@@ -113,6 +136,8 @@ task<> handle_describe_cluster(request_ptr r) {
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
   if (const auto* tag = asked.unknown_tags.find(events::describe_cluster_tag))
     co_return co_await respond_with_events(std::move(r), std::move(answer), events::decode_query(tag->value));
+  if (asked.unknown_tags.find(protocol::hidden_replicas_tag) != nullptr)
+    co_return respond_with_hidden_replicas(*r, std::move(answer));
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
   const auto report = co_await gather_activity(r->home());
   add_activity(*r, answer, report);

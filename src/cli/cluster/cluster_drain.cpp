@@ -94,7 +94,7 @@ void report(context& ctx, broker_id at, const drained& now) {
   if (now.is_safe()) return;
   if (now.may_omit_topics) {
     throw failure{exit_status::failed, "cannot verify that " + named(at) +
-                                           " is safe to stop: DESCRIBE permission on all topics is required"};
+                                           " is safe to stop: DESCRIBE permission on all its topics is required"};
   }
   throw failure{exit_status::failed, named(at) + " is not safe to stop yet; use --wait to wait until it is"};
 }
@@ -114,7 +114,7 @@ void drain(context& ctx, const drain_options& o) {
     move_leaders(ctx, client, at);
     auto now = look(client, at);
     if (!o.wait || now.is_drained() || interrupted()) {
-      now.may_omit_topics = may_hide_topics(client);
+      now.may_omit_topics = may_hide_topics(client, {at});
       shown.clear();
       return report(ctx, at, now);
     }

@@ -69,7 +69,7 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   if (!o.file.empty()) return read_plan(client, o.file);
-  if (!o.remove.empty() && selection.empty() && may_hide_topics(client))
+  if (!o.remove.empty() && selection.empty() && may_hide_topics(client, broker_ids(o.remove.begin(), o.remove.end())))
     ctx.note("warning: replicas may remain on the brokers, because you lack DESCRIBE permission on some topics");
   return plan_reassignment(client, selection, o);
 }
