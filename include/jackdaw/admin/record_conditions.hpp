@@ -1,4 +1,5 @@
 // The conditions of a search. They are data, so the time to test one is linear in the size of the record.
+// docs/operations/records.md defines the comparisons.
 #pragma once
 
 #include <string>
@@ -8,16 +9,23 @@
 
 namespace jackdaw::admin {
 
+inline constexpr std::size_t record_conditions_max = 32;
+inline constexpr std::size_t record_columns_max = 32;
+inline constexpr std::size_t record_path_bytes_max = 1024;
+inline constexpr std::size_t condition_value_bytes_max = 4096;
+
 enum class record_section { value, key, header, timestamp, partition, at };
 
 // As text: "value.customer.id", "value", "key", "key.region", "header.trace-id", "timestamp", "partition", "offset".
 struct record_field {
   record_section section = record_section::value;
-  std::string path{};  // in the decoded key or value, or the header's key
+  // In the decoded key or value, or the header's key. A dot separates two names or is part of one, without escaping.
+  std::string path{};
 };
 result<record_field> parse_record_field(std::string_view text);
 std::string to_string(const record_field& field);
 
+// not_equals, not_contains and missing are the negations of equals, contains and exists. Null does not exist.
 enum class comparison {
   equals,
   not_equals,
@@ -35,11 +43,17 @@ enum class comparison {
 struct record_condition {
   record_field field;
   comparison op = comparison::equals;
+  // A time such as "-1h" is relative to the first step of the scan, whose time the cursor keeps.
   std::string value{};
   bool ignores_case = false;
 };
-// "value.amount > 100.00", "header.trace-id exists". A time such as "-1h" is relative to `now_ms`.
-result<record_condition> parse_record_condition(std::string_view text, std::int64_t now_ms);
+// "value.amount > 100.00", "header.trace-id exists". The operators are =, !=, <, <=, >, >=, contains, not_contains,
+// starts_with, exists and missing. Double quotes around the field or the value keep its spaces. There are no escapes.
+result<record_condition> parse_record_condition(std::string_view text);
+// Checks the sizes, and that the operator and the value apply to the field. scan_records also does this.
+result<void> check_record_condition(const record_condition& condition);
+// The condition's value, with a time such as "-1h" replaced by ISO 8601. For work that consists of several scans.
+std::string absolute_value_of(const record_condition& condition, std::int64_t now_ms);
 
 enum class condition_match { all, any };
 

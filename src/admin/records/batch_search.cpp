@@ -1,13 +1,11 @@
 #include "batch_search.hpp"
 
-#include <cstring>
-
 #include <fmt/format.h>
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/locale/encoding_utf.hpp>
 #include "jackdaw/base/utf8.hpp"
-#include "json_scan.hpp"
+#include "record_columns.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -38,10 +36,38 @@ result<void> visit_batch_records(protocol::record_reader& reader, const protocol
   return {};
 }
 
-// Unlike string_view::find, memmem takes linear time for any input.
-bool contains_bytes(std::string_view bytes, std::string_view part) noexcept {
-  if (part.empty() || bytes.size() < part.size()) return part.empty();
-  return ::memmem(bytes.data(), bytes.size(), part.data(), part.size()) != nullptr;
+// Whether the format converts bytes that have no schema ID.
+bool needs_no_schema_id(requested_format format) noexcept {
+  using enum requested_format;
+  return format != automatic && format != text && format != json && format != registry && format != hex;
+}
+
+// The other sections need no decoding.
+int decoding_cost(record_section section) noexcept {
+  if (section == record_section::value) return 2;
+  return section == record_section::key ? 1 : 0;
+}
+
+std::vector<value_condition> prepare_conditions(const std::vector<record_condition>& conditions, std::int64_t now_ms) {
+  if (conditions.size() > record_conditions_max)
+    throw usage(fmt::format("Too many conditions: a search can have at most {}", record_conditions_max));
+  std::vector<value_condition> prepared;
+  for (const auto& condition : conditions) {
+    need(check_record_condition(condition));
+    prepared.emplace_back(condition, now_ms);
+  }
+  std::ranges::stable_sort(prepared, {}, [](const auto& one) { return decoding_cost(one.field().section); });
+  return prepared;
+}
+
+bool accepts_null(const value_condition& condition) { return condition.accepts({token_kind::null, "null"}); }
+
+bool accepts_header(const value_condition& condition, const protocol::record_headers& headers) {
+  for (const auto& header : headers) {
+    if (header.key != condition.field().path) continue;
+    if (header.value ? condition.accepts_bytes(as_text(*header.value), false) : accepts_null(condition)) return true;
+  }
+  return false;
 }
 
 bool is_shown_as_hex(std::string_view bytes, requested_format format = requested_format::automatic) noexcept {
@@ -84,38 +110,118 @@ result<void> bounded_batch_reader::read(const protocol::batch_view& batch, offse
   }
 }
 
-record_matcher::record_matcher(const record_filter& filter, record_formatter& formatter, scan_page& totals)
-    : filter_(filter),
+record_matcher::record_matcher(const scan_request& request, std::int64_t now_ms, record_formatter& formatter,
+                               scan_page& totals)
+    : filter_(request.filter),
       formatter_(formatter),
       totals_(totals),
-      spellings_(json_spellings(filter.text.value_or(""))),
-      hex_text_(hex_filter(filter.text)),
-      hex_key_(hex_filter(filter.key)),
-      hex_header_value_(hex_filter(filter.header_value)) {}
-
-bool record_matcher::matches(const protocol::record_view& record) {
-  has_decoded_ = false;
-  if ((filter_.header || filter_.header_value) && !has_header(record.headers)) return false;
-  if (filter_.key && !has_key(record)) return false;
-  if (filter_.is_malformed && !is_malformed(record)) return false;
-  if (filter_.field && !has_field(record)) return false;
-  return !filter_.text || has_text(protocol::record_part::value, record) ||
-         has_text(protocol::record_part::key, record) || has_text(record.headers);
+      conditions_(prepare_conditions(filter_.conditions, now_ms)),
+      spellings_(json_spellings(filter_.text.value_or(""))),
+      hex_text_(hex_filter(filter_.text)),
+      hex_key_(hex_filter(filter_.key)),
+      hex_header_value_(hex_filter(filter_.header_value)) {
+  const auto& formats = request.formats;
+  is_always_decoded_[static_cast<std::size_t>(protocol::record_part::key)] =
+      needs_no_schema_id(formats.key) || formats.key_window != window_layout::none;
+  is_always_decoded_[static_cast<std::size_t>(protocol::record_part::value)] = needs_no_schema_id(formats.value);
 }
 
-// Nothing unless the result has JSON.
-std::optional<decoded_value> record_matcher::decode(protocol::record_part part, bytes_view bytes,
-                                                    const protocol::record_view& record) {
+bool record_matcher::matches(partition_id partition, const protocol::record_view& record) {
+  has_decoded_ = false;
+  next_condition_ = 0;
+  const bool is_match = passes_filter(partition, record);
+  text_.reset();
+  return is_match;
+}
+
+// All tests of the key precede all tests of the value.
+bool record_matcher::passes_filter(partition_id partition, const protocol::record_view& record) {
+  using enum protocol::record_part;
+  const auto meets_up_to = [&](record_section last) {
+    return conditions_.empty() || meets_conditions(last, partition, record);
+  };
+  if ((filter_.header || filter_.header_value) && !has_header(record.headers)) return false;
+  if (!meets_up_to(record_section::header)) return false;
+  if ((filter_.key && !has_key(record)) || !meets_up_to(record_section::key)) return false;
+  const bool is_key_searched = filter_.text && text_;
+  const bool key_has_text = is_key_searched && has_text(key, record);
+  if (filter_.is_malformed && !(record.value && formatter_.is_malformed(text_of(value, record)))) return false;
+  if ((filter_.field && !has_field(record)) || !meets_up_to(record_section::value)) return false;
+  return !filter_.text || key_has_text || has_text(value, record) || (!is_key_searched && has_text(key, record)) ||
+         has_text(record.headers);
+}
+
+// The part is not null. The result is valid until the other part is requested.
+const part_text& record_matcher::text_of(protocol::record_part part, const protocol::record_view& record) {
+  if (text_ && text_part_ == part) return *text_;
+  text_.reset();
+  text_ = formatter_.text_of(part, part == protocol::record_part::key ? *record.key : *record.value, record.headers);
+  text_part_ = part;
+  is_text_counted_ = false;
+  has_decoded_ |= text_->used_decoder();
+  return *text_;
+}
+
+// Null if the bytes are their own text. Counts a part that fails to decode.
+const part_text* record_matcher::decode(protocol::record_part part, const protocol::record_view& record) {
   constexpr std::size_t reason_bytes_max = 500;
-  if (!protocol::find_schema(part, bytes, record.headers)) return std::nullopt;
-  auto decoded = formatter_.decode(part, bytes, record.headers);
-  has_decoded_ |= decoded.has_value();
-  if (!decoded || decoded->json) return decoded;
-  if (totals_.undecoded_values++ == 0) {
+  const auto bytes = part == protocol::record_part::key ? *record.key : *record.value;
+  if (!is_always_decoded_[static_cast<std::size_t>(part)] && !protocol::find_schema(part, bytes, record.headers))
+    return nullptr;
+  const auto& text = text_of(part, record);
+  if (!text.why_not.empty() && !std::exchange(is_text_counted_, true) && totals_.undecoded_values++ == 0) {
     totals_.undecoded_reason =
-        "A " + std::string(protocol::name_of(part)) + ' ' + std::string(utf8_prefix(decoded->why, reason_bytes_max));
+        "A " + std::string(protocol::name_of(part)) + ' ' + std::string(utf8_prefix(text.why_not, reason_bytes_max));
   }
-  return std::nullopt;
+  return text.used_decoder() ? &text : nullptr;
+}
+
+// Continues with the conditions that cost no more than `last`. False once the record cannot match.
+bool record_matcher::meets_conditions(record_section last, partition_id partition,
+                                      const protocol::record_view& record) {
+  while (next_condition_ < conditions_.size()) {
+    const auto& condition = conditions_[next_condition_];
+    if (decoding_cost(condition.field().section) > decoding_cost(last)) break;
+    ++next_condition_;
+    if (meets(condition, partition, record)) {
+      if (filter_.match == condition_match::any) next_condition_ = conditions_.size();
+    } else if (filter_.match == condition_match::all || next_condition_ == conditions_.size()) {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool record_matcher::meets(const value_condition& condition, partition_id partition,
+                           const protocol::record_view& record) {
+  const bool is_negated = condition.is_negated();
+  switch (condition.field().section) {
+    case record_section::timestamp: return condition.accepts_number(record.timestamp.value) != is_negated;
+    case record_section::partition: return condition.accepts_number(partition.value()) != is_negated;
+    case record_section::at: return condition.accepts_number(record.offset.value()) != is_negated;
+    case record_section::header: return accepts_header(condition, record.headers) != is_negated;
+    case record_section::key: return part_meets(condition, protocol::record_part::key, record);
+    case record_section::value: break;
+  }
+  return part_meets(condition, protocol::record_part::value, record);
+}
+
+bool record_matcher::part_meets(const value_condition& condition, protocol::record_part part,
+                                const protocol::record_view& record) {
+  const auto& bytes = part == protocol::record_part::key ? record.key : record.value;
+  const auto& path = condition.field().path;
+  if (!bytes) return (path.empty() && accepts_null(condition)) != condition.is_negated();
+  const part_text plain{as_text(*bytes)};
+  const auto* decoded = decode(part, record);
+  const auto& text = decoded != nullptr ? *decoded : plain;
+  // The fields of undecoded content are unknown, which is no evidence that they are absent or different.
+  if (!text.why_not.empty() && condition.is_negated()) return false;
+  const bool is_hex = formatter_.format_of(part) == requested_format::hex;
+  const auto accepts = [&condition](value_token token) { return condition.accepts(token); };
+  const bool is_found = path.empty() && !is_json_content(text)
+                            ? condition.accepts_bytes(text.text(), is_hex)
+                            : any_json_value(text.text(), path_in(text, path), accepts);
+  return is_found != condition.is_negated();
 }
 
 bool record_matcher::has_header(const protocol::record_headers& headers) const {
@@ -129,15 +235,6 @@ bool record_matcher::has_header(const protocol::record_headers& headers) const {
   return false;
 }
 
-bool record_matcher::is_malformed(const protocol::record_view& record) {
-  constexpr auto part = protocol::record_part::value;
-  if (!record.value) return false;
-  if (formatter_.format_of(part) == requested_format::text) return !is_utf8(as_text(*record.value));
-  const auto decoded = formatter_.decode(part, *record.value, record.headers);
-  has_decoded_ |= decoded.has_value();
-  return decoded ? decoded->is_invalid : !is_json_text(as_text(*record.value));
-}
-
 bool record_matcher::contains_text(std::string_view content) const {
   return std::ranges::any_of(spellings_, [content](const auto& text) { return contains_bytes(content, text); });
 }
@@ -147,21 +244,23 @@ bool record_matcher::has_key(const protocol::record_view& record) {
   const auto bytes = as_text(*record.key);
   if (bytes == *filter_.key) return true;
   if (bytes == hex_key_ && is_shown_as_hex(bytes, formatter_.format_of(protocol::record_part::key))) return true;
-  const auto decoded = decode(protocol::record_part::key, *record.key, record);
-  return decoded && (decoded->json == filter_.key || has_json_field(*decoded->json, {"", *filter_.key, true}));
+  const auto* text = decode(protocol::record_part::key, record);
+  if (text == nullptr || !text->decoded) return false;
+  return text->decoded == filter_.key ||
+         (is_json_content(*text) && has_json_field(*text->decoded, {"", true}, *filter_.key));
 }
 
 bool record_matcher::has_field(const protocol::record_view& record) {
   if (!record.value) return false;
-  const auto decoded = decode(protocol::record_part::value, *record.value, record);
-  return has_json_field(decoded ? *decoded->json : as_text(*record.value),
-                        {*filter_.field, filter_.field_value, decoded && decoded->type == schema::schema_type::avro});
+  const auto* text = decode(protocol::record_part::value, record);
+  if (text == nullptr) return has_json_field(as_text(*record.value), {*filter_.field}, filter_.field_value);
+  return has_json_field(text->text(), path_in(*text, *filter_.field), filter_.field_value);
 }
 
 bool record_matcher::has_text(protocol::record_part part, const protocol::record_view& record) {
   const auto& content = part == protocol::record_part::key ? record.key : record.value;
   if (!content) return false;
-  if (const auto decoded = decode(part, *content, record)) return contains_text(*decoded->json);
+  if (const auto* text = decode(part, record); text != nullptr && text->decoded) return contains_text(*text->decoded);
   const auto bytes = as_text(*content);
   return contains_text(bytes) ||
          (hex_text_ && contains_bytes(bytes, *hex_text_) && is_shown_as_hex(bytes, formatter_.format_of(part)));

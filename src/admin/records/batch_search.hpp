@@ -4,6 +4,7 @@
 #include <set>
 
 #include "record_formatter.hpp"
+#include "value_condition.hpp"
 
 namespace jackdaw::admin {
 
@@ -27,20 +28,25 @@ class bounded_batch_reader {
   std::optional<protocol::record_reader> reader_;
 };
 
+// Decodes a record's key and value at most once each. It keeps one at a time, because they share a reservation.
 class record_matcher {
  public:
-  // Counts undecoded values in `totals`.
-  record_matcher(const record_filter& filter, record_formatter& formatter, scan_page& totals);
+  // Counts undecoded values in `totals`. Times such as "-1h" are relative to `now_ms`. Throws a usage failure if a
+  // condition is invalid.
+  record_matcher(const scan_request& request, std::int64_t now_ms, record_formatter& formatter, scan_page& totals);
 
-  bool matches(const protocol::record_view& record);
-  // Whether the last call used the registry, which can take much longer than the record's size suggests.
-  bool has_decoded() const noexcept { return has_decoded_; }
+  bool matches(partition_id partition, const protocol::record_view& record);
+  // Whether the last call may have taken much longer than the record's size suggests.
+  bool may_be_slow() const noexcept { return has_decoded_ || !conditions_.empty(); }
 
  private:
-  std::optional<decoded_value> decode(protocol::record_part part, bytes_view bytes,
-                                      const protocol::record_view& record);
+  bool passes_filter(partition_id partition, const protocol::record_view& record);
+  const part_text& text_of(protocol::record_part part, const protocol::record_view& record);
+  const part_text* decode(protocol::record_part part, const protocol::record_view& record);
+  bool meets_conditions(record_section last, partition_id partition, const protocol::record_view& record);
+  bool meets(const value_condition& condition, partition_id partition, const protocol::record_view& record);
+  bool part_meets(const value_condition& condition, protocol::record_part part, const protocol::record_view& record);
   bool has_header(const protocol::record_headers& headers) const;
-  bool is_malformed(const protocol::record_view& record);
   bool contains_text(std::string_view content) const;
   bool has_key(const protocol::record_view& record);
   bool has_field(const protocol::record_view& record);
@@ -50,11 +56,20 @@ class record_matcher {
   const record_filter& filter_;
   record_formatter& formatter_;
   scan_page& totals_;
-  std::set<std::string> spellings_;  // of the text filter
-                                     // The filters as bytes, for content that is displayed as hex.
+  std::array<bool, 2> is_always_decoded_{};  // by record_part: even without a schema ID
+  std::vector<value_condition> conditions_;  // the cheapest first
+  std::set<std::string> spellings_;          // of the text filter
+
+  // The filters as bytes, for content that is displayed as hex.
   std::optional<std::string> hex_text_;
   std::optional<std::string> hex_key_;
   std::optional<std::string> hex_header_value_;
+
+  // The state of the current record.
+  std::size_t next_condition_ = 0;
+  std::optional<part_text> text_;
+  protocol::record_part text_part_{};
+  bool is_text_counted_ = false;
   bool has_decoded_ = false;
 };
 

@@ -105,7 +105,11 @@ void resend_call::load_state(const std::string& token) {
 // Fixes the end offsets, so that records that fail again and return to the source are not resent in a loop.
 void resend_call::resolve_ranges() {
   state_ = {load_record_topic(client_, request_.search.topic).id, resend_fingerprint(request_)};
-  for (const auto& condition : request_.search.filter.conditions) state_.condition_values.push_back(condition.value);
+  const auto now_ms = wall_clock_ms();
+  for (auto& condition : request_.search.filter.conditions) {
+    condition.value = absolute_value_of(condition, now_ms);
+    state_.condition_values.push_back(condition.value);
+  }
   auto& ranges = state_.ranges;
   for (const auto& [partition, at] : request_.selection) {
     if (ranges.empty() || ranges.back().partition != partition) ranges.push_back({partition, at, at});

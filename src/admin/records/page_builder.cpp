@@ -1,16 +1,21 @@
 #include "page_builder.hpp"
 
+#include "record_columns.hpp"
+
 namespace jackdaw::admin {
 
-page_builder::page_builder(const scan_request& request, bool is_forward, record_formatter& formatter,
+page_builder::page_builder(const scan_request& request, const scan_cursor& cursor, record_formatter& formatter,
                            record_memory& memory, scan_page& page)
     : request_(request),
-      is_forward_(is_forward),
+      is_forward_(cursor.is_forward()),
       formatter_(formatter),
       memory_(memory),
       page_(page),
-      matcher_(request.filter, formatter, page),
-      reader_(memory) {}
+      matcher_(request, cursor.now_ms.value_or(0), formatter, page),
+      reader_(memory) {
+  if (request.columns.size() > record_columns_max)
+    throw usage("Too many columns: a search can have at most " + std::to_string(record_columns_max));
+}
 
 bool page_builder::admits(scan_rank rank) const noexcept {
   return entries_.size() < request_.limit || (!entries_.empty() && rank < entries_.rbegin()->first);
@@ -81,7 +86,7 @@ bool page_builder::scan_slice(scan_lane& lane, const protocol::batch_view& batch
   const auto slice =
       is_forward_ ? offset_span{whole.first, whole.first + count} : offset_span{whole.end - count, whole.end};
   offset_span unread = slice;
-  const auto read = find_hits(batch, unread, until);
+  const auto read = find_hits(lane.id, batch, unread, until);
   if (!read && read.error().code == errc::timed_out) {
     slice_offsets_ = std::max<std::int64_t>(std::min(unread.first - slice.first, count / 2) / 2, 1);
     return true;
@@ -97,18 +102,19 @@ bool page_builder::scan_slice(scan_lane& lane, const protocol::batch_view& batch
 }
 
 // Keeps one more hit than the page can take, so that the lane closes before any hit that was dropped.
-result<void> page_builder::find_hits(const protocol::batch_view& batch, offset_span& unread, clock::time_point until) {
+result<void> page_builder::find_hits(partition_id partition, const protocol::batch_view& batch, offset_span& unread,
+                                     clock::time_point until) {
   hits_.clear();
   bool is_late = false;
   const auto visit = [&](const protocol::record_view& record) {
     ++page_.scanned_records;
     page_.scanned_bytes += static_cast<std::int64_t>(record.size_bytes);
-    if (matcher_.matches(record)) {
+    if (matcher_.matches(partition, record)) {
       hits_.insert(is_forward_ ? hits_.end() : hits_.begin(), {record.offset, record.timestamp});
       if (hits_.size() > request_.limit + 1) hits_.pop_back();
       if (is_forward_ && hits_.size() > request_.limit) return false;
     }
-    is_late = matcher_.has_decoded() && unread.first < unread.end && clock::now() >= until;
+    is_late = matcher_.may_be_slow() && unread.first < unread.end && clock::now() >= until;
     return !is_late;
   };
   auto read = reader_.read(batch, unread, std::ref(visit));
@@ -126,11 +132,17 @@ void page_builder::add_hits(scan_lane& lane, const protocol::batch_view& batch) 
   }
   if (added.empty()) return;
   constexpr std::size_t overhead_bytes = 2048;
-  memory_.hold(record_memory::results, entries_.size() * (3 * request_.formats.text_bytes_max + overhead_bytes));
+  const auto column_bytes = column_bytes_max(request_);
+  const auto columns_bytes = request_.columns.size() * (column_bytes + sizeof(std::optional<std::string>));
+  memory_.hold(record_memory::results,
+               entries_.size() * (3 * request_.formats.text_bytes_max + columns_bytes + overhead_bytes));
   offset_span span{added.begin()->first, added.rbegin()->first + 1};
   need(reader_.read(batch, span, [&](const protocol::record_view& record) {
-    if (const auto at = added.find(record.offset); at != added.end())
-      at->second->content = formatter_.format(lane.id, record);
+    const auto at = added.find(record.offset);
+    if (at == added.end()) return true;
+    auto formatted = formatter_.format(lane.id, record);
+    formatted.columns = extract_columns(formatter_, lane.id, record, request_.columns, column_bytes);
+    at->second->content = std::move(formatted);
     return true;
   }));
 }

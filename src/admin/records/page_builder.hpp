@@ -17,8 +17,8 @@ class page_builder {
  public:
   using clock = net::client::clock;
 
-  page_builder(const scan_request& request, bool is_forward, record_formatter& formatter, record_memory& memory,
-               scan_page& page);
+  page_builder(const scan_request& request, const scan_cursor& cursor, record_formatter& formatter,
+               record_memory& memory, scan_page& page);
 
   // Whether the lane can still contribute to this page.
   bool wants(const scan_lane& lane) const noexcept;
@@ -47,7 +47,8 @@ class page_builder {
   void pass(scan_lane& lane, offset_span span);
   void close_at(scan_lane& lane, offset_span span, scan_rank rank) const;
   bool scan_slice(scan_lane& lane, const protocol::batch_view& batch, clock::time_point until);
-  result<void> find_hits(const protocol::batch_view& batch, offset_span& unread, clock::time_point until);
+  result<void> find_hits(partition_id partition, const protocol::batch_view& batch, offset_span& unread,
+                         clock::time_point until);
   void add_hits(scan_lane& lane, const protocol::batch_view& batch);
 
   const scan_request& request_;

@@ -50,15 +50,15 @@ class record_formatter {
   // Set once is_malformed has needed the subject and could not read it. Malformed values may then have been missed.
   const std::optional<std::string>& subject_error() const noexcept { return subject_error_; }
 
-  // Nothing if the format or the bytes do not call for the registry.
-  std::optional<decoded_value> decode(protocol::record_part part, bytes_view bytes,
-                                      const protocol::record_headers& headers);
   // Of the inner key, if the key has a window.
   requested_format format_of(protocol::record_part part) const noexcept {
     return part == protocol::record_part::key ? formats_.key : formats_.value;
   }
 
  private:
+  // Nothing if the format or the bytes do not call for the registry.
+  std::optional<decoded_value> decode(protocol::record_part part, bytes_view bytes,
+                                      const protocol::record_headers& headers);
   part_text text_without_window(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
   part_text windowed_text(bytes_view bytes, const protocol::record_headers& headers);
   part_text proto_text(protocol::record_part part, bytes_view bytes);

@@ -19,9 +19,9 @@ class scan_step {
       : client_(client),
         request_(request),
         memory_(memory),
-        cursor_(request.cursor.empty() ? scan_cursor{{}, request.start} : decode_cursor(request.cursor)),
+        cursor_(cursor_of_request(request, wall_clock_ms())),
         formatter_(client, request.topic, request.formats, memory),
-        builder_(request, cursor_.is_forward(), formatter_, memory, page_) {}
+        builder_(request, cursor_, formatter_, memory, page_) {}
 
   scan_page run(omissions& omitted);
 
@@ -261,6 +261,7 @@ std::string scan_step::tail_cursor() const {
     const offset end = lane.is_resolved() ? initial_ends_.at(lane.id) : no_offset;
     tail.partitions.push_back({lane.id, end, end});
   }
+  tail.now_ms = cursor_.now_ms;
   return encode_cursor(tail);
 }
 

@@ -1,7 +1,10 @@
 // The format is a list of base-36 numbers, each preceded by a dot, after the topic ID. The first is the version.
 #include "scan_cursor.hpp"
 
+#include <algorithm>
 #include <charconv>
+
+#include "value_condition.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -38,6 +41,7 @@ std::string encode_cursor(const scan_cursor& cursor) {
     append_cursor_numbers(out, {p.id.value(), p.low.value(), p.high - p.low, p.rank == unknown_rank ? 0 : p.rank,
                                 p.offsets_per_mib, p.batch_bytes, p.gap_span, p.gap_floor.value()});
   }
+  if (cursor.now_ms) append_cursor_numbers(out, {*cursor.now_ms});
   // Detects a cursor that was truncated in its last number.
   return out + '_';
 }
@@ -71,7 +75,14 @@ scan_cursor decode_cursor(std::string_view text) {
     p.gap_floor = offset{take_cursor_number(text, 0, offset_max)};
     cursor.partitions.push_back(p);
   }
+  if (text != "_") cursor.now_ms = take_cursor_number(text, 0);
   if (text != "_") throw invalid_cursor();
+  return cursor;
+}
+
+scan_cursor cursor_of_request(const scan_request& request, std::int64_t now_ms) {
+  auto cursor = request.cursor.empty() ? scan_cursor{{}, request.start} : decode_cursor(request.cursor);
+  if (!cursor.now_ms && std::ranges::any_of(request.filter.conditions, has_relative_time)) cursor.now_ms = now_ms;
   return cursor;
 }
 

@@ -34,6 +34,8 @@ struct scan_cursor {
   scan_start start;
   scan_extent extent = scan_extent::snapshot;
   std::vector<partition_cursor> partitions{};  // in ascending order
+  // The time of the first step. Only a search with a condition such as "timestamp > -1h" has it.
+  std::optional<std::int64_t> now_ms{};
 
   bool is_tail() const noexcept { return extent != scan_extent::snapshot; }
   bool is_forward() const noexcept { return start.order == record_order::oldest_first; }
@@ -43,5 +45,7 @@ struct scan_cursor {
 std::string encode_cursor(const scan_cursor& cursor);
 // Throws a usage failure.
 scan_cursor decode_cursor(std::string_view text);
+// The request's cursor, or the cursor of a new scan. Throws a usage failure.
+scan_cursor cursor_of_request(const scan_request& request, std::int64_t now_ms);
 
 }  // namespace jackdaw::admin

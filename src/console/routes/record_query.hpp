@@ -27,6 +27,7 @@ struct record_query : record_display, admin::record_filter {
   record_isolation isolation{};
   std::optional<std::string> cursor;
   std::size_t limit = 20;
+  std::vector<admin::record_field> columns;
 };
 
 inline json_type describe(tag<record_isolation>) {
@@ -37,6 +38,12 @@ inline json_type describe(tag<admin::record_order>) {
   using T = admin::record_order;
   return enum_type<T>({{"newest", T::newest_first}, {"oldest", T::oldest_first}});
 }
+inline json_type describe(tag<admin::condition_match>) {
+  return enum_type<admin::condition_match>(
+      {{"all", admin::condition_match::all}, {"any", admin::condition_match::any}});
+}
+json_type describe(tag<admin::record_field>);
+json_type describe(tag<admin::record_condition>);
 json_type describe(tag<record_query>);
 
 // A page has three texts of this size in total, and JSON escapes can multiply them by six.
@@ -86,9 +93,17 @@ std::vector<json_field> record_query_fields() {
       text("header_value", &T::header_value, "The header has this value"),
       text("field", &T::field, "The value has this field, such as customer.id, items.sku or items.0.sku"),
       text("field_value", &T::field_value, "The field equals this string, number, true, false or null"),
-      field<T, bool>(
-          "malformed", &T::is_malformed,
-          "The value is invalid in value_format. With auto: it fails to decode, or has no schema ID and is not JSON.")};
+      field<T, bool>("malformed", &T::is_malformed,
+                     "The value is invalid in value_format. With auto: it fails to decode, or has no schema ID and "
+                     "either is not JSON or belongs to a topic with an Avro or Protobuf subject."),
+      field<T, std::vector<admin::record_condition>>("conditions", &T::conditions,
+                                                     "Apply in addition to the other filters")
+          .range(0, admin::record_conditions_max),
+      field<T, admin::condition_match>("match", &T::match, "Whether a record must meet all conditions, or one of them"),
+      field<T, std::vector<admin::record_field>>(
+          "columns", &T::columns,
+          "Fields to return in each record's columns, such as value.customer.id or header.trace-id")
+          .range(0, admin::record_columns_max)};
 }
 
 // `records`: how many records share the text budget.

@@ -118,6 +118,9 @@ json_type describe(tag<admin::formatted_record>) {
            "value", +[](const T& r) { return record_text(r.value); }, "Always a string, so that numbers stay exact"),
        field("headers", &T::headers, "One header for each 256 bytes of max_bytes"),
        field("header_count", &T::header_count), field("key_info", &T::key), field("value_info", &T::value),
+       field("columns", &T::columns,
+             "The text of each requested column; null if the field is missing or null. The columns share max_bytes, "
+             "and truncated text ends with an ellipsis."),
        field("transaction", &T::transaction, "Set only by getRecord. open: at or after the last stable offset."),
        field("dead_letter", &T::dead_letter, "The source that the record's headers specify")});
 }

@@ -54,6 +54,8 @@ download download_record(api_call& call, const record_download_parameters& wante
 
 inline json_type describe(tag<record_list_parameters>) {
   auto fields = record_query_fields<record_list_parameters>();
+  // A URL parameter cannot hold an object.
+  std::erase_if(fields, [](const json_field& one) { return one.name == "conditions" || one.name == "match"; });
   fields.push_back(field("topic", &record_list_parameters::topic).range(1, 249).example("orders"));
   return with_record_display<record_list_parameters>({}, std::move(fields));
 }
@@ -77,8 +79,8 @@ void add_record_routes(route_table& routes) {
   routes
       .query("/topics/{topic}/records/search",
              {"searchRecords", "Read or search records with a request body",
-              "Equivalent to listRecords. Use it for topics with hundreds of partitions, whose cursors do not fit in a "
-              "URL."},
+              "Like listRecords, but also accepts conditions. Use it for topics with hundreds of partitions, whose "
+              "cursors do not fit in a URL."},
              search_records)
       .reads_records = true;
   routes

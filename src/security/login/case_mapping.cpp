@@ -7,6 +7,7 @@
 #include <array>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/security/case_folding.hpp"
 
 // Replaces ICU's 30 MB data library with an empty one. The case tables are part of its code.
 extern "C" const std::array<std::uint64_t, 8> U_ICUDATA_ENTRY_POINT{};
@@ -48,5 +49,16 @@ std::string unicode_lowercase(std::string_view text) {
 }
 
 std::string unicode_uppercase(std::string_view text) { return convert_case(std::string(text), true); }
+
+void append_case_folded(std::string_view text, std::string& out) {
+  if (std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; })) {
+    for (const char c : text) out += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    return;
+  }
+  icu::StringByteSink<std::string> sink(&out);
+  UErrorCode status = U_ZERO_ERROR;
+  icu::CaseMap::utf8Fold(0, {text.data(), static_cast<std::int32_t>(text.size())}, sink, nullptr, status);
+  JD_ASSERT(status <= U_ZERO_ERROR);  // fails only for invalid arguments
+}
 
 }  // namespace jackdaw::security

@@ -204,6 +204,30 @@ bool value_has_field(const std::string& json, const char* path, std::optional<st
   return !topic.step().records.empty();
 }
 
+std::vector<std::int64_t> offsets_meeting(const std::vector<std::string>& conditions,
+                                          condition_match match = condition_match::all) {
+  scanned_topic topic(1);
+  for (const auto* value :
+       {R"({"n": 100.00, "tags": ["a", "b"]})", R"({"n": "100.01", "tags": []})", R"({"n": null})", "plain"})
+    topic.logs[0].append(value);
+  for (const auto& text : conditions) topic.request.filter.conditions.push_back(need(parse_record_condition(text)));
+  topic.request.filter.match = match;
+  topic.request.limit = 1;
+  topic.read_all();
+  return topic.found[0];
+}
+
+TEST(record_filter, combines_and_negates_conditions) {
+  using list = std::vector<std::int64_t>;
+  EXPECT_EQ(offsets_meeting({"value.n >= 100", "offset > 0"}), list{1});
+  EXPECT_EQ(offsets_meeting({"value.n > 100", "offset = 3"}, condition_match::any), (list{1, 3}));
+  EXPECT_EQ(offsets_meeting({"partition = 1"}, condition_match::any), list{});
+  EXPECT_EQ(offsets_meeting({"value.tags != a"}), (list{1, 2, 3}));
+  EXPECT_EQ(offsets_meeting({"value.n missing", "key missing", "header.h missing"}), (list{2, 3}));
+  EXPECT_EQ(offsets_meeting({"value = plain"}), list{3});
+  EXPECT_THROW(offsets_meeting(std::vector<std::string>(record_conditions_max + 1, "key exists")), failure);
+}
+
 TEST(record_filter, finds_fields_by_path) {
   const std::string json = R"({"s": "a\"\\", "id": 9007199254740993, "l": [{"k": 1}, {"k": "\u00e9"}], "a.b": null})";
   EXPECT_TRUE(value_has_field(json, "s", "a\"\\"));

@@ -1,0 +1,117 @@
+#include "jackdaw/admin/record_conditions.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <array>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/utf8.hpp"
+#include "value_condition.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+// By record_section.
+constexpr std::array<std::string_view, 6> record_section_names{"value",     "key",       "header",
+                                                               "timestamp", "partition", "offset"};
+
+// A symbol precedes the symbols that are its prefixes.
+constexpr std::array<std::pair<std::string_view, comparison>, 12> comparison_spellings{
+    {{"==", comparison::equals},
+     {"=", comparison::equals},
+     {"!=", comparison::not_equals},
+     {"<=", comparison::less_or_equal},
+     {"<", comparison::less},
+     {">=", comparison::greater_or_equal},
+     {">", comparison::greater},
+     {"contains", comparison::contains},
+     {"not_contains", comparison::not_contains},
+     {"starts_with", comparison::starts_with},
+     {"exists", comparison::exists},
+     {"missing", comparison::missing}}};
+
+auto invalid_search_input(std::string_view what, std::string_view text, std::string_view why) {
+  return fail(errc::invalid_argument, fmt::format("Invalid {} \"{}\": {}", what, utf8_prefix(text, 100), why));
+}
+
+std::string_view without_outer_spaces(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+  return text.substr(0, text.find_last_not_of(' ') + 1);
+}
+
+std::string_view without_outer_quotes(std::string_view text) {
+  return text.size() >= 2 && text.starts_with('"') && text.ends_with('"') ? text.substr(1, text.size() - 2) : text;
+}
+
+}  // namespace
+
+result<record_field> parse_record_field(std::string_view text) {
+  const auto name = text.substr(0, text.find('.'));
+  const auto path = text.substr(std::min(name.size() + 1, text.size()));
+  const auto index = std::ranges::find(record_section_names, name) - record_section_names.begin();
+  const bool has_dot = name.size() < text.size();
+  if (path.size() > record_path_bytes_max)
+    return invalid_search_input("field", text, fmt::format("the path exceeds {} bytes", record_path_bytes_max));
+  if (index < std::ssize(record_section_names)) {
+    const auto section = static_cast<record_section>(index);
+    const bool is_part = section == record_section::value || section == record_section::key;
+    if (section == record_section::header ? has_dot : !has_dot || (is_part && !path.empty()))
+      return record_field{section, std::string(path)};
+  }
+  return invalid_search_input("field", text,
+                              "expected value, value.PATH, key, key.PATH, header.NAME, timestamp, partition or offset");
+}
+
+std::string to_string(const record_field& field) {
+  const std::string name(record_section_names.at(static_cast<std::size_t>(field.section)));
+  return field.path.empty() && field.section != record_section::header ? name : name + '.' + field.path;
+}
+
+result<record_condition> parse_record_condition(std::string_view text) {
+  auto rest = without_outer_spaces(text);
+  const auto quote = rest.starts_with('"') ? rest.find('"', 1) : 0;
+  const auto name = rest.substr(0, rest.find_first_of(" =!<>", quote));
+  auto field = parse_record_field(without_outer_quotes(name));
+  if (!field) return field.error();
+  rest = without_outer_spaces(rest.substr(name.size()));
+  for (const auto& [spelling, op] : comparison_spellings) {
+    const bool is_word = spelling.size() > 2;
+    if (is_word ? rest.substr(0, rest.find(' ')) != spelling : !rest.starts_with(spelling)) continue;
+    const auto value = without_outer_spaces(rest.substr(spelling.size()));
+    if (value.empty() && op != comparison::exists && op != comparison::missing)
+      return invalid_search_input("condition", text, "the value is missing. Write \"\" for an empty string.");
+    record_condition condition{std::move(*field), op, std::string(without_outer_quotes(value))};
+    if (const auto valid = check_record_condition(condition); !valid) return valid.error();
+    return condition;
+  }
+  return invalid_search_input(
+      "condition", text,
+      "expected =, !=, <, <=, >, >=, contains, not_contains, starts_with, exists or missing after the field");
+}
+
+result<void> check_record_condition(const record_condition& condition) {
+  const auto& [field, op, value, ignores_case] = condition;
+  const auto invalid = [&condition](std::string_view why) {
+    return invalid_search_input("condition on", to_string(condition.field), why);
+  };
+  if (field.path.size() > record_path_bytes_max)
+    return invalid(fmt::format("the path exceeds {} bytes", record_path_bytes_max));
+  if (value.size() > condition_value_bytes_max)
+    return invalid(fmt::format("the value exceeds {} bytes", condition_value_bytes_max));
+  if ((op == comparison::exists || op == comparison::missing) && !value.empty())
+    return invalid("exists and missing take no value");
+  if (field.section < record_section::timestamp) return {};
+  if (op > comparison::greater_or_equal) return invalid("this field supports only equality and order comparisons");
+  if (parse_exact_decimal(value)) return {};
+  if (field.section != record_section::timestamp) return invalid("expected a number");
+  if (parse_iso_instant(value) || has_relative_time(condition)) return {};
+  return invalid("expected a time such as 2024-05-01T10:20:30Z, 1714558830000, -1h or now");
+}
+
+std::string absolute_value_of(const record_condition& condition, std::int64_t now_ms) {
+  constexpr std::int64_t year_one_ms = -62'135'596'800'000;
+  if (!has_relative_time(condition)) return condition.value;
+  return format_time(std::max(*parse_time_ms(condition.value, now_ms), year_one_ms));
+}
+
+}  // namespace jackdaw::admin
