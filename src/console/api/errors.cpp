@@ -62,10 +62,9 @@ json_type describe(tag<api_error>) {
                                field("message", &api_error::message)});
 }
 
-struct error_field {
-  std::string path;
-};
-inline json_type describe(tag<error_field>) { return object_type({}, {field("field", &error_field::path)}); }
+json_type describe(tag<error_field>) {
+  return object_type({}, {field("field", &error_field::path, "The path of the invalid field in a rejected record")});
+}
 
 http::response to_response(const api_error& error) {
   protocol::json_printer out;

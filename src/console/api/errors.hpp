@@ -25,6 +25,12 @@ struct api_error : std::exception {
 };
 json_type describe(tag<api_error>);
 
+// The member of an error response that is present only if api_error::field_path is set.
+struct error_field {
+  std::string path;
+};
+json_type describe(tag<error_field>);
+
 http::response to_response(const api_error& error);
 
 // A user's input in quotes, truncated for a message.

@@ -89,6 +89,10 @@ class openapi_builder {
       properties[member.name] = field_schema(member, *member.type, in);
       if (member.is_required || in == use::response) required.emplace_back(member.name);
     }
+    if (&type == &type_of<api_error>()) {
+      for (const auto& member : type_of<error_field>().fields)
+        properties[member.name] = field_schema(member, *member.type, in);
+    }
     object out{{"type", "object"}, {"properties", std::move(properties)}, {"required", std::move(required)}};
     if (in == use::request) out["additionalProperties"] = false;
     return out;

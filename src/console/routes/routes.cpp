@@ -30,6 +30,7 @@ const route_table& api_routes() {
     add_schema_routes(routes);
     add_user_routes(routes);
     add_acl_routes(routes);
+    add_authorized_operation_routes(routes);
     add_quota_routes(routes);
     add_cluster_routes(routes);
     add_transaction_routes(routes);

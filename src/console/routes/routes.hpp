@@ -21,6 +21,7 @@ void add_group_routes(route_table& routes);
 void add_schema_routes(route_table& routes);
 void add_user_routes(route_table& routes);
 void add_acl_routes(route_table& routes);
+void add_authorized_operation_routes(route_table& routes);
 void add_quota_routes(route_table& routes);
 void add_cluster_routes(route_table& routes);
 void add_transaction_routes(route_table& routes);

@@ -3,6 +3,7 @@
 #include "api/json_writer.hpp"
 #include "browser_policy.hpp"
 #include "jackdaw/broker/http_audit.hpp"
+#include "jackdaw/security/access.hpp"
 #include "routes/routes.hpp"
 
 namespace jackdaw::console {
@@ -22,6 +23,7 @@ struct session_status {
   std::optional<authentication_method> authenticated_by;
   std::optional<std::int64_t> expires_at_ms;
   std::optional<bool> read_only;
+  std::optional<bool> authorizer_enabled;
   std::optional<std::int32_t> node_id;
   std::optional<std::string> cluster_id;
   std::optional<std::string> version;
@@ -54,6 +56,7 @@ inline json_type describe(tag<session_status>) {
                   field("expires_at_ms", &T::expires_at_ms, "Null unless a session cookie authenticates the caller"),
                   field("read_only", &T::read_only), field("node_id", &T::node_id), field("cluster_id", &T::cluster_id),
                   field("version", &T::version),
+                  field("authorizer_enabled", &T::authorizer_enabled, "Whether this node enforces ACLs"),
                   field("revocation_pending", &T::revocation_pending,
                         "True after a sign-out if other brokers may still accept the cookie; otherwise null")});
 }
@@ -74,6 +77,7 @@ http::response session_response(const broker::server_info& server, const authent
     status.authenticated_by = user->method;
     if (user->session_expires) status.expires_at_ms = user->session_expires->value;
     status.read_only = server.config.is_console_read_only;
+    status.authorizer_enabled = security::access_policy_of(server.config).is_enforced;
     status.node_id = server.config.node_id.value();
     status.cluster_id = server.cluster_id;
     status.version = server.version;

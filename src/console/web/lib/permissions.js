@@ -1,5 +1,5 @@
 // The permissions that actions need, and the ones that the user has. The brokers still authorize every request.
-import { api, isAbort, session } from './api.js';
+import { api, session, sleep } from './api.js';
 import { currentPage } from './route.js';
 
 /** @typedef {{ resource_type: string, resource_name: string }} Resource */
@@ -7,6 +7,7 @@ import { currentPage } from './route.js';
 /** @typedef {Need | Need[]} Needs All of them are required. */
 
 const resourcesPerRequest = 100;
+const waitMs = 2000;
 
 /** @type {(type: string) => (operation: string, name: string) => Need} */
 const on = (type) => (operation, name) => (
@@ -24,7 +25,7 @@ const keyOf = (resource) => `${resource.resource_type} ${resource.resource_name}
 
 /** @param {Resource} resource */
 const nameOf = ({ resource_type: type, resource_name: name }) => (
-  type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase().replace('_id', ' ID')} ${name}`);
+  type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`);
 
 /** The authorized operations on the resources of one view. A resource without an entry is unknown. */
 class Permissions {
@@ -61,13 +62,9 @@ class Permissions {
   async load() {
     while (this.queued.length && !this.signal.aborted) {
       const resources = this.queued.splice(0, resourcesPerRequest);
-      try {
-        const report = await api.query('authorized-operations', {}, { resources }, this.signal);
-        for (const row of report.resources) this.operations.set(keyOf(row), row.operations);
-      } catch (error) {
-        if (isAbort(error)) return;
-        for (const resource of resources) this.operations.delete(keyOf(resource));
-      }
+      const report = await api.query('authorized-operations', {}, { resources }, this.signal).catch(() => null);
+      for (const resource of resources) this.operations.delete(keyOf(resource));
+      for (const row of report?.resources ?? []) this.operations.set(keyOf(row), row.operations);
       dispatchEvent(new Event('permissions'));
     }
   }
@@ -93,9 +90,9 @@ export function denialOf(needs) {
   return names.length ? `Not authorized: requires ${[...new Set(names)].join(', and ')}.` : '';
 }
 
-/** Like `denialOf`, but waits for the permissions. @param {Needs} needs */
+/** Like `denialOf`, but waits briefly for the permissions. @param {Needs} needs */
 export async function checkedDenialOf(needs) {
   denialOf(needs);
-  await current?.loaded;
+  await Promise.race([current?.loaded, sleep(waitMs)]);
   return denialOf(needs);
 }

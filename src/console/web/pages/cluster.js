@@ -1,7 +1,7 @@
 // #/cluster/TAB and #/cluster/brokers/ID.
 import {
-  actionButton, api, badge, format, h, href, link, load, mono, notFound, pagedTable, pageHeader, progress, row, stat,
-  stats, table, tabs,
+  actionButton, api, badge, format, h, href, link, load, mono, notFound, onCluster, pagedTable, pageHeader, progress,
+  row, stat, stats, table, tabs,
 } from '../lib/kit.js';
 import { reassignments } from './cluster/reassignments.js';
 import { brokerLink, electLeaders } from './cluster/replicas.js';
@@ -17,7 +17,7 @@ const stateBadge = (/** @type {string} */ state) => badge(format.label(state), t
 const brokers = () => pagedTable({
   label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', key: (b) => b.id,
   actions: [h('a', { class: 'button', href: '#/cluster/brokers/default' }, 'Cluster-wide settings'),
-    actionButton('Elect preferred leaders', () => electLeaders())],
+    actionButton('Elect preferred leaders', () => electLeaders(), { needs: onCluster('ALTER') })],
   columns: [
     {
       title: 'Broker', sort: 'id', type: 'nowrap',

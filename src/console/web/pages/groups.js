@@ -1,6 +1,6 @@
 // #/groups and #/groups/GROUP[/members|/rebalances]
 import {
-  actionButton, api, format, href, load, menu, notFound, pageHeader, stat, stats, tabs,
+  actionButton, api, format, href, load, menu, notFound, onGroup, pageHeader, stat, stats, tabs,
 } from '../lib/kit.js';
 import { deleteGroup, deleteOffsets } from './groups/delete.js';
 import { groupTable } from './groups/list.js';
@@ -38,15 +38,16 @@ export default function groups({ path, query }) {
   if (!view || path.length > 2) return notFound();
   const params = { group, stuck_after_seconds: query.get('stuck_after_seconds') };
   const content = view.show(params);
+  const deletion = onGroup('DELETE', group);
   return [
     pageHeader({
       title: group || '(empty ID)',
       breadcrumbs: [{ label: 'Groups', href: href(['groups']) }],
       actions: [
         menu('Actions',
-          actionButton('Delete offsets', () => deleteOffsets(group), { kind: 'danger' }),
-          actionButton('Delete group', () => deleteGroup(group), { kind: 'danger' })),
-        actionButton('Reset offsets', () => resetOffsets(group), { kind: 'primary' }),
+          actionButton('Delete offsets', () => deleteOffsets(group), { kind: 'danger', needs: deletion }),
+          actionButton('Delete group', () => deleteGroup(group), { kind: 'danger', needs: deletion })),
+        actionButton('Reset offsets', () => resetOffsets(group), { kind: 'primary', needs: onGroup('READ', group) }),
       ],
     }),
     load((signal) => api.get('groups/{group}', params, signal), (data) => [

@@ -1,7 +1,7 @@
 // #/links and #/links/LINK[/omissions|/skipped|/settings|/switchover]
 import {
-  actionButton, api, badge, confirmDialog, finding, format, href, link, load, mono, muted, notFound, pagedTable,
-  pageHeader, row, stat, stats, table, tabs, toast,
+  actionButton, api, badge, confirmDialog, finding, format, href, link, load, mono, muted, notFound, onCluster,
+  pagedTable, pageHeader, row, stat, stats, table, tabs, toast,
 } from '../lib/kit.js';
 import { createCommand, switchover } from './links/commands.js';
 import { lagColumns, mirrorTable, skippedTable } from './links/mirrors.js';
@@ -85,9 +85,10 @@ const header = (name, described) => pageHeader({
   badges: described && status(described),
   description: described && `From ${described.source.replaceAll(',', ', ')} (cluster ${described.source_cluster_id})`,
   actions: described && (described.paused
-    ? actionButton('Resume', () => resume(name), { kind: 'primary', icon: 'play' })
-    : [described.stopped > 0 && actionButton('Retry stopped mirrors', () => resume(name), { icon: 'refresh' }),
-      actionButton('Pause', () => pause(name), { icon: 'pause' })]),
+    ? actionButton('Resume', () => resume(name), { kind: 'primary', icon: 'play', needs: onCluster('ALTER') })
+    : [described.stopped > 0
+      && actionButton('Retry stopped mirrors', () => resume(name), { icon: 'refresh', needs: onCluster('ALTER') }),
+    actionButton('Pause', () => pause(name), { icon: 'pause', needs: onCluster('ALTER') })]),
 });
 
 /** @param {ClusterLink} l */

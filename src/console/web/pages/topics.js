@@ -1,6 +1,6 @@
 // #/topics and #/topics/TOPIC/TAB.
 import {
-  actionButton, api, badge, format, href, link, menu, notFound, pagedTable, pageHeader, tabs,
+  actionButton, api, badge, format, href, link, menu, notFound, onCluster, onTopic, pagedTable, pageHeader, tabs,
 } from '../lib/kit.js';
 import { electLeaders } from './cluster/replicas.js';
 import { groupTable } from './groups/list.js';
@@ -63,11 +63,11 @@ function topicActions(topic) {
   /** @param {(described: any) => unknown} open */
   const withTopic = (open) => () => api.get('topics/{topic}', { topic }).then(open);
   return menu('Actions',
-    actionButton('Add partitions', withTopic(addPartitions)),
-    actionButton('Change replication factor', withTopic(changeReplicationFactor)),
-    actionButton('Elect preferred leaders', () => electLeaders(topic)),
-    actionButton('Delete records', withTopic(deleteRecords), { kind: 'danger' }),
-    actionButton('Delete topic', withTopic(deleteTopic), { kind: 'danger' }));
+    actionButton('Add partitions', withTopic(addPartitions), { needs: onTopic('ALTER', topic) }),
+    actionButton('Change replication factor', withTopic(changeReplicationFactor), { needs: onCluster('ALTER') }),
+    actionButton('Elect preferred leaders', () => electLeaders(topic), { needs: onCluster('ALTER') }),
+    actionButton('Delete records', withTopic(deleteRecords), { kind: 'danger', needs: onTopic('DELETE', topic) }),
+    actionButton('Delete topic', withTopic(deleteTopic), { kind: 'danger', needs: onTopic('DELETE', topic) }));
 }
 
 /** @param {Page} page */

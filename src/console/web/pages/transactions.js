@@ -1,6 +1,6 @@
 // #/cluster/transactions
 import {
-  actionButton, api, badge, card, confirmDialog, finding, format, link, pagedTable, timeAgo, toast,
+  actionButton, anyOf, api, badge, card, confirmDialog, finding, format, link, onCluster, pagedTable, timeAgo, toast,
 } from '../lib/kit.js';
 import { partitionColumns, partitionList, recordHref } from './groups/partitions.js';
 
@@ -83,7 +83,8 @@ function blockedPartitions() {
       { title: 'Last write', sort: 'last_write_at_ms', optional: true, cell: (t) => timeAgo(t.last_write_at_ms) },
       {
         title: 'Actions', type: 'actions',
-        cell: (t) => t.status === 'hanging' && actionButton('Abort', () => abortHanging(t), { kind: 'danger' }),
+        cell: (t) => t.status === 'hanging' && actionButton('Abort', () => abortHanging(t),
+          { kind: 'danger', needs: anyOf(onCluster('ALTER'), onCluster('CLUSTER_ACTION')) }),
       },
     ],
   });

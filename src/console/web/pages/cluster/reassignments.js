@@ -1,6 +1,7 @@
 // Reassignments in progress, and the replication throttle.
 import {
-  actionButton, api, confirmDialog, format, href, link, load, notice, pagedTable, progress, row, stack, toast,
+  actionButton, api, confirmDialog, format, href, link, load, notice, onCluster, pagedTable, progress, row, stack,
+  toast,
 } from '../../lib/kit.js';
 import { brokerList, reportChanges } from './replicas.js';
 
@@ -33,13 +34,15 @@ async function readThrottle(signal) {
 export const reassignments = () => [
   load(readThrottle, ({ rate, isUnused }) => rate !== null && notice(isUnused ? 'warning' : 'info', stack(
     `Replication is ${isUnused ? 'still ' : ''}throttled to ${format.byteRate(rate)} per broker.`,
-    isUnused && row(actionButton('Remove throttle', removeThrottle)))), { fallback: () => null }),
+    isUnused && row(actionButton('Remove throttle', removeThrottle, { needs: onCluster('ALTER_CONFIGS') })))),
+  { fallback: () => null }),
   pagedTable({
     label: 'Reassignments', path: 'reassignments', search: 'Search topics', poll: 2000,
     key: (m) => `${m.topic}-${m.partition}`,
     empty: { icon: 'ok', title: 'No reassignments', text: 'Partitions appear here while their replicas are moving.' },
     summary: ({ total }) => total > 0
-      && row(`${format.count(total, 'partition')} remaining`, actionButton('Cancel all', () => cancel({}))),
+      && row(`${format.count(total, 'partition')} remaining`,
+        actionButton('Cancel all', () => cancel({}), { needs: onCluster('ALTER') })),
     columns: [
       { title: 'Partition', sort: 'topic', cell: (m) => link(href(['topics', m.topic]), `${m.topic}-${m.partition}`) },
       { title: 'Replicas', optional: true, cell: (m) => brokerList(m.replicas, m.offline) },
@@ -49,7 +52,7 @@ export const reassignments = () => [
       {
         title: 'Actions', type: 'actions',
         cell: (m) => actionButton(`Cancel ${m.topic}-${m.partition}`, () => cancel(m),
-          { kind: 'quiet', icon: 'close', iconOnly: true }),
+          { kind: 'quiet', icon: 'close', iconOnly: true, needs: onCluster('ALTER') }),
       },
     ],
   }),

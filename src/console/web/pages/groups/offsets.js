@@ -1,5 +1,7 @@
 // A group's offsets and lag by partition.
-import { actionButton, badge, button, finding, format, muted, pagedTable, row } from '../../lib/kit.js';
+import {
+  actionButton, badge, button, finding, format, muted, onGroup, onTopic, pagedTable, row,
+} from '../../lib/kit.js';
 import { lagColumns } from './list.js';
 import { partitionColumns, topicLink } from './partitions.js';
 import { skipRecord, viewRecord } from './skip.js';
@@ -13,8 +15,9 @@ import { skipRecord, viewRecord } from './skip.js';
 /** @param {string} group @param {Position} position @param {'quiet'} [kind] */
 function recordButtons(group, position, kind) {
   const disabled = (position.lag ?? position.log_end) === 0 && 'No records are waiting.';
+  const needs = [onGroup('READ', group), onTopic('READ', position.topic)];
   return row(button('View record', () => viewRecord(position), { kind, disabled }),
-    actionButton('Skip record', () => skipRecord(group, position), { kind, disabled }));
+    actionButton('Skip record', () => skipRecord(group, position), { kind, disabled, needs }));
 }
 
 /** @param {string} group @param {Position[]} positions */

@@ -1,7 +1,7 @@
 // Executes offset resets, and keeps the recent ones in the browser so that they can be undone after a reload.
 import {
-  actionButton, api, ApiError, button, disclosure, format, formDialog, h, muted, navigate, notice, parseJson, refresh,
-  row, session, stack, stringifyJson, table, timeAgo, toast,
+  actionButton, api, ApiError, button, disclosure, format, formDialog, h, muted, navigate, notice, onGroup, parseJson,
+  refresh, row, session, stack, stringifyJson, table, timeAgo, toast,
 } from '../../lib/kit.js';
 import { membersToStop } from './members.js';
 import { partitionColumns, recordHref } from './partitions.js';
@@ -131,7 +131,8 @@ export function recentResets(group) {
         : disclosure('Partitions', changeTable(changed), failed && failed.length > 0
           && partitionTable('Failed partitions', failed, [{ title: 'Not moved', cell: ({ error }) => error }])),
       row(skipped && button('Open skipped record', () => navigate(recordHref(skipped))),
-        actionButton('Undo', () => undo(group, reset)), button('Dismiss', dismiss, { kind: 'quiet' }))));
+        actionButton('Undo', () => undo(group, reset), { needs: onGroup('READ', group) }),
+        button('Dismiss', dismiss, { kind: 'quiet' }))));
   });
   return [newest, earlier.length > 0 && disclosure(format.count(earlier.length, 'earlier reset'), earlier)];
 }

@@ -1,7 +1,7 @@
 // #/schemas/SUBJECT?version=N&from=M
 import {
   actionButton, api, badge, button, card, codeBlock, errorNotice, field, h, href, keyValues, link, load, menu, muted,
-  notice, pageHeader, row, session, setQuery, toolbar,
+  notice, onTopic, pageHeader, row, session, setQuery, toolbar,
 } from '../../lib/kit.js';
 import { changeLevel, deleteVersions, levels, registerSchema, typeNames } from './dialogs.js';
 
@@ -42,7 +42,10 @@ function diffText(diff) {
 }
 
 /** @param {Subject} info @param {Version} shown */
-function header({ subject, versions, deleted_versions: deleted, compatibility }, shown) {
+function header({ subject, versions, deleted_versions: deleted, compatibility, topic }, shown) {
+  // A subject has the ACLs of its topic. Kafka reports no permissions on a topic that does not exist.
+  const needs = (/** @type {string} */ operation) => (topic === null ? [] : onTopic(operation, topic));
+  const register = () => registerSchema(subject, shown);
   const { version } = shown;
   const permanent = deleted.includes(version);
   const isLast = !versions.length && deleted.length === 1;
@@ -52,14 +55,18 @@ function header({ subject, versions, deleted_versions: deleted, compatibility },
     badges: [badge(typeNames[shown.type]), !versions.length && badge('Soft-deleted', 'warning')],
     actions: [
       menu('Actions',
-        actionButton('Change compatibility level', () => changeLevel(subject, compatibility)),
+        // The compatibility check needs no WRITE permission.
+        session.authorizer_enabled && !session.read_only && button('Check a schema', register),
+        actionButton('Change compatibility level', () => changeLevel(subject, compatibility),
+          { needs: needs('ALTER_CONFIGS') }),
         actionButton(`Delete version ${version}${permanent ? ' permanently' : ''}`,
           () => deleteVersions({ subject, version, permanent }, href(isLast ? ['schemas'] : ['schemas', subject])),
-          { kind: 'danger' }),
+          { kind: 'danger', needs: needs('DELETE') }),
         actionButton(`Delete subject${versions.length ? '' : ' permanently'}`,
-          () => deleteVersions({ subject, permanent: !versions.length }, '#/schemas'), { kind: 'danger' })),
-      button(session.read_only ? 'Check a schema' : 'New version', () => registerSchema(subject, shown),
-        { kind: 'primary' }),
+          () => deleteVersions({ subject, permanent: !versions.length }, '#/schemas'),
+          { kind: 'danger', needs: needs('DELETE') })),
+      session.read_only ? button('Check a schema', register, { kind: 'primary' })
+        : actionButton('New version', register, { kind: 'primary', needs: needs('WRITE') }),
     ],
   });
 }

@@ -1,7 +1,7 @@
 // The ACL list and its dialogs.
 import {
   actionButton, api, badge, codeBlock, confirmDialog, emptyState, field, format, formDialog, grid, href, keyValues,
-  link, load, muted, notice, pagedTable, row, table, toast, when,
+  link, load, muted, notice, onCluster, pagedTable, row, table, toast, when,
 } from '../../lib/kit.js';
 
 /** @import { Column, Values } from '../../lib/kit.js' */
@@ -139,13 +139,13 @@ function aclTable(query) {
     filters: [{ name: 'principal', label: 'Exact principal', placeholder: 'Exact principal' },
       { name: 'resource_type', label: 'Resource type', options: [['', 'All resource types'], ...types] }],
     actions: actionButton('Add ACLs', () => addAcls({ principal: query.get('principal') ?? '' }),
-      { kind: 'primary', icon: 'plus' }),
+      { kind: 'primary', icon: 'plus', needs: onCluster('ALTER') }),
     empty: { icon: 'security', title: 'No ACLs', text: 'Add ACLs to give users access to topics and groups.' },
     columns: [...columns, {
       title: 'Actions',
       type: 'actions',
       cell: (acl) => actionButton(`Delete ${acl.operation} on ${acl.resource_name} for ${acl.principal}`,
-        () => deleteAcl(acl), { kind: 'quiet', icon: 'trash', iconOnly: true }),
+        () => deleteAcl(acl), { kind: 'quiet', icon: 'trash', iconOnly: true, needs: onCluster('ALTER') }),
     }],
   });
 }

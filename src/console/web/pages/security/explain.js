@@ -1,7 +1,7 @@
 // Why an operation is allowed or denied.
 import {
   actionButton, api, ApiError, badge, card, codeBlock, emptyState, field, form, grid, href, load, muted, navigate,
-  notice, row, session, table, when,
+  notice, onCluster, row, session, table, when,
 } from '../../lib/kit.js';
 import { addAcls, deleteAcl, operationField, permission, resource, typeField } from './acls.js';
 
@@ -35,8 +35,9 @@ function decisionTable(principal, rows) {
       {
         title: 'Fix',
         type: 'actions',
-        cell: (d) => (d.missing ? actionButton('Add ACL', () => addAcls({ ...d, principal }))
-          : !d.allowed && actionButton('Delete ACL', () => deleteAcl(d.acl))),
+        cell: (d) => (d.missing ? actionButton('Add ACL', () => addAcls({ ...d, principal }),
+          { needs: onCluster('ALTER') })
+          : !d.allowed && actionButton('Delete ACL', () => deleteAcl(d.acl), { needs: onCluster('ALTER') })),
       },
     ],
   });

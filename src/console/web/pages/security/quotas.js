@@ -1,7 +1,7 @@
 // Client quotas.
 import {
-  actionButton, api, badge, confirmDialog, field, format, formDialog, grid, h, keyValues, muted, pagedTable, row,
-  toast, when,
+  actionButton, api, badge, confirmDialog, field, format, formDialog, grid, h, keyValues, muted, onCluster, pagedTable,
+  row, toast, when,
 } from '../../lib/kit.js';
 
 /** @import { Column, Values } from '../../lib/kit.js' */
@@ -103,14 +103,16 @@ function removeQuota(quota) {
 export function quotas() {
   return pagedTable({
     label: 'Quotas', path: 'quotas', search: 'Search quotas', key: (quota) => JSON.stringify(identity(quota)),
-    actions: actionButton('Set quota', setQuota, { kind: 'primary', icon: 'plus' }),
+    actions: actionButton('Set quota', setQuota, { kind: 'primary', icon: 'plus', needs: onCluster('ALTER_CONFIGS') }),
     empty: { title: 'No quotas', text: 'Quotas limit the throughput of users, client IDs and IP addresses.' },
     columns: [...columns, {
       title: 'Actions',
       type: 'actions',
       cell: (quota) => row(
-        actionButton('Edit quota', () => editQuota(quota), { kind: 'quiet', icon: 'edit', iconOnly: true }),
-        actionButton('Remove quota', () => removeQuota(quota), { kind: 'quiet', icon: 'trash', iconOnly: true })),
+        actionButton('Edit quota', () => editQuota(quota),
+          { kind: 'quiet', icon: 'edit', iconOnly: true, needs: onCluster('ALTER_CONFIGS') }),
+        actionButton('Remove quota', () => removeQuota(quota),
+          { kind: 'quiet', icon: 'trash', iconOnly: true, needs: onCluster('ALTER_CONFIGS') })),
     }],
   });
 }

@@ -1,6 +1,7 @@
 // SCRAM users.
 import {
-  actionButton, api, badge, confirmDialog, field, formDialog, grid, href, link, notice, pagedTable, row, session, toast,
+  actionButton, api, badge, confirmDialog, field, formDialog, grid, href, link, notice, onCluster, pagedTable, row,
+  session, toast,
 } from '../../lib/kit.js';
 
 /** @typedef {{ user: string, credentials: { mechanism: string, iterations: number }[] }} User */
@@ -76,15 +77,16 @@ const columns = [
     type: 'actions',
     cell: ({ user }) => row(
       actionButton(`Change the password of ${user}`, () => changePassword(user),
-        { kind: 'quiet', icon: 'edit', iconOnly: true }),
-      actionButton(`Delete ${user}`, () => deleteUser(user), { kind: 'quiet', icon: 'trash', iconOnly: true })),
+        { kind: 'quiet', icon: 'edit', iconOnly: true, needs: onCluster('ALTER') }),
+      actionButton(`Delete ${user}`, () => deleteUser(user),
+        { kind: 'quiet', icon: 'trash', iconOnly: true, needs: onCluster('ALTER') })),
   },
 ];
 
 export function users() {
   return pagedTable({
     label: 'Users', path: 'users', search: 'Search users', sort: 'user', key: ({ user }) => user, columns,
-    actions: actionButton('Create user', createUser, { kind: 'primary', icon: 'plus' }),
+    actions: actionButton('Create user', createUser, { kind: 'primary', icon: 'plus', needs: onCluster('ALTER') }),
     summary: () => !session.authentication_required && notice('info',
       'This cluster does not authenticate clients. Users take effect once a listener uses SASL.'),
     empty: { icon: 'user', title: 'No SCRAM users', text: 'Users of mTLS, OAuth and JAAS files are not listed here.' },

@@ -1,7 +1,7 @@
 // The overview tab of a topic.
 import {
   actionButton, api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, notice,
-  pagedTable, row, setQuery, stat, stats,
+  onCluster, pagedTable, row, setQuery, stat, stats,
 } from '../../lib/kit.js';
 import { brokerLink, brokerList, electLeaders } from '../cluster/replicas.js';
 import { changeReplicationFactor } from './dialogs.js';
@@ -36,11 +36,12 @@ function showFinding(described, found) {
   const { topic } = described;
   const tone = found.severity.replace('critical', 'danger');
   const shown = { ...found, tone, fix: found.fix.replace('TOPIC', topic) };
+  const needs = onCluster('ALTER');
   if (found.fix.includes('--replicas')) {
-    return finding(shown, row(actionButton('Add replicas', () => changeReplicationFactor(described))));
+    return finding(shown, row(actionButton('Add replicas', () => changeReplicationFactor(described), { needs })));
   }
   if (found.problem !== 'not_preferred') return finding(shown);
-  return finding(shown, row(actionButton('Elect leaders', () => electLeaders(topic))));
+  return finding(shown, row(actionButton('Elect leaders', () => electLeaders(topic), { needs })));
 }
 
 /** @param {string} topic @param {{ link: string, state: string }} mirror */

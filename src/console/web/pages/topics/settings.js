@@ -1,7 +1,7 @@
 // The settings of a topic or a broker.
 import {
-  actionButton, api, badge, field, format, formDialog, h, keyValues, mono, muted, notice, pagedTable,
-  prose, toast,
+  actionButton, api, badge, field, format, formDialog, h, keyValues, mono, muted, notice, onCluster, onTopic,
+  pagedTable, prose, toast,
 } from '../../lib/kit.js';
 
 /** @typedef {{ path: string, params: Record<string, string> }} Target */
@@ -70,6 +70,7 @@ function edit(target, setting) {
 /** @param {'topic' | 'broker'} type @param {string} name */
 export function settings(type, name) {
   const target = { path: `${type}s/{${type}}/configs`, params: { [type]: name } };
+  const needs = type === 'topic' ? onTopic('ALTER_CONFIGS', name) : onCluster('ALTER_CONFIGS');
   return pagedTable({
     ...target, label: 'Settings', search: 'Search settings', poll: 30_000, key: (s) => s.name,
     empty: { title: 'No cluster-wide settings', text: 'Edit a setting of any broker, and apply it to all brokers.' },
@@ -93,8 +94,8 @@ export function settings(type, name) {
         title: 'Actions', type: 'actions',
         cell: (s) => !s.read_only && [
           s.overridden && actionButton(`Reset ${s.name}`, () => reset(target, s),
-            { kind: 'quiet', icon: 'refresh', iconOnly: true }),
-          actionButton(`Edit ${s.name}`, () => edit(target, s), { kind: 'quiet', icon: 'edit', iconOnly: true }),
+            { kind: 'quiet', icon: 'refresh', iconOnly: true, needs }),
+          actionButton(`Edit ${s.name}`, () => edit(target, s), { kind: 'quiet', icon: 'edit', iconOnly: true, needs }),
         ],
       },
     ],
