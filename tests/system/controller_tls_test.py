@@ -18,6 +18,8 @@ from three_nodes import CONTROLLERS_FROM, NODES, Jackdaws
 KEYSTORE, TRUSTSTORE = (f'listener.name.controller.ssl.{store}.location' for store in ('keystore', 'truststore'))
 API_VERSIONS = struct.pack('>hhih', 18, 0, 1, -1)
 DESCRIBE_CLUSTER = struct.pack('>hhihbbb', 60, 0, 1, -1, 0, 0, 0)
+DESCRIBE_QUORUM = struct.pack('>hhihbbb18sbibbb', 55, 0, 1, -1, 0, 2, 19, b'__cluster_metadata', 2, 0, 0, 0, 0)
+DESCRIBE_ACLS = struct.pack('>hhihbhbhhbb', 29, 1, 1, -1, 1, -1, 1, -1, -1, 1, 1)
 
 
 def string(text):
@@ -100,10 +102,11 @@ class ControllerTls(unittest.TestCase):
         self.controllers[1].launch()
         status, _ = wait_until(lambda: (response := self.metrics()) and b'may be stale' in response[1] and response, 'status 503')
         self.assertEqual(status, 503)
-        self.assertTrue(self.send(1, API_VERSIONS))
-        self.assertFalse(self.send(1, DESCRIBE_CLUSTER))
+        self.assertTrue(self.send(1, DESCRIBE_CLUSTER))
+        self.assertIn(b'__cluster_metadata', self.send(1, DESCRIBE_QUORUM))
+        self.assertFalse(self.send(1, DESCRIBE_ACLS))
         self.controllers[2].launch()
-        wait_until(lambda: self.metrics()[0] == 200 and self.send(1, DESCRIBE_CLUSTER), 'the node to catch up')
+        wait_until(lambda: self.metrics()[0] == 200 and self.send(1, DESCRIBE_ACLS), 'the node to catch up')
         self.assertFalse(self.send(1, API_VERSIONS, 'old'))
 
     def test_rejoins_after_it_missed_a_rotation_and_waited_for_the_quorum(self):
@@ -120,7 +123,7 @@ class ControllerTls(unittest.TestCase):
         wait_until(lambda: self.presents(1, 'renewed'), 'the stored keystore')
         self.controllers[2].launch()
         self.set_config('', 'log.retention.ms', '86400000')
-        wait_until(lambda: self.send(1, DESCRIBE_CLUSTER), 'the node to catch up')
+        wait_until(lambda: self.send(1, DESCRIBE_ACLS), 'the node to catch up')
         self.assertTrue(self.presents(1, 'new'))
 
 

@@ -29,12 +29,14 @@ inline bool is_to_wait(const shard_state& s, const connection& c, const api_entr
 }
 
 // A controller listener may trust a removed CA until the node has caught up. Meanwhile it serves only the requests that
-// the quorum needs to form or to recover.
+// the quorum needs to form or to recover, and those that diagnose a quorum loss.
 inline bool needs_current_tls_configs(const shard_state& s, const connection& c, const api_entry& api) {
   if (!c.is_for_controller || s.are_tls_configs_current || s.dynamic.tls.empty()) return false;
   if (api.callers == audience::nodes || api.callers == audience::recovery ||
       api.key == protocol::api_key::api_versions || client_login::is_part_of(api.key))
     return false;
+  // Admin clients send DescribeCluster before DescribeQuorum.
+  if (api.key == protocol::api_key::describe_cluster || api.key == protocol::api_key::describe_quorum) return false;
   return std::ranges::any_of(s.config().controller_listeners,
                              [&c](const auto& l) { return l.name == c.info.listener && has_tls(l.security); });
 }
