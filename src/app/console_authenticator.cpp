@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/http_audit.hpp"
+#include "jackdaw/broker/proof.hpp"
 #include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "process.hpp"
@@ -237,14 +238,17 @@ std::optional<std::string> console_authenticator::credential_of(const security::
 }
 
 std::optional<console::identity> console_authenticator::user_of(const security::session_claims& claims) const {
+  using broker::proof_type;
   switch (claims.origin) {
     case session_origin::password:
-      return console::identity{user_named(claims.subject, "a password"), authentication_method::password};
+      return console::identity{user_named(claims.subject, proof_of(proof_type::password)),
+                               authentication_method::password};
     case session_origin::bearer_token:
       if (!logins_.accepted().has_bearer_tokens()) break;
-      return console::identity{user_named(claims.subject, "a token"), authentication_method::token};
+      return console::identity{user_named(claims.subject, proof_of(proof_type::bearer_token)),
+                               authentication_method::token};
     case session_origin::oidc:
-      return console::identity{user_named(claims.subject, "OpenID Connect"), authentication_method::oidc};
+      return console::identity{user_named(claims.subject, proof_of(proof_type::oidc)), authentication_method::oidc};
     case session_origin::delegation_token:
       if (logins_.accepted().scram.empty()) break;
       if (auto owner = broker::owner_of_token(logins_.shard(), claims.subject))
