@@ -9,7 +9,7 @@ export { icon } from './icons.js';
 export { integer, parseJson, stringifyJson } from './json.js';
 export * from './layout.js';
 export { errorNotice, errorState, load, loading } from './load.js';
-export { anyOf, onCluster, onGroup, onTopic } from './permissions.js';
+export { anyOf, checkedDenialOf, onCluster, onGroup, onTopic } from './permissions.js';
 export { href, navigate, setQuery } from './route.js';
 export { pagedTable, table } from './table.js';
 

@@ -14,7 +14,7 @@ import { currentPage, setQuery } from './route.js';
 /**
  * @template T
  * @typedef {object} Column
- * @property {string} title
+ * @property {Child} title
  * @property {(row: T) => Child} cell
  * @property {string} [sort] The value of the route's `sort` parameter.
  * @property {'number' | 'nowrap' | 'truncate' | 'actions'} [type] Other columns wrap.
