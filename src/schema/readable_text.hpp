@@ -1,4 +1,4 @@
-// Exact text forms of decimals, dates and times, for the readable JSON style of every schema language.
+// Exact text forms of bytes, decimals, dates and times, for the readable JSON style of every schema language.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,10 @@
 #include "jackdaw/base/result.hpp"
 
 namespace jackdaw::schema {
+
+std::string base64_text(bytes_view bytes);
+// Accepts only the text that base64_text returns, so that plain text is rarely mistaken for base64.
+std::optional<std::string> parse_base64(std::string_view text);
 
 // Conversion between binary and decimal digits takes quadratic time, so the size is bounded. This allows 1,232 digits.
 inline constexpr std::size_t decimal_bytes_max = 512;

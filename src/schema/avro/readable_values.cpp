@@ -1,7 +1,6 @@
 #include "avro/readable_values.hpp"
 
 #include <fmt/format.h>
-#include <google/protobuf/stubs/strutil.h>
 
 #include <algorithm>
 #include <array>
@@ -147,18 +146,8 @@ result<std::string> parse_uuid_bytes(std::string_view text) {
   return bytes;
 }
 
-std::string base64_text_of(bytes_view bytes) {
-  std::string text;
-  google::protobuf::Base64Escape(google::protobuf::StringPiece(as_text(bytes).data(), bytes.size()), &text);
-  return text;
-}
-
-// The decoder skips white space and needs no padding, so it would accept most plain text. Encoding again detects that.
 result<std::string> parse_base64_bytes(std::string_view text) {
-  std::string bytes;
-  if (google::protobuf::Base64Unescape(google::protobuf::StringPiece(text.data(), text.size()), &bytes) &&
-      base64_text_of(as_bytes(bytes)) == text)
-    return bytes;
+  if (auto bytes = parse_base64(text)) return std::move(*bytes);
   return expected_form("base64 with padding");
 }
 
@@ -204,7 +193,7 @@ result<std::int64_t> parse_readable_integer(const readable_type& as, std::string
 std::optional<std::string> readable_bytes(const readable_type& as, bytes_view bytes) {
   if (as.kind == readable_kind::decimal) return decimal_text(bytes, as.scale);
   if (as.kind == readable_kind::uuid) return uuid_text_of(bytes);
-  if (as.kind != readable_kind::duration) return base64_text_of(bytes);
+  if (as.kind != readable_kind::duration) return base64_text(bytes);
   duration_fields fields{};
   std::memcpy(fields.data(), bytes.data(), sizeof fields);
   return iso_duration_text({fields[0], fields[1], split_time_of(fields[2], as.scale)});

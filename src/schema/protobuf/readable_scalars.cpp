@@ -1,9 +1,9 @@
 #include "protobuf/readable_scalars.hpp"
 
 #include <fmt/format.h>
-#include <google/protobuf/stubs/strutil.h>
 #include <google/protobuf/wire_format_lite.h>
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
 
@@ -97,11 +97,7 @@ std::string scalar_json(const wire_field& value) {
   }
 }
 
-std::string base64_json(std::string_view bytes) {
-  std::string text;
-  if (!bytes.empty()) pb::Base64Escape(pb::StringPiece(bytes.data(), bytes.size()), &text);
-  return '"' + std::move(text) + '"';
-}
+std::string base64_json(std::string_view bytes) { return '"' + base64_text(as_bytes(bytes)) + '"'; }
 
 std::optional<std::uint64_t> parse_scalar_bits(const scalar_field& field, const json_schema::json_value& json) {
   if (const bool* truth = json.boolean()) return parse_number_bits(field, *truth ? "true" : "false");
@@ -121,10 +117,12 @@ std::optional<std::uint64_t> parse_scalar_bits(const scalar_field& field, const 
 
 std::optional<std::string> parse_base64_json(const json_schema::json_value& json) {
   if (json.text() == nullptr) return std::nullopt;
-  const std::string text(*json.text());
-  std::string bytes;
-  if (text.empty() || pb::Base64Unescape(text, &bytes) || pb::WebSafeBase64Unescape(text, &bytes)) return bytes;
-  return std::nullopt;
+  // Protobuf's JSON mapping also allows the URL-safe alphabet, and padding is optional.
+  std::string text(*json.text());
+  std::ranges::replace(text, '-', '+');
+  std::ranges::replace(text, '_', '/');
+  text.append((4 - text.size() % 4) % 4, '=');
+  return parse_base64(text);
 }
 
 }  // namespace jackdaw::schema::proto

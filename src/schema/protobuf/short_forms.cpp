@@ -67,7 +67,8 @@ maybe_text format_timestamp(const text_parts& parts) {
 
 maybe_parts parse_timestamp(std::string_view text) {
   const auto parsed = parse_iso_date_time(text);
-  if (!parsed || !parsed->has_offset) return std::nullopt;
+  // The type is limited to the years 0001 to 9999 in UTC, and libraries fail on other values.
+  if (!parsed || !parsed->has_offset || !iso_date_time_text(parsed->time, 0)) return std::nullopt;
   return text_parts{{parsed->time.seconds, parsed->time.nanos}};
 }
 

@@ -108,6 +108,17 @@ TEST_F(protobuf_readable, errors_have_the_path_of_the_field) {
   EXPECT_EQ(encode("Scalars", R"({"a":2147483648})"), "!a");
 }
 
+TEST_F(protobuf_readable, plain_text_is_not_decoded_as_base64) {
+  EXPECT_EQ(encode("Scalars", R"({"g":"a big cat ran"})"), "!g");
+  EXPECT_EQ(encode("Scalars", R"({"g":"good luck"})"), "!g");
+  EXPECT_EQ(encode("Scalars", R"({"g":"-_8"})"), "\x02\x04\x3a\x02\xfb\xff");
+}
+
+TEST_F(protobuf_readable, a_timestamp_outside_the_range_of_the_type_is_rejected) {
+  EXPECT_EQ(encode("Known", R"({"at":"0001-01-01T00:00:00+01:00"})"), "!at");
+  EXPECT_EQ(encode("Known", R"({"at":"9999-12-31T23:59:59-01:00"})"), "!at");
+}
+
 TEST_F(protobuf_readable, printed_defaults_count_against_the_memory_bound) {
   std::string value = "\x00"s;
   for (int i = 0; i < 1000; ++i) value += "\x12\x00"s;
