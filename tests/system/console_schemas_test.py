@@ -1,5 +1,6 @@
 """The admin API for schemas, on a cluster without a registry listener."""
 import json
+import tempfile
 import unittest
 
 from console import Consoles
@@ -80,6 +81,18 @@ class Schemas(unittest.TestCase):
                 self.api.post(f'/subjects/codes/{action}', schema, status=413)
         self.api.get('/subjects/codes', status=404)
         self.api.post('/subjects/codes/check', enums(60))
+
+        # Only a transitive level makes the registry parse the large first version.
+        cluster = self.enterContext(Consoles(nodes=1))
+        api = cluster.api()
+        for count in (220, 1):
+            with tempfile.NamedTemporaryFile('w', suffix='.proto') as file:
+                print(enums(count)['schema'], file=file, flush=True)
+                cluster.jackdaw('schema', 'register', 'codes', file.name, '--registry', cluster.registry(1))
+            api.put('/subjects/codes/compatibility', {'compatibility': 'NONE'})
+        for level, status in (('BACKWARD', 200), ('BACKWARD_TRANSITIVE', 413)):
+            api.put('/subjects/codes/compatibility', {'compatibility': level})
+            api.post('/subjects/codes/check', enums(2), status=status)
 
     def test_topic_acls_apply(self):
         self.cluster.jackdaw('topic', 'create', 'visible', node=1)

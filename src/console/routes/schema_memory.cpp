@@ -28,6 +28,21 @@ std::string referenced_subject(const std::string& from, const std::string& subje
                                                               : subject;
 }
 
+// The versions that the registry compares a candidate with, where -1 is the latest. An unknown level could be
+// transitive.
+std::vector<std::int32_t> compared_versions(admin::registry_client& registry, const std::string& subject) {
+  admin::registry_question request{.path = {"config", subject}};
+  request.query.emplace_back("defaultToGlobal", "true");
+  const auto config = registry.ask(request);
+  if (!config.is_refusal() && !admin::text_at(config.body, "compatibilityLevel").ends_with("_TRANSITIVE")) return {-1};
+  const auto versions = registry.ask({.path = {"subjects", subject, "versions"}});
+  if (versions.status >= 500) throw admin::refused(versions);
+  std::vector<std::int32_t> numbers;
+  if (!versions.is_refusal())
+    for (const auto& number : versions.body.as_array()) numbers.push_back(number.to_number<std::int32_t>());
+  return numbers;
+}
+
 class parse_reservation {
  public:
   parse_reservation(api_call& call, admin::registry_client& registry) : call_(call), registry_(registry) {}
@@ -78,8 +93,8 @@ class parse_reservation {
     needed_ += bytes;
     if (needed_ > call_.memory_limit)
       throw api_error(413,
-                      "Schema too large for the console: parsing it or the subject's latest version needs more memory "
-                      "than jackdaw.memory.console.bytes allows. Increase that setting, or use: jackdaw schema");
+                      "Schema too large for the console: parsing it or an earlier version of the subject needs more "
+                      "memory than jackdaw.memory.console.bytes allows. Increase that setting, or use: jackdaw schema");
     if (needed_ <= reserved_) return;
     call_.reserve(needed_ - reserved_);
     reserved_ = needed_;
@@ -97,9 +112,11 @@ void reserve_schema_parsing(api_call& call, admin::registry_client& registry, co
                             const admin::schema_candidate& candidate) {
   parse_reservation reservation(call, registry);
   reservation.cover(subject, candidate.type, candidate.schema, candidate.references);
-  const auto latest = admin::read_subject_version(reservation.fetch(subject, -1));
-  const auto type = schema::type_named(latest.type);
-  if (type && !latest.schema.empty()) reservation.cover(subject, *type, latest.schema, latest.references);
+  for (const std::int32_t version : compared_versions(registry, subject)) {
+    const auto stored = admin::read_subject_version(reservation.fetch(subject, version));
+    const auto type = schema::type_named(stored.type);
+    if (type && !stored.schema.empty()) reservation.cover(subject, *type, stored.schema, stored.references);
+  }
 }
 
 }  // namespace jackdaw::console

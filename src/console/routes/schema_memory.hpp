@@ -6,9 +6,9 @@
 
 namespace jackdaw::console {
 
-// Reserves the memory to parse the candidate, or the subject's latest version if that needs more, with references.
-// The registry parses one schema at a time and keeps the results in its own bounded cache. Throws api_error 413 or 429.
-// An invalid schema or reference is left for the registry to report.
+// Reserves the memory to parse the candidate, or a version that it is compared with if that needs more, with
+// references. The registry parses one schema at a time and keeps the results in its own bounded cache. Throws api_error
+// 413 or 429. An invalid schema or reference is left for the registry to report.
 void reserve_schema_parsing(api_call& call, admin::registry_client& registry, const std::string& subject,
                             const admin::schema_candidate& candidate);
 
