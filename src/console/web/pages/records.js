@@ -1,13 +1,20 @@
 // The Records tab of a topic.
 import {
-  actionButton, ApiError, badge, button, errorNotice, errorState, fill, format, h, loading, muted, notice, patch,
-  progress, row, setQuery, stack, table,
+  actionButton, ApiError, badge, button, emptyState, errorNotice, errorState, fill, format, h, loading, menu, messageOf,
+  mono, muted, notice, onTopic, patch, progress, row, setQuery, stack, table,
 } from '../lib/kit.js';
-import { preview } from './records/content.js';
+import { isJson, preview } from './records/content.js';
 import { recordDrawer } from './records/details.js';
+import { exportDialog } from './records/export.js';
+import { columnsDialog, KnownFields } from './records/fields.js';
+import { importDialog, unfinishedImportNotice } from './records/import.js';
 import { produceDialog, recordHref } from './records/produce.js';
-import { hasFilter, queryForm, requestOf, settingsOf } from './records/query.js';
+import { protoDialog, protoOf } from './records/proto.js';
+import { queryForm } from './records/query.js';
+import { resendManyDialog, unfinishedResendNotice } from './records/resend.js';
 import { rowsMax, Scan } from './records/scan.js';
+import { rowKey, RowSelection } from './records/selection.js';
+import { columnsOf, hasFilter, readRecord, requestOf, settingsOf, usesProto } from './records/settings.js';
 
 /** Everything that the rows do not cover. @param {Scan} scan */
 function gaps({ first, last, skipped, totals, undecodedReason, options }) {
@@ -48,20 +55,25 @@ function status(scan, isSearch, restart) {
       button('Cancel', () => scan.stop())]];
 }
 
-/** @param {Scan} scan @param {boolean} isNarrowed */
-function emptyText({ options, running, cursor }, isNarrowed) {
+/** @param {URLSearchParams} query */
+const isNarrowed = (query) => hasFilter(query) || query.has('start') || query.has('partition');
+
+/** @param {Scan} scan @param {boolean} isPartial */
+function emptyText({ options, running, cursor }, isPartial) {
   if (options.live) return { title: 'Waiting for records', text: 'New records appear here as they are produced.' };
   if (cursor) return { title: running ? 'Searching…' : 'No records found so far' };
-  return isNarrowed
-    ? { title: 'No matching records', text: 'Change the start or the search. Searches are case-sensitive.' }
+  return isPartial
+    ? { title: 'No matching records',
+      text: 'Change the time range or the search. Text is case-sensitive by default.' }
     : { title: 'No records', text: 'Produce a record, or start a live tail to wait for one.' };
 }
 
 /**
- * @param {string} topic @param {string | null} match @param {(record: any) => void} open
+ * @param {string} topic @param {URLSearchParams} query @param {(record: any) => void} open
  * @returns {import('../lib/kit.js').Column<any>[]}
  */
-function columns(topic, match, open) {
+function columns(topic, query, open) {
+  const match = query.get('q');
   /** @param {any} record */
   const offsetLink = (record) => h('a', {
     href: recordHref({ topic, ...record }),
@@ -76,7 +88,13 @@ function columns(topic, match, open) {
       cell: ({ timestamp }) => muted(format.preciseTime(timestamp < 0 ? null : timestamp)) },
     { title: 'Partition', type: 'number', optional: true, cell: (record) => record.partition },
     { title: 'Offset', type: 'number', cell: offsetLink },
-    { title: 'Key', cell: (record) => h('div', { class: 'record-key' }, preview(record.key, record.key_info, match)) },
+    { title: 'Key', cell: (record) => h('div', { class: `record-key ${record.key_info?.format ?? ''}` },
+      preview(record.key, record.key_info, match)) },
+    ...columnsOf(query).map((name, index) => ({
+      title: name.replace(/^value\./, ''), hint: name,
+      cell: (/** @type {any} */ { columns: { [index]: text } }) => (text == null
+        ? null : h('div', { class: 'record-key', title: text }, mono(text))),
+    })),
     { title: 'Value', type: 'truncate', cell: (record) => preview(record.value, record.value_info, match) },
     { title: 'Size', type: 'number', optional: true, hint: 'Size of the value',
       cell: (record) => muted(format.bytes(record.value_info?.size_bytes)) },
@@ -84,8 +102,12 @@ function columns(topic, match, open) {
 }
 
 class RecordsView {
+  notices = stack();
   controls = stack();
   results = h('div', { class: 'stack records' });
+  fields = new KnownFields();
+  selection = new RowSelection(() => this.update());
+  hasSampled = false;
   /** @type {Scan | undefined} */
   scan;
 
@@ -96,57 +118,126 @@ class RecordsView {
     this.signal = signal;
   }
 
+  /** @param {Record<string, string | null>} changes */
+  apply = (changes) => {
+    const isNew = Object.entries(changes).some(([name, value]) => (value || null) !== this.query.get(name));
+    // Back returns to the previous search.
+    if (isNew) history.pushState(null, '');
+    setQuery(changes);
+    this.restart();
+  };
+
+  chooseProto = () => protoDialog(this.topic, this.restart);
+
   showForm() {
-    fill(this.controls, queryForm(this.query, (changes) => {
-      const isNew = Object.entries(changes).some(([name, value]) => (value || null) !== this.query.get(name));
-      // Back returns to the previous search.
-      if (isNew) history.pushState(null, '');
-      setQuery(changes);
-      this.restart();
-    }));
+    fill(this.controls, queryForm(this.query, this.apply, this.chooseProto), this.fields.element);
   }
+
+  showNotices = () => {
+    fill(this.notices, unfinishedResendNotice(this.topic, this.onProduced),
+      unfinishedImportNotice(this.topic, this.onProduced));
+  };
 
   restart = () => {
     const { topic, query, signal } = this;
-    if (query.has('start')) setQuery({ live: null });
+    if (query.has('start') || query.has('range')) setQuery({ live: null });
     this.scan?.stop();
-    /** @type {Scan} */
-    const scan = new Scan({
-      topic, signal, query: requestOf(query), live: query.has('live'),
-      onChange: () => patch(this.results, () => this.render(scan)),
-    });
-    this.scan = scan;
-    scan.run();
+    this.scan = undefined;
+    this.selection.positions.clear();
+    const settings = settingsOf(query);
+    if (usesProto(settings) && !protoOf(topic)) {
+      return patch(this.results, () => emptyState({
+        icon: 'schemas', title: 'This format needs a .proto file', action: button('Add .proto file', this.chooseProto),
+        text: 'Records without a schema ID are decoded with a file that you provide.',
+      }));
+    }
+    try {
+      this.scan = new Scan({
+        topic, signal, query: requestOf(topic, settings), columns: columnsOf(query), live: query.has('live'),
+        onChange: () => this.update(),
+      });
+    } catch (error) {
+      return patch(this.results, () => h('div', { role: 'alert' }, notice('warning', messageOf(error))));
+    }
+    this.scan.run();
   };
+
+  update() {
+    const { scan, topic, signal } = this;
+    if (!scan) return;
+    patch(this.results, () => this.render(scan));
+    this.selection.show(this.results, scan.rows);
+    this.fields.add(scan.rows);
+    // Rows have only the start of a large value, so one such record is read again for its other fields.
+    const large = !this.hasSampled && scan.rows.find(({ value_info: info }) => info?.truncated && isJson(info));
+    if (!large) return;
+    this.hasSampled = true;
+    readRecord({ topic, ...large }, settingsOf(this.query), { signal })
+      .then((record) => this.fields.add([record]), () => {});
+  }
 
   /** Keeps the results of a search and the position of a live tail. */
   onProduced = () => {
     const { signal, query } = this;
-    if (!signal.aborted && !hasFilter(query) && !query.has('live') && !query.has('start')) this.restart();
+    if (signal.aborted) return;
+    this.showNotices();
+    if (!hasFilter(query) && !query.has('live') && !query.has('start')) this.restart();
   };
 
-  /** @param {{ partition: number, offset: string }} record */
+  /** @param {{ partition: number, offset: number | bigint | string }} record */
   open = ({ partition, offset }) => {
-    const { key_format: key, value_format: value } = settingsOf(this.query);
     setQuery({ record: `${partition}-${offset}` });
-    recordDrawer({ topic: this.topic, partition, offset }, { key_format: key, value_format: value },
+    recordDrawer({ topic: this.topic, partition, offset }, settingsOf(this.query),
       { onClose: () => setQuery({ record: null }), onProduced: this.onProduced });
   };
 
+  /** The dialog checks WRITE, because the user chooses the destination there.
+   * @param {Scan} scan @param {string} label @param {{ partition: number, offset: number | bigint }[]} selection */
+  resendButton(scan, label, selection) {
+    const { topic } = this;
+    const onDone = () => {
+      this.selection.set(selection, false);
+      this.onProduced();
+    };
+    return actionButton(label,
+      () => resendManyDialog({ topic, search: scan.options.query, selection, sample: scan.rows, onDone }),
+      { icon: 'send', needs: onTopic('READ', topic) });
+  }
+
   /** @param {Scan} scan */
   actions(scan) {
-    const { live } = scan.options;
+    const { topic, query, onProduced } = this;
+    const { live, query: search, columns: chosen } = scan.options;
     const toggleLive = () => {
-      setQuery({ live: live ? null : 1, start: null, offset: null, time: null });
+      setQuery({ live: live ? null : 1, start: null, offset: null, time: null, range: null, from: null, to: null });
       this.showForm();
       this.restart();
     };
     const pause = scan.running
       ? button('Pause', () => scan.stop(), { icon: 'pause' })
       : button('Resume', () => void scan.run(), { icon: 'play' });
+    const needs = onTopic('WRITE', topic);
     return row(live ? pause : button('Refresh', this.restart, { icon: 'refresh' }),
       button(live ? 'Stop tail' : 'Live tail', toggleLive, { icon: live ? 'close' : 'play' }),
-      actionButton('Produce', () => produceDialog(this.topic, scan.rows, this.onProduced), { icon: 'plus' }));
+      button('Columns', () => columnsDialog(chosen, this.fields,
+        (names) => this.apply({ columns: names.length ? JSON.stringify(names) : null })), { icon: 'menu' }),
+      button('Export', () => exportDialog({ topic, search, columns: chosen }), { icon: 'download' }),
+      actionButton('Produce', () => produceDialog(topic, scan.rows, settingsOf(query), onProduced),
+        { icon: 'plus', needs }),
+      menu('More', this.resendButton(scan, isNarrowed(query) ? 'Resend all matches' : 'Resend all records', []),
+        actionButton('Import from a file', () => importDialog({ topic, onDone: onProduced }),
+          { icon: 'plus', needs })));
+  }
+
+  /** @param {Scan} scan */
+  selectionBar(scan) {
+    const selected = [...this.selection.positions.values()];
+    const hasMore = scan.cursor && !scan.options.live;
+    return selected.length > 0 && h('div', { class: 'row record-selection' },
+      h('strong', null, `${format.number(selected.length)} selected`),
+      this.resendButton(scan, 'Resend selected', selected),
+      hasMore && this.resendButton(scan, 'Resend all, including records not loaded', []),
+      button('Clear selection', () => this.selection.set(selected, false), { kind: 'quiet' }));
   }
 
   /** @param {Scan} scan */
@@ -161,12 +252,12 @@ class RecordsView {
     const next = isSearch ? 'Continue search' : 'Load more';
     return [bar, Boolean(scan.error) && errorNotice(scan.error), gaps(scan),
       table({
-        label: 'Records', rows: scan.rows, columns: columns(topic, query.get('q'), open), onRowClick: open,
-        key: (record) => `${record.partition}-${record.offset}`,
-        empty: emptyText(scan, isSearch || query.has('start') || query.has('partition')),
+        label: 'Records', rows: scan.rows, onRowClick: open, key: rowKey, empty: emptyText(scan, isNarrowed(query)),
+        columns: [this.selection.column(scan.rows), ...columns(topic, query, open)],
       }),
       scan.cursor && !scan.options.live && button(scan.last.has_more ? next : 'Retry unavailable partitions',
-        () => void scan.run(), { disabled: scan.running })];
+        () => void scan.run(), { disabled: scan.running }),
+      this.selectionBar(scan)];
   }
 }
 
@@ -179,9 +270,12 @@ export default function records(page) {
     setQuery({ start: 'offset', record });
   }
   const view = new RecordsView(topic, page);
+  view.showNotices();
+  // Closing a dialog can leave a resend or an import unfinished.
+  addEventListener('close', view.showNotices, { capture: true, signal: page.signal });
   view.showForm();
   view.restart();
   const [, partition, offset] = /^(\d+)-(\d+)$/.exec(query.get('record') ?? '') ?? [];
   if (offset) view.open({ partition: Number(partition), offset });
-  return [view.controls, view.results];
+  return [view.notices, view.controls, view.results];
 }

@@ -1,43 +1,29 @@
-// Displays keys and values. JSON is only split into tokens, never parsed, so numbers and duplicate keys stay exact.
+// Displays keys and values.
 import { badge, codeBlock, h, mono, muted } from '../../lib/kit.js';
+import { highlightJson } from './json.js';
 
 /**
  * @typedef {{ format: string, size_bytes: number, truncated: boolean, schema_id: number | null,
- *   fallback_reason: string | null }} Info
+ *   message: string | null, fallback_reason: string | null }} Info
  * @typedef {{ topic: string, partition: number, offset: number | bigint | string }} Address
  */
 
-export const formatOptions = [['auto', 'Auto'], ['text', 'Text'], ['json', 'JSON'], ['registry', 'Schema registry'],
-  ['hex', 'Hex']];
+/** The formats without a schema that can be both read and produced. */
+export const plainFormats = [['text', 'Text'], ['hex', 'Hex'], ['base64', 'Base64'], ['int32', 'Integer (32-bit)'],
+  ['int64', 'Long (64-bit)'], ['float', 'Float'], ['double', 'Double'], ['uuid', 'UUID']];
+export const protoFormat = ['protobuf', 'Protobuf (.proto file)'];
+export const formatOptions = [['auto', 'Auto'], ['json', 'JSON'], ['registry', 'Schema registry'], protoFormat,
+  ...plainFormats];
+export const windowOptions = [['none', 'Not windowed'], ['time', 'Time window'],
+  ['time_changelog', 'Time window (changelog)'], ['session', 'Session window']];
 /** @type {Record<string, string>} */
 export const formatNames = {
-  text: 'Text', json: 'JSON', avro: 'Avro', protobuf: 'Protobuf', json_schema: 'JSON Schema', hex: 'Hex',
+  ...Object.fromEntries(plainFormats),
+  json: 'JSON', avro: 'Avro', protobuf: 'Protobuf', json_schema: 'JSON Schema', windowed: 'Windowed key',
 };
 
-// A truncated value can end within a string.
-const token = /"[^"\\]*(?:\\[^]?[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
-const highlightedMax = 10_000;
-const indentMax = 24;
-
-/** @param {string} text */
-function prettyJson(text) {
-  const tokens = text.match(token) ?? [];
-  let depth = 0;
-  const newLine = () => `\n${'  '.repeat(Math.max(0, Math.min(depth, indentMax)))}`;
-  const parts = tokens.map((part, index) => {
-    if (part === ':') return ': ';
-    if (part === '{' || part === '[') depth++;
-    if (part === '{' || part === '[' || part === ',') return part + newLine();
-    if (part === '}' || part === ']') {
-      depth--;
-      return newLine() + part;
-    }
-    if (index >= highlightedMax || /^[{[]/.test(part)) return part;
-    const tone = part.startsWith('"') ? 'ok' : 'violet';
-    return h('span', { class: `toned ${tokens[index + 1] === ':' ? 'info' : tone}` }, part);
-  });
-  return [parts.slice(0, highlightedMax), parts.slice(highlightedMax).join('')];
-}
+/** @param {Info} info */
+export const isJson = (info) => ['json', 'avro', 'protobuf', 'json_schema', 'windowed'].includes(info.format);
 
 /** @param {string} hex */
 function hexDump(hex) {
@@ -47,23 +33,32 @@ function hexDump(hex) {
   }).join('\n');
 }
 
+/** @param {string} reason */
+function fallbackBadge(reason) {
+  // The bytes may be valid if the schema could not be read or a limit was reached.
+  const isUnchecked = /^[^:]*(not decoded|cannot be decoded|too large|Select its format)/.test(reason);
+  return isUnchecked ? badge('not decoded', 'warning', reason) : badge('malformed', 'danger', reason);
+}
+
 /** One line. Null and empty are badges, so that no content looks like them.
  * @param {string | null} text @param {Info | null} info @param {string | null} [match] Is highlighted. */
 export function preview(text, info, match) {
-  if (!text || !info) return badge(info ? 'empty' : 'null');
-  const at = match ? text.indexOf(match) : -1;
-  const content = match && at >= 0
+  if (!info) return badge('null');
+  const { format, message, fallback_reason: reason } = info;
+  const labels = [reason && fallbackBadge(reason), !text && badge('empty'),
+    text && ['hex', 'base64'].includes(format) && badge(format),
+    message && badge(message.split('.').at(-1), 'info', `Protobuf message ${message}`)];
+  const at = text && match ? text.indexOf(match) : -1;
+  const content = text && match && at >= 0
     ? [at > 60 ? `…${text.slice(at - 30, at)}` : text.slice(0, at), h('mark', null, match),
       text.slice(at + match.length)]
     : text;
-  const label = info.format === 'hex' ? 'hex' : info.fallback_reason && 'malformed';
-  return [label && [badge(label, info.fallback_reason ? 'warning' : 'neutral', info.fallback_reason ?? undefined), ' '],
-    mono(content), info.truncated && muted('…')];
+  return [labels.map((label) => label && [label, ' ']), text && mono(content), info.truncated && muted('…')];
 }
 
 /** @param {string | null} text @param {Info | null} info */
 export function contentBlock(text, info) {
   if (!text || !info) return preview(text, info);
   if (info.format === 'hex') return codeBlock(text, { content: hexDump(text), wrap: false });
-  return codeBlock(text, { content: info.format === 'text' ? text : prettyJson(text) });
+  return codeBlock(text, { content: isJson(info) ? highlightJson(text) : text });
 }

@@ -1,14 +1,14 @@
 // The drawer that shows one record.
 import {
-  actionButton, api, card, dialog, field, format, h, href, icon, keyValues, link, load, mono, notice, row, table,
-  toolbar,
+  actionButton, api, card, dialog, field, format, h, href, icon, keyValues, link, load, mono, notice, onTopic, row,
+  table, toolbar,
 } from '../../lib/kit.js';
-import { contentBlock, formatNames, formatOptions, preview } from './content.js';
-import { recordHref, resendDialog, transactionWarning } from './produce.js';
+import { contentBlock, formatNames, formatOptions, preview, protoFormat } from './content.js';
+import { editDialog, recordHref, resendDialog, transactionWarning } from './produce.js';
+import { protoOf } from './proto.js';
+import { readRecord } from './settings.js';
 
 /** @import { Address, Info } from './content.js' */
-
-const path = 'topics/{topic}/records/{partition}/{offset}';
 
 /** @param {any} letter */
 function deadLetterNotice(letter) {
@@ -25,11 +25,11 @@ function deadLetterNotice(letter) {
 function contentCard(address, record, part, formatField) {
   /** @type {Info | null} */
   const info = record[`${part}_info`];
-  const download = api.url(`${path}/download`, { ...address, part });
+  const download = api.url('topics/{topic}/records/{partition}/{offset}/download', { ...address, part });
   return card({
     title: format.sentence(part),
-    description: info && [formatNames[info.format], info.schema_id !== null && ` · schema ID ${info.schema_id}`,
-      ` · ${format.bytes(info.size_bytes)}`],
+    description: info && [formatNames[info.format], info.message && ` · ${info.message}`,
+      info.schema_id !== null && ` · schema ID ${info.schema_id}`, ` · ${format.bytes(info.size_bytes)}`],
     actions: info && [formatField,
       h('a', { class: 'button', href: download, download: true, 'aria-label': `Download ${part}` },
         icon('download'), 'Download')],
@@ -46,26 +46,32 @@ function headersCard({ headers, header_count: count }) {
     label: 'Headers',
     rows: headers,
     columns: [{ title: 'Key', cell: (header) => mono(header.key) },
-      { title: 'Value', cell: (header) => preview(header.value, header.value_info) }],
+      { title: 'Value',
+        cell: (header) => h('div', { class: 'multiline' }, preview(header.value, header.value_info)) }],
   }));
 }
 
 /**
- * @param {Address} address @param {Record<string, string>} formats
+ * @param {Address} address @param {Record<string, string>} settings
  * @param {{ onClose: () => void, onProduced: () => void }} events
  */
-export function recordDrawer(address, formats, { onClose, onProduced }) {
+export function recordDrawer(address, settings, { onClose, onProduced }) {
+  const options = formatOptions.filter((option) => option !== protoFormat || protoOf(address.topic));
+  // The dialog checks WRITE, because the user chooses the target topic there.
+  const needs = onTopic('READ', address.topic);
   const [keyFormat, valueFormat] = ['key_format', 'value_format'].map((name) => field({
-    name, label: format.label(name), hideLabel: true, options: formatOptions, value: formats[name],
+    name, label: format.label(name), hideLabel: true, options, value: settings[name],
     onInput(value) {
-      formats[name] = value;
+      settings[name] = value;
       body.reload();
     },
   }));
-  const body = load((signal) => api.get(path, { ...address, ...formats }, signal), (record) => [
+  const body = load((signal) => readRecord(address, settings, { signal }), (record) => [
     toolbar(keyValues([['Topic', address.topic], ['Timestamp', record.timestamp < 0
       ? null : `${format.preciseTime(record.timestamp)} (${format.ago(record.timestamp)})`]]),
-    row(actionButton('Resend', () => resendDialog(address, record, onProduced), { icon: 'send' }))),
+    row(actionButton('Resend', () => resendDialog(address, record, onProduced), { icon: 'send', needs }),
+      actionButton('Edit and resend', () => editDialog(address, record, settings, onProduced),
+        { icon: 'edit', needs }))),
     transactionWarning(record),
     record.dead_letter && deadLetterNotice(record.dead_letter),
     contentCard(address, record, 'key', keyFormat), contentCard(address, record, 'value', valueFormat),

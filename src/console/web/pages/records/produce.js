@@ -1,13 +1,23 @@
-// The dialogs that produce and resend a record.
+// The dialogs that produce, resend and edit a record.
 import {
-  api, button, field, formDialog, grid, h, href, navigate, notice, stack, toast, toolbar, when,
+  api, ApiError, checkedDenialOf, field, fill, format, formDialog, grid, h, href, isAbort, messageOf, navigate, notice,
+  onTopic, stack, toast, when,
 } from '../../lib/kit.js';
+import { draftOf, PartEditor } from './editor.js';
+import { headersEditor } from './headers.js';
+import { indentJson } from './json.js';
+import { protoOf } from './proto.js';
+import { readRecord } from './settings.js';
 
-/** @import { Address } from './content.js' */
-/** @import { Values } from '../../lib/kit.js' */
+/** @import { Address, Info } from './content.js' */
+/** @import { Draft } from './editor.js' */
+/** @import { Settings } from './settings.js' */
+/** @import { Child, Values } from '../../lib/kit.js' */
 
-const encodings = [['text', 'Text'], ['hex', 'Hex'], ['base64', 'Base64'], ['null', 'Null']];
-const registry = ['registry', 'JSON with a schema'];
+const parts = /** @type {const} */ (['key', 'value']);
+/** The most text that the server returns for a key or value. */
+const textBytesMax = 512 * 1024;
+const partitionField = { name: 'partition', label: 'Partition', type: 'integer', placeholder: 'By key' };
 
 /** @param {Address} address */
 export const recordHref = ({ topic, partition, offset }) => href(['topics', topic, 'records'], { partition, offset });
@@ -28,107 +38,213 @@ function announce(sent) {
     { action: { label: 'View', run: () => navigate(recordHref(sent)) } });
 }
 
-/** @param {Values} values @param {string} name Of the form field. @param {string} as The field of the request. */
-function encoded(values, name, as = name) {
-  const chosen = values[`${name}_format`];
-  if (chosen === 'null') return { [as]: null };
-  if (chosen === 'empty') return { [as]: '' };
-  return { [as]: name === 'key' ? values.key || null : values[name], [`${as}_format`]: chosen };
+/** Sends a record, and selects the field that the server rejects.
+ * @param {PartEditor[]} editors @param {() => Promise<Address>} request */
+async function send(editors, request) {
+  for (const editor of editors) editor.clearError();
+  try {
+    announce(await request());
+  } catch (error) {
+    const path = error instanceof ApiError && error.field;
+    // The form scrolls to its error message first.
+    if (path) setTimeout(() => editors.forEach((editor) => editor.showError(path, messageOf(error))));
+    throw error;
+  }
 }
 
-/** @param {string} name */
-const hasContent = (name) => (/** @type {Values} */ values) => !['null', 'empty'].includes(values[`${name}_format`]);
+/** @param {string} topic @param {Values} values */
+const protoFileFor = (topic, values) => (
+  parts.some((name) => values[`${name}_format`] === 'protobuf') ? protoOf(topic)?.proto_file : undefined);
 
-/** @param {string} topic @param {'key' | 'value'} name @param {string} label @param {any[]} rows */
-function contentFields(topic, name, label, rows) {
-  // Plain text would break the consumers of a topic that uses schemas.
-  const value = rows.some((record) => record[`${name}_info`]?.schema_id) ? 'registry' : 'text';
-  const options = [...encodings, ['empty', 'Empty'], registry];
-  const schema = when((values) => values[`${name}_format`] === 'registry', field({
-    name: `${name}_schema_id`, label: `${label} schema ID`, type: 'integer', placeholder: `Latest ${topic}-${name}`,
-  }));
-  return [field({ name: `${name}_format`, label: `${label} format`, options, value }), schema];
+/** @param {'key' | 'value'} name @param {Settings} settings */
+const windowOf = (name, settings) => (name === 'key' && settings.key_window !== 'none' ? settings.key_window : '');
+
+/**
+ * Follows the topic's records, because plain text would break the consumers of a topic that uses schemas.
+ * @param {'key' | 'value'} name @param {any} schema @param {any[]} rows @param {Settings} settings @returns {Draft}
+ */
+function newDraft(name, schema, rows, settings) {
+  const draft = { text: '', window: windowOf(name, settings) };
+  const viewed = settings[`${name}_format`];
+  /** @type {Info[]} */
+  const infos = rows.map((record) => record[`${name}_info`]).filter(Boolean);
+  const schemaId = infos.find((info) => info.schema_id)?.schema_id;
+  if (['protobuf', 'int32', 'int64', 'float', 'double', 'uuid'].includes(viewed)) return { ...draft, format: viewed };
+  if (schema.state !== 'present') return { ...draft, format: schemaId ? 'registry' : 'text', schemaId };
+  // A JSON Schema subject can also describe plain JSON.
+  const isPlain = schema.type === 'JSON' && !schemaId && infos.some((info) => info.format === 'json');
+  if (isPlain && !draft.window) return { format: 'text', text: indentJson(schema.template ?? '') };
+  return { ...draft, format: 'registry' };
 }
 
-/** @param {number} id @param {() => void} onRemove */
-function headerFields(id, onRemove) {
-  const name = `header${id}`;
-  /** @type {HTMLElement} */
-  const element = toolbar(field({ name: `${name}_key`, label: 'Header key', required: true }),
-    when(hasContent(name), field({ name, label: 'Header value' })),
-    field({ name: `${name}_format`, label: 'Header format', options: encodings }),
-    button('Remove header', () => {
-      element.remove();
-      onRemove();
-    }, { icon: 'trash', iconOnly: true }));
-  return element;
-}
-
-/** @param {string} topic @param {any[]} rows The displayed records. @param {() => void} onProduced */
-export function produceDialog(topic, rows, onProduced) {
-  const headers = stack();
-  let lastId = 0;
-  /** @type {HTMLElement} */
-  const add = button('Add header', () => {
-    headers.appendChild(headerFields(++lastId, () => add.focus())).querySelector('input')?.focus();
-  }, { icon: 'plus' });
+/**
+ * @param {string} topic @param {any[]} rows The displayed records. @param {Settings} settings
+ * @param {() => void} onProduced
+ */
+export async function produceDialog(topic, rows, settings, onProduced) {
+  const schemas = await api.query('topics/{topic}/records/schemas', { topic }, {}).catch((error) => {
+    if (isAbort(error)) throw error;
+    const unknown = { state: 'unknown', error: messageOf(error) };
+    return { key: unknown, value: unknown };
+  });
+  const unknown = parts.map((name) => schemas[name]).find((schema) => schema.state === 'unknown');
+  const editors = parts.map((name) => new PartEditor(topic, name, newDraft(name, schemas[name], rows, settings), true));
+  const headers = headersEditor();
   formDialog({
     title: `Produce to ${topic}`,
     size: 'wide',
     submit: 'Produce',
     async onSubmit(values) {
-      announce(await api.post('topics/{topic}/records', { topic }, {
-        ...encoded(values, 'key'),
-        ...encoded(values, 'value'),
-        key_schema_id: optionalNumber(values.key_schema_id),
-        value_schema_id: optionalNumber(values.value_schema_id),
-        partition: optionalNumber(values.partition),
-        headers: Object.keys(values).flatMap((name) => /^header\d+(?=_key)/.exec(name) ?? [])
-          .map((name) => ({ key: values[`${name}_key`], ...encoded(values, name, 'value') })),
+      const [key, value] = editors.map((editor) => editor.read(values));
+      await send(editors, () => api.post('topics/{topic}/records', { topic }, {
+        key: key.text, key_format: key.format, key_schema_id: key.schema_id, key_message: key.message,
+        key_window: key.window, value: value.text, value_format: value.format, value_schema_id: value.schema_id,
+        value_message: value.message, json_style: 'readable', proto_file: protoFileFor(topic, values),
+        partition: optionalNumber(values.partition), headers: headers.read(values) ?? [],
       }));
       onProduced();
     },
   },
-  when(hasContent('key'), field({ name: 'key', label: 'Key', placeholder: 'null' })),
-  when(hasContent('value'), field({ name: 'value', label: 'Value', type: 'textarea', attributes: { rows: 8 } })),
-  when((values) => values.value_format === 'null',
-    notice('warning', 'A null value is a tombstone. In a compacted topic, it deletes the key.')),
-  grid(contentFields(topic, 'key', 'Key', rows), contentFields(topic, 'value', 'Value', rows),
-    field({ name: 'partition', label: 'Partition', type: 'integer', placeholder: 'By key' })),
-  headers, add);
+  unknown && notice('warning', `The topic may have a schema that could not be read: ${unknown.error}`),
+  editors.map((editor) => editor.element), headers.fields, grid(field(partitionField)));
+}
+
+/** @param {Address} home The proposed target. @param {(values: Values) => boolean} [hasNewKey] */
+function targetFields(home, hasNewKey) {
+  const denial = stack();
+  let checks = 0;
+  /** @param {string} topic */
+  async function check(topic) {
+    const current = ++checks;
+    const reason = topic && await checkedDenialOf(onTopic('WRITE', topic));
+    if (current === checks) fill(denial, reason && notice('warning', reason));
+  }
+  check(home.topic);
+  const staysHome = (/** @type {Values} */ values) => values.topic === home.topic && !hasNewKey?.(values);
+  return [grid(field({
+    name: 'topic', label: 'Target topic', value: home.topic, required: true,
+    attributes: { onchange: ({ target }) => check(target.value) },
+  }),
+  when(staysHome, field({ ...partitionField, value: home.partition, placeholder: '' })),
+  when((values) => !staysHome(values), field(partitionField))), denial];
+}
+
+/** @param {any} record */
+function uncommittedFields(record) {
+  const warning = transactionWarning(record);
+  return warning && [warning,
+    field({ name: 'uncommitted', label: 'Make it visible to all consumers', type: 'checkbox', required: true })];
+}
+
+const cleanField = () => field({
+  name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true,
+});
+
+/** @param {Address} source @param {Values} values @param {object} more Other fields of the request. */
+function resend({ topic, partition, offset }, values, more) {
+  return api.post('topics/{topic}/records/{partition}/{offset}/resend', { topic, partition, offset }, {
+    topic: values.topic, partition: optionalNumber(values.partition),
+    remove_dead_letter_headers: Boolean(values.clean), allow_uncommitted: Boolean(values.uncommitted), ...more,
+  });
 }
 
 /** @param {Address} address @param {any} record @param {() => void} onProduced */
 export function resendDialog(address, record, onProduced) {
   const letter = record.dead_letter;
-  const warning = transactionWarning(record);
-  const home = letter ?? address;
   // A share group's dead-letter record never has the original's headers.
   const sources = letter?.kind === 'share_group' && [
     ['original', `The original: ${letter.topic}, partition ${letter.partition}, offset ${letter.offset}`],
     ...(letter.has_copy ? [['copy', 'This copy, which lacks the original headers']] : [])];
-  const partitionField = { name: 'partition', label: 'Partition', type: 'integer', placeholder: 'By key' };
   formDialog({
     title: 'Resend record',
     submit: 'Resend',
     async onSubmit(values) {
-      const { topic, partition, offset } = values.source === 'original' ? letter : address;
-      announce(await api.post('topics/{topic}/records/{partition}/{offset}/resend', { topic, partition, offset }, {
-        topic: values.topic, partition: optionalNumber(values.partition),
-        remove_dead_letter_headers: Boolean(values.clean), allow_uncommitted: Boolean(values.uncommitted),
-        expected_timestamp: values.source === 'original' ? null : record.timestamp,
-      }));
+      announce(await (values.source === 'original'
+        ? resend(letter, values, {}) : resend(address, values, { expected_timestamp: record.timestamp })));
       onProduced();
     },
   },
   h('p', null, 'Produces a copy of the key, value and headers with a new timestamp. ',
     'Every group that consumes the target topic receives it.'),
-  warning && [warning,
-    field({ name: 'uncommitted', label: 'Make it visible to all consumers', type: 'checkbox', required: true })],
+  uncommittedFields(record),
   sources && field({ name: 'source', label: 'Record to send', options: sources }),
-  grid(field({ name: 'topic', label: 'Target topic', value: home.topic, required: true }),
-    when(({ topic }) => topic === home.topic, field({ ...partitionField, value: home.partition, placeholder: '' })),
-    when(({ topic }) => topic !== home.topic, field(partitionField))),
-  letter && when(({ source }) => source !== 'original',
-    field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })));
+  targetFields(letter ?? address),
+  letter && when(({ source }) => source !== 'original', cleanField()));
+}
+
+/** @param {'key' | 'value'} name @param {any} record @param {Settings} settings @returns {Draft} */
+function existingDraft(name, record, settings) {
+  /** @type {Info | null} */
+  const info = record[`${name}_info`];
+  const text = record[name];
+  if (!info || !text) return { format: info ? 'empty' : 'null', text: '' };
+  const window = info.format === 'windowed' ? settings.key_window : '';
+  if (info.schema_id !== null || info.message) {
+    // The JSON of a JSON Schema record is its stored bytes, so it keeps its layout.
+    return {
+      format: info.schema_id === null ? 'protobuf' : 'registry', schemaId: info.schema_id, message: info.message,
+      text: info.format === 'json_schema' ? text.replace(/\r\n?/g, '\n') : indentJson(text), window,
+    };
+  }
+  // The format uuid writes text, which would change the encoding of a binary UUID.
+  if (info.format === 'uuid' && Number(info.size_bytes) === 16) return draftOf('hex', text.replaceAll('-', ''));
+  const shown = window ? settings.key_format : info.format;
+  return { ...draftOf(['auto', 'json'].includes(shown) ? 'text' : shown, text), window };
+}
+
+/**
+ * Reads as much text as the server returns. The raw style would drop unknown Protobuf fields.
+ * @param {Address} address @param {any} letter @param {Settings} settings
+ * @returns {Promise<{ source: Address, record: any, note?: Child }>}
+ */
+async function loadForEditing(address, letter, settings) {
+  /** @param {Address} source */
+  const read = async (source) => (
+    { source, record: await readRecord(source, { ...settings, json_style: 'readable' }, { maxBytes: textBytesMax }) });
+  if (letter?.kind !== 'share_group') return read(address);
+  try {
+    const place = `${letter.topic}, partition ${letter.partition}, offset ${letter.offset}`;
+    return { ...await read(letter), note: notice('info', `You are editing the original record: ${place}.`) };
+  } catch (error) {
+    if (!letter.has_copy || isAbort(error)) throw error;
+    const note = notice('warning', 'You are editing the dead-letter copy, which lacks the original headers. ',
+      `The original could not be read: ${messageOf(error)}`);
+    return { ...await read(address), note };
+  }
+}
+
+/** @param {Address} address @param {any} shown @param {Settings} settings @param {() => void} onProduced */
+export async function editDialog(address, shown, settings, onProduced) {
+  const letter = shown.dead_letter;
+  const home = letter ?? address;
+  const { source, record, note } = await loadForEditing(address, letter, settings);
+  const editors = parts.filter((name) => !record[`${name}_info`]?.truncated)
+    .map((name) => new PartEditor(home.topic, name, existingDraft(name, record, settings), false, address.topic));
+  const editorOf = (/** @type {string} */ name) => editors.find((editor) => editor.name === name);
+  const headers = headersEditor(record);
+  formDialog({
+    title: 'Edit and resend record',
+    size: 'wide',
+    submit: 'Resend',
+    async onSubmit(values) {
+      const edits = editors.filter((editor) => editor.isChanged(values))
+        .map((editor) => [editor.name, editor.read(values)]);
+      await send(editors, () => resend(source, values, {
+        ...Object.fromEntries(edits), headers: headers.read(values), expected_timestamp: record.timestamp,
+        proto_file: protoFileFor(address.topic, values),
+      }));
+      onProduced();
+    },
+  },
+  h('p', null, 'Produces a new record, and leaves the original in place. Parts that you do not edit are copied byte ',
+    'for byte.'),
+  note, uncommittedFields(record),
+  parts.map((name) => {
+    /** @type {Info | null} */
+    const info = record[`${name}_info`];
+    return [info?.fallback_reason && notice('warning', info.fallback_reason), editorOf(name)?.element
+      ?? notice('info', `The ${name} (${format.bytes(info?.size_bytes)}) is too large to edit. It will be copied.`)];
+  }),
+  headers.fields, targetFields(home, (values) => Boolean(editorOf('key')?.isChanged(values))),
+  letter && source === address && cleanField());
 }

@@ -25,7 +25,10 @@ export class Scan {
   running = false;
   #controller = new AbortController();
 
-  /** @param {{ topic: string, query: object, live: boolean, signal: AbortSignal, onChange: () => void }} options */
+  /**
+   * @param {{ topic: string, query: Record<string, any>, columns: string[], live: boolean, signal: AbortSignal,
+   *   onChange: () => void }} options
+   */
   constructor(options) {
     this.options = options;
   }
@@ -78,8 +81,8 @@ export class Scan {
 
   /** @param {number} limit @param {AbortSignal} signal */
   async #step(limit, signal) {
-    const { topic, query, live, onChange } = this.options;
-    const body = { ...query, cursor: this.cursor, limit, max_bytes: 512 };
+    const { topic, query, columns, live, onChange } = this.options;
+    const body = { ...query, columns, cursor: this.cursor, limit, max_bytes: 512 };
     const step = await api.query('topics/{topic}/records/search', { topic }, body, signal);
     this.rows = live && this.first
       ? [...step.items.toReversed(), ...this.rows].slice(0, rowsMax)
