@@ -102,6 +102,10 @@ class EveryRoute(unittest.TestCase):
             case 'resendRecords':
                 start = self.admin.post('/topics/orders/resend', {'search': {}, 'destination': 'orders'})
                 return {'token': start['next_token']}
+            case 'importRecords':
+                body = next(route.body for route in self.routes if route.name == 'validateImport')
+                token = self.admin.post('/topics/orders/import/validate', body)['next_token']
+                return {'token': self.admin.post('/topics/orders/import', {**body, 'token': token})['next_token']}
             case 'deleteGroup':
                 commit_example_offset(self.cluster)
             case 'cancelReassignments':

@@ -5,12 +5,14 @@
 namespace jackdaw::admin {
 
 page_builder::page_builder(const scan_request& request, const scan_cursor& cursor, record_formatter& formatter,
-                           record_memory& memory, scan_page& page)
+                           record_memory& memory, scan_page& page, rendered_page* rendered)
     : request_(request),
       is_forward_(cursor.is_forward()),
       formatter_(formatter),
       memory_(memory),
       page_(page),
+      rendered_(rendered),
+      limit_(request.limit),
       matcher_(request, cursor.now_ms.value_or(0), formatter, page),
       reader_(memory) {
   if (request.columns.size() > record_columns_max)
@@ -18,7 +20,7 @@ page_builder::page_builder(const scan_request& request, const scan_cursor& curso
 }
 
 bool page_builder::admits(scan_rank rank) const noexcept {
-  return entries_.size() < request_.limit || (!entries_.empty() && rank < entries_.rbegin()->first);
+  return entries_.size() < limit_ || (!entries_.empty() && rank < entries_.rbegin()->first);
 }
 
 bool page_builder::wants(const scan_lane& lane) const noexcept {
@@ -38,6 +40,14 @@ void page_builder::close_at(scan_lane& lane, offset_span span, scan_rank rank) c
   lane.is_closed = true;
 }
 
+void page_builder::evict_worst() {
+  const auto worst = std::prev(entries_.end());
+  close_at(*worst->second.lane, worst->second.span, worst->first);
+  if (const auto* row = std::get_if<rendered_row>(&worst->second.content))
+    rendered_bytes_ -= row->text.size() + row->warning.size();
+  entries_.erase(worst);
+}
+
 // Never evicts an entry of the same lane, because those do not rank higher.
 page_builder::entry* page_builder::add(scan_lane& lane, offset_span span, scan_rank rank) {
   if (lane.is_closed) return nullptr;
@@ -46,11 +56,7 @@ page_builder::entry* page_builder::add(scan_lane& lane, offset_span span, scan_r
     close_at(lane, span, rank);
     return nullptr;
   }
-  if (entries_.size() == request_.limit) {
-    const auto worst = std::prev(entries_.end());
-    close_at(*worst->second.lane, worst->second.span, worst->first);
-    entries_.erase(worst);
-  }
+  if (entries_.size() == limit_) evict_worst();
   pass(lane, span);
   return &entries_.emplace(lane.last_result, entry{&lane, span})->second;
 }
@@ -111,8 +117,8 @@ result<void> page_builder::find_hits(partition_id partition, const protocol::bat
     page_.scanned_bytes += static_cast<std::int64_t>(record.size_bytes);
     if (matcher_.matches(partition, record)) {
       hits_.insert(is_forward_ ? hits_.end() : hits_.begin(), {record.offset, record.timestamp});
-      if (hits_.size() > request_.limit + 1) hits_.pop_back();
-      if (is_forward_ && hits_.size() > request_.limit) return false;
+      if (hits_.size() > limit_ + 1) hits_.pop_back();
+      if (is_forward_ && hits_.size() > limit_) return false;
     }
     is_late = matcher_.may_be_slow() && unread.first < unread.end && clock::now() >= until;
     return !is_late;
@@ -131,6 +137,7 @@ void page_builder::add_hits(scan_lane& lane, const protocol::batch_view& batch) 
     added.emplace(found.at, one);
   }
   if (added.empty()) return;
+  if (rendered_ != nullptr) return render_hits(lane, batch, added);
   constexpr std::size_t overhead_bytes = 2048;
   const auto column_bytes = column_bytes_max(request_);
   const auto columns_bytes = request_.columns.size() * (column_bytes + sizeof(std::optional<std::string>));
@@ -147,9 +154,39 @@ void page_builder::add_hits(scan_lane& lane, const protocol::batch_view& batch) 
   }));
 }
 
+// A row's size is known only after it is rendered, so the page evicts its worst entries until the rows fit.
+void page_builder::render_hits(scan_lane& lane, const protocol::batch_view& batch, std::map<offset, entry*>& added) {
+  constexpr std::size_t entry_bytes = sizeof(entry) + 256;  // with its map nodes and its place on the page
+  const auto entries_bytes = entries_.size() * entry_bytes;
+  memory_.hold(record_memory::results, entries_bytes + 2 * rendered_->bytes_max);
+  offset_span span{added.begin()->first, added.rbegin()->first + 1};
+  need(reader_.read(batch, span, [&](const protocol::record_view& record) {
+    const auto at = added.find(record.offset);
+    if (at == added.end()) return true;
+    auto& content = at->second->content;
+    added.erase(at);
+    if (auto row = rendered_->render(formatter_, lane.id, record)) {
+      rendered_bytes_ += row->text.size() + row->warning.size();
+      content = std::move(*row);
+    } else {
+      content = skipped_records{lane.id, record.offset, record.offset, row.error().detail};
+    }
+    while (rendered_bytes_ > rendered_->bytes_max && entries_.size() > 1) {
+      const auto& worst = entries_.rbegin()->second;
+      if (worst.lane == &lane) added.erase(worst.span.first);
+      evict_worst();
+      limit_ = entries_.size();
+    }
+    // The caller joins the rows, which copies them.
+    memory_.hold(record_memory::results, entries_bytes + 2 * rendered_bytes_);
+    return !added.empty();
+  }));
+}
+
 void page_builder::finish() {
   for (auto& [rank, one] : entries_) {
     if (auto* record = std::get_if<formatted_record>(&one.content)) page_.records.push_back(std::move(*record));
+    if (auto* row = std::get_if<rendered_row>(&one.content)) rendered_->rows.push_back(std::move(*row));
     if (auto* skipped = std::get_if<skipped_records>(&one.content)) page_.skipped.push_back(std::move(*skipped));
   }
 }

@@ -15,13 +15,13 @@ constexpr int scan_attempts_max = 4;
 
 class scan_step {
  public:
-  scan_step(net::client& client, const scan_request& request, record_memory& memory)
+  scan_step(net::client& client, const scan_request& request, record_memory& memory, rendered_page* rendered)
       : client_(client),
         request_(request),
         memory_(memory),
         cursor_(cursor_of_request(request, wall_clock_ms())),
         formatter_(client, request.topic, request.formats, memory),
-        builder_(request, cursor_, formatter_, memory, page_) {}
+        builder_(request, cursor_, formatter_, memory, page_, rendered) {}
 
   scan_page run(omissions& omitted);
 
@@ -290,7 +290,12 @@ void scan_step::finish(omissions& omitted) {
 }  // namespace
 
 scan_page scan_records(net::client& client, const scan_request& request, record_memory& memory, omissions& omitted) {
-  return scan_step(client, request, memory).run(omitted);
+  return scan_step(client, request, memory, nullptr).run(omitted);
+}
+
+scan_page scan_rendered_records(net::client& client, const scan_request& request, rendered_page& rendered,
+                                record_memory& memory, omissions& omitted) {
+  return scan_step(client, request, memory, &rendered).run(omitted);
 }
 
 }  // namespace jackdaw::admin

@@ -26,6 +26,7 @@ const route_table& api_routes() {
     add_topic_routes(routes);
     add_record_routes(routes);
     add_record_resend_routes(routes);
+    add_record_file_routes(routes);
     add_group_routes(routes);
     add_schema_routes(routes);
     add_user_routes(routes);

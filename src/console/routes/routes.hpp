@@ -17,6 +17,7 @@ void add_event_routes(route_table& routes);
 void add_topic_routes(route_table& routes);
 void add_record_routes(route_table& routes);
 void add_record_resend_routes(route_table& routes);
+void add_record_file_routes(route_table& routes);
 void add_group_routes(route_table& routes);
 void add_schema_routes(route_table& routes);
 void add_user_routes(route_table& routes);
