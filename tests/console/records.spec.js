@@ -130,7 +130,7 @@ test("finds yesterday's large orders, and keeps the search and columns in the UR
 
   await (await addCondition(page, 'value.id', 'equals', 'SMALL')).getByLabel('Ignore case').check();
   await exactly(page, 'Match').selectOption('any');
-  await expect(page.getByRole('alert')).toContainText('cannot be combined');
+  await expect(rows).toHaveText([/Small/, /large/]);
   await page.getByLabel('Time range').selectOption('');
   await expect(rows).toHaveCount(4);
 });

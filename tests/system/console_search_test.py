@@ -44,6 +44,9 @@ class Search(unittest.TestCase):
         self.assertEqual(self.offsets(path, above), [1, 2])
         self.assertEqual(self.offsets(path, above, condition('timestamp', 'less', '-1d')), [1])
         self.assertEqual(self.offsets(path, above, condition('value', 'missing'), match='any'), [1, 2, 3])
+        self.assertEqual(self.offsets(path, above, condition('value', 'missing'), match='any', to_time='-1d'), [1])
+        self.assertEqual(self.offsets(path, from_time=str(now)), [2, 3])
+        self.assertEqual(self.offsets(path, to_time=str(now)), [0, 1])
         self.assertEqual(self.offsets(path, condition('header.trace.id', 'not_equals', 'h30')), [2, 3])
         self.assertEqual(self.offsets(path, condition('key', 'equals', 'k'), text='250'), [2])
         [found] = self.search(path, condition('value.city', 'equals', 'z\u00fcrich', ignore_case=True), max_bytes=100,
@@ -51,7 +54,7 @@ class Search(unittest.TestCase):
         self.assertTrue(found['value_info']['truncated'])
         self.assertEqual(found['columns'], ['100.00', 'h30', None, 'k', 'x' * 61 + '\u2026'])
         for query in ({'conditions': [condition('amount', 'exists')]}, {'conditions': [condition('offset', 'less', 'x')]},
-                      {'conditions': [above] * 33}, {'columns': ['key'] * 33}):
+                      {'conditions': [above] * 33}, {'columns': ['key'] * 33}, {'to_time': 'soon'}):
             self.api.post(f'{path}/search', query, status=400)
 
     def test_protobuf_names_and_undecoded_values(self):
@@ -62,6 +65,7 @@ class Search(unittest.TestCase):
             self.api.post(path, {'value': json.dumps({'orderId': str(number)}), 'value_format': 'registry',
                                  'value_schema_id': registered.body['id']})
         self.api.post(path, {'value': '000000ffff01', 'value_format': 'hex'})
+        self.assertEqual([record['value_info']['malformed'] for record in self.search(path)], [False, False, True])
         for style in ('raw', 'readable'):
             for name in ('order_id', 'orderId'):
                 self.assertEqual(self.offsets(path, field=name, field_value=str(2**53), json_style=style), [0])

@@ -52,8 +52,6 @@ struct record_condition {
 result<record_condition> parse_record_condition(std::string_view text);
 // Checks the sizes, and that the operator and the value apply to the field. scan_records also does this.
 result<void> check_record_condition(const record_condition& condition);
-// The condition's value, with a time such as "-1h" replaced by ISO 8601. For work that consists of several scans.
-std::string absolute_value_of(const record_condition& condition, std::int64_t now_ms);
 
 enum class condition_match { all, any };
 

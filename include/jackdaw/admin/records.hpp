@@ -77,6 +77,7 @@ struct record_content {
   std::optional<std::int32_t> schema_id{};
   std::optional<std::string> fallback_reason{};
   std::optional<std::string> message{};  // the full name of a Protobuf message
+  bool is_malformed = false;             // with `fallback_reason`: the bytes are invalid, rather than not decoded
 };
 
 struct formatted_header {
@@ -125,9 +126,14 @@ struct record_filter {
   bool is_malformed = false;  // the value is invalid in the requested format; by default, its schema or else JSON
   std::vector<record_condition> conditions{};
   condition_match match = condition_match::all;  // among `conditions`
+  // Bounds on the timestamp, as parse_time_ms accepts them. "-1h" is relative to the first step of the scan. They do
+  // not limit the offsets that are read: scan_start does that.
+  std::optional<std::string> from_time{};  // inclusive
+  std::optional<std::string> to_time{};    // exclusive
 
   bool is_empty() const noexcept {
-    return !text && !key && !header && !header_value && !field && !is_malformed && conditions.empty();
+    return !text && !key && !header && !header_value && !field && !is_malformed && conditions.empty() && !from_time &&
+           !to_time;
   }
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/locale/encoding_utf.hpp>
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "record_columns.hpp"
 
@@ -58,6 +59,11 @@ std::vector<value_condition> prepare_conditions(const std::vector<record_conditi
   }
   std::ranges::stable_sort(prepared, {}, [](const auto& one) { return decoding_cost(one.field().section); });
   return prepared;
+}
+
+std::optional<std::int64_t> timestamp_bound(const std::optional<std::string>& time, std::int64_t now_ms) {
+  if (!time) return std::nullopt;
+  return need(parse_time_ms(*time, now_ms));
 }
 
 bool accepts_null(const value_condition& condition) { return condition.accepts({token_kind::null, "null"}); }
@@ -117,6 +123,8 @@ record_matcher::record_matcher(const scan_request& request, std::int64_t now_ms,
       totals_(totals),
       conditions_(prepare_conditions(filter_.conditions, now_ms)),
       spellings_(json_spellings(filter_.text.value_or(""))),
+      from_ms_(timestamp_bound(filter_.from_time, now_ms)),
+      to_ms_(timestamp_bound(filter_.to_time, now_ms)),
       hex_text_(hex_filter(filter_.text)),
       hex_key_(hex_filter(filter_.key)),
       hex_header_value_(hex_filter(filter_.header_value)) {
@@ -140,6 +148,7 @@ bool record_matcher::passes_filter(partition_id partition, const protocol::recor
   const auto meets_up_to = [&](record_section last) {
     return conditions_.empty() || meets_conditions(last, partition, record);
   };
+  if ((from_ms_ && record.timestamp.value < *from_ms_) || (to_ms_ && record.timestamp.value >= *to_ms_)) return false;
   if ((filter_.header || filter_.header_value) && !has_header(record.headers)) return false;
   if (!meets_up_to(record_section::header)) return false;
   if ((filter_.key && !has_key(record)) || !meets_up_to(record_section::key)) return false;

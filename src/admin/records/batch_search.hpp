@@ -32,7 +32,7 @@ class bounded_batch_reader {
 class record_matcher {
  public:
   // Counts undecoded values in `totals`. Times such as "-1h" are relative to `now_ms`. Throws a usage failure if a
-  // condition is invalid.
+  // condition or a time is invalid.
   record_matcher(const scan_request& request, std::int64_t now_ms, record_formatter& formatter, scan_page& totals);
 
   bool matches(partition_id partition, const protocol::record_view& record);
@@ -59,6 +59,8 @@ class record_matcher {
   std::array<bool, 2> is_always_decoded_{};  // by record_part: even without a schema ID
   std::vector<value_condition> conditions_;  // the cheapest first
   std::set<std::string> spellings_;          // of the text filter
+  std::optional<std::int64_t> from_ms_;
+  std::optional<std::int64_t> to_ms_;
 
   // The filters as bytes, for content that is displayed as hex.
   std::optional<std::string> hex_text_;

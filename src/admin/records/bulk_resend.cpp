@@ -96,20 +96,14 @@ void resend_call::load_state(const std::string& token) {
   memory_.hold(record_memory::positions, decoded_token_factor * token.size());
   if (token.empty()) return resolve_ranges();
   state_ = decode_resend_state(token);
-  auto& conditions = request_.search.filter.conditions;
-  if (state_.fingerprint != resend_fingerprint(request_) || state_.condition_values.size() != conditions.size())
+  if (state_.fingerprint != resend_fingerprint(request_))
     throw usage("The token belongs to another resend. Repeat the source, the destination and the options unchanged.");
-  for (std::size_t i = 0; i < conditions.size(); ++i) conditions[i].value = state_.condition_values[i];
 }
 
 // Fixes the end offsets, so that records that fail again and return to the source are not resent in a loop.
 void resend_call::resolve_ranges() {
   state_ = {load_record_topic(client_, request_.search.topic).id, resend_fingerprint(request_)};
-  const auto now_ms = wall_clock_ms();
-  for (auto& condition : request_.search.filter.conditions) {
-    condition.value = absolute_value_of(condition, now_ms);
-    state_.condition_values.push_back(condition.value);
-  }
+  state_.started_ms = wall_clock_ms();
   auto& ranges = state_.ranges;
   for (const auto& [partition, at] : request_.selection) {
     if (ranges.empty() || ranges.back().partition != partition) ranges.push_back({partition, at, at});
@@ -149,8 +143,11 @@ resend_candidates resend_call::find_candidates(std::size_t limit) {
   }
   auto search = request_.search;
   search.start = {.order = record_order::oldest_first, .is_read_committed = search.start.is_read_committed};
-  search.cursor =
-      encode_cursor({state_.topic_id, search.start, scan_extent::snapshot, {{range.partition, range.low, range.high}}});
+  search.cursor = encode_cursor({state_.topic_id,
+                                 search.start,
+                                 scan_extent::snapshot,
+                                 {{range.partition, range.low, range.high}},
+                                 state_.started_ms});
   search.limit = limit;
   search.columns.clear();
   search.formats.text_bytes_max = 16;

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 
-#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "value_condition.hpp"
 
@@ -106,12 +105,6 @@ result<void> check_record_condition(const record_condition& condition) {
   if (field.section != record_section::timestamp) return invalid("expected a number");
   if (parse_iso_instant(value) || has_relative_time(condition)) return {};
   return invalid("expected a time such as 2024-05-01T10:20:30Z, 1714558830000, -1h or now");
-}
-
-std::string absolute_value_of(const record_condition& condition, std::int64_t now_ms) {
-  constexpr std::int64_t year_one_ms = -62'135'596'800'000;
-  if (!has_relative_time(condition)) return condition.value;
-  return format_time(std::max(*parse_time_ms(condition.value, now_ms), year_one_ms));
 }
 
 }  // namespace jackdaw::admin

@@ -287,19 +287,22 @@ record_content record_formatter::format_part(protocol::record_part part, bytes_v
     if (text.message) out.message = std::string(utf8_prefix(*text.message, reason_bytes_max));
     return out;
   }
-  if (part == protocol::record_part::value && !text.used_decoder() && requires_schema_id())
+  if (part == protocol::record_part::value && !text.used_decoder() && requires_schema_id()) {
     text.why_not = "has no schema ID, but subject '" + topic_ + "-value' has a schema for this topic";
+    text.is_invalid = true;
+  }
   const auto wanted = format_of(part);
   auto out = truncated_content(as_text(bytes), detect_content_format(as_text(bytes), wanted), formats_.text_bytes_max);
   std::string_view why = utf8_prefix(text.why_not, reason_bytes_max);
-  if (wanted == requested_format::text && out.format != content_format::text) why = "is not valid UTF-8";
+  if (why.empty() && wanted == requested_format::text && out.format != content_format::text) why = "is not valid UTF-8";
   // Log lines often start with a bracket, too.
   const bool resembles_json = wanted == requested_format::automatic && why.empty() &&
                               out.format == content_format::text &&
                               (out.text.starts_with('{') || out.text.starts_with("[{") || out.text.starts_with("[\""));
-  if ((wanted == requested_format::json || resembles_json) && out.format != content_format::json)
+  if (why.empty() && (wanted == requested_format::json || resembles_json) && out.format != content_format::json)
     why = "is not valid JSON";
   if (!why.empty()) out.fallback_reason = "The " + std::string(protocol::name_of(part)) + ' ' + std::string(why);
+  out.is_malformed = text.why_not.empty() ? !why.empty() : text.is_invalid;
   return out;
 }
 

@@ -1,7 +1,6 @@
 #include "resend_plan.hpp"
 
 #include "jackdaw/protocol/murmur2.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "token_text.hpp"
 
 namespace jackdaw::admin {
@@ -86,18 +85,21 @@ std::int64_t resend_fingerprint(const resend_request& request) {
   const auto& filter = request.search.filter;
   const auto& formats = request.search.formats;
   for (const auto* text : {&request.destination, &filter.text, &filter.key, &filter.header, &filter.header_value,
-                           &filter.field, &filter.field_value}) {
+                           &filter.field, &filter.field_value, &filter.from_time, &filter.to_time}) {
     out.numbers({text->has_value()});
     out.text(text->value_or(""));
   }
   out.numbers({request.removes_dead_letter_headers, request.allows_uncommitted, filter.is_malformed,
                request.search.start.is_read_committed, static_cast<std::int64_t>(filter.match),
                static_cast<std::int64_t>(formats.key), static_cast<std::int64_t>(formats.value),
-               static_cast<std::int64_t>(formats.style), std::ssize(filter.conditions)});
+               static_cast<std::int64_t>(formats.style), static_cast<std::int64_t>(formats.key_window),
+               formats.window_size_ms.value_or(0), std::ssize(filter.conditions)});
+  for (const auto* text : {&formats.proto_file, &formats.key_message, &formats.value_message}) out.text(*text);
   for (const auto& condition : filter.conditions) {
     out.numbers({static_cast<std::int64_t>(condition.field.section), static_cast<std::int64_t>(condition.op),
                  condition.ignores_case});
     out.text(condition.field.path);
+    out.text(condition.value);
   }
   for (const auto& position : request.selection) out.numbers({position.partition.value(), position.at.value()});
   return static_cast<std::uint32_t>(protocol::murmur2(as_bytes(out.finish())));
@@ -115,8 +117,7 @@ std::string encode_resend_state(const resend_state& state) {
                std::ssize(batch.offsets)});
   offset previous{-1};
   for (const auto at : batch.offsets) out.numbers({at - std::exchange(previous, at)});
-  out.numbers({std::ssize(state.condition_values)});
-  for (const auto& value : state.condition_values) out.text(security::to_base64(value));
+  out.numbers({state.started_ms});
   out.text(state.writes ? encode_write_state(*state.writes) : "");
   return out.finish();
 }
@@ -143,11 +144,7 @@ resend_state decode_resend_state(std::string_view text) {
   for (auto left = batch.is_closed ? in.number(1, state.step_records) : in.number(0, open_records_max); left > 0;
        --left)
     batch.offsets.push_back(at = at + in.number(1, resend_offset_max - at.value()));
-  for (auto left = in.number(0, INT32_MAX); left > 0; --left) {
-    auto value = security::from_base64(in.text(resend_token_bytes_max));
-    if (!value) throw state_token_reader::invalid();
-    state.condition_values.push_back(std::move(*value));
-  }
+  state.started_ms = in.number(0, INT64_MAX / 2);
   if (const auto writes = in.text(write_state_bytes_max); !writes.empty()) state.writes = decode_write_state(writes);
   in.finish();
   return state;

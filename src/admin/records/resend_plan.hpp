@@ -45,8 +45,7 @@ struct resend_state {
   std::int32_t step_records = resend_step_records_max;
   std::int64_t resent_records = 0;
   resend_batch batch{};
-  // The values of the search's conditions at the start. A relative time would otherwise move with each call.
-  std::vector<std::string> condition_values{};
+  std::int64_t started_ms = 0;  // times such as "-1h" are relative to it, so that they do not move with each call
   std::optional<write_state> writes{};  // not set in a preview
 
   std::int64_t remaining_offsets() const noexcept;

@@ -82,7 +82,10 @@ scan_cursor decode_cursor(std::string_view text) {
 
 scan_cursor cursor_of_request(const scan_request& request, std::int64_t now_ms) {
   auto cursor = request.cursor.empty() ? scan_cursor{{}, request.start} : decode_cursor(request.cursor);
-  if (!cursor.now_ms && std::ranges::any_of(request.filter.conditions, has_relative_time)) cursor.now_ms = now_ms;
+  const auto& filter = request.filter;
+  const bool needs_time =
+      filter.from_time || filter.to_time || std::ranges::any_of(filter.conditions, has_relative_time);
+  if (!cursor.now_ms && needs_time) cursor.now_ms = now_ms;
   return cursor;
 }
 

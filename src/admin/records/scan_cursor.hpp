@@ -34,7 +34,7 @@ struct scan_cursor {
   scan_start start;
   scan_extent extent = scan_extent::snapshot;
   std::vector<partition_cursor> partitions{};  // in ascending order
-  // The time of the first step. Only a search with a condition such as "timestamp > -1h" has it.
+  // The time of the first step. Only a search with time bounds or a condition such as "timestamp > -1h" has it.
   std::optional<std::int64_t> now_ms{};
 
   bool is_tail() const noexcept { return extent != scan_extent::snapshot; }

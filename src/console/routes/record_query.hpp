@@ -93,6 +93,10 @@ std::vector<json_field> record_query_fields() {
       text("header_value", &T::header_value, "The header has this value"),
       text("field", &T::field, "The value has this field, such as customer.id, items.sku or items.0.sku"),
       text("field_value", &T::field_value, "The field equals this string, number, true, false or null"),
+      text("from_time", &T::from_time,
+           "The timestamp is at or after this time: epoch milliseconds, ISO 8601, or a duration such as -1h. Also set "
+           "time to avoid reading older records."),
+      text("to_time", &T::to_time, "The timestamp is before this time. Both bounds also apply with match any."),
       field<T, bool>("malformed", &T::is_malformed,
                      "The value is invalid in value_format. With auto: it fails to decode, or has no schema ID and "
                      "either is not JSON or belongs to a topic with an Avro or Protobuf subject."),

@@ -73,7 +73,9 @@ inline json_type describe(tag<admin::record_content>) {
       {field("format", &T::format, "Values with a schema are converted to JSON text"),
        field("size_bytes", &T::size, "Size of the original bytes"), field("truncated", &T::is_truncated),
        field("schema_id", &T::schema_id), field("message", &T::message, "The full name of a Protobuf message"),
-       field("fallback_reason", &T::fallback_reason, "Why the expected format was not used")});
+       field("fallback_reason", &T::fallback_reason, "Why the expected format was not used"),
+       field("malformed", &T::is_malformed,
+             "With fallback_reason: true if the bytes are invalid, and false if they could not be checked")});
 }
 
 inline json_type describe(tag<admin::formatted_header>) {

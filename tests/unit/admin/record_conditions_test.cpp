@@ -111,7 +111,6 @@ TEST(record_conditions, relative_times_stay_fixed_between_steps) {
   first.topic_id = uuid{1, 1};
   request.cursor = encode_cursor(first);
   EXPECT_EQ(cursor_of_request(request, 9).now_ms, 5);
-  EXPECT_EQ(absolute_value_of(request.filter.conditions[0], 7'200'000), "1970-01-01T01:00:00.000Z");
 }
 
 }  // namespace

@@ -82,13 +82,36 @@ TEST_F(planned_writes, a_resend_token_round_trips_and_cannot_be_truncated) {
   resend_state resend{uuid{}, 99, 50, {{partition_id{3}, offset{10}, offset{40}}}};
   resend.batch.add({partition_id{3}, offset{0}}, 10, 200);
   resend.batch.add({partition_id{3}, offset{9}}, 10, 200);
-  resend.condition_values = {"100.00"};
+  resend.started_ms = 1234;
   resend.writes = state;
   const auto token = encode_resend_state(resend);
   EXPECT_EQ(encode_resend_state(decode_resend_state(token)), token);
   EXPECT_EQ(decode_resend_state(token).remaining_offsets(), 32);
   for (std::size_t size = 0; size < token.size(); ++size)
     EXPECT_THROW(decode_resend_state(token.substr(0, size)), failure) << size;
+}
+
+TEST(resend_plan, the_fingerprint_covers_everything_that_selects_records) {
+  resend_request request;
+  auto& filter = request.search.filter;
+  auto& formats = request.search.formats;
+  filter.conditions.emplace_back();
+  auto previous = resend_fingerprint(request);
+  const auto has_changed = [&] {
+    return std::exchange(previous, resend_fingerprint(request)) != resend_fingerprint(request);
+  };
+  for (auto* text : {&filter.conditions[0].value, &formats.proto_file, &formats.key_message, &formats.value_message}) {
+    *text = "x";
+    EXPECT_TRUE(has_changed());
+  }
+  for (auto* time : {&filter.from_time, &filter.to_time}) {
+    *time = "-1h";
+    EXPECT_TRUE(has_changed());
+  }
+  formats.key_window = window_layout::time;
+  EXPECT_TRUE(has_changed());
+  formats.window_size_ms = 5;
+  EXPECT_TRUE(has_changed());
 }
 
 TEST(resend_plan, a_step_closes_at_its_limits_and_at_the_end_of_a_partition) {

@@ -5,8 +5,7 @@ import { fieldListId, fieldOf } from './fields.js';
 /** @import { Values } from '../../lib/kit.js' */
 /** @import { Condition } from './settings.js' */
 
-// A time range takes the other two of the 32 conditions that a request can have.
-const conditionsMax = 30;
+const conditionsMax = 32;
 const operators = [['equals', '= equals'], ['not_equals', '≠ does not equal'], ['greater', '> greater than'],
   ['greater_or_equal', '≥ at least'], ['less', '< less than'], ['less_or_equal', '≤ at most'],
   ['contains', 'contains'], ['not_contains', 'does not contain'], ['starts_with', 'starts with'],

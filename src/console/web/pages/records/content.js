@@ -4,7 +4,7 @@ import { highlightJson } from './json.js';
 
 /**
  * @typedef {{ format: string, size_bytes: number, truncated: boolean, schema_id: number | null,
- *   message: string | null, fallback_reason: string | null }} Info
+ *   message: string | null, fallback_reason: string | null, malformed: boolean }} Info
  * @typedef {{ topic: string, partition: number, offset: number | bigint | string }} Address
  */
 
@@ -33,19 +33,14 @@ function hexDump(hex) {
   }).join('\n');
 }
 
-/** @param {string} reason */
-function fallbackBadge(reason) {
-  // The bytes may be valid if the schema could not be read or a limit was reached.
-  const isUnchecked = /^[^:]*(not decoded|cannot be decoded|too large|Select its format)/.test(reason);
-  return isUnchecked ? badge('not decoded', 'warning', reason) : badge('malformed', 'danger', reason);
-}
-
 /** One line. Null and empty are badges, so that no content looks like them.
  * @param {string | null} text @param {Info | null} info @param {string | null} [match] Is highlighted. */
 export function preview(text, info, match) {
   if (!info) return badge('null');
   const { format, message, fallback_reason: reason } = info;
-  const labels = [reason && fallbackBadge(reason), !text && badge('empty'),
+  const fallback = reason
+    && (info.malformed ? badge('malformed', 'danger', reason) : badge('not decoded', 'warning', reason));
+  const labels = [fallback, !text && badge('empty'),
     text && ['hex', 'base64'].includes(format) && badge(format),
     message && badge(message.split('.').at(-1), 'info', `Protobuf message ${message}`)];
   const at = text && match ? text.indexOf(match) : -1;

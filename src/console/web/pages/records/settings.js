@@ -91,21 +91,15 @@ export function boundsOf({ range, from, to }) {
 
 /** @param {Settings} settings */
 function conditionsAndStart(settings) {
-  const { range, start, offset, time } = settings;
+  const { range, start, offset, time, match } = settings;
   const conditions = conditionsOf(settings.where);
   if (!conditions) throw new Error('The conditions in this link are invalid. Select Search to continue without them.');
-  const match = conditions.length > 1 ? settings.match : 'all';
   const { from, to } = boundsOf(settings);
-  // The bounds are conditions too, so "any" would let every record of the range match.
-  if (match !== 'all' && to) {
-    throw new Error('A time range with an end cannot be combined with "Any condition". Select "All conditions", or '
-      + 'remove the end.');
-  }
-  // Timestamps can be out of order, so starting at `from` does not exclude all older records.
-  const bounds = [['greater_or_equal', from], ['less', to]].filter(([, value]) => value && match === 'all')
-    .map(([operator, value]) => ({ field: 'timestamp', operator, value }));
   return {
-    ...(conditions.length + bounds.length > 0 && { conditions: [...bounds, ...conditions], match }),
+    ...(conditions.length > 0 && { conditions, match }),
+    // Timestamps can be out of order, so starting at `from` does not exclude all older records.
+    ...(from && { from_time: from }),
+    ...(to && { to_time: to }),
     ...(range && { order: 'oldest', time: from || null }),
     ...(!range && start === 'oldest' && { order: start }),
     ...(!range && start === 'offset' && { offset: number(offset) }),
