@@ -51,28 +51,6 @@ void answer_duplicate(const batch_memory& known, append_outcome& out) {
   if (out.log_append_time.value >= 0) out.log_append_time = known.timestamp;
 }
 
-// The topic's configs may have changed since the log accepted the first attempt of a rejected batch. Kafka returns the
-// rejection, and the producer then reports written records as failed or sends them again with new sequence numbers.
-void accept_if_duplicate(bytes_view records, const producer_table& producers, const log_config& config,
-                         append_outcome& out) {
-  using enum append_error;
-  const bool depends_on_config = out.error == message_too_large || out.error == record_list_too_large ||
-                                 out.error == invalid_record || out.error == invalid_timestamp;
-  if (!depends_on_config || out.unpacks_to_much || records.size() < protocol::batch_peek_bytes) return;
-  const auto size = protocol::peek_batch_size(records);
-  if (!size || *size != records.size()) return;
-  if (load_be<std::int8_t>(records.data() + protocol::batch_field::magic) != protocol::batch_magic) return;
-  const batch_view batch(records);
-  if (!batch.has_producer_id() || !protocol::validate(batch) || !protocol::check_client_header(batch)) return;
-  const auto* known = producers.check_data(batch).duplicate;
-  if (known == nullptr) return;
-  append_outcome accepted;
-  accepted.log_start_offset = out.log_start_offset;
-  if (config.message_timestamp_log_append_time) accepted.log_append_time = known->timestamp;
-  answer_duplicate(*known, accepted);
-  out = std::move(accepted);
-}
-
 // Largest timestamp of all batches, for rolling by time.
 timestamp_ms largest_timestamp(mutable_bytes bytes) {
   timestamp_ms largest{-1};
@@ -90,7 +68,6 @@ append_outcome partition_log::append(mutable_bytes records, const append_options
   auto valid = from_client ? validate_client_batch(records, options, *config_, unpacked_soon_bytes_max, scratch, out)
                            : validate_trusted_batches(records, options, out);
   if (valid) store(*valid, options, scratch, out);
-  if (from_client && !out.ok() && state_) accept_if_duplicate(records, state_->producers, *config_, out);
   return out;
 }
 

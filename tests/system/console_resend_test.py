@@ -94,19 +94,6 @@ class Resend(unittest.TestCase):
         self.assertEqual([[at for step in steps for at in offsets(step[name])] for name in ('rejected', 'skipped')], [[3, 7], [99]])
         self.assertEqual([int(record['key']) for record in self.read('strict')], [1, 2, 4, 5, 6, 8, 9, 10, 11])
 
-    def test_a_config_change_does_not_reject_a_step_that_was_written(self):
-        self.fill('small', 4)
-        self.create('tightened')
-        body = {'search': {}, 'destination': 'tightened', 'records_per_second': 2}
-        token = self.step('small', body)['next_token']
-        self.assertEqual(self.step('small', body, token)['resent_records'], 2)
-        changed = self.api.request('PATCH', '/topics/tightened/configs', {'configs': {'max.message.bytes': '70'}, 'confirm': True})
-        self.assertLess(changed.status, 300, changed.body)
-        wait_until(lambda: self.api.request('POST', '/topics/tightened/records', {'value': 'x' * 100}).status in (400, 413))
-        repeated = self.step('small', body, token)
-        self.assertEqual((repeated['resent_records'], repeated['rejected'], repeated['uncertain']), (2, [], None))
-        self.assertEqual([value for value in self.values('tightened') if len(value) == 1], ['0', '1'])
-
     def test_an_old_or_altered_request_writes_nothing(self):
         self.fill('loop', 8)
         body = {'search': {}, 'destination': 'loop', 'records_per_second': 1}
