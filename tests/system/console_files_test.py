@@ -98,6 +98,26 @@ class Files(unittest.TestCase):
         self.assertIn('options', self.step('/topics/changed/import', b'value\na\n', step, {'bare_values': True}).body['message'])
         self.assertEqual(self.stored('changed'), [])
 
+    def test_warns_about_a_changed_key(self):
+        self.create('keys')
+        self.api.post('/topics/keys/records', {'key': '1.234', 'value': 'a'})
+        text = ''.join(self.export('keys', 'csv'))
+        for key, is_changed in ((',1.234,', False), (',1234,', True)):
+            warnings = self.validate('keys', text.replace(',1.234,', key).encode())['warnings']
+            self.assertEqual(any('keys were changed' in warning for warning in warnings), is_changed, warnings)
+
+    def test_warns_about_a_schema_id_that_means_another_schema(self):
+        fields = [{'name': 'a', 'type': 'int'}, {'name': 'b', 'type': 'int'}]
+        self.create('pairs', schema={'type': 'record', 'name': 'Pair', 'fields': fields})
+        self.api.post('/topics/pairs/records', {'value': '{"a": 1, "b": 2}', 'value_format': 'registry'})
+        row = json.loads(''.join(self.export('pairs', 'jsonl')))
+        checksum, original = row['value_original'].split(':')
+        # A registry with the same fields in the opposite order gives the second payload.
+        for payload, is_foreign in ((b'\2\4', False), (b'\4\2', True)):
+            row['value_original'] = checksum + ':' + base64.b64encode(base64.b64decode(original)[:5] + payload).decode()
+            warnings = self.validate('pairs', json.dumps(row).encode())['warnings']
+            self.assertEqual(any('another registry' in warning for warning in warnings), is_foreign, warnings)
+
     def test_plain_json_needs_the_subject_of_an_avro_topic(self):
         self.create('invoices', schema=INVOICE)
         data = b'{"key": "a", "value": {"id": 3}}'

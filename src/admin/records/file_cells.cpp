@@ -176,7 +176,10 @@ class file_row_reader {
     auto bytes = colon == std::string::npos ? std::nullopt : security::from_base64(text.substr(colon + 1));
     if (!bytes) throw invalid(columns.original, "the cell is corrupt. Restore it from the export, or clear it.");
     if (text.substr(0, colon) == part.checksum()) return bytes;
-    warnings_.insert("Some " + column_name(columns.text) + "s were changed after the export, and are encoded again.");
+    warnings_.insert(columns.text == file_column::key
+                         ? "Some keys were changed after the export, by an edit or by a spreadsheet. A changed key can "
+                           "select another partition, and compaction treats it as another key."
+                         : "Some values were changed after the export, and are encoded again.");
     return std::nullopt;
   }
 

@@ -26,6 +26,40 @@ bool is_spreadsheet_number(std::string_view text) noexcept {
   return whole == text || (text.size() <= 16 && has_only_characters(text.substr(whole.size() + 1), "0123456789"));
 }
 
+// A spreadsheet saves 12.50 as 12.5, -0 as 0, and 0.00001 as 1E-05.
+bool is_stable_spreadsheet_number(std::string_view text) noexcept {
+  if (!is_spreadsheet_number(text) || text == "-0") return false;
+  if (text.starts_with('-')) text.remove_prefix(1);
+  return text.find('.') == std::string_view::npos ||
+         (text.size() <= 11 && !text.ends_with('0') && !text.starts_with("0.0000"));
+}
+
+bool is_spreadsheet_boolean(std::string_view text) noexcept {
+  return equal_ignoring_case(text, "true") || equal_ignoring_case(text, "false");
+}
+
+bool is_word_of_number_or_date(std::string_view word) noexcept {
+  constexpr std::string_view words[] = {"e",         "t",       "am",       "pm",      "january", "february",
+                                        "march",     "april",   "may",      "june",    "july",    "august",
+                                        "september", "october", "november", "december"};
+  return std::ranges::any_of(words, [&](std::string_view full) {
+    return equal_ignoring_case(word, full.substr(0, std::max<std::size_t>(word.size(), 3)));
+  });
+}
+
+// For example 1-2, 1e5, $5, SEPT2 and 5 PM.
+bool resembles_number_or_date(std::string_view text) noexcept {
+  constexpr std::string_view signs = "0123456789.,-/:+ %$()";
+  for (auto at = text.find_first_not_of(signs); at != std::string_view::npos;) {
+    constexpr std::size_t word_bytes_max = 10;
+    auto word = text.substr(at, word_bytes_max);
+    word = word.substr(0, word.find_first_of(signs));
+    if (!is_word_of_number_or_date(word)) return false;
+    at = text.find_first_not_of(signs, at + word.size());
+  }
+  return text.find_first_of("0123456789") != std::string_view::npos;
+}
+
 std::string file_json_string(std::string_view text) { return boost::json::serialize(boost::json::string_view(text)); }
 
 std::string file_header_member(const std::string& name, const std::optional<std::string>& bytes) {
@@ -81,10 +115,10 @@ file_cells cells_of_row(std::string_view topic, const file_row& row) {
   return cells;
 }
 
-void append_csv_cell(std::string& out, std::string_view text) {
+void append_csv_cell(std::string& out, std::string_view text, bool may_be_reformatted = false) {
   const bool is_quoted = text.find_first_of(",;\t\"\r\n") != std::string_view::npos;
   if (is_quoted) out += '"';
-  if (needs_spreadsheet_guard(text)) out += '\'';
+  if (!may_be_reformatted && needs_spreadsheet_guard(text)) out += '\'';
   for (const char c : text) {
     if (c == '"') out += '"';
     out += c;
@@ -99,7 +133,9 @@ std::string csv_row_text(Text text_of_column, std::span<const std::string> field
   for (std::size_t i = 0; i < file_column_names.size(); ++i) {
     append_csv_cell(out, text_of_column(i));
     if (static_cast<file_column>(i) != file_column::value) continue;
-    for (const auto& text : field_texts) append_csv_cell(out, text);
+    // An import never writes a field column, so its numbers can stay numbers for calculations.
+    for (const auto& text : field_texts)
+      append_csv_cell(out, text, is_spreadsheet_number(text) || is_spreadsheet_boolean(text));
   }
   out.back() = '\r';
   out += '\n';
@@ -125,11 +161,9 @@ bool is_spreadsheet_damage(std::string_view text) noexcept {
 
 bool needs_spreadsheet_guard(std::string_view text) noexcept {
   text.remove_prefix(std::min(text.find_first_not_of('\''), text.size()));
-  if (text.empty() || is_spreadsheet_number(text)) return false;
+  if (text.empty() || is_stable_spreadsheet_number(text)) return false;
   if (has_only_characters(text.substr(0, 1), "=+-@\t\r\n ") || text.back() == ' ' || text.back() == '\t') return true;
-  const bool is_number_or_date =
-      has_only_characters(text, "0123456789.,-/:+ eE%") && text.find_first_of("0123456789") != std::string_view::npos;
-  return is_number_or_date || is_spreadsheet_damage(text);
+  return resembles_number_or_date(text) || is_spreadsheet_boolean(text) || is_spreadsheet_damage(text);
 }
 
 std::string file_field_text(const file_row& row, const record_field& field) {

@@ -123,7 +123,6 @@ imported_record import_encoder::encode(file_row row, std::int64_t index) {
 }
 
 void import_encoder::add_warnings(const file_row& row, file_warnings& warnings) {
-  constexpr std::size_t checked_schemas_max = 16;
   if (row.timestamp && !options_.keeps_timestamps)
     warnings.emplace("The file's timestamps are replaced with the time of the import (see keep_timestamps).");
   if (row.partition && !options_.keeps_partitions)
@@ -132,18 +131,29 @@ void import_encoder::add_warnings(const file_row& row, file_warnings& warnings) 
     warnings.emplace("The file has tombstones, which delete their keys from a compacted topic.");
   if (row.partition && row.at && std::exchange(last_offsets_[*row.partition], *row.at) > *row.at)
     warnings.emplace("The rows are not in offset order, so an older value of a key can overwrite a newer one.");
-  for (const auto which : {protocol::record_part::key, protocol::record_part::value}) {
-    const auto& part = file_part_of(which, row);
-    if (options_.uses_destination_schemas || !part.original || !part.schema_id) continue;
-    if (checked_schemas_.size() == checked_schemas_max || !checked_schemas_.insert(*part.schema_id).second) continue;
-    // The original bytes are written without the registry, in which another cluster's ID can mean another schema.
-    std::vector<encoded_header> headers;
-    const auto encoded = attempt([&] { encoder_.encode(which, input_of(which, row), headers); });
-    if (encoded) continue;
-    warnings.insert(
-        "Schema ID " + std::to_string(*part.schema_id) +
-        " may belong to another registry (see destination_schemas): " + std::string(encoded.error().reason()));
+  if (options_.uses_destination_schemas) return;
+  check_schema_id(protocol::record_part::key, row, warnings);
+  check_schema_id(protocol::record_part::value, row, warnings);
+}
+
+// The original bytes are written without the registry, in which another cluster's ID can mean another schema.
+void import_encoder::check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings) {
+  constexpr std::size_t checked_schemas_max = 16;
+  const auto& part = file_part_of(which, row);
+  if (!part.original || !part.schema_id || checked_schemas_.contains(*part.schema_id)) return;
+  if (checked_schemas_.size() == checked_schemas_max) {
+    warnings.emplace("The file has too many schema IDs to check that all of them belong to this registry.");
+    return;
   }
+  checked_schemas_.insert(*part.schema_id);
+  auto headers = row.headers;
+  const auto encoded = attempt([&] { return encoder_.encode(which, input_of(which, row), headers); });
+  // The JSON can also be valid against another schema, for example one with the same fields in another order.
+  if (encoded && (*encoded == part.original || part.format == cell_format::json_schema)) return;
+  warnings.insert("Schema ID " + std::to_string(*part.schema_id) +
+                  " may belong to another registry (see destination_schemas): " +
+                  (encoded ? "this registry's schema gives other bytes for line " + std::to_string(row.line) + '.'
+                           : std::string(encoded.error().reason())));
 }
 
 }  // namespace jackdaw::admin

@@ -56,6 +56,11 @@ class export_renderer {
     file_row row{0, partition, record.offset, record.timestamp.value};
     if (record.key) row.key = part(formatter, protocol::record_part::key, *record.key, record.headers, out);
     if (record.value) row.value = part(formatter, protocol::record_part::value, *record.value, record.headers, out);
+    // How a spreadsheet changes text depends on its locale. The checksum lets an import report any changed key.
+    if (record.key && !row.key.original && format_ == record_file_format::csv) {
+      if (!reserve(record.key->size())) return too_large();
+      row.key.original = as_text(*record.key);
+    }
     if (row.key.has_schema() || row.value.has_schema()) row.style = search_.formats.style;
     for (const auto& header : record.headers) {
       row.headers.push_back({std::string(header.key), std::nullopt});

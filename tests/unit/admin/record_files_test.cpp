@@ -80,6 +80,18 @@ TEST(record_files, formulas_stay_text_and_negative_numbers_stay_numbers) {
   EXPECT_TRUE(row.ends_with("\r\n"));
 }
 
+TEST(record_files, keys_and_values_that_a_spreadsheet_would_reformat_stay_text) {
+  for (const std::string text : {"12.50", "-0", "0.00001", "true", "1-2", "SEPT2", "5 pm", "$5", "(5)"}) {
+    const auto row = csv_record_row("t", exported_row({cell_format::text, text}, {cell_format::text, text}), {});
+    EXPECT_NE(row.find("Z,'" + text + ",'" + text + ','), std::string::npos) << row;
+    EXPECT_EQ(keys_and_values_of(rows_of_file(csv_header_row({}) + row)), text + '=' + text + '|');
+  }
+  for (const auto* text : {"0", "100", "12.5", "user-1", "may", "ma1"})
+    EXPECT_FALSE(needs_spreadsheet_guard(text)) << text;
+  const std::string fields[] = {"12.50", "true", "'12.50", "=A1"};
+  EXPECT_NE(csv_record_row("t", exported_row({}, {}), fields).find(",12.50,true,''12.50,'=A1,"), std::string::npos);
+}
+
 TEST(record_files, an_edit_replaces_the_original_bytes) {
   auto line = json_lines_row("t", exported_row({}, {cell_format::avro, R"({"n":1})", 7, "", {}, "stored"}));
   line.replace(line.find(R"("n":1)"), 5, R"( "n" : 1 )");
