@@ -12,6 +12,7 @@
 #pragma once
 
 #include "jackdaw/admin/records.hpp"
+#include "jackdaw/protocol/record_builder.hpp"
 
 namespace jackdaw::admin {
 
@@ -44,6 +45,8 @@ struct import_request {
   std::size_t preview_records = 0;            // for the validation
   bool accepts_duplicates = false;            // set it for one step, to continue after `uncertain`
   const registry_client* registry = nullptr;  // null: the built-in registry, which requires a client inside a node
+  // The validation calls this with the bytes of each record. A timestamp that will be renewed is -1.
+  std::function<void(std::int64_t line, partition_id, const protocol::new_record&)> on_validated{};
 };
 
 // The record as it would be stored. Its offset is -1, and so is a timestamp that will be renewed.

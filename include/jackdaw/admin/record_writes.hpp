@@ -1,4 +1,5 @@
-// Produces single records with acks=all. Creates no topic and never retries. Only for a client inside a node.
+// Produces single records with acks=all. Creates no topic and never retries. produce_record is only for a client
+// inside a node.
 #pragma once
 
 #include "jackdaw/admin/record_encoder.hpp"
@@ -34,7 +35,8 @@ struct record_edits {
   std::optional<record_input> key{};
   std::optional<record_input> value{};
   std::optional<std::vector<edited_header>> headers{};
-  std::string proto_file{};  // for input_format::protobuf
+  std::string proto_file{};                   // for input_format::protobuf
+  const registry_client* registry = nullptr;  // null: the built-in registry, which requires a client inside a node
 };
 
 struct produce_outcome {
@@ -42,7 +44,7 @@ struct produce_outcome {
   std::optional<std::string> unknown_because{};  // set if the record may or may not have been written
 };
 
-// A thrown failure means that nothing was written.
+// A thrown failure means that nothing was written, except for failure_kind::unreachable with a network client.
 produce_outcome produce_record(net::client& client, const produce_input& input, record_memory& memory);
 // Copies the bytes of the key, the value and the headers. The timestamp is new, so retention starts again.
 produce_outcome resend_record(net::client& client, const record_address& source, const resend_target& target,

@@ -48,7 +48,12 @@ class import_step {
     out_.records = token_.rows;
     auto block = read_next_block();
     if (!block) return finish(std::min(std::max(2 * request_.data.size(), import_chunk_bytes), block_bytes_max()));
-    add_preview(encode(*block, true));
+    const auto records = encode(*block, true);
+    add_preview(records);
+    for (const auto& record : records) {
+      if (!request_.on_validated) break;
+      request_.on_validated(record.line, record.partition, imported_content(record, imported_header_views(record), -1));
+    }
     out_.warnings.assign(block->warnings.begin(), block->warnings.end());
     const auto bytes = request_.data.substr(0, block->consumed_bytes);
     if (!bytes.empty()) token_.blocks.push_back({bytes.size(), crc32c(as_bytes(bytes))});

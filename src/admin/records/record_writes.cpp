@@ -143,7 +143,8 @@ produce_outcome resend_record(net::client& client, const record_address& source,
     record_draft draft{record.key, record.value};
     draft.headers.reserve(record.headers.size());
     for (const auto& header : record.headers) draft.headers.push_back(header);
-    record_encoder encoder(cluster_registry(client), topic, memory, edits.proto_file);
+    record_encoder encoder(edits.registry != nullptr ? *edits.registry : cluster_registry(client), topic, memory,
+                           edits.proto_file);
     apply_record_edits(draft, record, edits, encoder);
     if (target.removes_dead_letter_headers)
       std::erase_if(draft.headers, [](const auto& header) { return is_dead_letter_header(header.key); });

@@ -22,14 +22,14 @@ void append_or_null(std::string& out, const std::optional<bytes_view>& bytes, co
 // Behind other members of an object.
 void append_member(std::string& out, const std::string& name, const std::optional<bytes_view>& bytes,
                    const std::optional<registered_json>& registered) {
-  if (registered) {
-    out += ",\"" + name + "\":" + registered->json + ",\"" + name +
-           "_schema_id\":" + std::to_string(registered->schema_id);
+  if (registered && !registered->is_string) {
+    out += ",\"" + name + "\":" + registered->json;
+    if (registered->schema_id) out += ",\"" + name + "_schema_id\":" + std::to_string(*registered->schema_id);
     return;
   }
   protocol::json_printer member;
   member.begin_object();
-  print_bytes(member, name, bytes);
+  print_bytes(member, name, registered ? std::optional(as_bytes(registered->json)) : bytes);
   out += ',';
   out += std::string_view(member.text()).substr(1);  // without the bracket
 }

@@ -32,10 +32,11 @@ class record_format {
   std::string null_text_;
 };
 
-// A key or value that has a registered schema, as JSON.
+// A decoded key or value.
 struct registered_json {
   std::string json;
-  std::int32_t schema_id = 0;
+  std::optional<std::int32_t> schema_id = {};
+  bool is_string = false;  // `json` is plain text, such as a UUID, and needs quotes in JSON output
 };
 struct registered_parts {
   std::optional<registered_json> key = {};

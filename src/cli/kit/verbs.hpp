@@ -12,6 +12,7 @@ namespace jackdaw::cli {
 void add_topic(command app, context& ctx);
 void add_produce(command app, context& ctx);
 void add_consume(command app, context& ctx);
+void add_record(command app, context& ctx);
 void add_schema(command app, context& ctx);
 void add_config(command app, context& ctx);
 void add_group(command app, context& ctx);

@@ -83,6 +83,7 @@ void add_nouns(const command& program, context& ctx) {
   add_topic(program, ctx);
   add_produce(program, ctx);
   add_consume(program, ctx);
+  add_record(program, ctx);
   add_schema(program, ctx);
   add_config(program, ctx);
   add_group(program, ctx);

@@ -78,6 +78,9 @@ struct value_rule {
   std::string_view words = {};  // with spaces between
 };
 
+constexpr std::string_view record_format_words =
+    "auto text json hex base64 registry protobuf int32 int64 float double uuid";
+
 // The first that fits counts.
 constexpr value_rule value_rules[] = {
     {"topic create", "names", value_kind::nothing},
@@ -89,6 +92,18 @@ constexpr value_rule value_rules[] = {
     {"produce", "key-schema", value_kind::files},
     {"consume", "topics", value_kind::topics},
     {"consume", "value", value_kind::words, "avro protobuf json-schema"},
+    {"record", "file", value_kind::files},
+    {"record", "state", value_kind::files},
+    {"record", "to", value_kind::topics},
+    {"record", "from", value_kind::words, "beginning"},
+    {"record", "until", value_kind::words, "end"},
+    {"record export", "format", value_kind::words, "jsonl csv"},
+    {"record import", "encoding", value_kind::words, "utf-8 windows-1252 utf-16le utf-16be"},
+    {"", "key-format", value_kind::words, record_format_words},
+    {"", "value-format", value_kind::words, record_format_words},
+    {"", "json-style", value_kind::words, "raw readable"},
+    {"", "key-window", value_kind::words, "time time-changelog session"},
+    {"", "proto", value_kind::files},
     {"schema", "subject", value_kind::subjects},
     {"schema", "file", value_kind::files},
     {"schema", "type", value_kind::words, "avro protobuf json-schema"},

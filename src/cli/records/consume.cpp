@@ -4,9 +4,11 @@
 #include <algorithm>
 
 #include "consuming.hpp"
+#include "format_options.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "kit/record_format.hpp"
 #include "kit/terminal.hpp"
+#include "record_registry.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {
@@ -30,6 +32,7 @@ struct consume_options {
   std::string idle;
   bool committed = false;
   group_options group;
+  format_options formats;
 };
 
 reading_plan plan_for(const consume_options& o) {
@@ -85,11 +88,28 @@ position_spec group_start(const consume_options& o) {
 
 bool has_registered_keys(const consume_options& o) { return !o.key.empty() && o.key != "true"; }
 
+std::unique_ptr<registered_reader> format_reader_for(context& ctx, const consume_options& o) {
+  auto formats = record_formats_of(o.formats);
+  if (o.formats.style.empty()) formats.style = schema::json_style::raw;
+  if (formats.key == requested_format::automatic && o.formats.key.empty())
+    formats.key = has_registered_keys(o) ? requested_format::registry : requested_format::text;
+  if (formats.value == requested_format::automatic && o.formats.value.empty()) {
+    if (o.formats.style.empty()) formats.value = requested_format::text;
+    if (!o.value.empty()) formats.value = requested_format::registry;
+  }
+  const bool needs_registry = formats.key == requested_format::registry || formats.value == requested_format::registry;
+  auto registry = needs_registry ? connect_registry(ctx) : connect_optional_registry(ctx);
+  if (needs_registry) registry.get({.path = {"schemas", "types"}});
+  formats.registry = &registry;
+  return std::make_unique<registered_reader>(ctx, formats);
+}
+
 // Null: nothing is registered, or so nobody says.
 std::unique_ptr<registered_reader> reader_for(context& ctx, const consume_options& o) {
   const bool reads_keys = has_registered_keys(o);
   if (reads_keys && !is_registered_format(o.key))
     throw usage("invalid key format; use --key, --key=avro, --key=protobuf or --key=json-schema");
+  if (o.formats != format_options{}) return format_reader_for(ctx, o);
   if (!reads_keys && o.value.empty()) return std::unique_ptr<registered_reader>();
   auto registry = connect_registry(ctx);
   // Without it everything would be shown as it is, which isn't what was asked for.
@@ -153,6 +173,7 @@ void declare(command verb, consume_options& o) {
       .one_of({"avro", "protobuf", "json-schema", "registry"});
   verb.add_flag("-k,--key", o.key, "Print the key and a tab before the value; --key=avro decodes it like --value");
   verb.add_option("--null", o.null_text, "Text to print for a null key or value");
+  declare_formats(verb, o.formats, "JSON style of decimals, dates and similar (default: raw)");
   declare_group(verb, o.group);
   verb.add_flag("--committed", o.committed, "Use read_committed isolation: omit open and aborted transactions");
   verb.footer("With -o json, each line is a JSON object. Ctrl-C exits with status 0.");

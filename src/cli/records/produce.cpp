@@ -7,6 +7,7 @@
 #include <cstring>
 #include <random>
 
+#include "format_options.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -48,6 +49,7 @@ struct produce_options {
   double rate = 0;
   bool verbose = false;
   producing_options producing;
+  format_options formats;
 };
 
 // What the options say about every record.
@@ -58,9 +60,9 @@ struct record_plan {
   std::vector<std::pair<std::string, std::string>> headers;
   std::optional<partition_id> partition;
   std::optional<std::int64_t> timestamp_ms;
-  // Of JSON; nothing: keys or values are what was given.
-  std::optional<registered_writer> keys;
-  std::optional<registered_writer> values;
+  // Empty if keys or values are produced unchanged.
+  part_writer keys;
+  part_writer values;
 };
 
 std::optional<std::string> unescaped(const std::string& text) {
@@ -102,15 +104,11 @@ void check_format(const produce_options& o) {
 }
 
 void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
-  if (o.schema.empty() && o.key_schema.empty()) return;
-  auto registry = connect_registry(ctx);
-  if (!o.schema.empty()) {
-    plan.values = registered_writer::make(registry, o.topic + "-value", o.schema, is_format(o) ? o.value : "");
-  }
-  if (o.key_schema.empty()) return;
-  plan.keys = registered_writer::make(registry, o.topic + "-key", o.key_schema, "");
-  if (!plan.key) return;
-  const auto key = plan.keys->write(*plan.key);
+  using part = protocol::record_part;
+  plan.values = make_part_writer(ctx, o.topic, part::value, o.formats, {o.schema, is_format(o) ? o.value : ""});
+  plan.keys = make_part_writer(ctx, o.topic, part::key, o.formats, {o.key_schema, ""});
+  if (!plan.keys || !plan.key) return;
+  const auto key = plan.keys(*plan.key);
   if (!key) throw failure{exit_status::failed, "invalid key: " + key.error().detail};
   plan.key = as_text(*key);
 }
@@ -120,6 +118,8 @@ class feed {
  public:
   feed(producing& to, const record_plan& plan, double rate)
       : to_(to), plan_(plan), rate_(rate), started_(clock::now()) {}
+
+  bool converts_values() const noexcept { return plan_.values != nullptr; }
 
   // Keys and values of registered schemas are still JSON in `line`.
   void add(const parsed_line& line) { send(as_registered(line)); }
@@ -173,12 +173,12 @@ class feed {
 
   // What it returns shows bytes that live until the next call.
   parsed_line as_registered(parsed_line line) {
-    const auto write = [](const std::optional<registered_writer>& writer, std::optional<std::string_view>& part,
+    const auto write = [](const part_writer& writer, std::optional<std::string_view>& part,
                           std::vector<std::byte>& bytes) -> result<void> {
       if (!writer || !part) return {};
       // A guessed encoding would put other characters into the topic for good.
       if (!is_utf8(*part)) return fail(errc::invalid_argument, "not valid UTF-8; save the input as UTF-8 or UTF-16");
-      auto written = writer->write(*part);
+      auto written = writer(*part);
       if (!written) return written.error();
       bytes = std::move(*written);
       part = as_text(bytes);
@@ -236,7 +236,7 @@ class feed {
 void feed_files(feed& to, const produce_options& o) {
   for (const auto& path : o.files) {
     if (o.whole_files) {
-      const auto content = o.schema.empty() ? read_bytes(path) : read_text(path);
+      const auto content = to.converts_values() ? read_text(path) : read_bytes(path);
       to.add({std::nullopt, content, {}});
       continue;
     }
@@ -296,6 +296,7 @@ void declare(command verb, produce_options& o) {
   verb.add_option("--schema", o.schema,
                   "Serialize JSON values with this schema: a file to register, a schema ID or latest");
   verb.add_option("--key-schema", o.key_schema, "Like --schema, for keys");
+  declare_formats(verb, o.formats, "JSON style of decimals, dates and similar (default: raw, unless ambiguous)");
   verb.add_flag("--tombstone", o.is_tombstone, "Produce one tombstone (null value) for --key");
   verb.add_flag("--whole-files", o.whole_files, "Produce each file as one record");
   verb.add_flag("--empty-is-null", o.empty_is_null, "Produce empty values as tombstones");

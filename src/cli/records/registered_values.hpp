@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "jackdaw/admin/record_decoder.hpp"
 #include "jackdaw/admin/registered_values.hpp"
 #include "kit/record_format.hpp"
 #include "schemas/registry_client.hpp"
@@ -20,14 +21,20 @@ class registered_reader {
  public:
   registered_reader(context& ctx, registry_client registry, bool reads_keys, bool reads_values)
       : ctx_(ctx), decoder_(std::move(registry)), reads_keys_(reads_keys), reads_values_(reads_values) {}
+  // Reads keys and values in any format. `formats.registry` must be set.
+  registered_reader(context& ctx, const record_formats& formats);
 
   registered_parts read(std::string_view topic, partition_id partition, const protocol::record_view& record);
 
  private:
+  std::optional<registered_json> read_part(protocol::record_part part, bytes_view bytes, std::string_view topic,
+                                           partition_id partition, const protocol::record_view& record);
+
   context& ctx_;
   registered_decoder decoder_;
   bool reads_keys_;
   bool reads_values_;
+  std::unique_ptr<record_decoder> format_decoder_;  // replaces `decoder_`
   std::vector<std::string> warned_kinds_;
 };
 
@@ -41,6 +48,7 @@ class registered_writer {
 
   // errc::invalid_argument names the field that doesn't fit.
   result<std::vector<std::byte>> write(std::string_view json) const { return encode_registered(schema_, json); }
+  std::int32_t schema_id() const noexcept { return schema_.id; }
 
  private:
   explicit registered_writer(registered_schema schema) : schema_(std::move(schema)) {}

@@ -1,0 +1,68 @@
+// The search that the subcommands of `jackdaw record` share.
+#pragma once
+
+#include <set>
+
+#include "format_options.hpp"
+
+namespace jackdaw::cli {
+
+inline constexpr std::string_view readable_style_help = "JSON style of decimals, dates and similar (default: readable)";
+
+struct search_filter_options {
+  std::vector<std::string> where;
+  bool matches_any = false;
+  bool ignores_case = false;
+  std::string text;
+  bool is_malformed = false;
+  std::string from;
+  std::string until;
+  std::string partitions;
+
+  bool operator==(const search_filter_options&) const = default;
+};
+
+struct record_search_options {
+  std::string topic;
+  search_filter_options filter;
+  bool is_uncommitted = false;
+  format_options formats;
+};
+
+void declare_record_search(command verb, record_search_options& o);
+// `registry` must outlive the result.
+scan_request scan_request_of(const record_search_options& o, const registry_client& registry,
+                             record_order order = record_order::oldest_first);
+void declare_record_columns(command verb, std::vector<std::string>& columns, std::string_view help);
+std::vector<record_field> parse_record_columns(const std::vector<std::string>& columns);
+
+// Escapes control characters, so that a record cannot break a line or control the terminal.
+std::string single_line(std::string_view text);
+// Goes to standard error also with -o json.
+void warn_about_records(std::string_view text);
+// "partition 0 offsets 3 to 5"
+std::string offset_range_text(partition_id partition, offset first, offset last);
+
+// Reports the records that a scan could not search.
+class scan_gaps {
+ public:
+  void add(const scan_request& request, const scan_page& page, const omissions& omitted);
+  // Prints the remaining warnings. True if the result can lack records.
+  bool finish() const;
+
+ private:
+  bool has_skipped_ = false;
+  std::set<std::string> omitted_;
+  std::vector<partition_id> unavailable_;  // of the last page, because every page retries them
+  std::string unavailable_reason_;
+  std::int64_t undecoded_ = 0;
+  std::string undecoded_reason_;
+  bool expects_undecoded_ = false;
+};
+
+void add_record_search(command noun, context& ctx);
+void add_record_export(command noun, context& ctx);
+void add_record_import(command noun, context& ctx);
+void add_record_resend(command noun, context& ctx);
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,242 @@
+// jackdaw record resend
+#include <boost/json/serialize.hpp>
+#include <charconv>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/bulk_resend.hpp"
+#include "jackdaw/admin/record_writes.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "kit/terminal.hpp"
+#include "record.hpp"
+#include "record_registry.hpp"
+#include "state_file.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct resend_command_options {
+  record_search_options search;
+  std::vector<std::string> selection;
+  std::string to;
+  bool removes_headers = false;
+  std::int32_t rate = 100;
+  std::string key;
+  bool has_key = false;
+  std::string value;
+  bool has_value = false;
+  bool is_dry_run = false;
+  bool yes = false;
+  resume_options resume;
+};
+
+resend_position parse_resend_position(const std::string& text) {
+  std::int32_t partition = -1;
+  std::int64_t at = -1;
+  const char* const end = text.data() + text.size();
+  const char* const colon = std::from_chars(text.data(), end, partition).ptr;
+  if (colon == end || *colon != ':' || std::from_chars(colon + 1, end, at).ptr != end || partition < 0 || at < 0)
+    throw usage("invalid record '" + text + "': expected PARTITION:OFFSET");
+  return {partition_id{partition}, offset{at}};
+}
+
+// A token keeps its own offsets and condition values, so it would silently override changed arguments.
+std::string resend_identity(const resend_command_options& o) {
+  const auto& f = o.search.filter;
+  const auto& formats = o.search.formats;
+  boost::json::array words{"resend",
+                           o.search.topic,
+                           o.to,
+                           f.text,
+                           f.from,
+                           f.until,
+                           f.partitions,
+                           f.matches_any,
+                           f.ignores_case,
+                           f.is_malformed,
+                           formats.window,
+                           formats.message,
+                           formats.key_message,
+                           formats.window_size};
+  for (const auto* list : {&f.where, &o.selection}) {
+    for (const auto& word : *list) words.emplace_back(word);
+  }
+  return boost::json::serialize(words);
+}
+
+// Returns the number of offsets.
+std::int64_t report_unsent(const std::string& verdict, const std::vector<unsent_records>& ranges) {
+  std::int64_t count = 0;
+  for (const auto& range : ranges) {
+    warn_about_records(verdict + ' ' + offset_range_text(range.partition, range.first, range.last) + ": " +
+                       range.reason);
+    count += range.last - range.first + 1;
+  }
+  return count;
+}
+
+struct resend_totals {
+  std::map<std::string, resend_destination> destinations;
+  std::int64_t records = 0;
+  std::int64_t skipped = 0;
+  std::string snapshot;
+};
+
+resend_totals preview_whole_resend(context& ctx, resend_request request) {
+  resend_totals totals;
+  progress line;
+  do {
+    auto memory = cli_record_memory();
+    const auto page = preview_resend(ctx.client(), request, memory);
+    if (page.snapshot) totals.snapshot = *page.snapshot;
+    totals.skipped += report_unsent("cannot resend", page.skipped);
+    for (const auto& one : page.destinations) {
+      auto& sum = totals.destinations[one.topic];
+      sum = {one.topic, sum.records + one.records, sum.bytes + one.bytes, one.problem};
+      totals.records += one.records;
+    }
+    request.token = page.next_token.value_or("");
+    if (line.is_due()) line.show("previewing: " + std::to_string(page.remaining_offsets) + " offsets left");
+  } while (!request.token.empty());
+  return totals;
+}
+
+void print_resend_totals(const context& ctx, const resend_totals& totals) {
+  table rows({{"destination"}, {"records"}, {"bytes"}, {"problem"}});
+  for (const auto& [topic, sum] : totals.destinations)
+    rows.add({single_line(topic), sum.records, sum.bytes, sum.problem ? cell(*sum.problem) : cell()});
+  if (ctx.is_json() || !rows.empty()) ctx.print(rows);
+  std::fflush(stdout);
+}
+
+// Only usable destinations are confirmed, so one invalid header does not block the other records.
+std::vector<std::string> confirm_resend(const resend_command_options& o, const resend_totals& totals) {
+  std::vector<std::string> topics;
+  std::uint64_t records = 0;
+  for (const auto& [topic, sum] : totals.destinations) {
+    if (sum.problem) continue;
+    topics.push_back(topic);
+    records += static_cast<std::uint64_t>(sum.records);
+  }
+  if (topics.empty()) {
+    const bool has_destination = !totals.destinations.empty();
+    throw failure(exit_status::failed, has_destination ? "no destination topic exists or is authorized"
+                                                       : "none of the records can be resent");
+  }
+  if (o.yes) return topics;
+  const auto what = counted(records, "record") + " to " + counted(topics.size(), "topic");
+  const auto reply = confirm("Resend " + what + '?');
+  if (!reply) throw usage("this would resend " + what + "; add --yes to confirm");
+  if (!*reply) throw failure(exit_status::failed, "cancelled; nothing was written");
+  return topics;
+}
+
+record_input replacement_input(protocol::record_part part, const std::string& text, const record_formats& formats,
+                               const std::optional<record_content>& original) {
+  auto input = record_input_of(part, formats);
+  input.text = text;
+  const auto wanted = part == protocol::record_part::key ? formats.key : formats.value;
+  if (wanted != requested_format::automatic || !original) return input;
+  if (original->schema_id) {
+    input.format = input_format::registry;
+  } else if (original->fallback_reason || original->format == content_format::hex) {
+    const std::string name(protocol::name_of(part));
+    throw usage("cannot detect the format of the " + name + "; specify --" + name + "-format");
+  }
+  return input;
+}
+
+void resend_edited_record(context& ctx, const resend_command_options& o, const resend_request& request,
+                          const std::string& topic) {
+  const auto& formats = request.search.formats;
+  const record_address source{o.search.topic, request.selection.front().partition, request.selection.front().at};
+  auto memory = cli_record_memory();
+  const auto original = read_record(ctx.client(), source, formats, memory);
+  record_edits edits{.proto_file = formats.proto_file, .registry = formats.registry};
+  if (o.has_key) edits.key = replacement_input(protocol::record_part::key, o.key, formats, original.key);
+  if (o.has_value) edits.value = replacement_input(protocol::record_part::value, o.value, formats, original.value);
+  const resend_target target{topic, std::nullopt, o.removes_headers, o.search.is_uncommitted, original.timestamp};
+  const auto sent = attempt([&] { return resend_record(ctx.client(), source, target, memory, edits); });
+  // A network connection can close after the leader has appended the record.
+  if (!sent && sent.error().status != exit_status::unreachable) throw failure(sent.error());
+  if (!sent || sent->unknown_because) {
+    throw failure(sent ? exit_status::failed : exit_status::unreachable,
+                  "the record may have been written: " + (sent ? *sent->unknown_because : sent.error().text),
+                  "check topic " + topic + " before you retry");
+  }
+  const auto& at = sent->address;
+  ctx.note("1 record written to " + topic + ' ' + offset_range_text(at.partition, at.at, at.at));
+  if (ctx.is_json()) context::print("{\"written\":1,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
+}
+
+resend_request resend_request_of(const resend_command_options& o, const registry_client& registry) {
+  if (!o.selection.empty() && o.search.filter != search_filter_options{})
+    throw usage("--record cannot be used with the options of a search");
+  if ((o.has_key || o.has_value) && (o.selection.size() != 1 || !o.resume.state.empty()))
+    throw usage("--set-key and --set-value require exactly one --record, and cannot be used with --state");
+  resend_request request{scan_request_of(o.search, registry)};
+  for (const auto& text : o.selection) request.selection.push_back(parse_resend_position(text));
+  if (!o.to.empty()) request.destination = o.to;
+  request.removes_dead_letter_headers = o.removes_headers;
+  request.allows_uncommitted = o.search.is_uncommitted;
+  request.records_per_second = o.rate;
+  return request;
+}
+
+void run_record_resend(context& ctx, const resend_command_options& o) {
+  const auto registry = connect_optional_registry(ctx);
+  auto request = resend_request_of(o, registry);
+  state_file state(o.is_dry_run ? "" : o.resume.state, resend_identity(o));
+  if (!state.saved()) {
+    const auto totals = preview_whole_resend(ctx, request);
+    if (o.is_dry_run || !ctx.is_json()) print_resend_totals(ctx, totals);
+    if (o.is_dry_run) return ctx.note("dry run: nothing was written");
+    if (totals.records == 0 && totals.skipped == 0) {
+      if (ctx.is_json()) context::print("{\"written\":0,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
+      return ctx.note("no records found");
+    }
+    request.confirmed_topics = confirm_resend(o, totals);
+    if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, request.confirmed_topics.front());
+    request.snapshot = totals.snapshot;
+  }
+  const auto step = [&](write_checkpoint& checkpoint, bool accepts_duplicates) {
+    request.token = checkpoint.token;
+    request.accepts_duplicates = accepts_duplicates;
+    auto memory = cli_record_memory();
+    const auto done = resend_step(ctx.client(), request, memory);
+    if (done.uncertain) return write_step_outcome{done.uncertain};
+    checkpoint.skipped += report_unsent("skipped", done.skipped);
+    checkpoint.rejected += report_unsent("rejected", done.rejected);
+    checkpoint.written = done.resent_records;
+    checkpoint.token = done.next_token.value_or("");
+    checkpoint.is_complete = !done.next_token;
+    return write_step_outcome{std::nullopt, done.wait_ms};
+  };
+  // The first step writes nothing. Its token holds the confirmed topics and offsets, which a resumed run needs.
+  auto start = state.saved().value_or(write_checkpoint{});
+  if (!state.saved()) step(start, false);
+  run_write_steps(ctx, state, o.resume, start, step);
+}
+
+void declare_record_resend(command verb, resend_command_options& o) {
+  declare_record_search(verb, o.search);
+  verb.add_option("-r,--record", o.selection, "Records to resend instead of a search: PARTITION:OFFSET,...")
+      .delimiter(',')
+      .repeatable();
+  verb.add_option("--to", o.to, "Destination topic (default: the original topic in the dead-letter headers)");
+  verb.add_flag("--remove-dead-letter-headers", o.removes_headers, "Omit the dead-letter headers from the copies");
+  verb.add_option("--rate", o.rate, "Maximum records per second").positive().show_default();
+  verb.add_option("--set-key", o.key, "Replace the key of one --record").notes_given(o.has_key);
+  verb.add_option("--set-value", o.value, "Replace the value of one --record").notes_given(o.has_value);
+  verb.add_flag("--dry-run", o.is_dry_run, "Show the destinations and counts without writing");
+  verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
+  declare_resume(verb, o.resume);
+}
+
+}  // namespace
+
+void add_record_resend(command noun, context& ctx) {
+  add_verb<resend_command_options>(noun, ctx, "resend", "Resend records to their original topics or another topic",
+                                   declare_record_resend, run_record_resend);
+}
+
+}  // namespace jackdaw::cli

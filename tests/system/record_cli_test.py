@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""jackdaw record, and the formats of produce and consume."""
+import base64
+import json
+import pathlib
+import struct
+import subprocess
+import tempfile
+import time
+import unittest
+
+from broker import BIN, Broker, free_port
+
+OK, FAILED, USAGE, ALREADY_EXISTS = 0, 1, 2, 5
+
+ORDER = {'type': 'record', 'name': 'Order', 'fields': [
+    {'name': 'id', 'type': 'string'},
+    {'name': 'amount', 'type': {'type': 'bytes', 'logicalType': 'decimal', 'precision': 12, 'scale': 2}}]}
+ORDERS = [{'id': 'a', 'amount': '12.34'}, {'id': 'B', 'amount': '100.01'}, {'id': 'c', 'amount': '2000.00'}]
+
+
+class Records(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        registry = f'http://localhost:{free_port()}'
+        broker = Broker([f'jackdaw.schema.registry.listeners={registry}']).start()
+        cls.addClassCleanup(broker.__exit__)
+        cls.command = [BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', '--registry', registry]
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.topic = self.id().rsplit('.', 1)[-1].replace('_', '-')
+        self.copy = f'{self.topic}-copy'
+        self.jackdaw('topic', 'create', self.topic, self.copy, '-p', '1')
+
+    def jackdaw(self, *arguments, text='', status=OK):
+        done = subprocess.run([*self.command, *arguments], input=text, capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(done.returncode, status, f'{arguments}: {done.stdout}{done.stderr}')
+        return done
+
+    def rows(self, *arguments):
+        return [json.loads(line) for line in self.jackdaw('-o', 'json', *arguments).stdout.split('\n') if line]
+
+    def contents(self, topic, *arguments):
+        return [{name: value for name, value in row.items() if name.startswith(('key', 'value', 'headers'))}
+                for row in self.rows('consume', topic, '--until', 'end', *arguments)]
+
+    def file(self, name, text):
+        (self.folder / name).write_text(text)
+        return self.folder / name
+
+    def produce_orders(self, *arguments, status=OK):
+        return self.jackdaw('produce', self.topic, '--schema', self.file('order.avsc', json.dumps(ORDER)), *arguments,
+                            text=''.join(json.dumps(order) + '\n' for order in ORDERS), status=status)
+
+    def test_search_and_edit_decimals(self):
+        def offsets(*arguments):
+            return [row['offset'] for row in self.rows('record', 'search', self.topic, *arguments)]
+        self.assertIn('--json-style readable', self.produce_orders(status=FAILED).stderr)
+        self.produce_orders('--json-style', 'readable')
+        self.assertEqual([row['value'] for row in self.contents(self.topic, '--json-style', 'readable')], ORDERS)
+        self.assertEqual(offsets('--where', 'value.amount > 100.00'), [1, 2])
+        self.assertEqual(offsets('--where', 'value.amount < 100', '--where', 'value.id = b', '--any', '-i'), [0, 1])
+        self.assertEqual(offsets('--from', '1', '--until', '2'), [1])
+        self.assertEqual(offsets('--newest', '--count', '2'), [2, 1])
+        self.assertRegex(self.jackdaw('record', 'search', self.topic, '--columns', 'value.id,value.amount').stdout, r'B +100\.01')
+        corrected = {'id': 'a', 'amount': '43.21'}
+        self.jackdaw('record', 'resend', self.topic, '--record', '0:0', '--to', self.topic, '--set-value', json.dumps(corrected), '--yes')
+        self.assertEqual(json.loads(self.rows('record', 'show', self.topic, '0', '3')[0]['value']), corrected)
+
+    def test_numbers_and_proto_files(self):
+        proto = self.file('shop.proto', 'syntax = "proto3"; message A { string a = 1; } message B { int32 b = 1; }')
+        formats = ('--key-format', 'int64', '--proto', proto, '--message', 'B')
+        self.jackdaw('produce', self.topic, '-k', '|', *formats, text='-2|{"b": 5}\n')
+        stored, = self.contents(self.topic)
+        self.assertEqual((base64.b64decode(stored['key_base64']), stored['value']), (struct.pack('>q', -2), '\x08\x05'))
+        self.assertEqual(self.contents(self.topic, *formats), [{'key': -2, 'value': {'b': 5}, 'headers': []}])
+        self.assertEqual(len(self.rows('record', 'search', self.topic, *formats, '--where', 'value.b = 5')), 1)
+
+    def test_export_and_import(self):
+        self.produce_orders('--json-style', 'readable', '--key', '=1+1', '-H', 'h=a,b')
+        for name in ('orders.csv', 'orders.jsonl'):
+            self.jackdaw('record', 'export', self.topic, self.folder / name)
+            self.jackdaw('record', 'export', self.topic, self.folder / name, status=ALREADY_EXISTS)
+            parsed = self.rows('record', 'import', self.copy, self.folder / name, '--dry-run')
+            self.assertEqual([(row['key'], row['timestamp']) for row in parsed], [('=1+1', None)] * 3)
+            for _ in range(2):
+                self.jackdaw('record', 'import', self.copy, self.folder / name, '--state', self.folder / f'{name}.state')
+        self.jackdaw('record', 'import', self.copy, self.file('bad.jsonl', '{"value": "a"}\n{"value": \n'), status=USAGE)
+        self.assertEqual(self.contents(self.copy), self.contents(self.topic) * 2)
+        self.assertEqual(list(self.folder.glob('*.tmp-*')), [])
+
+    def test_a_killed_resend_resumes_without_duplicates(self):
+        self.jackdaw('produce', self.topic, '-H', f'__connect.errors.topic={self.copy}', text=''.join(f'{n}\n' for n in range(30)))
+        resend = ('record', 'resend', self.topic, '--state', self.folder / 'state')
+        self.assertEqual([(row['destination'], row['records']) for row in self.rows(*resend, '--dry-run')[0]], [(self.copy, 30)])
+        self.assertIn('--yes', self.jackdaw(*resend, status=USAGE).stderr)
+        self.assertEqual(self.contents(self.copy), [])
+        with subprocess.Popen([*self.command, *resend, '--yes', '--rate', '1'], stdout=subprocess.DEVNULL) as process:
+            try:
+                deadline = time.monotonic() + 60
+                while not self.contents(self.copy):
+                    self.assertLess(time.monotonic(), deadline)
+                self.assertIn('in use', self.jackdaw(*resend, '--yes', status=FAILED).stderr)
+            finally:
+                process.kill()
+        self.assertIn('other arguments', self.jackdaw(*resend, '--text', '1', status=USAGE).stderr)
+        for _ in range(2):
+            self.assertEqual(self.rows(*resend), [{'written': 30, 'rejected': 0, 'skipped': 0, 'complete': True}])
+        self.assertEqual(self.contents(self.copy), self.contents(self.topic))
+
+    def test_rejected_records_fail_the_resend(self):
+        self.jackdaw('topic', 'create', f'{self.topic}-small', '-p', '1', '-c', 'max.message.bytes=1000')
+        self.jackdaw('produce', self.topic, text=f'a\n{"x" * 5000}\nb\n')
+        done = self.jackdaw('record', 'resend', self.topic, '--to', f'{self.topic}-small', '--yes', status=FAILED)
+        self.assertIn('rejected partition 0 offset 1', done.stderr)
+        self.assertEqual([row['value'] for row in self.contents(f'{self.topic}-small')], ['a', 'b'])
+
+
+if __name__ == '__main__':
+    unittest.main()
