@@ -110,8 +110,8 @@ std::string offset_range_text(partition_id partition, offset first, offset last)
 }
 
 void scan_gaps::add(const scan_request& request, const scan_page& page, const omissions& omitted) {
-  for (const auto& gap : page.skipped)
-    warn_about_records("skipped " + offset_range_text(gap.partition, gap.first, gap.last) + ": " + gap.reason);
+  for (const auto& range : page.skipped)
+    warn_about_records("skipped " + offset_range_text(range.partition, range.first, range.last) + ": " + range.reason);
   has_skipped_ |= !page.skipped.empty();
   unavailable_ = page.unavailable;
   for (const auto& one : omitted) {

@@ -150,7 +150,7 @@ void resend_edited_record(context& ctx, const resend_command_options& o, const r
   const auto& formats = request.search.formats;
   const record_address source{o.search.topic, request.selection.front().partition, request.selection.front().at};
   auto memory = cli_record_memory();
-  const auto original = read_record(ctx.client(), source, formats, memory);
+  const auto original = admin::read_record(ctx.client(), source, formats, memory);
   record_edits edits{.proto_file = formats.proto_file, .registry = formats.registry};
   if (o.has_key) edits.key = replacement_input(protocol::record_part::key, o.key, formats, original.key);
   if (o.has_value) edits.value = replacement_input(protocol::record_part::value, o.value, formats, original.value);

@@ -165,7 +165,8 @@ void run_record_show(context& ctx, const show_record_options& o) {
   auto formats = record_formats_of(o.formats);
   formats.registry = &registry;
   auto memory = cli_record_memory();
-  const auto record = read_record(ctx.client(), {o.topic, partition_id{o.partition}, offset{o.at}}, formats, memory);
+  const auto record =
+      admin::read_record(ctx.client(), {o.topic, partition_id{o.partition}, offset{o.at}}, formats, memory);
   if (ctx.is_json()) return print_formatted_record(o.topic, record, {});
   std::string text = "Timestamp: " + format_time(record.timestamp) + '\n';
   if (record.transaction) text += "Transaction: " + record_transaction_name(*record.transaction) + '\n';
