@@ -94,6 +94,12 @@ class Records(unittest.TestCase):
         self.api.post('/topics/missing/records', {'value': 'x'}, status=404)
         self.assertNotIn('missing', self.cluster.jackdaw('topic', 'list'))
 
+    def test_large_header_values_are_produced_and_edited(self):
+        path, trace = self.create('traces'), 'at Consumer.poll\n' * 3000   # more than the default limit of a string field
+        self.api.post(path, {'value': 'v', 'headers': [{'key': 'trace', 'value': trace}]})
+        self.api.post(f'{path}/0/0/resend', {'headers': [{'source_index': 0}, {'key': 'edited', 'value': trace.upper()}]})
+        self.assertEqual(values(self.api.get(f'{path}/0/1', max_bytes=200_000)['headers']), [trace, trace.upper()])
+
     def test_registry_values_are_encoded_decoded_and_searched(self):
         path = self.create('typed')
         avro = {'type': 'record', 'name': 'R', 'fields': [{'name': 'id', 'type': ['null', 'long']}]}

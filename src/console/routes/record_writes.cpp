@@ -54,7 +54,8 @@ inline constexpr std::string_view input_proto_help = "The text of a .proto file 
 
 inline json_type describe(tag<new_record_header>) {
   using T = new_record_header;
-  return object_type("NewRecordHeader", {field("key", &T::key).required().example("source"), field("value", &T::value),
+  return object_type("NewRecordHeader", {field("key", &T::key).required().example("source"),
+                                         field("value", &T::value).range(0, record_input_bytes_max),
                                          field("value_format", &T::format, "Any format without a schema")});
 }
 
@@ -101,7 +102,8 @@ inline json_type describe(tag<edited_header_body>) {
                      {field("source_index", &T::source_index,
                             "Copies the original's header at this position, from 0, instead of key and value")
                           .range(0, INT32_MAX),
-                      field<T, std::string>("key", &T::key), field<T, std::optional<std::string>>("value", &T::value),
+                      field<T, std::string>("key", &T::key),
+                      field<T, std::optional<std::string>>("value", &T::value).range(0, record_input_bytes_max),
                       field<T, admin::input_format>("value_format", &T::format, "Any format without a schema")});
 }
 
