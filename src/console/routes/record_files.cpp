@@ -73,6 +73,7 @@ std::vector<json_field> record_import_fields() {
   const auto text = field<T, std::string>;
   return {text("data", &T::data, "The file's next bytes in base64: 640 KiB at first, and then wanted_bytes")
               .required()
+              .range(0, INT32_MAX)  // the console's memory budget limits the request body
               .example("dmFsdWUKaGVsbG8K"),
           flag("last", &T::is_last, "data reaches the end of the file").example("true"),
           flag("keep_timestamps", &T::keeps_timestamps, "Default: the time of the import"),

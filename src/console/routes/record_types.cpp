@@ -127,7 +127,7 @@ json_type describe(tag<admin::formatted_record>) {
        field("dead_letter", &T::dead_letter, "The source that the record's headers specify")});
 }
 
-inline json_type describe(tag<admin::skipped_records>) {
+json_type describe(tag<admin::skipped_records>) {
   using T = admin::skipped_records;
   return object_type("SkippedRecords", {field("partition", &T::partition), field("first_offset", &T::first),
                                         field("last_offset", &T::last), field("reason", &T::reason)});
