@@ -103,6 +103,14 @@ class Resend(unittest.TestCase):
         self.api.post('/topics/loop/resend', {**body, 'token': first[:-1]}, status=400)
         self.assertEqual(self.values('loop'), [str(n) for n in range(8)] * 2)
 
+    def test_the_preview_reports_undecodable_records(self):
+        self.fill('undecodable', 1)
+        self.api.post('/topics/undecodable/records', {'value': '0000007f7f02', 'value_format': 'hex'})
+        body = {'search': {'field': 'id', 'field_value': '1'}, 'destination': 'undecodable'}
+        preview = self.api.post('/topics/undecodable/resend/preview', body)
+        self.assertEqual((preview['destinations'], preview['undecoded_values'], preview['warnings']), ([], 1, []))
+        self.assertTrue(preview['undecoded_reason'])
+
     def test_deleted_records_stop_the_resend_until_duplicates_are_accepted(self):
         self.fill('shrinking', 4)
         self.create('copy')

@@ -52,8 +52,15 @@ struct resend_destination {
   std::optional<std::string> problem{};  // the topic does not exist or is not visible to the caller
 };
 
+// Why the search of one call can have missed matching records.
+struct resend_search_gaps {
+  std::int64_t undecoded_values = 0;  // keys and values that were searched as bytes
+  std::optional<std::string> undecoded_reason;
+  std::vector<std::string> warnings;  // for example, the topic's subject could not be read
+};
+
 // Covers only the records of one call.
-struct resend_preview {
+struct resend_preview : resend_search_gaps {
   std::vector<resend_destination> destinations;
   std::vector<unsent_records> skipped;
   std::optional<std::string> snapshot;  // on the first page: limits the resend to the previewed offsets
@@ -62,7 +69,7 @@ struct resend_preview {
   std::int64_t remaining_offsets = 0;
 };
 
-struct resend_progress {
+struct resend_progress : resend_search_gaps {
   std::optional<std::string> next_token;  // not set when the resend is complete
   std::vector<unsent_records> skipped;    // by this call
   std::vector<unsent_records> rejected;   // by a destination, in this call; `next_token` continues without them

@@ -75,6 +75,7 @@ class resend_call {
   record_memory& memory_;
   resend_state state_;
   std::vector<unsent_records> skipped_;
+  resend_search_gaps gaps_;
   std::optional<net::client::clock::time_point> until_;  // set by the first survey, so that each call has one
 };
 
@@ -124,6 +125,11 @@ void resend_call::resolve_ranges() {
 scan_page resend_call::scan(const scan_request& request) {
   omissions omitted;
   auto page = scan_records(client_, request, memory_, omitted);
+  gaps_.undecoded_values += page.undecoded_values;
+  if (page.undecoded_reason) gaps_.undecoded_reason = page.undecoded_reason;
+  for (const auto& one : omitted) {
+    if (std::ranges::count(gaps_.warnings, one.reason) == 0) gaps_.warnings.push_back(one.reason);
+  }
   if (page.unavailable.empty()) return page;
   throw failure(failure_kind::unreachable, "Partition " +
                                                record_partition_name(request.topic, page.unavailable.front()) +
@@ -220,6 +226,7 @@ resend_preview resend_call::preview() {
     if (code != protocol::error_code::none) destination.problem = std::string(name_of(code));
     out.destinations.push_back(std::move(destination));
   }
+  static_cast<resend_search_gaps&>(out) = std::move(gaps_);
   out.skipped = std::move(skipped_);
   if (!state_.ranges.empty()) out.next_token = encode_resend_state(state_);
   out.total_offsets = state_.total_offsets;
@@ -310,6 +317,7 @@ resend_progress resend_call::step() {
              return state_.batch.add({partition, record.offset}, bytes, state_.step_records);
            });
   }
+  static_cast<resend_search_gaps&>(out) = std::move(gaps_);
   out.skipped = std::move(skipped_);
   out.resent_records = state_.resent_records;
   out.total_offsets = state_.total_offsets;

@@ -19,7 +19,7 @@ std::optional<position_spec> parse_search_bound(const std::string& option, const
   throw usage("invalid value for " + option + ": expected " + unbounded + ", an offset or time:TIME");
 }
 
-// A scan has only a start, so its other bound is a condition.
+// A scan has only a start, so the filter holds its other bound.
 void add_search_bounds(scan_request& request, const search_filter_options& o) {
   const auto from = parse_search_bound("--from", o.from, "beginning");
   const auto until = parse_search_bound("--until", o.until, "end");
@@ -27,14 +27,17 @@ void add_search_bounds(scan_request& request, const search_filter_options& o) {
   const auto is_time = [](const position_spec& bound) { return bound.at == position_spec::kind::time; };
   if (const auto& start = is_forward ? from : until)
     (is_time(*start) ? request.start.timestamp : request.start.at) = std::max<std::int64_t>(start->value, 0);
-  const auto add_condition = [&](const position_spec& bound, comparison op) {
+  // A time such as -1h stays text, so that a resumed resend repeats the same request.
+  constexpr std::string_view time_prefix = "time:";
+  if (from && is_time(*from)) request.filter.from_time = o.from.substr(time_prefix.size());
+  if (until && is_time(*until)) request.filter.to_time = o.until.substr(time_prefix.size());
+  const auto add_offset_condition = [&](const position_spec& bound, comparison op) {
     if (request.filter.match == condition_match::any)
-      throw usage("--any cannot be used with --until, or with --newest and --from");
-    request.filter.conditions.push_back(
-        {{is_time(bound) ? record_section::timestamp : record_section::at}, op, std::to_string(bound.value)});
+      throw usage("--any cannot be used with an offset in --until, or in --from with --newest; use time:TIME");
+    request.filter.conditions.push_back({{record_section::at}, op, std::to_string(bound.value)});
   };
-  if (until) add_condition(*until, comparison::less);
-  if (from && !is_forward) add_condition(*from, comparison::greater_or_equal);
+  if (until && !is_time(*until)) add_offset_condition(*until, comparison::less);
+  if (from && !is_time(*from) && !is_forward) add_offset_condition(*from, comparison::greater_or_equal);
 }
 
 }  // namespace

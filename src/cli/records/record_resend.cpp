@@ -74,20 +74,36 @@ std::int64_t report_unsent(const std::string& verdict, const std::vector<unsent_
   return count;
 }
 
+void add_resend_gaps(scan_gaps& gaps, const resend_request& request, const resend_search_gaps& found) {
+  scan_page page;
+  page.undecoded_values = found.undecoded_values;
+  page.undecoded_reason = found.undecoded_reason;
+  omissions omitted;
+  for (const auto& warning : found.warnings) omitted.push_back({broker_id{-1}, warning});
+  gaps.add(request.search, page, omitted);
+}
+
+failure incomplete_resend_search() {
+  return {exit_status::failed, "the search could not check all records, so matching records may not have been resent"};
+}
+
 struct resend_totals {
   std::map<std::string, resend_destination> destinations;
   std::int64_t records = 0;
   std::int64_t skipped = 0;
   std::string snapshot;
+  bool has_gaps = false;
 };
 
 resend_totals preview_whole_resend(context& ctx, resend_request request) {
   resend_totals totals;
   progress line;
+  scan_gaps gaps;
   do {
     auto memory = cli_record_memory();
     const auto page = preview_resend(ctx.client(), request, memory);
     if (page.snapshot) totals.snapshot = *page.snapshot;
+    add_resend_gaps(gaps, request, page);
     totals.skipped += report_unsent("cannot resend", page.skipped);
     for (const auto& one : page.destinations) {
       auto& sum = totals.destinations[one.topic];
@@ -97,6 +113,7 @@ resend_totals preview_whole_resend(context& ctx, resend_request request) {
     request.token = page.next_token.value_or("");
     if (line.is_due()) line.show("previewing: " + std::to_string(page.remaining_offsets) + " offsets left");
   } while (!request.token.empty());
+  totals.has_gaps = gaps.finish();
   return totals;
 }
 
@@ -192,18 +209,21 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
     if (o.is_dry_run) return ctx.note("dry run: nothing was written");
     if (totals.records == 0 && totals.skipped == 0) {
       if (ctx.is_json()) context::print("{\"written\":0,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
+      if (totals.has_gaps) throw incomplete_resend_search();
       return ctx.note("no records found");
     }
     request.confirmed_topics = confirm_resend(o, totals);
     if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, request.confirmed_topics.front());
     request.snapshot = totals.snapshot;
   }
+  scan_gaps gaps;
   const auto step = [&](write_checkpoint& checkpoint, bool accepts_duplicates) {
     request.token = checkpoint.token;
     request.accepts_duplicates = accepts_duplicates;
     auto memory = cli_record_memory();
     const auto done = resend_step(ctx.client(), request, memory);
     if (done.uncertain) return write_step_outcome{done.uncertain};
+    add_resend_gaps(gaps, request, done);
     checkpoint.skipped += report_unsent("skipped", done.skipped);
     checkpoint.rejected += report_unsent("rejected", done.rejected);
     checkpoint.written = done.resent_records;
@@ -215,6 +235,7 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
   auto start = state.saved().value_or(write_checkpoint{});
   if (!state.saved()) step(start, false);
   run_write_steps(ctx, state, o.resume, start, step);
+  if (gaps.finish()) throw incomplete_resend_search();
 }
 
 void declare_record_resend(command verb, resend_command_options& o) {

@@ -81,26 +81,40 @@ inline json_type describe(tag<admin::resend_destination>) {
                       field("problem", &T::problem, "Kafka's error name if the topic is missing or not visible")});
 }
 
+template <class T>
+std::vector<json_field> with_search_gap_fields(std::vector<json_field> fields) {
+  fields.insert(fields.end(),
+                {field<T, std::int64_t>("undecoded_values", &T::undecoded_values,
+                                        "Keys and values that this request searched as bytes, so it can miss matches"),
+                 field<T, std::optional<std::string>>("undecoded_reason", &T::undecoded_reason),
+                 field<T, std::vector<std::string>>("warnings", &T::warnings,
+                                                    "Other reasons why this request's search can miss matches")});
+  return fields;
+}
+
 inline json_type describe(tag<admin::resend_preview>) {
   using T = admin::resend_preview;
-  return object_type("ResendPreview",
-                     {field("destinations", &T::destinations), field("skipped", &T::skipped),
-                      field("snapshot", &T::snapshot, "On the first page: limits a resend to the previewed offsets"),
-                      field("next_token", &T::next_token, "Null on the last page"),
-                      field("total_offsets", &T::total_offsets), field("remaining_offsets", &T::remaining_offsets)});
+  return object_type(
+      "ResendPreview",
+      with_search_gap_fields<T>(
+          {field("destinations", &T::destinations), field("skipped", &T::skipped),
+           field("snapshot", &T::snapshot, "On the first page: limits a resend to the previewed offsets"),
+           field("next_token", &T::next_token, "Null on the last page"), field("total_offsets", &T::total_offsets),
+           field("remaining_offsets", &T::remaining_offsets)}));
 }
 
 inline json_type describe(tag<admin::resend_progress>) {
   using T = admin::resend_progress;
   return object_type(
       "ResendProgress",
-      {field("next_token", &T::next_token, "Null when the resend is complete"),
-       field("skipped", &T::skipped, "By this request"),
-       field("rejected", &T::rejected, "By a destination, in this request. next_token continues without them."),
-       field("uncertain", &T::uncertain, "Why continuing could create duplicates. Stop, or set accept_duplicates."),
-       field("wait_ms", &T::wait_ms, "How long to wait before the next request"),
-       field("resent_records", &T::resent_records, "Since the start"), field("total_offsets", &T::total_offsets),
-       field("remaining_offsets", &T::remaining_offsets)});
+      with_search_gap_fields<T>(
+          {field("next_token", &T::next_token, "Null when the resend is complete"),
+           field("skipped", &T::skipped, "By this request"),
+           field("rejected", &T::rejected, "By a destination, in this request. next_token continues without them."),
+           field("uncertain", &T::uncertain, "Why continuing could create duplicates. Stop, or set accept_duplicates."),
+           field("wait_ms", &T::wait_ms, "How long to wait before the next request"),
+           field("resent_records", &T::resent_records, "Since the start"), field("total_offsets", &T::total_offsets),
+           field("remaining_offsets", &T::remaining_offsets)}));
 }
 
 namespace {
