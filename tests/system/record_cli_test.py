@@ -61,6 +61,10 @@ class Records(unittest.TestCase):
         self.assertEqual([row['value'] for row in self.contents(self.topic, '--json-style', 'readable')], ORDERS)
         self.assertEqual(offsets('--where', 'value.amount > 100.00'), [1, 2])
         self.assertEqual(offsets('--where', 'value.amount < 100', '--where', 'value.id = b', '--any', '-i'), [0, 1])
+        either = ('--where', 'value.id = a', '--where', 'value.id = c', '--any')
+        self.assertEqual(offsets(*either, '--until', 'time:2200-01-01T00:00:00Z'), [0, 2])
+        self.assertEqual(offsets(*either, '--until', 'time:-1h'), [])
+        self.assertEqual(offsets(*either, '--newest', '--from', 'time:-1h'), [2, 0])
         self.assertEqual(offsets('--from', '1', '--until', '2'), [1])
         self.assertEqual(offsets('--newest', '--count', '2'), [2, 1])
         self.assertRegex(self.jackdaw('record', 'search', self.topic, '--columns', 'value.id,value.amount').stdout, r'B +100\.01')
@@ -87,12 +91,14 @@ class Records(unittest.TestCase):
             for _ in range(2):
                 self.jackdaw('record', 'import', self.copy, self.folder / name, '--state', self.folder / f'{name}.state')
         self.jackdaw('record', 'import', self.copy, self.file('bad.jsonl', '{"value": "a"}\n{"value": \n'), status=USAGE)
+        with_sum = self.file('sum.csv', 'key,value\na,1\nb,2\nTotal,3\n')
+        self.assertIn('"Total"', self.jackdaw('record', 'import', self.copy, with_sum, '--dry-run').stderr)
         self.assertEqual(self.contents(self.copy), self.contents(self.topic) * 2)
         self.assertEqual(list(self.folder.glob('*.tmp-*')), [])
 
     def test_a_killed_resend_resumes_without_duplicates(self):
         self.jackdaw('produce', self.topic, '-H', f'__connect.errors.topic={self.copy}', text=''.join(f'{n}\n' for n in range(30)))
-        resend = ('record', 'resend', self.topic, '--state', self.folder / 'state')
+        resend = ('record', 'resend', self.topic, '--from', 'time:-1h', '--until', 'time:now', '--state', self.folder / 'state')
         self.assertEqual([(row['destination'], row['records']) for row in self.rows(*resend, '--dry-run')[0]], [(self.copy, 30)])
         self.assertIn('--yes', self.jackdaw(*resend, status=USAGE).stderr)
         self.assertEqual(self.contents(self.copy), [])
@@ -108,6 +114,13 @@ class Records(unittest.TestCase):
         for _ in range(2):
             self.assertEqual(self.rows(*resend), [{'written': 30, 'rejected': 0, 'skipped': 0, 'complete': True}])
         self.assertEqual(self.contents(self.copy), self.contents(self.topic))
+
+    def test_a_resend_reports_undecodable_records(self):
+        self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')
+        resend = ('record', 'resend', self.topic, '--to', self.copy, '--where', 'value.id = 1')
+        self.assertIn('searched without decoding: 1', self.jackdaw(*resend, '--dry-run').stderr)
+        self.assertIn('may not have been resent', self.jackdaw(*resend, '--yes', status=FAILED).stderr)
+        self.assertEqual(len(self.contents(self.copy)), 1)
 
     def test_rejected_records_fail_the_resend(self):
         self.jackdaw('topic', 'create', f'{self.topic}-small', '-p', '1', '-c', 'max.message.bytes=1000')

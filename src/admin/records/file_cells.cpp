@@ -1,5 +1,6 @@
 #include "file_cells.hpp"
 
+#include <boost/algorithm/string/erase.hpp>
 #include <charconv>
 
 #include "binary_formats.hpp"
@@ -7,6 +8,7 @@
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
+#include "value_condition.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -23,19 +25,28 @@ std::string file_cell_content(const file_cell& cell) {
   return cell.text.substr(cell.text.starts_with('\'') && needs_spreadsheet_guard(cell.text) ? 1 : 0);
 }
 
-// A spreadsheet saves 12.50 as 12.5 or 12,5, and true as TRUE.
+// Removes thousands separators, unless the only separator could also be the decimal separator.
+std::string number_with_decimal_point(std::string_view text) {
+  std::string out(text);
+  for (const std::string_view space : {"\u00a0", "\u202f"}) boost::algorithm::erase_all(out, space);
+  const auto first = out.find_first_of(".,");
+  if (first != std::string::npos && out[first] != out[out.find_last_of(".,")]) std::erase(out, char{out[first]});
+  std::ranges::replace(out, ',', '.');
+  return out;
+}
+
+// A spreadsheet saves 1234.50 as 1234.5, 1234,5 or 1,234.50, 0.00001 as 1E-05, and true as TRUE.
 std::string comparable_field_text(std::string_view text) {
+  constexpr std::size_t number_bytes_max = 100;
   text = trim(text);
   if (equal_ignoring_case(text, "true") || equal_ignoring_case(text, "false")) return to_lower(text);
-  std::string out(text);
-  const auto point = out.find_first_of(".,");
-  if (point == std::string::npos || point != out.find_last_of(".,") ||
-      out.find_first_not_of("-0123456789.,") != std::string::npos)
-    return out;
-  out[point] = '.';
-  out.erase(out.find_last_not_of('0') + 1);
-  if (out.back() == '.') out.pop_back();
-  return out;
+  if (text.size() > number_bytes_max) return std::string(text);
+  const auto plain = number_with_decimal_point(text);
+  const auto number = parse_exact_decimal(plain);
+  if (!number || number->is_padded) return std::string(text);
+  std::string digits(number->digits);
+  std::erase(digits, '.');
+  return (number->sign < 0 ? "-0." : "0.") + digits + "0e" + std::to_string(number->exponent);
 }
 
 class file_row_reader {
@@ -54,6 +65,8 @@ class file_row_reader {
     if (const auto style = choice(file_column::json_style, file_style_names))
       row.style = *style == 1 ? schema::json_style::readable : schema::json_style::raw;
     row.headers = headers();
+    if (word(file_column::key_format).empty() && equal_ignoring_case(row.key.text, "total"))
+      warnings_.insert("A row with the key \"Total\" is imported as a record. Delete it if it is a spreadsheet's sum.");
     return row;
   }
 
@@ -77,7 +90,8 @@ class file_row_reader {
   std::optional<std::int64_t> integer(file_column column, std::int64_t max) const {
     const auto text = word(column);
     if (text.empty()) return std::nullopt;
-    const auto value = file_integer(text);
+    // pandas saves 7 as 7.0 if the column has an empty cell. 7.000 could mean 7000.
+    const auto value = file_integer(std::string_view(text).substr(0, text.size() - (text.ends_with(".0") ? 2 : 0)));
     if (value && *value >= 0 && *value <= max) return value;
     throw invalid(column, "expected an integer from 0 to " + std::to_string(max) +
                               ". A spreadsheet may have changed it. Restore the digits, or delete the column.");

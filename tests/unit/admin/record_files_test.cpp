@@ -124,6 +124,20 @@ TEST(record_files, reads_files_as_spreadsheets_save_them_at_every_chunk_boundary
   EXPECT_EQ(rows_of_file("value,Value.Amount\n\"{\"\"amount\"\":12.50}\",\"12,5\"").size(), 1U);
 }
 
+TEST(record_files, a_reformatted_number_is_not_an_edit) {
+  const auto is_accepted = [](const std::string& stored, const std::string& cell) {
+    const auto file = "value\tvalue.n\n{\"n\":" + stored + "}\t" + cell;
+    return static_cast<bool>(attempt([&] { return rows_of_file(file); }));
+  };
+  EXPECT_TRUE(is_accepted("0.00001", "1E-05"));
+  for (const auto* cell : {"1.2345E+03", "1,2345E+03", "1,234.50", "1.234,50", "1\u00a0234,5"})
+    EXPECT_TRUE(is_accepted("1234.5", cell)) << cell;
+  for (const auto* cell : {"1.23E+03", "-1234.5", "12345", "1,234", ""})
+    EXPECT_FALSE(is_accepted("1234.5", cell)) << cell;
+  EXPECT_EQ(rows_of_file("value,partition\na,7.0")[0].partition, partition_id{7});
+  EXPECT_FALSE(attempt([] { return rows_of_file("value,partition\na,7.000"); }));
+}
+
 TEST(record_files, errors_name_the_line_the_column_and_the_value) {
   const std::pair<std::string, std::string> cases[] = {
       {"value,timestamp\r\n\"a\nb\",\r\nc,1.2E+12", R"(line 4, column "timestamp", value "1.2E+12")"},
