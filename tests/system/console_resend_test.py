@@ -84,6 +84,18 @@ class Resend(unittest.TestCase):
         self.assertEqual([int(r['value']) for r in orders if r['key'] == 'k1'], [n for n in range(1, 200, 14) if n % 5])
         self.assertEqual(self.read('unconfirmed'), [])
 
+    def test_dead_letter_records_return_to_their_partitions(self):
+        self.create('placed.dlq')
+        self.create('placed', 3)
+        by_key = self.api.post('/topics/placed/records', {'key': 'k', 'value': 'by key'})['partition']
+        for topic, partition in (('placed', 0), ('placed', 1), ('placed', 2), ('placed', 3), ('other', (by_key + 1) % 3)):
+            headers = [*letter(topic), {'key': '__connect.errors.partition', 'value': str(partition)}]
+            value = str(partition) if topic == 'placed' else topic
+            self.api.post('/topics/placed.dlq/records', {'key': 'k', 'value': value, 'headers': headers})
+        self.finish('placed.dlq', {'search': {}, 'destination': 'placed'})
+        self.assertEqual({record['value']: record['partition'] for record in self.read('placed')},
+                         {'0': 0, '1': 1, '2': 2, '3': by_key, 'other': by_key, 'by key': by_key})
+
     def test_rejected_records_are_reported_and_large_batches_are_split(self):
         self.create('mixed')
         self.create('strict', configs=[('cleanup.policy', 'compact'), ('max.message.bytes', '1000')])

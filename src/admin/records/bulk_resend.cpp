@@ -251,6 +251,7 @@ resend_copies resend_call::copy_batch() {
     const auto index = std::ranges::find(topics, *topic, &topic_write_state::name) - topics.begin();
     auto& added = copies.records.emplace_back();
     added.topic = static_cast<std::size_t>(index);
+    added.partition = dead_letter_partition_in(topics[added.topic], record);
     if (*topic == request_.search.topic) added.partition = partition;
     added.position = static_cast<std::uint64_t>(record.offset.value());
     added.content = copies.copy(record, request_.removes_dead_letter_headers);

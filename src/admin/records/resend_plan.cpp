@@ -57,6 +57,13 @@ outcome<std::string> resend_topic_of(const resend_request& request, const write_
   return {boost::system::in_place_value, std::move(*topic)};
 }
 
+std::optional<partition_id> dead_letter_partition_in(const topic_write_state& destination,
+                                                     const protocol::record_view& record) {
+  const auto letter = find_dead_letter_source(record);
+  if (!letter || letter->topic != destination.name || !letter->partition) return std::nullopt;
+  return letter->partition->value() < destination.partition_count ? letter->partition : std::nullopt;
+}
+
 bool resend_batch::add(resend_position position, std::int64_t record_bytes, std::int32_t records_max) {
   is_closed |= !offsets.empty() && bytes + record_bytes > resend_step_bytes_max;
   if (is_closed) return false;

@@ -15,6 +15,10 @@ std::vector<protocol::record_header> resent_headers(const protocol::record_view&
 // The destination topic, or why the record is skipped. `writes` is null in a preview, which allows every topic.
 outcome<std::string> resend_topic_of(const resend_request& request, const write_state* writes,
                                      const protocol::record_view& record, const record_origin& origin);
+// The partition that a dead-letter record came from, if it is a partition of the destination. Hashing the key instead
+// would separate the record from the other records of its key, unless their producer also uses murmur2.
+std::optional<partition_id> dead_letter_partition_in(const topic_write_state& destination,
+                                                     const protocol::record_view& record);
 
 inline constexpr std::int32_t resend_step_records_max = 200;
 inline constexpr std::int64_t resend_step_bytes_max = 512 << 10;
