@@ -50,7 +50,7 @@ test('resends 200 dead letters once, despite lost responses and a reload', async
   await cluster.cli('topic create bulk.jobs bulk.dlq');
   await produceDeadLetters(cluster, 'bulk.dlq', 'bulk.jobs', numbered(200));
   await ui.open('#/topics/bulk.dlq/records');
-  await openFromMenu(page, 'Resend all records');
+  await click(page, 'Resend all');
   await dialog.getByLabel('Rate limit').fill('50');
   await click(dialog, 'Preview');
   await expect(dialog.getByRole('row', { name: /bulk.jobs 200/ })).toBeVisible();

@@ -117,6 +117,7 @@ test("finds yesterday's large orders, and keeps the search and columns in the UR
   await addCondition(page, 'amount', 'greater', '100.00');
   await page.getByLabel('Time range').selectOption('yesterday');
   await expect(rows).toHaveText([/large.*100\.01/]);
+  await expect(page.getByRole('columnheader', { name: 'amount' })).toBeVisible();
 
   await click(page, 'Columns');
   await page.getByRole('dialog').getByLabel('value.amount').check();
@@ -147,6 +148,7 @@ test('produces from a template, selects the invalid field and marks plain JSON',
   await click(dialog, 'Produce');
   await expect(editor).toBeFocused();
   expect(await selectedText(editor)).toBe('"amount": "12.345"');
+  await expect(dialog.getByRole('alert')).toHaveText([/amount/]);
   await ui.expectAccessible();
   await ui.screenshot('records-invalid-field');
   await editor.fill('{"id": "a", "amount": "12.34"}');
@@ -187,11 +189,11 @@ test('reads a windowed count, and Protobuf with a .proto file', async ({ page, u
   await cluster.api('POST', 'topics/records.counts/records',
     { key: '{"key":"eu","start":"2024-05-01T10:00:00Z"}', key_window: 'time', value: '42', value_format: 'int64' });
   await ui.open('#/topics/records.counts/records');
-  await page.getByText('Formats and isolation level').click();
-  await page.getByLabel('Kafka Streams key').selectOption('time');
+  await click(page, 'Decode them');
   await page.getByLabel('Window size').fill('60000');
-  await page.getByLabel('Value format').selectOption('int64');
-  await expect(rowsOf(page)).toHaveText([/"eu".*10:01:00.*42/]);
+  await click(page, 'Search');
+  // The window is shown in local time.
+  await expect(rowsOf(page)).toHaveText([/"eu"2024-0.* \d\d:\d[05]:00 to \d\d:\d[16]:0042/]);
   await ui.screenshot('records-windowed');
 
   await cluster.api('POST', 'topics/records.proto/records', { value: '12016f', value_format: 'hex' });

@@ -7,6 +7,7 @@ import { isJson, preview } from './records/content.js';
 import { recordDrawer } from './records/details.js';
 import { exportDialog } from './records/export.js';
 import { columnsDialog, KnownFields } from './records/fields.js';
+import { deadLetterHint, formatHint, splitWindowedKey } from './records/hints.js';
 import { importDialog, unfinishedImportNotice } from './records/import.js';
 import { produceDialog, recordHref } from './records/produce.js';
 import { protoDialog, protoOf } from './records/proto.js';
@@ -50,7 +51,8 @@ function status(scan, isSearch, restart) {
     return muted(found, remaining > 0 && ` of about ${format.number(total)}`,
       !scan.ordered && ' · not in time order across partitions');
   }
-  return [muted(found, ` · searched ${format.number(totals.offsets)} of ${format.count(total, 'offset')}`),
+  return [muted(found, last.has_more && ' so far',
+    ` · searched ${format.number(totals.offsets)} of ${format.count(total, 'offset')}`),
     running && [progress({ label: 'Search progress', value: total ? totals.offsets / total : 1 }),
       button('Cancel', () => scan.stop())]];
 }
@@ -65,7 +67,7 @@ function emptyText({ options, running, cursor }, isPartial) {
   return isPartial
     ? { title: 'No matching records',
       text: 'Change the time range or the search. Text is case-sensitive by default.' }
-    : { title: 'No records', text: 'Produce a record, or start a live tail to wait for one.' };
+    : { title: 'No records', text: 'Produce a record, import a file from the More menu, or start a live tail.' };
 }
 
 /**
@@ -89,7 +91,14 @@ function columns(topic, query, open) {
     { title: 'Partition', type: 'number', optional: true, cell: (record) => record.partition },
     { title: 'Offset', type: 'number', cell: offsetLink },
     { title: 'Key', cell: (record) => h('div', { class: `record-key ${record.key_info?.format ?? ''}` },
-      preview(record.key, record.key_info, match)) },
+      splitWindowedKey(record)?.key ?? preview(record.key, record.key_info, match)) },
+    { title: query.has('window_size_ms') || query.get('key_window') === 'session' ? 'Window' : 'Window start',
+      type: 'nowrap', hint: 'Local time', when: (record) => Boolean(splitWindowedKey(record)),
+      cell: (record) => splitWindowedKey(record)?.window },
+    { title: 'Error', optional: true, hint: 'From the dead-letter headers',
+      when: (record) => record.dead_letter?.reason,
+      cell: ({ dead_letter: letter }) => (
+        letter && h('div', { class: 'record-key', title: letter.reason }, letter.reason)) },
     ...columnsOf(query).map((name, index) => ({
       title: name.replace(/^value\./, ''), hint: name,
       cell: (/** @type {any} */ { columns: { [index]: text } }) => (text == null
@@ -125,6 +134,12 @@ class RecordsView {
     if (isNew) history.pushState(null, '');
     setQuery(changes);
     this.restart();
+  };
+
+  /** @param {Record<string, string>} changes */
+  applyFormats = (changes) => {
+    this.apply(changes);
+    this.showForm();
   };
 
   chooseProto = () => protoDialog(this.topic, this.restart);
@@ -220,7 +235,8 @@ class RecordsView {
     return row(live ? pause : button('Refresh', this.restart, { icon: 'refresh' }),
       button(live ? 'Stop tail' : 'Live tail', toggleLive, { icon: live ? 'close' : 'play' }),
       button('Columns', () => columnsDialog(chosen, this.fields,
-        (names) => this.apply({ columns: names.length ? JSON.stringify(names) : null })), { icon: 'menu' }),
+        (names) => this.apply({ columns: names.length || query.has('where') ? JSON.stringify(names) : null })),
+      { icon: 'menu' }),
       button('Export', () => exportDialog({ topic, search, columns: chosen }), { icon: 'download' }),
       actionButton('Produce', () => produceDialog(topic, scan.rows, settingsOf(query), onProduced),
         { icon: 'plus', needs }),
@@ -251,6 +267,8 @@ class RecordsView {
     if (!scan.last || isRecreated) return [bar, scan.error ? errorState(scan.error, restart) : loading()];
     const next = isSearch ? 'Continue search' : 'Load more';
     return [bar, Boolean(scan.error) && errorNotice(scan.error), gaps(scan),
+      formatHint(scan.rows, settingsOf(query), this.applyFormats),
+      deadLetterHint(scan.rows, this.resendButton(scan, isNarrowed(query) ? 'Resend matches' : 'Resend all', [])),
       table({
         label: 'Records', rows: scan.rows, onRowClick: open, key: rowKey, empty: emptyText(scan, isNarrowed(query)),
         columns: [this.selection.column(scan.rows), ...columns(topic, query, open)],

@@ -44,7 +44,7 @@ export class PartEditor {
   #lookups = 0;
   #template = '';
   #problem = stack();
-  #error = h('small', { class: 'toned danger', hidden: true });
+  #error = h('small', { class: 'toned danger record-error', role: 'alert', hidden: true });
 
   /**
    * @param {string} topic Its subjects provide the schemas. @param {'key' | 'value'} name @param {Draft} draft
@@ -73,7 +73,8 @@ export class PartEditor {
     this.window = draft.window && setting('window', 'window', { options: windowOptions, value: draft.window });
     this.text = field({
       name, label, type: 'textarea', value: draft.text, placeholder: name === 'key' ? 'null' : '',
-      attributes: { rows: name === 'key' ? 2 : 12 }, onInput: () => this.clearError(),
+      attributes: { rows: name === 'key' ? Math.min(6, draft.text.split('\n').length) : 10 },
+      onInput: () => this.clearError(),
     });
     this.text.append(this.#error);
     const formatIn = (/** @type {Values} */ values) => values[`${name}_format`];
@@ -133,7 +134,7 @@ export class PartEditor {
     const end = window === 'session' ? `,"end":${now}` : '';
     this.#template = indentJson(window === 'none' ? json : `{"key":${json || '""'},"start":${now}${end}}`);
     editor.value = this.#template;
-    if (this.name === 'key') editor.setAttribute('rows', String(Math.min(6, this.#template.split('\n').length + 1)));
+    if (this.name === 'key') editor.setAttribute('rows', String(Math.min(6, this.#template.split('\n').length)));
     editor.dispatchEvent(new Event('input', { bubbles: true }));
   }
 
@@ -165,11 +166,11 @@ export class PartEditor {
     controlOf(this.text).ariaInvalid = null;
   }
 
-  /** Selects the field, if it is in this part.
+  /** Selects the field. Returns false if it is in another part, or if the editor is not visible.
    * @param {string} path Such as value.items.0.price. @param {string} text */
   showError(path, text) {
-    if (!`${path}.`.startsWith(`${this.name}.`)) return;
     const editor = controlOf(this.text);
+    if (!`${path}.`.startsWith(`${this.name}.`) || !editor.offsetParent) return false;
     fill(this.#error, text);
     this.#error.hidden = false;
     editor.ariaInvalid = 'true';
@@ -180,5 +181,6 @@ export class PartEditor {
       scrollToPosition(editor, range.start);
     }
     this.text.scrollIntoView({ block: 'nearest' });
+    return true;
   }
 }

@@ -149,7 +149,7 @@ class ExportRun {
 export function exportDialog(source) {
   const body = stack();
   const close = () => element.close();
-  const hint = 'Both formats can be imported again. CSV also has the columns that you added to the table.';
+  const hint = 'Both formats can be imported again. CSV also has the field columns of the table.';
   fill(body, form({
     submit: 'Export',
     buttons: button('Cancel', close),

@@ -1,5 +1,5 @@
 // Imports a JSON Lines or CSV file: validates all of it, and then writes it.
-import { api, disclosure, field, format, formDialog, h, notice, table } from '../../lib/kit.js';
+import { api, ApiError, disclosure, field, format, formDialog, h, notice, table } from '../../lib/kit.js';
 import { preview } from './content.js';
 import { JobStore, newJob, previousJobDialog, runJob, unfinishedNotice } from './job.js';
 import { protoOf } from './proto.js';
@@ -15,7 +15,8 @@ const warningsMax = 20;
 // The name in the API, the label and the hint.
 const commonOptions = [
   ['keep_timestamps', 'Keep the timestamps', 'Retention can delete records with old timestamps immediately.'],
-  ['keep_partitions', 'Keep the partitions', 'By default, the key determines the partition.'],
+  ['keep_partitions', 'Keep the partitions',
+    'By default, the key determines the partition as in the Java producer. librdkafka hashes keys differently.'],
 ];
 const rareOptions = [
   ['destination_schemas', 'Use the latest schemas of this topic', 'For a file from another cluster or topic.'],
@@ -25,6 +26,16 @@ const rareOptions = [
 ];
 const encodings = [['auto', 'Auto'], ['utf-8', 'UTF-8'], ['windows-1252', 'Windows-1252'], ['utf-16le', 'UTF-16 LE'],
   ['utf-16be', 'UTF-16 BE']];
+
+/** The server's messages refer to an option by its name in the API. @param {string} text */
+const withLabels = (text) => [...commonOptions, ...rareOptions].reduce(
+  (result, [name, label]) => result.replace(new RegExp(`\\((see )?${name}\\)`), `(see "${label}")`), text);
+
+/** @param {unknown} error @returns {never} */
+function throwWithLabels(error) {
+  if (error instanceof ApiError) error.message = withLabels(error.message);
+  throw error;
+}
 
 /** @param {string[]} option */
 const checkbox = ([name, label, hint]) => field({ name, label, hint, type: 'checkbox' });
@@ -70,7 +81,7 @@ async function validate(topic, file, options, meter) {
 const summary = ({ rows, warnings, records }) => [
   notice('ok', `The file is valid and has ${format.count(records, 'record')}.`,
     records > rows.length && ` The first ${rows.length} are shown.`),
-  warnings.map((warning) => notice('warning', warning)),
+  warnings.length > 0 && notice('warning', warnings.map((warning) => h('p', null, withLabels(warning)))),
   table({
     label: 'Records to import', rows,
     columns: [
@@ -132,7 +143,7 @@ export function importDialog({ topic, onDone }) {
         ...Object.fromEntries([...commonOptions, ...rareOptions].map(([name]) => [name, Boolean(values[name])])),
         encoding: values.encoding, proto_file: protoOf(topic)?.proto_file,
       };
-      const result = await meter.during(() => validate(topic, file, options, meter));
+      const result = await meter.during(() => validate(topic, file, options, meter)).catch(throwWithLabels);
       const state = { name: file.name, bytes: file.size, options, cursor: result.cursor };
       start = () => runJob(store, newJob(state, [topic], result.records), sender(topic, file), onDone);
       return summary(result);

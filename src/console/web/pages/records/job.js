@@ -1,7 +1,7 @@
 // Runs an import or a resend, and keeps its state in the browser's storage so that it can resume without duplicates.
 import {
-  actionButton, button, confirmDialog, dialog, errorNotice, format, h, isAbort, notice, onTopic, parseJson, patch,
-  progress, row, session, stack, stringifyJson,
+  actionButton, button, confirmDialog, dialog, errorNotice, format, h, href, isAbort, link, notice, onTopic, parseJson,
+  patch, progress, row, session, stack, stringifyJson,
 } from '../../lib/kit.js';
 import { buttonRow, noProblems, problemTable, retryNotice, wait, withProblems, withRetries } from './steps.js';
 
@@ -196,7 +196,8 @@ class JobDialog {
       const isPartial = hasProblems(job) || job.written < job.total;
       return h('div', { role: 'status' }, isPartial
         ? notice('warning', `${verb} ${countsOf(job)}. Some records were not written.`)
-        : notice('ok', `${verb} ${format.count(job.written, 'record')}.`));
+        : notice('ok', `${verb} ${format.count(job.written, 'record')}.`, kind === 'resend' && job.destinations
+          .slice(0, 3).map((topic) => h('p', null, link(href(['topics', topic, 'records']), `View ${topic}`)))));
     }
     const value = Math.min(1, job.written / (job.total || 1));
     return [progress({ label: `${format.label(kind)} progress`, value, text: countsOf(job) }),

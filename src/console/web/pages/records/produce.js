@@ -38,18 +38,19 @@ function announce(sent) {
     { action: { label: 'View', run: () => navigate(recordHref(sent)) } });
 }
 
-/** Sends a record, and selects the field that the server rejects.
- * @param {PartEditor[]} editors @param {() => Promise<Address>} request */
-async function send(editors, request) {
+/** Sends a record. If the server rejects a field, selects it and returns false to keep the dialog open.
+ * @param {PartEditor[]} editors @param {() => void} onProduced @param {() => Promise<Address>} request */
+async function send(editors, onProduced, request) {
   for (const editor of editors) editor.clearError();
   try {
     announce(await request());
   } catch (error) {
     const path = error instanceof ApiError && error.field;
-    // The form scrolls to its error message first.
-    if (path) setTimeout(() => editors.forEach((editor) => editor.showError(path, messageOf(error))));
+    if (path && editors.some((editor) => editor.showError(path, messageOf(error)))) return false;
     throw error;
   }
+  onProduced();
+  return true;
 }
 
 /** @param {string} topic @param {Values} values */
@@ -94,15 +95,14 @@ export async function produceDialog(topic, rows, settings, onProduced) {
     title: `Produce to ${topic}`,
     size: 'wide',
     submit: 'Produce',
-    async onSubmit(values) {
+    onSubmit(values) {
       const [key, value] = editors.map((editor) => editor.read(values));
-      await send(editors, () => api.post('topics/{topic}/records', { topic }, {
+      return send(editors, onProduced, () => api.post('topics/{topic}/records', { topic }, {
         key: key.text, key_format: key.format, key_schema_id: key.schema_id, key_message: key.message,
         key_window: key.window, value: value.text, value_format: value.format, value_schema_id: value.schema_id,
         value_message: value.message, json_style: 'readable', proto_file: protoFileFor(topic, values),
         partition: optionalNumber(values.partition), headers: headers.read(values) ?? [],
       }));
-      onProduced();
     },
   },
   unknown && notice('warning', `The topic may have a schema that could not be read: ${unknown.error}`),
@@ -226,14 +226,13 @@ export async function editDialog(address, shown, settings, onProduced) {
     title: 'Edit and resend record',
     size: 'wide',
     submit: 'Resend',
-    async onSubmit(values) {
+    onSubmit(values) {
       const edits = editors.filter((editor) => editor.isChanged(values))
         .map((editor) => [editor.name, editor.read(values)]);
-      await send(editors, () => resend(source, values, {
+      return send(editors, onProduced, () => resend(source, values, {
         ...Object.fromEntries(edits), headers: headers.read(values), expected_timestamp: record.timestamp,
         proto_file: protoFileFor(address.topic, values),
       }));
-      onProduced();
     },
   },
   h('p', null, 'Produces a new record, and leaves the original in place. Parts that you do not edit are copied byte ',
@@ -242,7 +241,9 @@ export async function editDialog(address, shown, settings, onProduced) {
   parts.map((name) => {
     /** @type {Info | null} */
     const info = record[`${name}_info`];
-    return [info?.fallback_reason && notice('warning', info.fallback_reason), editorOf(name)?.element
+    const advice = info?.malformed && info.format === 'json'
+      && h('p', null, 'To encode it with the schema, select the format "JSON with a schema".');
+    return [info?.fallback_reason && notice('warning', info.fallback_reason, advice), editorOf(name)?.element
       ?? notice('info', `The ${name} (${format.bytes(info?.size_bytes)}) is too large to edit. It will be copied.`)];
   }),
   headers.fields, targetFields(home, (values) => Boolean(editorOf('key')?.isChanged(values))),

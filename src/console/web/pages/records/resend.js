@@ -35,13 +35,17 @@ async function loadPreview(topic, request, meter) {
   /** @type {Map<string, Destination>} */
   const byName = new Map();
   let skipped = noProblems();
-  let token, snapshot;
+  /** @type {Set<string>} */
+  const warnings = new Set();
+  let token, snapshot, undecodedReason;
   do {
     /** @type {any} */
     const page = await meter.query('topics/{topic}/resend/preview', topic, { ...request, token });
     token = page.next_token;
     snapshot ??= page.snapshot;
     skipped = withProblems(skipped, page.skipped.map(rangeProblem));
+    for (const warning of page.warnings ?? []) warnings.add(warning);
+    undecodedReason ||= page.undecoded_reason;
     for (const { topic: name, records, bytes, problem } of page.destinations) {
       const sum = byName.get(name) ?? { records: 0, bytes: 0 };
       byName.set(name, {
@@ -57,16 +61,20 @@ async function loadPreview(topic, request, meter) {
   await Promise.all(destinations.map(async (destination) => {
     destination.problem ||= await checkedDenialOf(onTopic('WRITE', destination.topic));
   }));
-  return { request, snapshot, destinations, skipped };
+  if (undecodedReason) {
+    warnings.add(`Some keys or values were searched as raw bytes, so matches can be missing. ${undecodedReason}`);
+  }
+  return { request, snapshot, destinations, skipped, warnings: [...warnings] };
 }
 
 /** Throws if no record can be resent. @param {string} source @param {Preview} preview */
-function summary(source, { destinations, skipped }) {
+function summary(source, { destinations, skipped, warnings }) {
   const usable = destinations.filter(({ problem }) => !problem);
   if (usable.length === 0) {
     const [first] = destinations;
+    const noMatches = ['No records match this search.', ...warnings].join(' ');
     throw new Error(`No records can be resent. ${first
-      ? `${first.topic}: ${first.problem}` : skipped.rows[0]?.reason ?? 'No records match this search.'}`);
+      ? `${first.topic}: ${first.problem}` : skipped.rows[0]?.reason ?? noMatches}`);
   }
   // Any producer can write dead-letter headers, so the user can exclude each topic.
   /** @param {Destination} destination */
@@ -84,6 +92,7 @@ function summary(source, { destinations, skipped }) {
       ],
     }),
     usable.some(({ topic }) => topic === source) && notice('warning', `The copies are appended to ${source} itself.`),
+    warnings.map((warning) => notice('warning', warning)),
     skipped.count > 0 && notice('warning',
       disclosure('Some records will be skipped', problemTable('Skipped', skipped))),
   ];
@@ -130,7 +139,7 @@ function optionFields({ search, selection, sample }) {
     }),
     when(({ target }) => target === 'topic', field({ name: 'topic', label: 'Target topic', required: true })),
     field({
-      name: 'rate', label: 'Rate limit', type: 'number', value: 100, required: true, hint: 'Records per second',
+      name: 'rate', label: 'Rate limit (records per second)', type: 'number', value: 100, required: true,
       attributes: { min: 1, max: 1_000_000 },
     }),
     when(({ target }) => hasDeadLetters || target === 'original',

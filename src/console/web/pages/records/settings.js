@@ -34,12 +34,17 @@ function listOf(json, isValid) {
 /** @param {unknown} item */
 const isString = (item) => typeof item === 'string';
 
-/** @param {URLSearchParams} query @returns {string[]} */
-export const columnsOf = (query) => listOf(query.get('columns'), isString) ?? [];
-
 /** Null if the parameter is invalid. @param {string} where @returns {Condition[] | null} */
 export const conditionsOf = (where) => listOf(where, (item) => Array.isArray(item) && item.every(isString))
   ?.map(([field, operator, value = '', flag]) => ({ field, operator, value, ignore_case: flag === 'i' })) ?? null;
+
+/** Until the user chooses columns, the table shows the fields that the conditions test.
+ * @param {URLSearchParams} query @returns {string[]} */
+export function columnsOf(query) {
+  if (query.has('columns')) return listOf(query.get('columns'), isString) ?? [];
+  const tested = (conditionsOf(query.get('where') ?? '') ?? []).map(({ field }) => field);
+  return [...new Set(tested.filter((field) => field?.includes('.')))];
+}
 
 /** @param {Condition[]} conditions */
 export const whereOf = (conditions) => (conditions.length ? JSON.stringify(conditions.map(
