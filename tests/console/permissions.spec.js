@@ -17,6 +17,7 @@ test('disables the actions that the user is not authorized to perform', async ({
   const reason = 'Not authorized: requires DELETE on topic perm-orders.';
   await expect(action('Delete topic')).toBeDisabled();
   await expect(action('Delete topic')).toHaveAccessibleDescription(reason);
+  expect(await action('Delete topic').evaluate((item) => getComputedStyle(item, '::after').content)).toContain(reason);
   await expect(action('Elect preferred leaders')).toHaveAccessibleDescription(/ALTER on the cluster/);
   await expect(action('Add partitions')).toBeEnabled();
   await ui.expectAccessible();
