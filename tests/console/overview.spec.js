@@ -32,6 +32,7 @@ test('events are filtered, and show names as text', async ({ page, ui, cluster }
   await expect(page.getByRole('link', { name: group })).toBeVisible();
   await page.getByLabel('Search events').fill('created');
   await expect(page.locator('tbody tr')).toHaveText([/Topic events\.example was created with \d+ partition/]);
+  await expect(page.locator('.sentence').getByRole('link')).toHaveText(['events.example']);
   await page.getByLabel('Level').selectOption('Warnings');
   await expect(page.getByText('No matches')).toBeVisible();
 });
@@ -56,6 +57,8 @@ test('an empty cluster shows the first steps, and a failure its cause @full', as
     await expect(page.getByText(/No data from broker 3 /)).toBeVisible({ timeout: 30_000 });
     await ui.expectAccessible();
     await ui.screenshot('overview-failure');
+    await ui.open('#/events');
+    await ui.screenshot('events-failure');
   } finally {
     await cluster.close();
   }

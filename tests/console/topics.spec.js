@@ -80,6 +80,7 @@ test('adds partitions, lowers the replication factor and cancels a reassignment'
   await dialog.getByLabel('Replication factor').fill('3');
   await press(dialog, 'Preview');
   await expect(dialog).toContainText('at up to 50 MiB/s per broker');
+  await ui.screenshot('topics-factor-throttle');
   for (const risk of await dialog.getByLabel('I accept these risks').all()) await risk.check();
   const removal = page.waitForResponse((response) => response.request().method() === 'DELETE');
   await press(dialog, 'Start reassignment');

@@ -21,14 +21,33 @@ const clientFields = ['principal', 'client', 'client_id'];
 export const eventKey = (event) => `${event.time_ms} ${event.message}`;
 
 /**
- * Links to the resources, and the fields that the sentence does not mention.
+ * The sentence with links to its resources, followed by the fields that it does not mention.
  * @param {ClusterEvent} event @param {boolean} brief
  */
-function details({ event, fields, detail_fields: others }, brief) {
+function describe({ event, level, sentence, fields, detail_fields: others }, brief) {
   const resources = Object.keys(sections).filter((name) => name in fields && event !== `${name}_deleted`);
-  const rest = brief ? [] : others.filter((name) => !clientFields.includes(name) && !resources.includes(name));
-  return [...resources, ...rest].map((name) => h('span', null, muted(name.replaceAll('_', ' ')), ' ',
-    resources.includes(name) ? link(href([sections[name], fields[name]]), fields[name]) : fields[name]));
+  const valueOf = (/** @type {string} */ name) =>
+    (resources.includes(name) ? link(href([sections[name], fields[name]]), fields[name]) : fields[name]);
+  // A name follows its noun, which may be capitalized.
+  const mentions = resources.map((name) => ({ name, at: sentence.indexOf(`${name.slice(1)} ${fields[name]}`) }));
+  const parts = [];
+  const unmentioned = [];
+  let end = 0;
+  for (const { name, at } of mentions.sort((a, b) => a.at - b.at)) {
+    if (at < end) {
+      unmentioned.push(name);
+    } else {
+      parts.push(sentence.slice(end, at + name.length), valueOf(name));
+      end = at + name.length + fields[name].length;
+    }
+  }
+  const hidden = [...clientFields, ...resources, fields.partitions && 'partition_count'];
+  const details = [...unmentioned, ...(brief ? [] : others.filter((name) => !hidden.includes(name)))];
+  return h('div', { class: 'pairs' },
+    h('p', { class: 'sentence' },
+      level === 'warning' && [badge('Warning', 'warning'), ' '], parts, sentence.slice(end)),
+    h('div', { class: 'pairs' },
+      details.map((name) => h('span', null, muted(name.replaceAll('_', ' ')), ' ', valueOf(name)))));
 }
 
 /** @param {ClusterEvent} event */
@@ -42,8 +61,7 @@ export function eventColumns({ brief = false } = {}) {
   return [
     { title: 'Time', cell: ({ time_ms: time }) => muted(brief ? timeAgo(time)
       : h('span', { class: 'nowrap', title: format.preciseTime(time) }, format.time(time).slice(5))) },
-    { title: 'Event', cell: (event) => h('div', { class: 'pairs' }, h('span', { class: 'sentence' }, event.sentence),
-      h('div', { class: 'pairs' }, event.level === 'warning' && badge('Warning', 'warning'), details(event, brief))) },
+    { title: 'Event', cell: (event) => describe(event, brief) },
     { title: 'By', optional: true, cell: client },
   ];
 }

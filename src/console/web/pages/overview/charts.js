@@ -67,10 +67,9 @@ export function charts(query) {
   function render({ points }) {
     const column = (/** @type {string} */ name) => points.map((point) => point[name]);
     const incomplete = points.map(isIncomplete);
-    return [h('div', { class: 'thirds' }, definitions.map(([title, , series], index) =>
+    return [coverageNotice(points), h('div', { class: 'thirds' }, definitions.map(([title, , series], index) =>
       card({ title }, all[index].update(column('time_ms'),
-        Object.entries(series).map(([label, name]) => ({ label, values: column(name), incomplete })))))),
-    coverageNotice(points)];
+        Object.entries(series).map(([label, name]) => ({ label, values: column(name), incomplete }))))))];
   }
 
   const body = load(read, render);

@@ -132,10 +132,11 @@ export function changeReplicationFactor({ topic, id, replication_factor: current
     },
   }, field({
     name: 'factor', label: 'Replication factor', type: 'number', required: true, value: current, attributes: { min: 1 },
-    hint: `Currently ${current}. The plan spreads replicas across racks and copies as little as possible.`,
+    hint: `Currently ${current}. The plan is rack-aware and copies as little data as possible.`,
   }), field({
-    name: 'throttle', label: 'Throttle in MiB/s', type: 'number', value: 50, attributes: { min: 1 },
-    hint: 'Per broker. Must exceed the produce rate of the topic. Leave empty to copy at full speed.',
+    name: 'throttle', label: 'Throttle per broker in MiB/s', type: 'number', value: 50, attributes: { min: 1 },
+    hint: 'Limits the copying to new replicas, and must exceed the produce rate of the topic. Leave it empty to copy '
+      + 'at full speed.',
   }));
 }
 
