@@ -4,6 +4,7 @@ import base64
 import gzip
 import json
 import struct
+import subprocess
 import unittest
 
 import kafka
@@ -158,6 +159,11 @@ class Records(unittest.TestCase):
             page = self.api.get(path)
             self.assertEqual((page['items'], page['unstable_offsets']), ([], 2))
             self.assertEqual(self.api.get(f'{path}/0/0')['transaction'], 'open')
+            preview = self.api.post('/topics/txn/resend/preview', {'search': {}, 'destination': 'txn'})
+            self.assertEqual((preview['destinations'], preview['unstable_offsets']), ([], 2))
+            export = subprocess.run([*self.cluster.cli(), 'record', 'export', 'txn'], capture_output=True, text=True, timeout=90,
+                                    check=True)
+            self.assertIn('open transactions: 2', export.stderr)
             client.ask('end_txn', 5, transactional_id='t', committed=False, **identity)
         self.assertEqual(values(wait_until(lambda: self.read(path))), ['plain'])
         self.assertEqual(values(self.read(path, isolation_level='read_uncommitted')), ['plain', 'aborted'])

@@ -113,6 +113,9 @@ std::string offset_range_text(partition_id partition, offset first, offset last)
 }
 
 void scan_gaps::add(const scan_request& request, const scan_page& page, const omissions& omitted) {
+  // This does not change the exit status, because a topic with transactional producers often has an open transaction.
+  if (page.unstable_offsets > 0)
+    warn_about_records("offsets not read because of open transactions: " + std::to_string(page.unstable_offsets));
   for (const auto& range : page.skipped)
     warn_about_records("skipped " + offset_range_text(range.partition, range.first, range.last) + ": " + range.reason);
   has_skipped_ |= !page.skipped.empty();

@@ -76,6 +76,7 @@ std::int64_t report_unsent(const std::string& verdict, const std::vector<unsent_
 
 void add_resend_gaps(scan_gaps& gaps, const resend_request& request, const resend_search_gaps& found) {
   scan_page page;
+  page.unstable_offsets = found.unstable_offsets;
   page.undecoded_values = found.undecoded_values;
   page.undecoded_reason = found.undecoded_reason;
   omissions omitted;

@@ -45,6 +45,10 @@ async function loadPreview(topic, request, meter) {
     snapshot ??= page.snapshot;
     skipped = withProblems(skipped, page.skipped.map(rangeProblem));
     for (const warning of page.warnings ?? []) warnings.add(warning);
+    if (page.unstable_offsets > 0) {
+      const hidden = format.count(Number(page.unstable_offsets), 'offset');
+      warnings.add(`Open transactions hide ${hidden}, which the resend does not include.`);
+    }
     undecodedReason ||= page.undecoded_reason;
     for (const { topic: name, records, bytes, problem } of page.destinations) {
       const sum = byName.get(name) ?? { records: 0, bytes: 0 };
