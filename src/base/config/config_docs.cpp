@@ -116,7 +116,8 @@ constexpr docs_section docs_sections[] = {
     {"Log compaction", "log.cleaner."},
     {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last.,jackdaw.remote.,jackdaw.log.remote."},
     {"Replication and leader election",
-     "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover,jackdaw.auto.balance."},
+     "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover,jackdaw.auto.balance.,"
+     "jackdaw.self.healing."},
     {"Consumer groups and offsets", "group.,offset"},
     {"Share groups", "group.share.,share."},
     {"Streams groups", "group.streams."},
