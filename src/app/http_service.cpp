@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "jackdaw/http/routes.hpp"
@@ -19,6 +20,15 @@ http::response sync_response(broker::sync_status status) {
       status == broker::sync_status::waiting_for_quorum
           ? "The node has not caught up with the metadata quorum. Run jackdaw quorum describe for details."
           : "Some replicas on this node have not rejoined the ISR. Run jackdaw cluster explain for details.");
+}
+
+// A parameter rather than a route, so that the same probe also works with releases that ignore it.
+bool wants_current_state(const http::request& request) {
+  return std::ranges::any_of(request.query, [](const auto& p) { return p.first == "current" && p.second == "true"; });
+}
+
+http::response lag_response(bool is_lagging) {
+  return sync_response(is_lagging ? broker::sync_status::waiting_for_replicas : broker::sync_status::in_sync);
 }
 
 http::server_options with_routes(std::vector<http::listener_options> listeners, const http::routes& answers) {
@@ -42,8 +52,9 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
         answers.add("GET", "/readyz", [this](const http::request&, http::responder respond) {
           answer_readiness(phase_, std::move(respond));
         });
-        answers.add("GET", "/readyz/in-sync",
-                    [this](const http::request&, http::responder respond) { respond_in_sync(std::move(respond)); });
+        answers.add("GET", "/readyz/in-sync", [this](const http::request& request, http::responder respond) {
+          respond_in_sync(wants_current_state(request), std::move(respond));
+        });
         answers.add("GET", "/metrics",
                     admission.for_callers_who_may(
                         metadata::acl_operation::describe, [this](const auto&, const auto& asked, auto respond) {
@@ -86,15 +97,26 @@ void http_service::answer_readiness(phase now, http::responder respond) {
   }
 }
 
-void http_service::respond_in_sync(http::responder respond) {
+void http_service::respond_in_sync(bool reports_lag, http::responder respond) {
   if (const auto now = phase_.load(); now != phase::serving) return answer_readiness(now, std::move(respond));
   auto* node = node_.load();
   if (node == nullptr) return answer_readiness(phase::stopping, std::move(respond));
+  if (*is_in_sync_ && reports_lag) return respond_with_lag(*node, std::move(respond));
   // Once passed, the check stays passed: neither a busy shard nor a fault elsewhere may make every node unready.
   if (*is_in_sync_) return respond(sync_response(broker::sync_status::in_sync));
   node->check_sync([is_in_sync = is_in_sync_, respond = std::move(respond)](broker::sync_status status) mutable {
     if (status == broker::sync_status::in_sync) *is_in_sync = true;
     respond(sync_response(status));
+  });
+}
+
+void http_service::respond_with_lag(broker::node& node, http::responder respond) {
+  // While shard 0 is busy, the last result applies: probes that time out under load would make every node unready.
+  if (lag_->is_pending.exchange(true)) return respond(lag_response(lag_->is_lagging));
+  node.check_lag([lag = lag_, respond = std::move(respond)](bool is_lagging) mutable {
+    lag->is_lagging = is_lagging;
+    lag->is_pending = false;
+    respond(lag_response(is_lagging));
   });
 }
 

@@ -39,14 +39,20 @@ class http_service {
 
  private:
   enum class phase { starting, serving, stopping };
+  struct lag_check {
+    std::atomic<bool> is_pending = false;
+    std::atomic<bool> is_lagging = false;
+  };
 
   static void answer_readiness(phase now, http::responder respond);
-  void respond_in_sync(http::responder respond);
+  void respond_in_sync(bool reports_lag, http::responder respond);
+  void respond_with_lag(broker::node& node, http::responder respond);
 
   metrics_page metrics_;
   std::atomic<phase> phase_ = phase::starting;
   std::atomic<broker::node*> node_ = nullptr;
   std::shared_ptr<std::atomic<bool>> is_in_sync_ = std::make_shared<std::atomic<bool>>(false);  // set by shard 0
+  std::shared_ptr<lag_check> lag_ = std::make_shared<lag_check>();                              // the same
   http::server server_;  // the last: its thread uses the others
 };
 

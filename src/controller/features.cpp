@@ -5,6 +5,7 @@
 #include <string>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 
@@ -191,6 +192,10 @@ std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, con
     out.push_back(metadata::feature_level_set{std::string(f.name), level});
   }
   settle_min_insync_replicas(*metadata::image::empty(), config, out);
+  if (setting<bool>(config, "jackdaw.self.healing.enable.for.new.cluster")) {
+    out.push_back(metadata::config_changed{metadata::config_resource::broker, metadata::default_broker_resource,
+                                           "jackdaw.self.healing.enable", "true"});
+  }
   return out;
 }
 

@@ -94,6 +94,8 @@ class node {
   void gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done);
   // Whether the node has caught up with the quorum and its ISRs. Threads and lifetime as for gather_metrics.
   void check_sync(unique_function<void(sync_status)> done);
+  // Passes controller::should_report_lag for this node to `done`. Threads and lifetime as for gather_metrics.
+  void check_lag(unique_function<void(bool)> done);
   // Handles a request as this broker, to which no ACL applies. `message` must be valid until this returns. On shard 0's
   // thread, between ready and stop.
   void execute_as_broker(std::int16_t version, const protocol::message_ref& message, reply_sink done);

@@ -166,6 +166,9 @@ constexpr key_row broker_own_table[] = {
      "Disk usage at which self-healing stops moving replicas off a log directory."},
     {"jackdaw.self.healing.enable", boolean, "false", any, cluster_wide, medium, honoured, "",
      "Whether the active controller relieves nearly full disks and rebuilds the replicas of an offline broker."},
+    {"jackdaw.self.healing.enable.for.new.cluster", boolean, "false", any, read_only, low, honoured, "",
+     "Whether the controller that creates a new cluster stores `jackdaw.self.healing.enable=true` as a cluster-wide "
+     "dynamic config. Existing, imported and restored clusters are not affected."},
     {"jackdaw.self.healing.interval.ms", int64, "30000", between(100, 3600000), cluster_wide, low, honoured, "",
      "Interval at which self-healing collects disk usage and replica sizes from the brokers."},
     {"jackdaw.self.healing.offline.timeout.ms", int64, "900000", between(1000, 2592000000), cluster_wide, medium,
@@ -174,6 +177,9 @@ constexpr key_row broker_own_table[] = {
      "after a broker stops or restarts."},
     {"jackdaw.shards", &broker_config::shards, "0", between(0, 1024), read_only, medium, honoured, "",
      "Number of shards, the threads that serve connections and partitions. 0 means one per available CPU core."},
+    {"jackdaw.shutdown.isr.timeout.ms", int32, "0", at_least(0), read_only, medium, honoured, "",
+     "Maximum time that a graceful shutdown waits while it would take a partition below `min.insync.replicas`. 0 "
+     "disables the wait."},
 };
 
 }  // namespace

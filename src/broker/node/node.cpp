@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/storage.hpp"
+#include "jackdaw/controller/safe_shutdown.hpp"
 #include "jackdaw/tier/object_store.hpp"
 #include "metadata_feed.hpp"
 #include "metrics/node_metrics.hpp"
@@ -94,6 +95,13 @@ void node::check_sync(unique_function<void(sync_status)> done) {
   host_.run_at(shard_id{0}, [this, done = std::move(done)]() mutable {
     if (!sync_check_) sync_check_ = std::make_unique<sync_check>();
     done(sync_check_->status(shards_[0]->state()));
+  });
+}
+
+void node::check_lag(unique_function<void(bool)> done) {
+  host_.run_at(shard_id{0}, [this, done = std::move(done)]() mutable {
+    const auto& shard = shards_[0]->state();
+    done(controller::should_report_lag(*shard.image, shard.node_id()));
   });
 }
 

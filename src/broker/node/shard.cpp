@@ -30,6 +30,7 @@
 #include "metadata_publisher.hpp"
 #include "process_pause.hpp"
 #include "request_hold.hpp"
+#include "shutdown_wait.hpp"
 #include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
@@ -235,6 +236,7 @@ void begin_recovery(shard_state& control_shard) {
 }
 
 task<> hand_over_node(shard_state& control_shard) {
+  co_await await_other_replicas(control_shard);
   control_shard.metadata->liveness().peer_stopping(control_shard.node_id(), control_shard.server().incarnation);
   greet_others(control_shard);
   co_await control_shard.metadata->hand_over();
