@@ -231,8 +231,9 @@ class LocalProcesses(unittest.TestCase):
         self.mount(objects)
         nodes = {path.stem: Broker(properties=path.read_text()) for path in self.folder.glob('config/jackdaw-*')}
         for pod, node in nodes.items():
-            arguments = container(objects['StatefulSet/' + pod.rpartition('-')[0]])['args']
-            node.arguments += [self.localize(argument, pod) for argument in arguments]
+            spec = container(objects['StatefulSet/' + pod.rpartition('-')[0]])
+            node.arguments += [self.localize(argument, pod) for argument in spec['args']]
+            node.environment = {entry['name']: entry['value'] for entry in spec['env'] if entry['name'].startswith('KAFKA_')}
             self.addCleanup(node.__exit__)
             node.launch()
         for node in nodes.values():
@@ -245,6 +246,7 @@ class LocalProcesses(unittest.TestCase):
 
     def test_single_node(self):
         self.install({'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS})
+        self.assertRegex(self.jackdaw('config', 'describe', 'broker', 'default'), 'self.healing.enable +true')
 
     def test_imports_an_existing_volume(self):
         kafka = self.enterContext(migration.KafkaCluster('chart')).nodes[0]
@@ -262,6 +264,7 @@ class LocalProcesses(unittest.TestCase):
         run(*command)
         self.install(values)
         self.assertEqual(self.jackdaw('consume', 'events', '--until', 'end').split(), ['a', 'b', 'c'])
+        self.assertNotIn('self.healing', self.jackdaw('config', 'describe', 'broker', 'default'))
         self.run_hook(render(values | {'importKafka': False})['Job/jackdaw-prepare'])
         moved = render(values | {'logDirectory': ''})['Job/jackdaw-prepare']
         self.assertRaisesRegex(CommandFailed, 'exited with 1:\nUpgrade rejected', self.run_hook, moved)
@@ -272,6 +275,14 @@ class LocalProcesses(unittest.TestCase):
         self.assertRaises(CommandFailed, self.jackdaw, 'topic', 'create', 'wide', '--replicas', '4')
         self.run_hook(render({'brokers': {'count': 4}, 'topics': TOPICS})['Job/jackdaw-provision'])
         self.jackdaw('topic', 'create', 'wide', '--replicas', '4')
+
+    def test_upgrade_keeps_manual_cordons(self):
+        self.install({'brokers': {'count': 5}, 'topics': TOPICS})
+        self.jackdaw('cluster', 'decommission', '4', '--drain-only')
+        self.run_hook(render({})['Job/jackdaw-prepare'])
+        self.run_hook(render({'brokers': {'count': 5}, 'topics': TOPICS})['Job/jackdaw-provision'])
+        self.assertRegex(self.jackdaw('config', 'describe', 'broker', '4'), r'cordoned.log.dirs +\*')
+        wait_for('the uncordon', lambda: not re.search('cordoned|helm', self.jackdaw('config', 'describe', 'broker', '3')))
 
     def test_other_upgrades_need_no_running_cluster(self):
         objects = render({})

@@ -47,12 +47,17 @@ controllers:
   tolerations: []
   affinity: {}
 
-# Server settings for all nodes, such as `log.retention.hours: 72`.
+# Server settings for all nodes, such as `log.retention.hours: 72`. Quote integers above 2^53.
+# Self-healing is on in a new cluster, unless you set jackdaw.self.healing.enable here.
 config: {}
 
 tls:
   # A Secret with tls.key, tls.crt and ca.crt. Enables TLS on every port. Whether it is set is fixed.
   existingSecret: ""
+  # A ConfigMap with the trusted CA certificates, which replaces the Secret's ca.crt. Needed to rotate the CA.
+  trustBundle:
+    configMap: ""
+    key: ca.crt
 
 auth:
   # A Secret with one key per user, including `admin`, whose value is the password. Enables authentication on every
@@ -143,6 +148,8 @@ metrics:
 # allows all sources. Egress, such as to tiered storage, is not restricted.
 networkPolicy:
   enabled: false
+  # Opens port 15008 for Istio ambient mode. The lists below then do not restrict traffic from within the mesh.
+  istioAmbient: false
   clients: []  # ports 9092 and 8081
   external: []  # port 9094
   metrics: []  # port 9644
@@ -154,7 +161,8 @@ podAnnotations: {}
 priorityClassName: ""
 serviceAccountName: ""  # an existing one
 serviceAccountAnnotations: {}  # creates a service account with these, such as eks.amazonaws.com/role-arn
-terminationGracePeriodSeconds: 60
+# A stopping broker waits for other replicas to catch up, for at most this time minus 60 seconds (at least half of it).
+terminationGracePeriodSeconds: 360
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
@@ -163,12 +171,16 @@ extraVolumeMounts: []
 jobs:
   # Replication throttle for draining brokers before a scale-in, in bytes per second.
   drainThrottle: 50M
+  labels: {}  # of the Jobs and their pods
   podAnnotations: {}
   resources:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 512Mi}
 
-# All pods. Set the three IDs to null if the platform assigns them, as OpenShift does.
+# Omits runAsUser, runAsGroup and fsGroup, which OpenShift assigns. global.openShift has the same effect.
+openShift: false
+
+# All pods
 podSecurityContext:
   runAsUser: 1000
   runAsGroup: 1000

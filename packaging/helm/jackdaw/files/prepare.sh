@@ -16,5 +16,11 @@ if [[ $(< fixed-values) != "$3" ]]; then
 fi
 
 if (($(< broker-count) > $1)); then
+  # The provisioning Job uncordons only brokers that have this mark. A broker that is down cannot be marked.
+  for ((id = $1; id < $(< broker-count); id++)); do
+    if configs=$(jackdaw config describe broker "$id") && ! grep -Eq '^cordoned\.log\.dirs +\*' <<< "$configs"; then
+      jackdaw config set broker "$id" helm.scale.in=true
+    fi
+  done
   exec jackdaw cluster decommission --from-id "$1" --drain-only --throttle "$2"
 fi

@@ -6,7 +6,11 @@
 {{- $optional := .optional | default false -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
-securityContext: {{ toJson $.Values.podSecurityContext }}
+{{- $security := $.Values.podSecurityContext }}
+{{- if or $.Values.openShift ($.Values.global).openShift }}
+{{- $security = omit ($security | default dict) "runAsUser" "runAsGroup" "fsGroup" }}
+{{- end }}
+securityContext: {{ toJson $security }}
 {{- with $.Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -29,6 +33,13 @@ volumes:
     secret: {secretName: {{ quote . }}, optional: {{ $optional }}}
   {{- end }}
   {{- end }}
+  {{- with ($.Values.tls.trustBundle).configMap }}
+  - name: trust
+    configMap:
+      name: {{ quote . }}
+      items: [{key: {{ $.Values.tls.trustBundle.key | default "ca.crt" | quote }}, path: ca.crt}]
+      optional: {{ $optional }}
+  {{- end }}
 {{- end }}
 
 {{/* Ends with the volume mounts. */}}
@@ -50,6 +61,9 @@ volumeMounts:
   - {name: {{ . }}, mountPath: /etc/jackdaw/{{ . }}, readOnly: true}
   {{- end }}
   {{- end }}
+  {{- if (.Values.tls.trustBundle).configMap }}
+  - {name: trust, mountPath: /etc/jackdaw/trust, readOnly: true}
+  {{- end }}
 {{- end }}
 
 {{/* A pod spec that runs `command` with the CLI configured as admin. */}}
@@ -65,11 +79,22 @@ containers:
       - {name: JACKDAW_CONFIG, value: /etc/jackdaw/config/client.properties}
 {{- end }}
 
+{{/* The chart's own labels take precedence, because selectors depend on them. */}}
+{{- define "jackdaw.jobLabels" -}}
+{{- $own := set (include "jackdaw.selector" . | fromYaml) "app.kubernetes.io/component" "job" -}}
+{{ merge $own (.Values.jobs.labels | default dict) | toJson }}
+{{- end }}
+
+{{- define "jackdaw.jobMetadata" -}}
+{{- $labels := dict "labels" (include "jackdaw.jobLabels" (first .) | fromJson) -}}
+{{ merge (include "jackdaw.metadata" . | fromYaml) $labels | toYaml }}
+{{- end }}
+
 {{- define "jackdaw.hookJob" -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "jackdaw.metadata" (list .root .suffix) | nindent 2 }}
+  {{- include "jackdaw.jobMetadata" (list .root .suffix) | nindent 2 }}
   annotations:
     helm.sh/hook: {{ .events }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -79,9 +104,7 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
-      labels:
-        {{- include "jackdaw.selector" .root | nindent 8 }}
-        app.kubernetes.io/component: job
+      labels: {{ include "jackdaw.jobLabels" .root }}
       annotations: {{ toJson .root.Values.jobs.podAnnotations }}
     spec:
       {{- include "jackdaw.cliPodSpec" . | nindent 6 }}

@@ -6,11 +6,19 @@
 {{- define "jackdaw.provision" -}}
 {{- $count := int .Values.brokers.count -}}
 cub kafka-ready {{ $count }} 240
-# A failed scale-in leaves brokers cordoned.
-jackdaw cluster decommission --cancel {{ until $count | join " " }}
+# A failed scale-in leaves brokers cordoned. prepare.sh has marked them, so that manual cordons remain.
+for id in {{ until $count | join " " }}; do
+  configs=$(jackdaw config describe broker "$id")
+  [[ $configs == *helm.scale.in* ]] || continue
+  jackdaw cluster decommission --cancel "$id"
+  jackdaw config unset broker "$id" helm.scale.in
+done
 jackdaw cluster decommission --from-id {{ $count }} --throttle {{ include "jackdaw.text" .Values.jobs.drainThrottle }}
 # The cluster stores this setting, and the stored value overrides the static configuration.
 jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.config" . | fromYaml) "min.insync.replicas" | int }}
+{{- with get (include "jackdaw.config" . | fromYaml) "jackdaw.self.healing.enable" }}
+jackdaw config set broker default jackdaw.self.healing.enable={{ lower . }}
+{{- end }}
 {{- range .Values.topics }}
 {{- $settings := list }}
 {{- range $key, $value := include "jackdaw.flatten" (list "" .config) | fromYaml }}

@@ -5,6 +5,20 @@
 {{ if kindIs "string" . }}{{ . }}{{ else if kindIs "slice" . }}{{ join "," . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
+{{/*
+The value of a setting, given as a list of the key and the value. A float cannot hold every integer from 2^53 on.
+2^63 is what remains of Kafka's usual "no limit", Long.MAX_VALUE. Any other such number may have been rounded.
+*/}}
+{{- define "jackdaw.settingValue" -}}
+{{- $value := last . }}
+{{- if not (kindIs "float64" $value) }}{{ include "jackdaw.text" $value }}
+{{- else if eq $value 9223372036854775808.0 }}9223372036854775807
+{{- else if or (ge $value 9007199254740992.0) (le $value -9007199254740992.0) }}
+  {{- fail (printf "%s: Helm rounds numbers of this size. Put the value in quotes" (first .)) }}
+{{- else }}{{ toJson $value }}
+{{- end }}
+{{- end }}
+
 {{/* A YAML map of strings. `--set config.num.partitions=3` yields nested maps, whose keys are joined again. */}}
 {{- define "jackdaw.flatten" -}}
 {{- $prefix := first . }}
@@ -12,7 +26,7 @@
 {{- if kindIs "map" $value }}
 {{- include "jackdaw.flatten" (list (print $prefix $key ".") $value) }}
 {{- else if not (kindIs "invalid" $value) }}
-{{ print $prefix $key | quote }}: {{ include "jackdaw.text" $value | quote }}
+{{ print $prefix $key | quote }}: {{ include "jackdaw.settingValue" (list (print $prefix $key) $value) | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -32,7 +46,7 @@ sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN{{ if (.Values.kerbero
 {{- if (.Values.audit).enabled }}
 jackdaw.audit.enable: "true"
 {{- with .Values.audit.maxBytes }}
-jackdaw.audit.max.bytes: {{ int64 . | quote }}
+jackdaw.audit.max.bytes: {{ include "jackdaw.settingValue" (list "audit.maxBytes" .) | quote }}
 {{- end }}
 {{- with .Values.audit.directory }}
 jackdaw.audit.dir: {{ quote . }}
@@ -45,6 +59,10 @@ jackdaw.remote.storage.{{ replace "azureAccount" "azure.account.name" $key }}: {
 {{- end }}
 {{- end }}
 {{- include "jackdaw.flatten" (list "" .Values.config) }}
+{{- end }}
+
+{{- define "jackdaw.truststore" -}}
+/etc/jackdaw/{{ if (.Values.tls.trustBundle).configMap }}trust{{ else }}tls{{ end }}/ca.crt
 {{- end }}
 
 {{- define "jackdaw.providers" -}}
@@ -90,7 +108,7 @@ org.apache.kafka.common.security.plain.PlainLoginModule required
 {{- end -}}
 node.id={{ add .pool.firstId $ordinal }}
 process.roles={{ join "," $roles }}
-jackdaw.cluster.id={{ include "jackdaw.clusterId" $ }}
+jackdaw.cluster.id={{ include "jackdaw.clusterId" $ | replace "\\" "\\\\" }}
 log.dirs=/var/lib/kafka/data
   {{- if $v.logDirectory }}/{{ replace "{id}" (add .pool.firstId $ordinal | toString) $v.logDirectory }}{{ end }}
 controller.quorum.voters={{ include "jackdaw.voters" $ }}
@@ -109,7 +127,7 @@ broker.rack={{ index $v.rack.names (mod $ordinal (len $v.rack.names)) }}
 {{- end }}
 {{- if $v.tls.existingSecret }}
 ssl.keystore.location=/etc/jackdaw/tls
-ssl.truststore.location=/etc/jackdaw/tls/ca.crt
+ssl.truststore.location={{ include "jackdaw.truststore" $ }}
 listener.name.http.ssl.client.auth=none
 {{- end }}
 {{- if $v.auth.existingSecret }}
@@ -176,7 +194,7 @@ bootstrap.servers={{ include "jackdaw.host" . }}:9092
 security.protocol={{ include "jackdaw.protocol" . }}
 {{- if .Values.tls.existingSecret }}
 ssl.truststore.type=PEM
-ssl.truststore.location=/etc/jackdaw/tls/ca.crt
+ssl.truststore.location={{ include "jackdaw.truststore" . }}
 ssl.keystore.location=/etc/jackdaw/tls
 {{- end }}
 {{- if .Values.auth.existingSecret }}

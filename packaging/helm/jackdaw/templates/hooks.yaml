@@ -1,6 +1,6 @@
 {{- $count := toString .Values.brokers.count }}
 {{- $prepare := list "bash" "-c" (.Files.Get "files/prepare.sh" | replace "\r" "") "prepare.sh"
-      $count (include "jackdaw.text" .Values.jobs.drainThrottle) (include "jackdaw.fixedValues" .) }}
+      $count (include "jackdaw.text" .Values.jobs.drainThrottle) (include "jackdaw.fixedValues" . | replace "$" "$$") }}
 {{- $provision := list "bash" "-ex" (print "/etc/jackdaw/config/" (include "jackdaw.provisionFile" .)) }}
 {{- $test := list "bash" "-c" (.Files.Get "files/test.sh" | replace "\r" "") "test.sh" $count }}
 {{ include "jackdaw.hookJob" (dict "root" . "suffix" "-prepare" "command" $prepare "retries" 0 "optional" true
@@ -12,8 +12,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "jackdaw.metadata" (list . "-test") | nindent 2 }}
-    app.kubernetes.io/component: job
+  {{- include "jackdaw.jobMetadata" (list . "-test") | nindent 2 }}
   annotations:
     {{- merge (dict "helm.sh/hook" "test") .Values.jobs.podAnnotations | toYaml | nindent 4 }}
 spec:

@@ -21,7 +21,12 @@ spec:
       {{- with .Values.tls.existingSecret }}
       tlsConfig:
         serverName: {{ include "jackdaw.host" $ }}
+        {{- if ($.Values.tls.trustBundle).configMap }}
+        {{- $bundle := $.Values.tls.trustBundle }}
+        ca: {configMap: {name: {{ quote $bundle.configMap }}, key: {{ $bundle.key | default "ca.crt" | quote }}}}
+        {{- else }}
         ca: {secret: {name: {{ quote . }}, key: ca.crt}}
+        {{- end }}
       {{- end }}
       {{- with .Values.auth.existingSecret }}
       basicAuth:

@@ -18,6 +18,12 @@ spec:
       from: {{ toJson . }}
       {{- end }}
     {{- end }}
+    {{- if .Values.networkPolicy.istioAmbient }}
+    # Mesh traffic for every port arrives through the HBONE tunnel. Istio rewrites the source of kubelet probes.
+    - ports: [{port: 15008}]
+    - ports: [{port: 9644}]
+      from: [{ipBlock: {cidr: 169.254.7.127/32}}, {ipBlock: {cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"}}]
+    {{- end }}
     {{- if (.Values.console).enabled }}
     - ports: [{port: 9680}]
       {{- with .Values.networkPolicy.console | default .Values.networkPolicy.clients }}

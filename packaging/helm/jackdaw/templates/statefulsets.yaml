@@ -90,6 +90,15 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NODE_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
             - {name: JACKDAW_CONFIG, value: /etc/jackdaw/config/client.properties}
+            {{- /* Unlike arguments, variables with unknown settings do not fail the startup of an older image. */}}
+            {{- if $isBroker }}
+            {{- $grace := $v.terminationGracePeriodSeconds | default 30 | int }}
+            {{- $wait := max (sub $grace 60) (div $grace 2) | mul 1000 | min 2147483647 }}
+            - {name: KAFKA_JACKDAW_SHUTDOWN_ISR_TIMEOUT_MS, value: "{{ $wait }}"}
+            {{- end }}
+            {{- if not (hasKey (include "jackdaw.config" $ | fromYaml) "jackdaw.self.healing.enable") }}
+            - {name: KAFKA_JACKDAW_SELF_HEALING_ENABLE_FOR_NEW_CLUSTER, value: "true"}
+            {{- end }}
             {{- with $secret := ($v.tieredStorage).existingSecret }}
             {{- if hasPrefix "gs:" $store }}
             - name: KAFKA_JACKDAW_REMOTE_STORAGE_GCS_CREDENTIALS_JSON
@@ -120,7 +129,7 @@ spec:
             {{- end }}
             {{- end }}
           readinessProbe:
-            httpGet: {path: /readyz/in-sync, port: metrics, scheme: {{ $scheme }}}
+            httpGet: {path: "/readyz/in-sync?current=true", port: metrics, scheme: {{ $scheme }}}
             periodSeconds: 1
             timeoutSeconds: 5
           livenessProbe:
@@ -144,6 +153,7 @@ kind: PodDisruptionBudget
 metadata:
   {{- include "jackdaw.metadata" (list $ .suffix) | nindent 2 }}
 spec:
+  # The default unhealthyPodEvictionPolicy is intended: a pod that lags in one partition can be needed by another.
   maxUnavailable: 1
   selector:
     matchLabels: {{ toJson $selector }}

@@ -64,6 +64,12 @@
     {{- fail (printf "config: %s would be visible in the pod spec. Use ${env:NAME} with extraEnv" $key) }}
   {{- end }}
 {{- end }}
+{{- if and ($v.tls.trustBundle).configMap (not $v.tls.existingSecret) }}
+  {{- fail "tls.trustBundle requires tls.existingSecret" }}
+{{- end }}
+{{- if not (has (get $config "jackdaw.self.healing.enable" | lower) (list "" "true" "false")) }}
+  {{- fail "config: jackdaw.self.healing.enable must be true or false" }}
+{{- end }}
 {{- if and ($v.kerberos).existingSecret (not $v.auth.existingSecret) }}
   {{- fail "kerberos.existingSecret requires auth.existingSecret" }}
 {{- end }}
