@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "balance_survey.hpp"
-#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/self_healing.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
@@ -13,12 +13,6 @@ namespace jackdaw::controller {
 namespace {
 
 using balance_phase = balance_status::phase;
-
-template <class T>
-T balance_setting(const metadata::image& image, const broker_config& config, std::string_view key) {
-  const auto& defaults = image.configs(metadata::config_resource::broker, metadata::default_broker_resource);
-  return setting<T>(config_scope::broker, key, {.dynamic_default = &defaults, .static_broker = &config.settings});
-}
 
 bool is_new_broker(const metadata::image& image, broker_id id) {
   const auto* broker = image.find_broker(id);
@@ -57,14 +51,53 @@ bool is_auto_balance_enabled(const metadata::image& image, const broker_config& 
   return balance_setting<bool>(image, config, auto_balance_key);
 }
 
-balance_step balancer::next(const metadata::image& image, const broker_config& config) {
+bool has_balance_targets(const metadata::image& image, const broker_config& config) {
+  for (const auto& [id, broker] : image.brokers()) {
+    if (is_balance_target(image, id)) return is_auto_balance_enabled(image, config);
+  }
+  return false;
+}
+
+// The disk space that the moves of one step may use.
+class balancer::space_budget {
+ public:
+  space_budget(const metadata::image& image, const disk_samples& samples, std::int32_t percent)
+      : image_(image), samples_(samples), percent_(percent) {}
+
+  bool reserve(const jackdaw::placement::partition_move& move, const metadata::partition_state& state) {
+    const std::int64_t bytes = samples_.largest_replica({move.topic, move.id}, state.replicas);
+    if (bytes == 0) return true;
+    const auto added = move.added();
+    for (const broker_id id : added) {
+      if (!spare_.contains(id)) spare_[id] = spare_bytes(image_, samples_, id, percent_).value_or(INT64_MAX);
+      if (spare_[id] >= bytes) continue;
+      full_broker_ = id;
+      return false;
+    }
+    for (const broker_id id : added) spare_[id] -= bytes;
+    return true;
+  }
+  std::optional<broker_id> full_broker() const { return full_broker_; }
+
+ private:
+  const metadata::image& image_;
+  const disk_samples& samples_;
+  std::int32_t percent_;
+  std::map<broker_id, std::int64_t> spare_;
+  std::optional<broker_id> full_broker_;
+};
+
+balance_step balancer::next(const metadata::image& image, const broker_config& config, const disk_samples& samples) {
   balance_step step;
   balance_status status;
   if (!completing_.empty() && !is_new_broker(image, completing_.front())) {
     status = {balance_phase::completed, completing_};
   } else if (is_auto_balance_enabled(image, config)) {
     const auto moves_max = balance_setting<std::int32_t>(image, config, "jackdaw.auto.balance.max.concurrent.moves");
-    status = decide(image, static_cast<std::size_t>(moves_max), step);
+    // Self-healing would soon move replicas off a disk that was filled to its upper threshold.
+    const auto healing = healing_settings_of(image, config);
+    space_budget space(image, samples, healing.is_enabled ? healing.stop_percent : healing.start_percent);
+    status = decide(image, static_cast<std::size_t>(moves_max), space, step);
   } else {
     step.is_idle = true;
     status = {balance_phase::stopped, status_.brokers, std::string(auto_balance_key) + " is false"};
@@ -77,7 +110,8 @@ balance_step balancer::next(const metadata::image& image, const broker_config& c
   return step;
 }
 
-balance_status balancer::decide(const metadata::image& image, std::size_t moves_max, balance_step& step) {
+balance_status balancer::decide(const metadata::image& image, std::size_t moves_max, space_budget& space,
+                                balance_step& step) {
   const auto survey = survey_for_balance(image);
   step.actions = survey.cancellations;
   if (!survey.cancellations.empty() || survey.has_manual_reassignment) plan_.reset();
@@ -90,7 +124,7 @@ balance_status balancer::decide(const metadata::image& image, std::size_t moves_
     step.is_idle = true;
     return {balance_phase::paused, survey.targets, planned.error().detail};
   }
-  take_moves(image, moves_max - std::min(moves_max, survey.moves_in_flight), step);
+  take_moves(image, moves_max - std::min(moves_max, survey.moves_in_flight), space, step);
   for (const auto& election : survey.elections) {
     const auto is_same = [&](const auto& a) { return a.topic == election.topic && a.partition == election.partition; };
     if (std::ranges::none_of(step.actions, is_same)) step.actions.push_back(election);
@@ -99,6 +133,8 @@ balance_status balancer::decide(const metadata::image& image, std::size_t moves_
     step.remaining = plan_->size() + survey.moves_in_flight;
     if (step.remaining == 0 && step.actions.empty()) step.balanced = survey.targets;
   }
+  if (const auto full = space.full_broker(); full && step.actions.empty() && survey.moves_in_flight == 0)
+    return {balance_phase::paused, survey.targets, "broker " + std::to_string(full->value()) + " lacks disk space"};
   return {balance_phase::running, survey.targets};
 }
 
@@ -139,7 +175,8 @@ result<void> balancer::update_plan(const metadata::image& image, const balance_s
 }
 
 // A move stays in the plan until the image shows that it has started.
-void balancer::take_moves(const metadata::image& image, std::size_t free_slots, balance_step& step) {
+void balancer::take_moves(const metadata::image& image, std::size_t free_slots, space_budget& space,
+                          balance_step& step) {
   if (!plan_) return;
   std::size_t free_elections = balance_elections_max;
   for (auto move = plan_->begin(); move != plan_->end();) {
@@ -152,6 +189,10 @@ void balancer::take_moves(const metadata::image& image, std::size_t free_slots, 
     if (!std::ranges::equal(state->replicas, move->from)) return plan_.reset();
     auto& budget = move->added().empty() || state->is_unallocated ? free_elections : free_slots;
     if (budget == 0) return;
+    if (!space.reserve(*move, *state)) {
+      ++move;
+      continue;
+    }
     --budget;
     step.actions.push_back({balance_action::kind::reassign, topic->id(), move->id, state->partition_epoch,
                             metadata::broker_list(std::span<const broker_id>(move->to))});

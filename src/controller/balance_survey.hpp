@@ -1,6 +1,7 @@
 // The facts about a cluster that automatic balancing depends on.
 #pragma once
 
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/auto_balance.hpp"
 
 namespace jackdaw::controller {
@@ -17,6 +18,12 @@ struct balance_survey {
   bool has_manual_reassignment = false;
   std::string pause_reason;  // empty: moves can start
 };
+
+template <class T>
+T balance_setting(const metadata::image& image, const broker_config& config, std::string_view key) {
+  const auto& defaults = image.configs(metadata::config_resource::broker, metadata::default_broker_resource);
+  return setting<T>(config_scope::broker, key, {.dynamic_default = &defaults, .static_broker = &config.settings});
+}
 
 // Whether replicas can move onto the broker now.
 bool is_balance_target(const metadata::image& image, broker_id id);

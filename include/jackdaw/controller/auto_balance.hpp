@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/controller/disk_samples.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/placement/planner.hpp"
 
@@ -21,6 +22,8 @@ namespace jackdaw::controller {
 inline constexpr std::string_view auto_balance_key = "jackdaw.auto.balance.enable";
 
 bool is_auto_balance_enabled(const metadata::image& image, const broker_config& config);
+// Whether balancing is enabled and a new broker can receive replicas, so that its disk usage matters.
+bool has_balance_targets(const metadata::image& image, const broker_config& config);
 
 struct balance_action {
   enum class kind : std::uint8_t { reassign, cancel, elect };
@@ -52,12 +55,15 @@ struct balance_survey;
 class balancer {
  public:
   // Reads every partition and sometimes plans, so it belongs on a worker. A step that was not applied is repeated.
-  balance_step next(const metadata::image& image, const broker_config& config);
+  // A broker without a sample, such as one of release 0.2.0, is filled without a check of its disks.
+  balance_step next(const metadata::image& image, const broker_config& config, const disk_samples& samples = {});
 
  private:
-  balance_status decide(const metadata::image& image, std::size_t moves_max, balance_step& step);
+  class space_budget;
+
+  balance_status decide(const metadata::image& image, std::size_t moves_max, space_budget& space, balance_step& step);
   balance_status without_targets(const metadata::image& image) const;
-  void take_moves(const metadata::image& image, std::size_t free_slots, balance_step& step);
+  void take_moves(const metadata::image& image, std::size_t free_slots, space_budget& space, balance_step& step);
   result<void> update_plan(const metadata::image& image, const balance_survey& survey);
 
   std::optional<std::list<jackdaw::placement::partition_move>> plan_;

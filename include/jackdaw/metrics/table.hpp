@@ -172,6 +172,7 @@ enum class metric : std::uint16_t {
   unclean_elections,
   leader_changes,
   failovers,
+  self_healing_stalled,
   brokers,
   broker_addresses,
   topic_partitions,

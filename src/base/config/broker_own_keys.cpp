@@ -174,7 +174,7 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.self.healing.offline.timeout.ms", int64, "900000", between(1000, 2592000000), cluster_wide, medium,
      honoured, "",
      "Time that a broker must be offline before self-healing rebuilds its replicas. Self-healing also waits this long "
-     "after a broker stops or restarts."},
+     "after a broker starts or stops, up to 5 minutes."},
     {"jackdaw.shards", &broker_config::shards, "0", between(0, 1024), read_only, medium, honoured, "",
      "Number of shards, the threads that serve connections and partitions. 0 means one per available CPU core."},
     {"jackdaw.shutdown.isr.timeout.ms", int32, "0", at_least(0), read_only, medium, honoured, "",

@@ -13,9 +13,11 @@ constexpr std::int16_t inter_node_version(protocol::api_key key) noexcept {
   switch (key) {
     case api_key::add_partitions_to_txn: return 5;
     case api_key::alter_partition: return 3;
+    case api_key::alter_replica_log_dirs: return 2;
     case api_key::broker_heartbeat: return 1;
     case api_key::broker_registration: return 4;
     case api_key::create_topics: return 7;
+    case api_key::describe_log_dirs: return 4;
     case api_key::describe_quorum: return 1;
     case api_key::fetch: return 18;
     case api_key::leave_group: return 5;

@@ -22,6 +22,8 @@
 
 namespace jackdaw::broker {
 
+struct outgoing_call;
+
 // Where the active controller is, as far as this node knows.
 struct controller_location {
   broker_id id;  // -1: not known
@@ -113,6 +115,8 @@ class shard_context {
   peer_router peers;
   // Records an event that the controller doesn't know of, such as a truncation. Adds this broker's id.
   unique_function<void(events::event)> report_event;
+  // to_broker::send (entry/broker_calls.hpp), for lower layers. It consumes the call.
+  unique_function<void(broker_id, outgoing_call&)> send_to_broker;
   // environment::send_on_connection, for a connection of another shard.
   unique_function<void(shard_id, connection_id, std::vector<std::byte>)> send_on_shard;
   // The cluster's state has let this process serve, once. Before that the state is about earlier processes of this

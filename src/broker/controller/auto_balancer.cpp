@@ -6,6 +6,7 @@
 #include "context/waits.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/controller/auto_balance.hpp"
+#include "self_healer.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -34,11 +35,27 @@ events::event balance_event(const controller::balance_status& status, std::size_
   return e;
 }
 
+// The previous controller may have failed between this change and the cancellation of its moves.
+bool is_healing_set_dynamically(const metadata::image& image) {
+  return image.configs(metadata::config_resource::broker, metadata::default_broker_resource)
+      .contains(controller::self_healing_key);
+}
+
 }  // namespace
+
+struct auto_balancer::progress {
+  backoff intervals = balance_intervals;
+  std::optional<raft_index> idle_at;  // balancing has nothing to do until a later change
+};
 
 auto_balancer::auto_balancer(shard_context& control_shard, const cluster_state& state, active_controller& decides,
                              event_outbox& outbox)
-    : shard_(control_shard), state_(state), decides_(decides), outbox_(outbox), tasks_(control_shard.tasks) {
+    : shard_(control_shard),
+      state_(state),
+      decides_(decides),
+      outbox_(outbox),
+      has_healing_work_(is_healing_set_dynamically(*state.committed())),
+      tasks_(control_shard.tasks) {
   wake();
 }
 
@@ -48,32 +65,62 @@ void auto_balancer::applied() {
 
 void auto_balancer::wake() {
   last_change_ = state_.last_change_for_leaders();
-  if (!tasks_.is_idle() || !controller::is_auto_balance_enabled(*state_.committed(), shard_.config())) return;
+  const metadata::image_ptr image = state_.committed();
+  if (controller::healing_settings_of(*image, shard_.config()).is_enabled) has_healing_work_ = true;
+  if (!tasks_.is_idle() || !(has_healing_work_ || controller::is_auto_balance_enabled(*image, shard_.config()))) return;
   if (!core_) core_ = std::make_shared<controller::balancer>();
   tasks_.spawn(run());
 }
 
 task<> auto_balancer::run() {
+  const auto& config = shard_.config();
+  self_healer healer(shard_, state_, decides_, outbox_);
+  controller::disk_samples samples;
+  healing_outcome healed;
+  progress made;
+  while (has_healing_work_ || !made.idle_at || last_change_ > *made.idle_at) {
+    duration delay = made.intervals.next();
+    if (healed.needs_samples && !healed.has_failed) delay = std::chrono::milliseconds(10);
+    co_await pause(shard_, delay);
+    const metadata::image_ptr image = state_.committed();
+    const auto interval = controller::healing_settings_of(*image, config).interval;
+    const bool is_stale = samples.requested_from != controller::active_broker_epochs(*image) ||
+                          shard_.now.steady - samples.requested_at >= interval;
+    if (healed.needs_samples || (is_stale && controller::has_balance_targets(*image, config)))
+      samples = co_await collect_disk_samples(shard_, image);
+    healed = {};
+    if (has_healing_work_) {
+      healed = co_await healer.step(&samples);
+      is_healing_stalled_ = healed.is_stalled;
+      has_healing_work_ = !healed.is_idle || controller::healing_settings_of(*state_.committed(), config).is_enabled;
+      if (healed.has_acted) made.intervals.reset();
+    }
+    if (!healed.is_busy && (!made.idle_at || last_change_ > *made.idle_at)) co_await balance(&samples, &made);
+  }
+}
+
+task<> auto_balancer::balance(const controller::disk_samples* samples, progress* made) {
   const auto core = core_;
   const auto& config = shard_.config();
-  for (auto intervals = balance_intervals;;) {
-    co_await pause(shard_, intervals.next());
-    const metadata::image_ptr image = state_.committed();
-    const auto step = co_await on_worker(shard_, work_class::bulk, [&] { return core->next(*image, config); });
-    if (step.status) outbox_.add(balance_event(*step.status, step.remaining));
-    if (step.is_idle && last_change_ <= image->position().index) co_return;
-    if (step.actions.empty() && step.balanced.empty()) continue;
-    bool has_records = false;
-    const auto decide = [&](const metadata::image& newest, random_source&) {
-      auto records = controller::apply_balance_step(newest, config, step);
-      has_records = !records.empty();
-      return records;
-    };
-    const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) {
-      decides_.submit(decide, std::move(done), {.reason = "automatic balancing"});
-    });
-    if (outcome && has_records) intervals.reset();
-  }
+  const metadata::image_ptr image = state_.committed();
+  made->idle_at.reset();
+  // A broker that joined during the sampling has not reported its disks yet.
+  if (controller::has_balance_targets(*image, config) &&
+      samples->requested_from != controller::active_broker_epochs(*image))
+    co_return;
+  const auto step = co_await on_worker(shard_, work_class::bulk, [&] { return core->next(*image, config, *samples); });
+  if (step.status) outbox_.add(balance_event(*step.status, step.remaining));
+  if (step.is_idle) made->idle_at = image->position().index;
+  if (step.actions.empty() && step.balanced.empty()) co_return;
+  bool has_records = false;
+  const auto decide = [&](const metadata::image& newest, random_source&) {
+    auto records = controller::apply_balance_step(newest, config, step);
+    has_records = !records.empty();
+    return records;
+  };
+  const auto outcome = co_await wait_for<result<void>>(
+      [&](resumer<result<void>> done) { decides_.submit(decide, std::move(done), {.reason = "automatic balancing"}); });
+  if (outcome && has_records) made->intervals.reset();
 }
 
 }  // namespace jackdaw::broker

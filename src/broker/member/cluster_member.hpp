@@ -93,6 +93,7 @@ class cluster_member final : quorum::listener {
   std::optional<broker_epoch> epoch() const noexcept { return lifecycle_.epoch(); }
   fast_failover& failover() noexcept { return lifecycle_.failover(); }
   bool is_active_controller() const noexcept { return roles_ != nullptr; }
+  bool is_healing_stalled() const noexcept { return roles_ && roles_->balancer.is_healing_stalled(); }
 
   // A message of the metadata quorum; arguments as in quorum.
   void on_peer_message(const peer_address& from, const peer_origin& origin, bytes_view message);

@@ -259,6 +259,7 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
   out.add(metric::active_controllers, is_active);
   out.add(metric::cluster_topics, image.topic_count());
   out.add(metric::cluster_partitions, image.partition_count());
+  if (is_active) out.add(metric::self_healing_stalled, control_shard.metadata->is_healing_stalled());
   if (is_active) add_brokers(image, control_shard.config().inter_broker_listener, out);
   if (control_shard.metadata && control_shard.metadata->raft() != nullptr)
     add_quorum(*control_shard.metadata->raft(), out);

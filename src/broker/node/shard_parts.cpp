@@ -8,6 +8,7 @@
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
 #include "entry/auditor.hpp"
+#include "entry/broker_calls.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/remote_commit_sender.hpp"
 #include "entry/request.hpp"
@@ -109,6 +110,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   if (id() != control_shard_id) return;
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
+  send_to_broker = [this](broker_id id, outgoing_call& out) { to_broker(id).send(*this, std::move(out)); };
   publisher = std::make_unique<metadata_publisher>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {

@@ -6,6 +6,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/auto_balance.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/self_healing.hpp"
 #include "jackdaw/metadata/difference.hpp"
 
 namespace jackdaw::broker {
@@ -69,7 +70,8 @@ namespace {
 bool concerns_leaders(const metadata::record& r) {
   if (const auto* c = std::get_if<metadata::config_changed>(&r))
     return c->key == "min.insync.replicas" || c->key == "unclean.leader.election.enable" ||
-           c->key == controller::auto_balance_key || c->key == controller::cordon_key;
+           c->key == controller::auto_balance_key || c->key == controller::self_healing_key ||
+           c->key == controller::cordon_key;
   return std::holds_alternative<metadata::broker_registered>(r) ||
          std::holds_alternative<metadata::broker_changed>(r) || std::holds_alternative<metadata::broker_removed>(r) ||
          std::holds_alternative<metadata::feature_level_set>(r);

@@ -1,0 +1,95 @@
+// The healer's supervision of running moves.
+#include <algorithm>
+
+#include "balance_survey.hpp"
+#include "healing_plan.hpp"
+#include "jackdaw/controller/cordon.hpp"
+
+namespace jackdaw::controller {
+
+void healer::track_moves(round& r) {
+  std::erase_if(resting_until_, [&](const auto& entry) { return entry.second <= r.now; });
+  const bool is_sampled = !moves_changed_at_ || r.samples.requested_at > *moves_changed_at_;
+  for (auto entry = moves_.begin(); entry != moves_.end();) {
+    auto& [name, move] = *entry;
+    const broker_id source = move.action.source.broker;
+    const auto* state = find_named_partition(r.image, name);
+    bool is_running =
+        state != nullptr && state->is_balancing && state->adding_replicas.contains(move.action.destination.broker);
+    if (move.action.is_local()) {
+      const auto* reported = r.samples.find_log(source, name);
+      const bool is_unknown = !is_sampled || !r.samples.brokers.contains(source);
+      is_running = state != nullptr && r.image.find_broker(source) != nullptr && state->replicas.contains(source) &&
+                   (is_unknown || (reported != nullptr && !reported->future_directory.empty()));
+    }
+    if (is_running) {
+      move.has_started = true;
+      ++entry;
+      continue;
+    }
+    // Resting keeps a partition from moving back, and a cancelled or failed move from restarting immediately.
+    if (move.has_started || state == nullptr || !state->replicas.contains(source))
+      resting_until_[name] = r.now + r.settings.quiet_period;
+    moves_changed_at_ = r.now;
+    entry = moves_.erase(entry);
+  }
+  // These moves were started by automatic balancing or by another controller.
+  for (const auto& name : r.survey.moving) {
+    const auto& state = *find_named_partition(r.image, name);
+    if (moves_.contains(name) || state.adding_replicas.empty() || state.removing_replicas.empty()) continue;
+    const broker_id from = state.removing_replicas[0];
+    const broker_id to = state.adding_replicas[0];
+    const auto what = state.isr.contains(from) ? healing_action::kind::relieve : healing_action::kind::rebuild;
+    const auto* destination = r.image.find_broker(to);
+    const bool is_own = what == healing_action::kind::rebuild || destination == nullptr || !destination->is_new;
+    moves_[name] = {{what, name, {from}, {to}}, is_own};
+  }
+}
+
+std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
+  const auto& action = move.action;
+  const broker_id to = action.destination.broker;
+  if (!r.settings.is_enabled) return move.is_own ? std::string(self_healing_key) + " is false" : "";
+  const auto* broker = r.image.find_broker(to);
+  if (broker == nullptr || broker->fenced) return offline_reason(to);
+  if (!action.is_local() && is_cordoned(r.image, to)) return broker_text(to) + " is cordoned";
+  const auto& state = *find_named_partition(r.image, action.partition);
+  if (state.lost_replicas.contains(to)) return "the replica on " + broker_text(to) + " is offline";
+  if (action.what == healing_action::kind::rebuild && state.isr.contains(action.source.broker))
+    return broker_text(action.source.broker) + " is back in the ISR";
+  const auto* reported = r.has_fresh_samples ? r.samples.find_log(to, action.partition) : nullptr;
+  if (reported == nullptr) return "";
+  const auto& path = action.destination.directory.empty() ? reported->directory : action.destination.directory;
+  const auto* directory = r.samples.find_directory(to, path);
+  const bool is_full = directory != nullptr && is_usage_above(*directory, r.settings.start_percent);
+  return is_full ? full_disk_reason({to, path}) : "";
+}
+
+void healer::supervise_moves(round& r) {
+  for (auto entry = moves_.begin(); entry != moves_.end();) {
+    const auto& [name, move] = *entry;
+    auto action = move.action;
+    action.reason = reason_to_cancel(r, move);
+    const auto* reported = r.has_fresh_samples ? r.samples.find_log(action.destination.broker, name) : nullptr;
+    const auto& wanted = action.destination.directory;
+    if (action.reason.empty()) {
+      if (!action.is_local() && reported != nullptr && !wanted.empty() && reported->directory != wanted &&
+          reported->future_directory.empty() && planned_with_ != r.samples.requested_at)
+        r.step.placements.emplace_back(name, action.destination);
+    } else if (!action.is_local() || (reported != nullptr && reported->future_directory == wanted)) {
+      // A move between directories is cancelled by naming its source, which would reverse a completed move.
+      action.what = healing_action::kind::cancel;
+      action.topic = r.image.find_topic(name.first)->id();
+      action.epoch = find_named_partition(r.image, name)->partition_epoch;
+      if (action.is_local()) moves_changed_at_ = r.now;
+      r.step.actions.push_back(std::move(action));
+    } else if (r.has_fresh_samples) {
+      // The broker is unreachable, or an operator has redirected the move.
+      entry = moves_.erase(entry);
+      continue;
+    }
+    ++entry;
+  }
+}
+
+}  // namespace jackdaw::controller

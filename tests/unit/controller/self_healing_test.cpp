@@ -1,0 +1,280 @@
+#include "jackdaw/controller/self_healing.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "balance_support.hpp"
+#include "partition_change.hpp"
+
+namespace jackdaw::controller {
+namespace {
+
+// Five brokers with disks of 1,000 MB. Eight partitions of 50 MB are on brokers 1, 2 and 3.
+class self_healing : public ::testing::Test, public operated_cluster {
+ protected:
+  using phase = healing_status::phase;
+  static constexpr std::int32_t partitions = 8;
+  static constexpr std::int64_t mb = 1'000'000;
+
+  self_healing() {
+    set("enable", "true");
+    set("offline.timeout.ms", "60000");
+    set("interval.ms", "1000");
+    brokers(5).topic("t", partitions, {broker_id(1), broker_id(2), broker_id(3)});
+    run(70);
+  }
+
+  void set(const std::string& key, const std::string& value) {
+    config(metadata::config_resource::broker, "", "jackdaw.self.healing." + key, value);
+  }
+
+  broker_sample sample(broker_id id) {
+    broker_sample out;
+    std::int64_t used = other_mb_[id.value()] * mb;
+    for (std::int32_t p = 0; p < partitions; ++p) {
+      if (!state("t", p).replicas.contains(id)) continue;
+      const std::int64_t bytes = state("t", p).adding_replicas.contains(id) ? 0 : 50 * mb;
+      out.logs[{"t", partition_id(p)}] = {id, "/a", bytes};
+      used += bytes;
+    }
+    out.directories.push_back({"/a", "", 1000 * mb, 1000 * mb - used});
+    if (id.value() == with_empty_disk_) out.directories.push_back({"/b", "", 1000 * mb, 1000 * mb});
+    return out;
+  }
+  disk_samples samples() {
+    disk_samples out{now_, active_broker_epochs(image()), {}};
+    for (const auto& [id, epoch] : out.requested_from) {
+      if (id.value() != silent_) out.brokers[id] = sample(id);
+    }
+    return out;
+  }
+
+  void run(int seconds, bool copies = false) {
+    for (int i = 0; i < seconds; ++i) {
+      now_ += std::chrono::seconds(1);
+      const auto step = healer_.next(image(), config_, frozen_ ? *frozen_ : samples(), now_);
+      const auto applied = apply_healing_step(image(), config_, step);
+      apply(applied.records);
+      actions_.insert(actions_.end(), applied.actions.begin(), applied.actions.end());
+      reports_ += step.status ? 1 : 0;
+      EXPECT_LE(moving(), 5);
+      if (copies) catch_up(0);
+    }
+  }
+  // The broker joins its ISRs. With 0, the new replicas do.
+  void catch_up(std::int32_t broker) {
+    for (std::int32_t p = 0; p < partitions; ++p) {
+      auto wanted = state("t", p);
+      std::vector<broker_id> isr;
+      for (const broker_id id : wanted.replicas) {
+        if (wanted.isr.contains(id) || (broker == 0 ? wanted.adding_replicas.contains(id) : id.value() == broker))
+          isr.push_back(id);
+      }
+      wanted.isr = metadata::broker_list(std::span<const broker_id>(isr));
+      cluster_rules rules(image(), config_);
+      if (const auto next = next_state(rules, *image().find_topic("t"), state("t", p), wanted)) change("t", *next, p);
+    }
+  }
+  void start_rebuild() {
+    fence(3);
+    run(65);
+    ASSERT_EQ(moving(), 5);
+  }
+
+  int moving() const {
+    int n = 0;
+    for (std::int32_t p = 0; p < partitions; ++p) n += state("t", p).is_balancing ? 1 : 0;
+    return n;
+  }
+  int holds(std::int32_t id) const {
+    int n = 0;
+    for (std::int32_t p = 0; p < partitions; ++p) n += state("t", p).replicas.contains(broker_id(id)) ? 1 : 0;
+    return n;
+  }
+  void expect_no_action(phase is, std::string_view reason) const {
+    EXPECT_TRUE(actions_.empty());
+    EXPECT_EQ(healer_.status().is, is);
+    EXPECT_NE(healer_.status().reason.find(reason), std::string::npos) << healer_.status().reason;
+  }
+
+  healer healer_;
+  time_point now_{};
+  std::map<std::int32_t, std::int64_t> other_mb_;
+  std::int32_t silent_ = 0;
+  std::int32_t with_empty_disk_ = 0;
+  std::optional<disk_samples> frozen_;
+  std::vector<healing_action> actions_;
+  int reports_ = 0;
+};
+
+TEST_F(self_healing, rebuilds_after_the_timeout_and_keeps_the_registration) {
+  EXPECT_EQ(reports_, 0);
+  fence(3);
+  run(59);
+  expect_no_action(phase::paused, "broker 3 has been offline");
+  run(20, true);
+  EXPECT_EQ(holds(3), 0);
+  EXPECT_EQ(holds(4) + holds(5), partitions);
+  EXPECT_NE(image().find_broker(broker_id(3)), nullptr);
+  EXPECT_EQ(healer_.status().is, phase::completed);
+  EXPECT_EQ(reports_, 3);
+}
+
+TEST_F(self_healing, new_controller_restarts_the_timer) {
+  fence(3);
+  run(50);
+  healer_ = {};
+  run(50);
+  expect_no_action(phase::paused, "offline");
+}
+
+TEST_F(self_healing, waits_for_a_rolling_restart_and_for_the_catch_up) {
+  other_mb_[1] = 500;
+  for (std::int32_t id = 1; id <= 3; ++id) {
+    fence(id);
+    run(20);
+    restart(id, true).unfence(id);
+    if (id < 3) catch_up(id);
+    run(40);
+  }
+  run(100);
+  expect_no_action(phase::paused, "broker 3 is catching up");
+  catch_up(3);
+  run(3);
+  EXPECT_GT(moving(), 0);
+}
+
+TEST_F(self_healing, stalls_after_a_mass_failure_without_flooding) {
+  fence(2).fence(3);
+  run(600);
+  expect_no_action(phase::stalled, "several brokers are offline: 2,3");
+  EXPECT_EQ(reports_, 2);
+}
+
+TEST_F(self_healing, stalls_while_a_rack_is_offline) {
+  for (std::int32_t id = 1; id <= 5; ++id) {
+    auto changed = *image().find_broker(broker_id(id));
+    changed.rack = std::string(1, static_cast<char>('a' + (id - 1) % 3));
+    apply({changed});
+  }
+  fence(3);
+  run(70);
+  expect_no_action(phase::stalled, "rack c is offline");
+}
+
+TEST_F(self_healing, keeps_a_possibly_last_copy) {
+  config(metadata::config_resource::topic, "t", "min.insync.replicas", "3");
+  fence(3);
+  run(70);
+  expect_no_action(phase::stalled, "broker 3 is offline");
+}
+
+TEST_F(self_healing, leaves_a_manual_reassignment_alone) {
+  reassign("t", 0, std::vector{broker_id(1), broker_id(2), broker_id(4)});
+  fence(3);
+  run(70);
+  expect_no_action(phase::paused, "manual reassignment");
+  set("enable", "false");
+  run(3);
+  EXPECT_EQ(holds(4), 1);
+}
+
+TEST_F(self_healing, uses_no_cordoned_or_full_broker) {
+  cordon("4");
+  other_mb_[5] = 840;
+  fence(3);
+  run(70);
+  expect_no_action(phase::stalled, "broker 3 is offline");
+}
+
+TEST_F(self_healing, needs_a_fresh_sample_of_every_broker) {
+  fence(3);
+  frozen_ = samples();
+  run(70);
+  EXPECT_TRUE(actions_.empty());
+  frozen_.reset();
+  silent_ = 4;
+  run(3);
+  expect_no_action(phase::paused, "broker 4 has not reported");
+}
+
+TEST_F(self_healing, cancels_a_rebuild_when_the_broker_returns_even_after_a_failover) {
+  start_rebuild();
+  healer_ = {};
+  restart(3, true).unfence(3);
+  run(2);
+  EXPECT_EQ(moving(), 5);
+  catch_up(3);
+  run(2);
+  EXPECT_EQ(holds(3), partitions);
+  EXPECT_EQ(holds(4) + holds(5), 0);
+}
+
+TEST_F(self_healing, cancels_moves_onto_a_dead_or_filling_broker) {
+  start_rebuild();
+  fence(4);
+  other_mb_[5] = 900;
+  run(4);
+  EXPECT_EQ(holds(4) + holds(5), 0);
+}
+
+TEST_F(self_healing, switch_cancels_running_moves) {
+  start_rebuild();
+  set("enable", "false");
+  run(2);
+  EXPECT_EQ(holds(4) + holds(5), 0);
+  EXPECT_EQ(healer_.status().is, phase::stopped);
+  EXPECT_TRUE(healer_.next(image(), config_, {}, now_).is_idle);
+}
+
+TEST_F(self_healing, relieves_from_the_upper_to_the_lower_threshold) {
+  config(metadata::config_resource::broker, "", "jackdaw.auto.balance.max.concurrent.moves", "1");
+  other_mb_ = {{1, 440}, {2, 440}};
+  run(10, true);
+  EXPECT_TRUE(actions_.empty());
+  other_mb_[1] = 480;
+  run(300, true);
+  EXPECT_EQ(holds(1), 5);
+  EXPECT_EQ(holds(2), partitions);
+  EXPECT_EQ(actions_.size(), 3U);
+  EXPECT_EQ(healer_.status().is, phase::completed);
+}
+
+TEST_F(self_healing, relieves_between_directories_first) {
+  with_empty_disk_ = 1;
+  other_mb_[1] = 480;
+  run(1);
+  ASSERT_FALSE(actions_.empty());
+  EXPECT_TRUE(std::ranges::all_of(actions_, &healing_action::is_local));
+  EXPECT_EQ(actions_.front().destination.directory, "/b");
+}
+
+TEST_F(self_healing, drops_a_step_if_the_broker_has_returned) {
+  fence(3);
+  run(60);
+  now_ += std::chrono::seconds(1);
+  const auto step = healer_.next(image(), config_, samples(), now_);
+  ASSERT_FALSE(step.actions.empty());
+  restart(3, true).unfence(3);
+  EXPECT_TRUE(apply_healing_step(image(), config_, step).records.empty());
+}
+
+TEST_F(self_healing, automatic_balancing_does_not_fill_a_disk) {
+  config(metadata::config_resource::broker, "", std::string(auto_balance_key), "true");
+  restart(6, false).unfence(6);
+  other_mb_[6] = 680;
+  balancer core;
+  const auto first = samples();
+  balance_status status;
+  for (int i = 0; i < 10; ++i) {
+    const auto step = core.next(image(), config_, first);
+    apply(apply_balance_step(image(), config_, step));
+    status = step.status.value_or(status);
+    catch_up(0);
+  }
+  EXPECT_EQ(holds(6), 1);
+  EXPECT_EQ(status.reason, "broker 6 lacks disk space");
+}
+
+}  // namespace
+}  // namespace jackdaw::controller
