@@ -114,6 +114,9 @@ class EveryRoute(unittest.TestCase):
                     self.admin.post('/topics/moving/records', {'value': 'x' * 900_000})
                 self.cluster.jackdaw('reassign', 'run', 'moving', '--replicas', 2, '--throttle', '1k', '--no-wait', node=2)
                 return {'topic': 'moving'}
+            case 'startBalance':
+                create_topic_on(self.admin, 'unbalanced', 1)
+                return {'partitions': [{'topic': 'unbalanced', 'partition': 0, 'replicas': [1], 'new_replicas': [2]}]}
             case 'removeReplicationThrottle':
                 self.admin.patch('/brokers/1/configs', {'configs': {'leader.replication.throttled.rate': '1000000'}})
             case 'electPreferredLeaders':

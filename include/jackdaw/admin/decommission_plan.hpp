@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/admin/reassignment.hpp"
+#include "jackdaw/admin/reassignment_plans.hpp"
 
 namespace jackdaw::admin {
 
@@ -50,11 +50,13 @@ struct observed_cluster {
   std::map<broker_id, observed_node> nodes;  // has every replica's broker and every leaving node
   std::vector<observed_partition> partitions;
   bool may_omit_topics = false;  // for lack of permission
+  disk_survey disks{};           // empty if no move remains to be planned
 };
 
 struct decommission_goal {
   broker_ids nodes;
   bool drain_only = false;
+  std::int32_t disk_limit_percent = default_disk_limit_percent;
 
   bool includes_any(const broker_ids& ids) const;
   bool is_being_vacated(const observed_partition& p) const {
@@ -80,6 +82,9 @@ struct decommission_step {
 };
 
 decommission_step next_decommission_step(const observed_cluster& cluster, const decommission_goal& goal);
+
+// The moves that have yet to start.
+result<reassignment_plan> plan_decommission(const observed_cluster& cluster, const decommission_goal& goal);
 
 // "broker 3", "nodes 4, 5".
 std::string format_nodes(std::string_view noun, const broker_ids& ids);

@@ -24,4 +24,13 @@ std::map<replica_on_broker, replica_place> places_of_replicas(net::client& clien
 // False: the broker doesn't have the replica yet. The client must know the broker.
 bool start_directory_move(net::client& client, const replica_on_broker& replica, const std::string& directory);
 
+using requested_directories = std::map<replica_on_broker, std::string>;
+requested_directories directory_targets_of(const std::vector<partition_move>& moves);
+// Call this before the reassignment, so that brokers create new replicas in the right directory. Returns the requests
+// for replicas that do not exist yet, which must be repeated after the reassignment has started.
+requested_directories request_directories(net::client& client, requested_directories targets);
+void await_directory_requests(net::client& client, requested_directories targets);
+// The current directories of the selected replicas that are moving to another one. Requesting them cancels the moves.
+requested_directories list_directory_moves(net::client& client, const partition_selection& selection);
+
 }  // namespace jackdaw::admin

@@ -25,6 +25,8 @@ using placement::plan_partition;
 // Without `with_directories` a plan that names any in "log_dirs" is refused.
 result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories = false,
                                                 second_json_object second = second_json_object::reject);
+// The "stages" of a plan, each in the same format, or its "partitions" as the only stage. Accepts log directories.
+result<std::vector<std::vector<partition_move>>> parse_stages(std::string_view text);
 std::string format_moves(const std::vector<partition_move>& moves);
 // Kafka's list of topics to plan for: {"version":1,"topics":[{"topic":"t"}]}.
 result<std::vector<std::string>> parse_topic_list(std::string_view text);

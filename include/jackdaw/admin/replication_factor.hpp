@@ -15,8 +15,8 @@ struct replication_plan {
 // transport inside a node supports that.
 replication_plan plan_replication_factor(net::client& client, const std::string& topic, std::int32_t factor);
 
-// Returns the warnings for these moves of one topic. Throws if a move is invalid, or if the replicas have changed since
-// it was planned.
+// Returns the warnings for these moves of one topic. Throws if a move is invalid or would fill a disk, or if the
+// replicas have changed since it was planned.
 std::vector<std::string> check_moves(net::client& client, const net::topic_metadata& topic,
                                      const std::vector<partition_move>& moves);
 

@@ -5,11 +5,8 @@
 
 namespace jackdaw::admin {
 
-// Replicas that leave and replicas that come, each broker at most so many bytes per second each way.
-void throttle_moves(net::client& client, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
-
-// The same as Kafka's tool does it: for these moves and those that are under way, on the brokers that take part. The
-// topics' lists name no other replicas afterwards.
+// Throttles these moves and those in progress on the brokers that take part, as Kafka's tool does. The topics' lists
+// contain no other replicas afterwards.
 void throttle_beside_ongoing(net::client& client, const std::vector<partition_move>& moves,
                              std::uint64_t bytes_per_second);
 
@@ -31,6 +28,9 @@ throttle find_throttle_rates(net::client& client, omissions* omitted = nullptr);
 void remove_throttle(net::client& client, const throttle& found);
 // Returns false, and keeps the throttle, while a reassignment is in progress.
 bool remove_idle_throttle(net::client& client);
+// The same, but keeps a permanent throttle: the lists that are "*", which no reassignment sets, and the rates that they
+// use.
+bool remove_reassignment_throttle(net::client& client);
 
 // The throttle for emptying the brokers `sources`. Its partitions are recognized by a source in their leader list, so
 // any process can take it over. A broker has only one rate, which is kept if other throttled replicas depend on it.
@@ -43,12 +43,13 @@ struct drain_throttle {
   std::vector<std::string> remove(net::client& client) const;
 };
 
-// The throttle of one replication factor change. It only adds to the existing configuration, and removes only its own
-// additions, so an operator's throttle stays as it is.
+// The throttle of one plan. It adds to the existing configuration, and removes only its own additions, so an operator's
+// throttle stays as it is.
 struct move_throttle {
   std::uint64_t bytes_per_second = 0;  // 0: sets no throttle
   topic_settings replicas = {};        // the entries that were added to the topics' lists
-  std::set<broker_id> brokers = {};    // that had no rate of their own
+  std::set<broker_id> brokers = {};    // whose rate was set
+  bool replaces_rates = false;         // unless a permanent throttle uses them
 
   // Returns a note for each broker that keeps another rate. Call remove() if this throws.
   std::vector<std::string> apply(net::client& client, const std::vector<partition_move>& moves);

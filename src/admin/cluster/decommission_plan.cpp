@@ -21,18 +21,20 @@ class decommission_planner {
     for (const auto& problem : {quorum_problem(), offline_problem(), defaults_problem()}) {
       if (problem) return {kind::reject, {}, {}, *problem};
     }
-    auto moves = plan();
-    if (!moves) return {kind::reject, {}, {}, moves.error().detail + unavailable_brokers()};
+    const auto plan = plan_decommission(cluster_, goal_);
+    if (!plan) return {kind::reject, {}, {}, plan.error().detail + unavailable_brokers()};
+    auto moves = plan->all_moves();
     const auto uncordoned = leaving([](const node& n) { return n.is_live && !n.is_cordoned; });
-    if (!uncordoned.empty()) return {kind::cordon, uncordoned, std::move(*moves)};
+    if (!uncordoned.empty()) return {kind::cordon, uncordoned, std::move(moves)};
     const auto in_flight = static_cast<std::size_t>(
         std::ranges::count_if(cluster_.partitions, [this](const auto& p) { return goal_.is_being_vacated(p); }));
-    if (!moves->empty() && in_flight <= concurrent_decommission_moves / 2) {
-      const auto count = std::min(moves->size(), concurrent_decommission_moves - in_flight);
-      return {kind::reassign, {}, std::move(*moves), {}, count};
+    if (!moves.empty() && in_flight <= concurrent_decommission_moves / 2) {
+      // Only the first stage is known to fit next to the moves in progress.
+      const auto count = std::min(plan->stages.front().size(), concurrent_decommission_moves - in_flight);
+      return {kind::reassign, {}, std::move(moves), {}, count};
     }
     if (auto wait = replicas_to_await()) {
-      wait->moves = std::move(*moves);
+      wait->moves = std::move(moves);
       return std::move(*wait);
     }
     return goal_.drain_only ? decommission_step{} : removal_step();
@@ -116,33 +118,6 @@ class decommission_planner {
     return ids.empty() ? "" : " (down or cordoned: " + format_nodes("broker", ids) + ")";
   }
 
-  plan_broker::state state_of(broker_id id, const node& n) const {
-    if (contains(goal_.nodes, id)) return plan_broker::state::leaving;
-    if (!n.is_live) return plan_broker::state::down;
-    return n.is_cordoned ? plan_broker::state::cordoned : plan_broker::state::serves;
-  }
-
-  // Plans from the targets of reassignments in progress. Those that end on a leaving broker are redirected; the others
-  // only count as load.
-  result<std::vector<partition_move>> plan() const {
-    std::map<broker_id, plan_broker> by_id;
-    for (const auto& [id, n] : cluster_.nodes) by_id[id] = {id, n.rack, state_of(id, n)};
-    std::vector<plan_partition> affected;
-    for (const auto& p : cluster_.partitions) {
-      auto target = p.target();
-      if (goal_.includes_any(target)) {
-        affected.push_back({p.topic, p.id, std::move(target), p.in_sync});
-      } else if (!target.empty()) {
-        for (const broker_id id : target) ++by_id.at(id).other_replicas;
-        ++by_id.at(target.front()).other_leaderships;
-      }
-    }
-    std::vector<plan_broker> brokers;
-    brokers.reserve(by_id.size());
-    for (auto& [id, b] : by_id) brokers.push_back(std::move(b));
-    return plan_moves(brokers, affected, {});
-  }
-
   std::optional<decommission_step> replicas_to_await() const {
     std::set<broker_id> destinations;
     bool is_moving = false;
@@ -184,6 +159,12 @@ class decommission_planner {
   const decommission_goal& goal_;
 };
 
+plan_broker::state decommission_state_of(const observed_node& n, bool is_leaving) {
+  if (is_leaving) return plan_broker::state::leaving;
+  if (!n.is_live) return plan_broker::state::down;
+  return n.is_cordoned ? plan_broker::state::cordoned : plan_broker::state::serves;
+}
+
 broker_ids replicas_except(broker_ids replicas, const broker_ids& excluded) {
   std::erase_if(replicas, [&](broker_id id) { return contains(excluded, id); });
   return replicas;
@@ -196,6 +177,29 @@ broker_ids observed_partition::original() const { return replicas_except(replica
 
 bool decommission_goal::includes_any(const broker_ids& ids) const {
   return std::ranges::any_of(ids, [this](broker_id id) { return contains(nodes, id); });
+}
+
+// Plans from the targets of reassignments in progress. A reassignment that ends on a leaving broker is redirected; the
+// others only count as load.
+result<reassignment_plan> plan_decommission(const observed_cluster& cluster, const decommission_goal& goal) {
+  std::map<broker_id, plan_broker> by_id;
+  for (const auto& [id, n] : cluster.nodes)
+    by_id[id] = {id, n.rack, decommission_state_of(n, contains(goal.nodes, id))};
+  std::vector<plan_partition> affected;
+  for (const auto& p : cluster.partitions) {
+    auto target = p.target();
+    if (goal.includes_any(target)) {
+      affected.push_back({p.topic, p.id, std::move(target), p.in_sync});
+    } else if (!target.empty()) {
+      for (const broker_id id : target) ++by_id.at(id).other_replicas;
+      ++by_id.at(target.front()).other_leaderships;
+    }
+  }
+  std::vector<plan_broker> brokers;
+  brokers.reserve(by_id.size());
+  for (auto& [id, b] : by_id) brokers.push_back(std::move(b));
+  return plan_with_disks(std::move(brokers), std::move(affected), {.disk_limit_percent = goal.disk_limit_percent},
+                         cluster.disks);
 }
 
 decommission_step next_decommission_step(const observed_cluster& cluster, const decommission_goal& goal) {

@@ -125,6 +125,11 @@ observed_cluster observe_cluster(net::client& client, const broker_ids& leaving)
       if (d.error == protocol::error_code::none) node.ignores_cordon = node.is_cordoned && !d.is_cordoned;
     }
   }
+  std::set<topic_partition> unplanned;
+  for (const auto& p : out.partitions) {
+    if (decommission_goal{leaving}.includes_any(p.target())) unplanned.emplace(p.topic, p.id);
+  }
+  if (!unplanned.empty()) out.disks = survey_disks(client, std::move(unplanned));
   return out;
 }
 

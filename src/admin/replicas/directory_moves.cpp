@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "jackdaw/admin/brokers_up.hpp"
-#include "jackdaw/admin/data_directories.hpp"
+#include "jackdaw/admin/disk_survey.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 
 namespace jackdaw::admin {
@@ -41,6 +41,57 @@ bool start_directory_move(net::client& client, const replica_on_broker& replica,
     }
   }
   return false;
+}
+
+requested_directories directory_targets_of(const std::vector<partition_move>& moves) {
+  requested_directories out;
+  for (const auto& m : moves) {
+    for (std::size_t i = 0; i < m.directories.size(); ++i) {
+      if (m.directories[i] != "any") out[{{m.topic, m.id}, m.to[i]}] = m.directories[i];
+    }
+  }
+  return out;
+}
+
+requested_directories request_directories(net::client& client, requested_directories targets) {
+  std::erase_if(targets, [&](const auto& t) { return start_directory_move(client, t.first, t.second); });
+  return targets;
+}
+
+void await_directory_requests(net::client& client, requested_directories targets) {
+  auto deadline = net::client::clock::now() + client.options().request_timeout;
+  while (!targets.empty()) {
+    const auto before = targets.size();
+    targets = request_directories(client, std::move(targets));
+    if (targets.size() < before) {
+      deadline = net::client::clock::now() + client.options().request_timeout;
+    } else if (net::client::clock::now() >= deadline) {
+      const auto& [partition, broker] = targets.begin()->first;
+      throw failure{failure_kind::failed,
+                    fmt::format("timed out waiting for broker {} to create its replica of {}:{} in {}", broker.value(),
+                                partition.first, partition.second.value(), targets.begin()->second)};
+    } else {
+      client.poll(retry_pause);
+    }
+  }
+}
+
+requested_directories list_directory_moves(net::client& client, const partition_selection& selection) {
+  std::set<broker_id> brokers;
+  // A first request without partitions finds the brokers that have several directories.
+  for (const auto& [id, directories] : read_directories(client, brokers_up(client), std::set<topic_partition>())) {
+    if (directories && directories->size() > 1) brokers.insert(id);
+  }
+  requested_directories out;
+  if (brokers.empty()) return out;
+  const auto disks = make_disk_survey(read_directories(client, brokers, std::nullopt), {});
+  for (const auto& [partition, logs] : disks.logs) {
+    for (const auto& log : logs) {
+      if (!log.future_directory.empty() && !log.directory.empty() && is_selected(selection, partition))
+        out[{partition, log.broker}] = log.directory;
+    }
+  }
+  return out;
 }
 
 }  // namespace jackdaw::admin

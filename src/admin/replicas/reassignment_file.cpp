@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <map>
 #include <set>
 
 #include "jackdaw/admin/json_input.hpp"
@@ -111,6 +113,36 @@ result<std::vector<partition_move>> parse_moves(std::string_view text, bool with
     }
     out.push_back(std::move(*move));
   }
+  return out;
+}
+
+result<std::vector<std::vector<partition_move>>> parse_stages(std::string_view text) {
+  // A "log_dirs" array that has only "any" is accepted with any length.
+  const auto parse = [](std::string_view part) {
+    auto moves = parse_moves(part);
+    return moves ? std::move(moves) : parse_moves(part, true);
+  };
+  auto all = parse(text);
+  if (!all) return all.error();
+  const auto whole = parse_first_json_value(text);
+  if (!whole) return whole.error();
+  std::vector<std::vector<partition_move>> out;
+  const auto* stages = whole->get_object().if_contains("stages");
+  if (stages == nullptr) {
+    out.push_back(std::move(*all));
+    return out;
+  }
+  if (!stages->is_array()) return no_plan("\"stages\" is not an array");
+  std::map<std::pair<std::string, partition_id>, std::vector<broker_id>> staged;
+  for (const auto& stage : stages->get_array()) {
+    auto moves = parse(json::serialize(stage));
+    if (!moves) return moves.error();
+    for (const auto& m : *moves) staged[{m.topic, m.id}] = m.to;
+    out.push_back(std::move(*moves));
+  }
+  const auto differs = [&staged](const partition_move& m) { return staged[{m.topic, m.id}] != m.to; };
+  if (staged.size() != all->size() || std::ranges::any_of(*all, differs))
+    return no_plan("\"stages\" and \"partitions\" have different results; edit both, or remove \"stages\"");
   return out;
 }
 

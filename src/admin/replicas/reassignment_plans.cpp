@@ -1,4 +1,5 @@
 #include "jackdaw/admin/reassignment_plans.hpp"
+#include <fmt/format.h>
 #include <algorithm>
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
@@ -18,6 +19,23 @@ std::map<broker_id, plan_broker> brokers_to_plan(const net::cluster_metadata& me
     }
   }
   return out;
+}
+
+// A replica keeps the directory that an earlier stage chose, unless the later stage chooses another one.
+void append_move(placement::planned_move& sum, const placement::planned_move& next) {
+  auto directories = next.move.directories;
+  for (std::size_t i = 0; i < sum.move.directories.size(); ++i) {
+    const auto at = std::ranges::find(next.move.to, sum.move.to[i]);
+    if (at == next.move.to.end()) continue;
+    directories.resize(next.move.to.size(), "any");
+    auto& directory = directories[static_cast<std::size_t>(at - next.move.to.begin())];
+    if (directory == "any") directory = sum.move.directories[i];
+  }
+  sum.move.to = next.move.to;
+  sum.move.directories = std::move(directories);
+  sum.reason = std::min(sum.reason, next.reason);
+  sum.bytes += next.bytes;
+  sum.is_size_known = sum.is_size_known && next.is_size_known;
 }
 
 }  // namespace
@@ -44,8 +62,73 @@ std::map<broker_id, plan_broker> survey_brokers(net::client& client) {
   return brokers;
 }
 
-std::vector<partition_move> plan_reassignment(net::client& client, const partition_selection& selection,
-                                              const reassignment_goal& goal) {
+std::vector<partition_move> moves_of(const std::vector<placement::planned_move>& stage) {
+  std::vector<partition_move> out;
+  out.reserve(stage.size());
+  for (const auto& planned : stage) out.push_back(planned.move);
+  return out;
+}
+
+std::vector<partition_move> reassignment_plan::all_moves() const {
+  std::vector<partition_move> out;
+  for (const auto& stage : stages) {
+    for (const auto& planned : stage) out.push_back(planned.move);
+  }
+  return out;
+}
+
+std::vector<placement::planned_move> reassignment_plan::net_moves() const {
+  std::map<topic_partition, placement::planned_move> by_partition;
+  for (const auto& stage : stages) {
+    for (const auto& next : stage) {
+      const auto [at, is_first] = by_partition.try_emplace({next.move.topic, next.move.id}, next);
+      if (!is_first) append_move(at->second, next);
+    }
+  }
+  std::vector<placement::planned_move> out;
+  out.reserve(by_partition.size());
+  for (auto& [partition, planned] : by_partition) out.push_back(std::move(planned));
+  return out;
+}
+
+std::optional<std::int64_t> reassignment_plan::copy_bytes() const {
+  std::int64_t sum = 0;
+  for (const auto& stage : stages) {
+    for (const auto& planned : stage) {
+      if (!planned.is_size_known && !planned.move.added().empty()) return std::nullopt;
+      sum += planned.bytes;
+    }
+  }
+  return sum;
+}
+
+std::string describe_obstacle(const placement::plan_obstacle& obstacle) {
+  return fmt::format("cannot meet the goal '{}': {}", name_of(obstacle.goal), obstacle.message);
+}
+
+result<reassignment_plan> plan_with_disks(std::vector<plan_broker> brokers, std::vector<plan_partition> partitions,
+                                          const reassignment_goal& goal, const disk_survey& disks) {
+  disks.add_to(brokers, partitions);
+  plan_goal wanted{goal.replicas == 0 ? std::nullopt : std::optional(goal.replicas), goal.is_even};
+  wanted.disk_target_percent += goal.disk_limit_percent - wanted.disk_limit_percent;
+  wanted.disk_target_percent = std::max(wanted.disk_target_percent, 1);
+  wanted.disk_limit_percent = goal.disk_limit_percent;
+  auto plan = placement::plan_cluster(brokers, partitions, wanted);
+  if (!plan) return plan.error();
+  for (const auto& obstacle : plan->obstacles) {
+    if (obstacle.goal == placement::plan_reason::replicas)
+      return fail(errc::invalid_argument, describe_obstacle(obstacle));
+  }
+  return reassignment_plan{std::move(*plan), disks.warnings};
+}
+
+void require_space(net::client& client, const std::vector<partition_move>& moves) {
+  if (const auto problem = find_space_problem(survey_disks(client, partitions_of(moves)), moves))
+    throw failure{failure_kind::failed, *problem};
+}
+
+reassignment_plan plan_reassignment(net::client& client, const partition_selection& selection,
+                                    const reassignment_goal& goal) {
   check_selection(client, selection);
   const auto all = partitions_to_plan(client);
   auto brokers = survey_brokers(client);
@@ -71,10 +154,13 @@ std::vector<partition_move> plan_reassignment(net::client& client, const partiti
   }
   std::vector<plan_broker> list;
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
-  auto moves =
-      plan_moves(list, partitions, {goal.replicas == 0 ? std::nullopt : std::optional(goal.replicas), goal.is_even});
-  if (!moves) throw failure{failure_kind::failed, moves.error().detail};
-  return std::move(*moves);
+  if (goal.is_even) {
+    auto rates = measure_produce_rates(client, std::nullopt);
+    for (auto& p : partitions) p.bytes_per_second = rates[{p.topic, p.id}];
+  }
+  auto plan = plan_with_disks(std::move(list), std::move(partitions), goal, survey_disks(client, std::nullopt));
+  if (!plan) throw failure{failure_kind::failed, plan.error().detail};
+  return std::move(*plan);
 }
 
 std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,

@@ -82,7 +82,13 @@ std::vector<std::string> check_moves(net::client& client, const net::topic_metad
       if (!live.contains(id)) throw failure{failure_kind::failed, fmt::format("broker {} is not online", id.value())};
     }
   }
-  return replication_warnings(topic, moves, read_min_in_sync(client, topic.name));
+  auto named = moves;
+  for (auto& m : named) m.topic = topic.name;
+  const auto disks = survey_disks(client, partitions_of(named));
+  if (const auto problem = find_space_problem(disks, named)) throw failure{failure_kind::failed, *problem};
+  auto warnings = replication_warnings(topic, moves, read_min_in_sync(client, topic.name));
+  for (const auto& warning : disks.warnings) warnings.push_back("Disk space could not be checked: " + warning + ".");
+  return warnings;
 }
 
 replication_plan plan_replication_factor(net::client& client, const std::string& topic, std::int32_t factor) {
@@ -99,10 +105,17 @@ replication_plan plan_replication_factor(net::client& client, const std::string&
   std::vector<plan_broker> brokers;
   for (const auto& [id, b] : survey_brokers(client))
     brokers.push_back({id, b.rack, b.is, loads[id].replicas, loads[id].leaders});
-  auto moves = plan_moves(brokers, partitions, {factor});
-  if (!moves) throw failure{failure_kind::failed, moves.error().detail};
-  auto warnings = check_moves(client, current, *moves);
-  return {current.id, std::move(*moves), std::move(warnings)};
+  std::set<topic_partition> surveyed;
+  for (const auto& p : partitions) surveyed.emplace(topic, p.id);
+  const auto plan =
+      plan_with_disks(std::move(brokers), std::move(partitions), {.replicas = factor}, survey_disks(client, surveyed));
+  if (!plan) throw failure{failure_kind::failed, plan.error().detail};
+  auto moves = moves_of(plan->net_moves());
+  // The console starts all moves together, and cannot choose log directories.
+  for (auto& m : moves) m.directories.clear();
+  std::erase_if(moves, [](const auto& m) { return m.from == m.to; });
+  auto warnings = check_moves(client, current, moves);
+  return {current.id, std::move(moves), std::move(warnings)};
 }
 
 }  // namespace jackdaw::admin

@@ -111,11 +111,22 @@ std::string throttled_entries_not_in(const std::string& list, const std::string&
   for (const auto& entry : split_list(other)) excluded.emplace(entry);
   std::string out;
   for (const auto& entry : split_list(list)) {
-    if (excluded.contains(std::string(entry))) continue;
+    if (!excluded.emplace(entry).second) continue;
     if (!out.empty()) out += ',';
     out += entry;
   }
   return out;
+}
+
+// Leaves the lists that are not "*", with empty values. Returns whether any list is "*".
+bool omit_permanent_lists(topic_settings& topics) {
+  std::size_t permanent = 0;
+  for (auto& [topic, lists] : topics) {
+    permanent += std::erase_if(lists, [](const auto& list) { return list.second == "*"; });
+    for (auto& [key, list] : lists) list.clear();
+  }
+  std::erase_if(topics, [](const auto& topic) { return topic.second.empty(); });
+  return permanent != 0;
 }
 
 std::string kept_rate_note(broker_id id, std::int64_t bytes_per_second) {
@@ -154,13 +165,6 @@ void throttle_beside_ongoing(net::client& client, const std::vector<partition_mo
     if (std::ranges::any_of(all, [id](const auto& m) { return contains(m.from, id) || contains(m.to, id); }))
       limit_copying(client, id, copying::between_brokers, bytes_per_second);
   }
-}
-
-void throttle_moves(net::client& client, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
-  const auto topics = throttled_replicas(moves);
-  if (topics.empty()) return;
-  for (const broker_id id : brokers_up(client)) limit_copying(client, id, copying::between_brokers, bytes_per_second);
-  change_topics(client, topics, config_operation::append);
 }
 
 throttle find_throttle_rates(net::client& client, omissions* omitted) {
@@ -206,6 +210,16 @@ void remove_throttle(net::client& client, const throttle& found) {
 bool remove_idle_throttle(net::client& client) {
   if (!list_moves(client).empty()) return false;
   remove_throttle(client, find_throttle(client));
+  return true;
+}
+
+bool remove_reassignment_throttle(net::client& client) {
+  if (!list_moves(client).empty()) return false;
+  const auto found = find_throttle(client);
+  auto lists = settings_of(client, found.topics, {leader_list_key, follower_list_key}, false);
+  const bool is_permanent = omit_permanent_lists(lists);
+  change_topics(client, lists, config_operation::remove);
+  if (!is_permanent) remove_throttle(client, {found.brokers, {}});
   return true;
 }
 
@@ -262,7 +276,11 @@ topic_settings read_throttled_replicas(net::client& client, const std::string& t
 std::vector<std::string> move_throttle::apply(net::client& client, const std::vector<partition_move>& moves) {
   const auto wanted = throttled_replicas(moves);
   if (bytes_per_second == 0 || wanted.empty()) return {};
-  const auto rates = find_throttle_rates(client).by_broker;
+  auto rates = find_throttle_rates(client).by_broker;
+  if (replaces_rates && !rates.empty()) {
+    auto lists = settings_of(client, find_throttle(client).topics, {leader_list_key, follower_list_key}, false);
+    if (!omit_permanent_lists(lists)) rates.clear();
+  }
   std::vector<std::string> topics;
   for (const auto& [topic, lists] : wanted) topics.push_back(topic);
   auto existing = settings_of(client, topics, {leader_list_key, follower_list_key}, false);

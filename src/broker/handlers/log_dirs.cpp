@@ -222,10 +222,14 @@ task<> handle_alter_replica_log_dirs(request_ptr r) {
   if (!r->decode(asked)) co_return;
   auto& shard = r->home();
   auto questions = move_questions(shard, asked);
-  // A partition that doesn't exist yet has no owner, so all shards are told which directory it gets.
+  // A replica that does not exist yet has no owner, so all shards record its directory. A reassignment then copies it
+  // straight to that directory.
   std::vector<std::pair<log::topic_partition, std::size_t>> future;
   for (const auto& q : questions) {
-    if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0)
+    const bool is_elsewhere =
+        q.error == error_code::none &&
+        !shard.image->find_topic(q.topic)->partition(q.partition).replicas.contains(shard.node_id());
+    if (is_elsewhere || (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0))
       future.push_back({{std::string(q.topic), q.partition}, q.directory});
   }
   const auto prefer = [all = std::make_shared<const decltype(future)>(future)](shard_state& each) {

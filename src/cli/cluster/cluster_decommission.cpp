@@ -17,6 +17,7 @@ struct decommission_options {
   std::vector<std::int32_t> nodes;
   std::int32_t from_id = -1;
   std::string throttle;
+  std::int32_t disk_limit_percent = default_disk_limit_percent;
   bool drain_only = false;
   bool dry_run = false;
   bool cancel = false;
@@ -43,23 +44,24 @@ void require_known_nodes(const observed_cluster& cluster, const std::vector<std:
 }
 
 void print_decommission(const context& ctx, const observed_cluster& cluster, const broker_ids& ids,
-                        const std::vector<partition_move>& moves = {}) {
+                        const reassignment_plan* plan = nullptr) {
   table nodes({{"id"}, {"state"}, {"voter"}, {"replicas"}});
   for (const broker_id id : ids)
     nodes.add({std::int64_t{id.value()}, decommission_state(cluster, id), cluster.nodes.at(id).is_voter,
                replica_count(cluster, id)});
   if (!ctx.is_json()) {
     if (!ids.empty()) ctx.print(nodes);
-    if (moves.empty()) return;
+    if (plan == nullptr || plan->stages.empty()) return;
     context::print("\n");
-    return ctx.print(plan_table(moves));
+    return print_plan(ctx, *plan);
   }
   protocol::json_printer json;
   json.begin_object();
   json.key("nodes");
   nodes.print(json);
   json.key("plan");
-  plan_table(moves).print(json);
+  plan_table(ctx, plan != nullptr ? *plan : reassignment_plan{}).print(json);
+  if (plan != nullptr) print_plan_details(ctx, json, *plan);
   json.end_object();
   context::print(json);
 }
@@ -109,7 +111,8 @@ void decommission(context& ctx, const decommission_options& o) {
   if (o.cancel && (o.drain_only || o.dry_run || !o.throttle.empty()))
     throw usage("--cancel cannot be used with --drain-only, --dry-run or --throttle");
   const auto rate = parse_throttle(o.throttle);
-  decommission_goal goal{{}, o.drain_only};
+  check_disk_limit(o.disk_limit_percent);
+  decommission_goal goal{{}, o.drain_only, o.disk_limit_percent};
   for (const auto id : std::set(o.nodes.begin(), o.nodes.end())) goal.nodes.emplace_back(id);
   if (o.nodes.empty()) goal.nodes = brokers_from(ctx.client(), broker_id{o.from_id});
   if (goal.nodes.empty()) {
@@ -120,10 +123,12 @@ void decommission(context& ctx, const decommission_options& o) {
   const auto cluster = check_decommission(ctx, goal);
   require_known_nodes(cluster, o.nodes);
   warn_of_small_quorum(ctx, cluster, goal);
+  auto plan = need(plan_decommission(cluster, goal));
+  add_throttle_warnings(ctx, plan, rate);
+  note_plan_warnings(ctx, plan);
   if (o.dry_run) {
-    const auto moves = next_decommission_step(cluster, goal).moves;
-    print_decommission(ctx, cluster, goal.nodes, moves);
-    return ctx.note("dry run: all checks passed; " + summary_of(ctx, moves));
+    print_decommission(ctx, cluster, goal.nodes, &plan);
+    return ctx.note("dry run: all checks passed; " + summary_of(plan));
   }
   print_decommission(ctx, run_decommission(ctx, goal, rate), goal.nodes);
   if (o.drain_only)
@@ -141,6 +146,7 @@ void add_cluster_decommission(command noun, context& ctx) {
         verb.add_option("--from-id", o.from_id, "Select every broker with this ID or a higher one").non_negative();
         verb.add_option("--throttle", o.throttle,
                         "Replication throttle in bytes per second per broker, removed on completion: 50M");
+        declare_disk_limit(verb, o.disk_limit_percent);
         verb.add_flag("--dry-run", o.dry_run, "Run the checks and show the plan without changing anything");
         verb.add_flag("--drain-only", o.drain_only, "Exit when the brokers are cordoned and empty");
         verb.add_flag("--cancel", o.cancel, "Uncordon the brokers and cancel reassignments away from them");

@@ -57,10 +57,11 @@ drained look(net::client& client, broker_id at) {
 void give_replicas_away(context& ctx, broker_id from) {
   plan_options o;
   o.remove = {from.value()};
-  auto moves = make_plan(ctx, o);
-  if (!moves.empty()) {
-    ctx.note(summary_of(ctx, moves));
-    start_moves(ctx, moves);
+  const auto plan = make_plan(ctx, o);
+  note_plan_warnings(ctx, plan);
+  if (!plan.stages.empty()) {
+    ctx.note(summary_of(plan));
+    run_stages(ctx, plan, {.waits = false});
   }
   wait_for_removal(ctx, o.remove);
 }

@@ -2,6 +2,7 @@
 
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/decommission_survey.hpp"
+#include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
@@ -149,6 +150,7 @@ class decommission_runner {
     if (moves.size() < step.moves.size())
       summary += "; " + std::to_string(step.moves.size() - moves.size()) + " not yet started";
     apply_throttle(moves);
+    const auto pending = request_directories(client_, directory_targets_of(moves));
     // Stale metadata can list both old and new replicas. The controller rejects a plan based on it unless the request
     // allows another replication factor.
     std::set<topic_partition> resizing;
@@ -161,6 +163,7 @@ class decommission_runner {
       const auto rejected = ask_for_moves(client_, request, changes_factor);
       if (!rejected.empty()) throw failure(rejected.front().why);
     }
+    await_directory_requests(client_, pending);
     report("reassignment started: " + summary);
   }
 

@@ -15,16 +15,41 @@ void add_reassign_cancel(command noun, context& ctx);
 struct plan_options : reassignment_goal {
   std::vector<std::string> topics;
   std::string file;
+  std::string throttle;
 };
 void declare_plan(command verb, plan_options& o);
-std::vector<partition_move> make_plan(context& ctx, const plan_options& o);
+void declare_disk_limit(command verb, std::int32_t& percent);
+void check_disk_limit(std::int32_t percent);
+reassignment_plan make_plan(context& ctx, const plan_options& o);
+void add_throttle_warnings(context& ctx, reassignment_plan& plan, std::uint64_t bytes_per_second);
 
-table plan_table(const std::vector<partition_move>& moves);
+table plan_table(const context& ctx, const reassignment_plan& plan);
+// One row for each broker, and for each of its log directories if it has several.
+table usage_table(const context& ctx, const reassignment_plan& plan);
+void print_plan(const context& ctx, const reassignment_plan& plan);
+// Kafka's format, with additional fields that Kafka's tool ignores.
+void print_plan_file(const context& ctx, const reassignment_plan& plan);
+// Adds the usage, obstacles and warnings to an open JSON object.
+void print_plan_details(const context& ctx, protocol::json_printer& json, const reassignment_plan& plan);
+void note_plan_warnings(const context& ctx, const reassignment_plan& plan);
+
+struct stage_options {
+  std::uint64_t bytes_per_second = 0;  // 0: no throttle
+  bool replaces_rates = false;         // see move_throttle
+  std::int32_t disk_limit_percent = default_disk_limit_percent;
+  bool waits = true;  // for the last stage too
+};
+// Checks the free space before each stage.
+void run_stages(context& ctx, const reassignment_plan& plan, const stage_options& options);
+
+std::string summary_of(const reassignment_plan& plan);
+// The note for a plan without moves.
+std::string describe_empty_plan(const reassignment_plan& plan);
 // How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
 
 // Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
-// Then, if nobody else's moves are under way, takes throttles away.
+// Then, if nobody else's moves are under way, removes their throttles.
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
 // Only waits. Returns whether other reassignments are in progress.
 bool wait_keeping_throttles(context& ctx, const std::optional<std::set<topic_partition>>& these);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
@@ -46,8 +47,13 @@ void status(context& ctx, const status_options& o) {
   auto limit = find_throttle(ctx.client());
   if (moves.empty()) {
     ctx.note("no reassignments in progress");
-    if (limit.is_set()) ctx.note("a replication throttle is still set; remove it with: jackdaw reassign status --wait");
+    if (limit.is_set())
+      ctx.note(
+          "a replication throttle is still set; if a reassignment set it, remove it with: jackdaw reassign status "
+          "--wait");
   }
+  if (const auto count = ctx.is_json() ? 0 : list_directory_moves(client, {}).size(); count != 0)
+    ctx.note(counted(count, "replica") + " moving between log directories; see: jackdaw cluster log-dirs");
   if (!moves.empty() || ctx.is_json()) print_moves(ctx, client, moves, limit);
 }
 
@@ -82,7 +88,7 @@ bool wait_keeping_throttles(context& ctx, const std::optional<std::set<topic_par
 
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
   // Other reassignments still need the throttle.
-  if (!wait_keeping_throttles(ctx, these)) remove_throttle(ctx.client(), find_throttle(ctx.client()));
+  if (!wait_keeping_throttles(ctx, these)) remove_reassignment_throttle(ctx.client());
 }
 
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers) {
@@ -100,7 +106,7 @@ void add_reassign_status(command noun, context& ctx) {
   add_verb<status_options>(
       noun, ctx, "status", "Show reassignments in progress",
       [](command verb, status_options& o) {
-        verb.add_flag("-w,--wait", o.wait, "Wait for all reassignments to complete, then remove throttles");
+        verb.add_flag("-w,--wait", o.wait, "Wait for all reassignments to complete, then remove their throttles");
       },
       status);
 }

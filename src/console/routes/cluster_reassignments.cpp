@@ -109,6 +109,7 @@ struct throttle_scope {
   std::optional<std::string> topic;
   std::int64_t bytes_per_second = 0;
   admin::broker_ids kept_brokers;
+  bool keeps_permanent = false;
 };
 
 inline json_type describe(tag<throttle_scope>) {
@@ -118,7 +119,8 @@ inline json_type describe(tag<throttle_scope>) {
            field("bytes_per_second", &T::bytes_per_second, "With topic: brokers with another rate keep it")
                .range(0, INT64_MAX),
            field("keep_broker", &T::kept_brokers, "With topic: brokers that had a rate before the reassignment")
-               .range(0, 1000)});
+               .range(0, 1000),
+           field("keep_permanent", &T::keeps_permanent, "Without topic: keeps lists that are *, and their rates")});
 }
 
 namespace {
@@ -189,7 +191,7 @@ partition_changes cancel_reassignments(api_call& call, const partition_scope& sc
   const auto moves = admin::plan_cancellation(call.client, selection_of_scope(scope));
   auto out = summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
   if (moves.empty()) return out;
-  const auto removed = admin::attempt([&] { admin::remove_idle_throttle(call.client); });
+  const auto removed = admin::attempt([&] { admin::remove_reassignment_throttle(call.client); });
   if (!removed)
     call.omitted.push_back(
         {broker_id{-1}, "a replication throttle may remain: " + std::string(removed.error().reason())});
@@ -210,7 +212,8 @@ bool remove_topic_throttle(net::client& client, const throttle_scope& scope) {
 }
 
 nothing remove_replication_throttle(api_call& call, const throttle_scope& scope) {
-  if (!(scope.topic ? remove_topic_throttle(call.client, scope) : admin::remove_idle_throttle(call.client)))
+  const auto remove = scope.keeps_permanent ? admin::remove_reassignment_throttle : admin::remove_idle_throttle;
+  if (!(scope.topic ? remove_topic_throttle(call.client, scope) : remove(call.client)))
     throw api_error(409, "A reassignment is in progress, and may need the throttle", "REASSIGNMENT_IN_PROGRESS");
   return {};
 }
@@ -241,10 +244,10 @@ void add_reassignment_routes(route_table& routes) {
                  "A throttle remains until it is removed with DELETE /reassignments/throttle."},
                 start_reassignment);
   routes.get("/reassignments", {"listReassignments", "List reassignments in progress"}, list_reassignments);
-  routes.change(
-      "DELETE", "/reassignments",
-      {"cancelReassignments", "Cancel reassignments", "Cancelling the last one also removes replication throttles."},
-      cancel_reassignments);
+  routes.change("DELETE", "/reassignments",
+                {"cancelReassignments", "Cancel reassignments",
+                 "Cancelling the last one also removes their replication throttles."},
+                cancel_reassignments);
   routes.get("/reassignments/throttle", {"getReplicationThrottle", "Get the replication throttle"},
              get_replication_throttle);
   routes.change(
@@ -253,6 +256,7 @@ void add_reassignment_routes(route_table& routes) {
       remove_replication_throttle);
   routes.change("POST", "/leader-elections", {"electPreferredLeaders", "Elect preferred leaders"},
                 elect_preferred_leaders);
+  add_balance_routes(routes);
 }
 
 }  // namespace jackdaw::console

@@ -9,6 +9,7 @@ namespace jackdaw::console {
 void add_partition_routes(route_table& routes);
 void add_setting_routes(route_table& routes);
 void add_reassignment_routes(route_table& routes);
+void add_balance_routes(route_table& routes);
 
 // Throws 409 CONFIRMATION_REQUIRED if there are warnings that the caller has not accepted.
 void require_confirmation(const std::vector<std::string>& warnings, bool is_confirmed);

@@ -3,6 +3,7 @@ import {
   actionButton, api, badge, format, h, href, link, load, mono, notFound, onCluster, pagedTable, pageHeader, progress,
   row, stat, stats, table, tabs,
 } from '../lib/kit.js';
+import { balance } from './cluster/balance.js';
 import { reassignments } from './cluster/reassignments.js';
 import { brokerLink, electLeaders } from './cluster/replicas.js';
 import { settings } from './topics/settings.js';
@@ -17,6 +18,7 @@ const stateBadge = (/** @type {string} */ state) => badge(format.label(state), t
 const brokers = () => pagedTable({
   label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', key: (b) => b.id,
   actions: [h('a', { class: 'button', href: '#/cluster/brokers/default' }, 'Cluster-wide settings'),
+    actionButton('Balance', balance, { needs: [onCluster('DESCRIBE'), onCluster('ALTER')] }),
     actionButton('Elect preferred leaders', () => electLeaders(), { needs: onCluster('ALTER') })],
   columns: [
     {

@@ -12,7 +12,7 @@ function cancel({ topic, partition }) {
     submit: 'Revert replicas',
     onSubmit: async () => reportChanges('Reverted', await api.delete('reassignments', { topic, partition })),
   }, 'The original replicas are kept, and the new copies are deleted.',
-  'If no reassignment remains, replication throttles are removed.');
+  'If no reassignment remains, the throttles of reassignments are removed.');
 }
 
 const removeThrottle = () => confirmDialog({

@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""Reassignment plans that use replica sizes and free space. All brokers share one volume here."""
+import json
+import os
+import subprocess
+import unittest
+
+from broker import BIN
+from three_nodes import NODES, Jackdaws
+
+OK, FAILED, USAGE = 0, 1, 2
+LIMIT = '--disk-limit 100'   # the test does not depend on how full the host is
+
+
+def moves(*replicas):
+    return {'partitions': [{'topic': 't', 'partition': partition, 'replicas': [node]} for partition, node in enumerate(replicas)]}
+
+
+class BalanceBySize(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(Jackdaws(['auto.leader.rebalance.enable=false', 'min.insync.replicas=1',
+                                                   'default.replication.factor=1']))
+
+    def jackdaw(self, command, status=OK, plan=None):
+        done = subprocess.run([BIN / 'jackdaw', '-b', self.cluster.servers(), *command.split()], input=json.dumps(plan),
+                              capture_output=True, text=True, timeout=90, check=False)
+        self.assertEqual(done.returncode, status, done.stderr)
+        return done
+
+    def rows(self, command):
+        return json.loads(self.jackdaw(f'-o json {command}').stdout)
+
+    def fill(self, partition, node, count, size):
+        values = [os.urandom(size // 2).hex() for _ in range(count)]
+        with self.cluster.client(node) as client:
+            for value in values:
+                client.produce('t', partition, [value.encode()])
+        return values
+
+    def test_equal_counts_with_most_bytes_on_one_broker(self):
+        self.jackdaw('topic create t -p 9 -r 1')
+        leaders = self.cluster.leaders('t')
+        values = {p: self.fill(p, node, *((8, 500_000) if node == 1 else (1, 40_000))) for p, node in leaders.items()}
+        for command in ('reassign run --remove 1', 'reassign run t --replicas 2'):
+            self.assertIn("cannot meet the goal 'replicas'", self.jackdaw(f'{command} --disk-limit 1', FAILED).stderr)
+        self.assertIn("cannot meet the goal 'replicas'", self.jackdaw('cluster decommission 1 --dry-run --disk-limit 1', FAILED).stderr)
+        self.assertEqual(self.cluster.leaders('t'), leaders)
+
+        plan = self.rows(f'reassign plan --balance {LIMIT}')
+        total = sum(row['bytes'] for row in plan['usage'])
+        self.assertGreater(plan['usage'][0]['bytes'], 0.97 * total)
+        self.assertIn('bytes', {move['reason'] for move in plan['partitions']})
+        self.assertLess(plan['copy_bytes'], 0.7 * total)
+        self.jackdaw(f'reassign run --file - --throttle 100M {LIMIT}', plan=plan)
+
+        after = self.rows(f'reassign plan --balance {LIMIT}')
+        self.assertEqual(after['partitions'], [])
+        self.assertEqual([row['bytes'] for row in after['usage']], [row['bytes_after'] for row in plan['usage']])
+        self.assertLess(max(row['bytes'] for row in after['usage']), 0.4 * total)
+        read = self.jackdaw(f'consume t --from beginning --count {sum(map(len, values.values()))}').stdout.split()
+        self.assertTrue(sorted(read) == sorted(value for written in values.values() for value in written))
+
+    def test_stages_run_in_order_and_a_permanent_throttle_stays(self):
+        def throttles():
+            rates = {node: c['value'] for node in NODES for c in self.rows(f'config describe broker {node}') if c['source'] == 'broker'}
+            return rates, self.rows('topic describe t')[0]['configs']
+
+        self.jackdaw('topic create t -p 1 -r 1')
+        first = self.cluster.leaders('t')[0]
+        second, third = (node for node in NODES if node != first)
+        value, = self.fill(0, first, 1, 100)
+        self.jackdaw('config set topic t leader.replication.throttled.replicas=*')
+        self.jackdaw('config set broker 1 leader.replication.throttled.rate=70000000')
+        permanent = {1: '70000000'}, {'leader.replication.throttled.replicas': '*'}
+        self.cluster.ask(lambda _: throttles() == permanent or None)
+
+        self.jackdaw('reassign run --file -', USAGE, {**moves(first), 'stages': [moves(second), moves(third)]})
+        done = self.jackdaw(f'reassign run --file - --throttle 90M {LIMIT}', plan={**moves(third), 'stages': [moves(second), moves(third)]})
+        self.assertIn('stage 2 of 2', done.stderr)
+        self.assertEqual(self.rows('topic describe t')[0]['partitions'][0]['replicas'], [third])
+        self.assertEqual(self.jackdaw('consume t --from beginning --count 1').stdout.strip(), value)
+        self.jackdaw('reassign cancel')
+        self.jackdaw('reassign status --wait')
+        self.cluster.ask(lambda _: throttles() == permanent or None)
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')

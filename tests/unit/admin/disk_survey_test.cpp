@@ -1,0 +1,63 @@
+#include "jackdaw/admin/disk_survey.hpp"
+
+#include <gtest/gtest.h>
+
+#include "jackdaw/admin/reassignment_plans.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+// Broker 1 has two partitions of 300 bytes. Every volume has 1000 bytes.
+class surveyed_disks : public testing::Test {
+ public:
+  static data_directory directory(const std::string& path, std::int64_t free, std::vector<stored_replica> held = {}) {
+    return {0, path, protocol::error_code::none, 1000, free, std::move(held)};
+  }
+  disk_survey survey(std::vector<data_directory> second, const std::vector<ongoing_move>& ongoing = {}) const {
+    directories_by_broker reported;
+    reported.emplace(one, std::vector{directory("/a", 400, {{"t", 0, 300}, {"t", 1, 300}})});
+    reported.emplace(two, std::move(second));
+    return make_disk_survey(reported, ongoing);
+  }
+  partition_move move(std::int32_t partition) const { return {"t", partition_id{partition}, {one}, {two}}; }
+
+  broker_id one{1};
+  broker_id two{2};
+};
+
+TEST_F(surveyed_disks, concurrent_and_running_moves_share_the_free_space) {
+  EXPECT_FALSE(find_space_problem(survey({directory("/a", 500)}), {move(0)}));
+  EXPECT_TRUE(find_space_problem(survey({directory("/a", 500)}), {move(0), move(1)}));
+  const ongoing_move running{{"t", partition_id{1}}, {two, one}, {two}, {one}};
+  EXPECT_TRUE(find_space_problem(survey({directory("/a", 500)}, {running}), {move(0)}));
+}
+
+TEST_F(surveyed_disks, directories_on_one_volume_share_the_free_space) {
+  std::vector moves{move(0), move(1)};
+  const auto separate = survey({directory("/a", 500), directory("/b", 450)});
+  choose_directories(separate, moves);
+  EXPECT_EQ(moves[0].directories, std::vector<std::string>{"/a"});
+  EXPECT_EQ(moves[1].directories, std::vector<std::string>{"/b"});
+  EXPECT_FALSE(find_space_problem(separate, moves));
+  EXPECT_TRUE(find_space_problem(survey({directory("/a", 500), directory("/b", 500)}), moves));
+}
+
+TEST_F(surveyed_disks, a_broker_that_does_not_respond_is_unknown) {
+  directories_by_broker reported;
+  reported.emplace(one, failure{failure_kind::unreachable, "timeout"});
+  const auto disks = make_disk_survey(reported, {});
+  EXPECT_FALSE(disks.size_of({"t", partition_id{0}}));
+  EXPECT_EQ(disks.warnings.size(), 1U);
+}
+
+TEST_F(surveyed_disks, a_required_move_without_space_fails_the_plan) {
+  const std::vector<plan_broker> brokers{{one, {}, plan_broker::state::leaving}, {two}};
+  const std::vector<plan_partition> partitions{{"t", partition_id{0}, {one}, {one}}};
+  EXPECT_TRUE(plan_with_disks(brokers, partitions, {}, survey({directory("/a", 900)})));
+  const auto full = plan_with_disks(brokers, partitions, {}, survey({directory("/a", 350)}));
+  ASSERT_FALSE(full);
+  EXPECT_NE(full.error().detail.find("goal 'replicas'"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace jackdaw::admin
