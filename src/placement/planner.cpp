@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "jackdaw/base/counted.hpp"
-#include "spreading.hpp"
+#include "planning.hpp"
 
 namespace jackdaw::placement {
 
@@ -20,6 +20,15 @@ bool contains(const std::vector<broker_id>& all, broker_id one) { return std::ra
 std::vector<broker_id> without(const std::vector<broker_id>& all, const std::vector<broker_id>& excluded) {
   std::vector<broker_id> out;
   std::copy_if(all.begin(), all.end(), std::back_inserter(out), [&](broker_id b) { return !contains(excluded, b); });
+  return out;
+}
+
+std::vector<spread_broker> spread_brokers(const std::vector<plan_broker>& brokers, std::int64_t plan_broker::*load) {
+  std::vector<spread_broker> out;
+  std::map<std::string, std::size_t> racks;
+  for (const auto& b : brokers) {
+    out.push_back({racks.try_emplace(b.rack, racks.size()).first->second, b.*load, b.is == state::serves});
+  }
   return out;
 }
 
@@ -40,7 +49,9 @@ class planner {
     if (problem_) return *problem_;
     std::vector<std::vector<broker_id>> after;
     for (std::size_t i = 0; i < order_.size(); ++i) after.push_back(in_order(i));
-    spread_leaderships(after);
+    std::vector<const plan_partition*> ordered;
+    for (const std::size_t p : order_) ordered.push_back(&partitions_[p]);
+    spread_leaderships(brokers_, ordered, after, aim());
     std::vector<partition_move> out;
     for (std::size_t i = 0; i < order_.size(); ++i) {
       const plan_partition& p = partitions_[order_[i]];
@@ -54,17 +65,8 @@ class planner {
  private:
   spread_aim aim() const { return goal_.is_even ? spread_aim::even_load : spread_aim::least_moves; }
 
-  std::vector<spread_broker> spread_brokers(std::int64_t plan_broker::*load) const {
-    std::vector<spread_broker> out;
-    std::map<std::string, std::size_t> racks;
-    for (const auto& b : brokers_) {
-      out.push_back({racks.try_emplace(b.rack, racks.size()).first->second, b.*load, b.is == state::serves});
-    }
-    return out;
-  }
-
   void spread_replicas() {
-    auto load = spread_brokers(&plan_broker::other_replicas);
+    auto load = spread_brokers(brokers_, &plan_broker::other_replicas);
     for (const std::size_t p : order_) {
       replicas_.push_back(begin(partitions_[p], load));
       if (problem_) return;
@@ -87,7 +89,7 @@ class planner {
     while (item.on.size() < wanted) {
       const auto next = emptiest(item, load);
       if (!next) {
-        problem_ = too_few(p, wanted, item.on.size());
+        problem_ = too_few_brokers(p, wanted, item.on.size());
         return item;
       }
       item.on.push_back(*next);
@@ -112,70 +114,16 @@ class planner {
     return best;
   }
 
-  static error too_few(const plan_partition& p, std::size_t wanted, std::size_t found) {
-    return fail(errc::invalid_argument,
-                "topic '" + p.topic + "' requires " + counted(wanted, "replica") + ", but only " +
-                    counted(found, "broker") +
-                    " can host them; add or keep more brokers, or lower the replication factor: jackdaw reassign run " +
-                    p.topic + " --replicas " + std::to_string(std::max<std::size_t>(found, 1)));
-  }
-
   void refuse_down(const plan_partition& p) {
     for (const broker_id id : p.replicas) {
-      if (brokers_[index_.at(id)].is != state::down) continue;
-      const std::string broker = std::to_string(id.value());
-      problem_ =
-          fail(errc::invalid_argument, "broker " + broker + " is down and holds replicas; start it, or reassign " +
-                                           "them with --remove " + broker);
+      if (brokers_[index_.at(id)].is == state::down) problem_ = broker_is_down(id);
     }
   }
 
-  // A replica that stays keeps its place; a new one takes the place of one that goes.
   std::vector<broker_id> in_order(std::size_t item) const {
     std::vector<broker_id> after;
     for (const std::size_t b : replicas_[item].on) after.push_back(brokers_[b].id);
-    const auto& before = partitions_[order_[item]].replicas;
-    std::vector<broker_id> added = without(after, before);
-    std::vector<broker_id> out;
-    auto next = added.begin();
-    for (const broker_id id : before) {
-      if (contains(after, id)) {
-        out.push_back(id);
-      } else if (next != added.end()) {
-        out.push_back(*next++);
-      }
-    }
-    out.insert(out.end(), next, added.end());
-    return out;
-  }
-
-  // The preferred leader, which comes first, is one that can lead at once, or is new.
-  void spread_leaderships(std::vector<std::vector<broker_id>>& after) const {
-    auto load = spread_brokers(&plan_broker::other_leaderships);
-    for (std::size_t b = 0; b < load.size(); ++b) load[b].is_open = load[b].is_open || brokers_[b].is == state::full;
-    std::vector<spread_item> leaders;
-    for (std::size_t i = 0; i < after.size(); ++i) {
-      const plan_partition& p = partitions_[order_[i]];
-      spread_item item;
-      for (const broker_id id : after[i]) {
-        const std::size_t b = index_.at(id);
-        if (load[b].is_open && (contains(p.in_sync, id) || !contains(p.replicas, id))) item.may.push_back(b);
-      }
-      const std::size_t first = index_.at(after[i].front());
-      const bool is_kept = after[i].front() == p.replicas.front();
-      if (is_kept && brokers_[first].is != state::resting) item.before.push_back(first);
-      const bool must_go = item.before.empty() && !item.may.empty();
-      const bool may_lead = std::find(item.may.begin(), item.may.end(), first) != item.may.end();
-      item.on.push_back(must_go && !may_lead ? item.may.front() : first);
-      if (item.may.empty()) item.may.push_back(first);
-      ++load[item.on.front()].load;
-      leaders.push_back(std::move(item));
-    }
-    spread(leaders, load, aim());
-    for (std::size_t i = 0; i < after.size(); ++i) {
-      const auto leader = std::find(after[i].begin(), after[i].end(), brokers_[leaders[i].on.front()].id);
-      std::rotate(after[i].begin(), leader, leader + 1);
-    }
+    return keeping_order(partitions_[order_[item]].replicas, after);
   }
 
   const std::vector<plan_broker>& brokers_;
@@ -188,6 +136,66 @@ class planner {
 };
 
 }  // namespace
+
+error too_few_brokers(const plan_partition& p, std::size_t wanted, std::size_t found) {
+  return fail(errc::invalid_argument,
+              "topic '" + p.topic + "' requires " + counted(wanted, "replica") + ", but only " +
+                  counted(found, "broker") +
+                  " can host them; add or keep more brokers, or lower the replication factor: jackdaw reassign run " +
+                  p.topic + " --replicas " + std::to_string(std::max<std::size_t>(found, 1)));
+}
+
+error broker_is_down(broker_id id) {
+  const std::string broker = std::to_string(id.value());
+  return fail(errc::invalid_argument,
+              "broker " + broker + " is down and holds replicas; start it, or reassign them with --remove " + broker);
+}
+
+std::vector<broker_id> keeping_order(const std::vector<broker_id>& before, const std::vector<broker_id>& after) {
+  std::vector<broker_id> added = without(after, before);
+  std::vector<broker_id> out;
+  auto next = added.begin();
+  for (const broker_id id : before) {
+    if (contains(after, id)) {
+      out.push_back(id);
+    } else if (next != added.end()) {
+      out.push_back(*next++);
+    }
+  }
+  out.insert(out.end(), next, added.end());
+  return out;
+}
+
+void spread_leaderships(const std::vector<plan_broker>& brokers, const std::vector<const plan_partition*>& partitions,
+                        std::vector<std::vector<broker_id>>& after, spread_aim aim) {
+  std::map<broker_id, std::size_t> index;
+  for (std::size_t b = 0; b < brokers.size(); ++b) index[brokers[b].id] = b;
+  auto load = spread_brokers(brokers, &plan_broker::other_leaderships);
+  for (std::size_t b = 0; b < load.size(); ++b) load[b].is_open = load[b].is_open || brokers[b].is == state::full;
+  std::vector<spread_item> leaders;
+  for (std::size_t i = 0; i < after.size(); ++i) {
+    const plan_partition& p = *partitions[i];
+    spread_item item;
+    for (const broker_id id : after[i]) {
+      const std::size_t b = index.at(id);
+      if (load[b].is_open && (contains(p.in_sync, id) || !contains(p.replicas, id))) item.may.push_back(b);
+    }
+    const std::size_t first = index.at(after[i].front());
+    const bool is_kept = after[i].front() == p.replicas.front();
+    if (is_kept && brokers[first].is != state::resting) item.before.push_back(first);
+    const bool must_go = item.before.empty() && !item.may.empty();
+    const bool may_lead = std::find(item.may.begin(), item.may.end(), first) != item.may.end();
+    item.on.push_back(must_go && !may_lead ? item.may.front() : first);
+    if (item.may.empty()) item.may.push_back(first);
+    ++load[item.on.front()].load;
+    leaders.push_back(std::move(item));
+  }
+  spread(leaders, load, aim);
+  for (std::size_t i = 0; i < after.size(); ++i) {
+    const auto leader = std::find(after[i].begin(), after[i].end(), brokers[leaders[i].on.front()].id);
+    std::rotate(after[i].begin(), leader, leader + 1);
+  }
+}
 
 std::vector<broker_id> partition_move::added() const { return without(to, from); }
 std::vector<broker_id> partition_move::removed() const { return without(from, to); }

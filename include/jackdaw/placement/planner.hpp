@@ -81,7 +81,7 @@ struct plan_goal {
   // Disks are balanced if each is within half of this many points of the mean usage, and within a fifth of the mean.
   std::int32_t tolerance_percent = 8;
   std::int64_t tolerance_bytes = 1 << 20;               // a smaller deviation from the mean is always tolerated
-  std::int64_t significant_bytes_per_second = 1 << 20;  // a smaller deviation in leader traffic is tolerated
+  std::int64_t significant_bytes_per_second = 1 << 20;  // per broker; below it, leaders are spread by count
 };
 
 struct partition_move {
