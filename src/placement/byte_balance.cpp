@@ -66,7 +66,7 @@ class disk_pair {
     if (m_.replicas[r].disk != from_ || m_.count_change(r, destination_.broker) > 0 || !m_.fits_target(r, to_))
       return false;
     const amount copied = m_.bytes_on(r, to_);
-    if (!is_worthwhile(-m_.replicas[r].bytes, copied, copied)) return false;
+    if (!is_worthwhile(-m_.replicas[r].bytes, copied, copied) || !is_worthwhile(-copied, copied, copied)) return false;
     m_.move(r, to_, plan_reason::bytes);
     return true;
   }
@@ -98,6 +98,8 @@ class disk_pair {
     const auto& a = m_.replicas[out];
     const auto& b = m_.replicas[in];
     if (!is_worthwhile(received - a.bytes, sent - b.bytes, sent + received)) return false;
+    // A gain must not depend on a copy being larger than the replica that it replaces.
+    if (!is_worthwhile(received - sent, sent - received, sent + received)) return false;
     if (!stays_within_target(to_, sent - (b.is_estimated ? 0 : b.bytes)) ||
         !stays_within_target(from_, received - (a.is_estimated ? 0 : a.bytes)))
       return false;

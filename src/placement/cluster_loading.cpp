@@ -103,7 +103,7 @@ void cluster_model::add_partition(const plan_partition& input, std::size_t topic
   for (const broker_id id : input.replicas) add_replica(input, id);
   auto& added = partitions.back();
   const std::size_t existing = replicas.size() - p.first;
-  added.wanted = goal.replicas ? static_cast<std::size_t>(std::max(*goal.replicas, 1)) : existing;
+  added.wanted = goal.replicas && !input.is_pinned ? static_cast<std::size_t>(std::max(*goal.replicas, 1)) : existing;
   added.positions = std::max(existing, std::min(added.wanted, brokers.size()));
   replicas.resize(p.first + added.positions, {.partition = partitions.size() - 1});
   topics.resize(std::max(topics.size(), topic + 1));

@@ -7,8 +7,8 @@ namespace jackdaw::placement {
 
 namespace {
 
-// The exact search by count takes too long for more partitions.
-constexpr std::size_t exact_leaders_max = 5000;
+// The exact search by count takes too long if partitions times brokers exceeds this.
+constexpr std::size_t exact_leaders_max = 50'000;
 
 bool takes_leaders(const cluster_model& m, std::size_t broker) {
   const auto is = m.input_brokers[broker].is;
@@ -50,7 +50,7 @@ void lead_by_count(const cluster_model& m, const std::vector<std::size_t>& chose
   if (chosen.empty()) return;
   auto brokers = m.input_brokers;
   for (const std::size_t p : fixed) ++brokers[m.broker_index.at(after[p].front())].other_leaderships;
-  if (m.goal.is_even && chosen.size() > exact_leaders_max) {
+  if (m.goal.is_even && chosen.size() * brokers.size() > exact_leaders_max) {
     std::vector<amount> load;
     for (const auto& b : brokers) load.push_back(static_cast<amount>(b.other_leaderships));
     shift_leaders(m, chosen, after, load, {0, 0}, [](std::size_t) { return 1.0; });

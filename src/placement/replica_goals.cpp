@@ -139,6 +139,7 @@ void even_counts(cluster_model& m, const std::vector<std::size_t>& positions, co
     bool found_room = false;
     const std::size_t disk = best_disk(m, position, [&](std::size_t d) {
       const std::size_t to = m.disks[d].broker;
+
       if (counts[to] + 2 > counts[from] || !has_room(position, d) || !m.fits_target(position, d)) return false;
       found_room = true;
       return m.rack_change(position, to) <= 0 && is_allowed(position, d);

@@ -117,6 +117,13 @@ TEST_F(cluster_plan_test, a_lower_replication_factor_keeps_the_only_in_sync_repl
   EXPECT_EQ(plan().stages.at(0).at(0).move.to, std::vector{broker_id{2}});
 }
 
+TEST_F(cluster_plan_test, a_pinned_partition_keeps_its_replication_factor) {
+  add("t", {0}, 1).is_pinned = true;
+  goal.replicas = 2;
+  EXPECT_TRUE(plan().stages.empty());
+  EXPECT_TRUE(plan().obstacles.empty());
+}
+
 TEST_F(cluster_plan_test, leadership_follows_significant_traffic) {
   for (std::int32_t p = 0; p < 9; ++p)
     add("t", {p % 3, (p + 1) % 3, (p + 2) % 3}, 1).bytes_per_second = p % 3 == 0 ? 1000 : 0;
