@@ -1,9 +1,9 @@
 #include "jackdaw/controller/disk_samples.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "jackdaw/metadata/partition_visits.hpp"
+#include "jackdaw/placement/volumes.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "partition_steps.hpp"
 
@@ -13,14 +13,15 @@ namespace {
 // Some file systems report a practically unlimited capacity, and sums of sizes must not overflow.
 std::int64_t bounded_size(std::int64_t bytes) { return std::clamp<std::int64_t>(bytes, 0, std::int64_t{1} << 52); }
 
-// The response does not identify volumes. Mistaking two equally full disks for one only makes a plan more cautious.
-std::string volume_of(broker_id broker, const broker_sample& earlier, const jackdaw::placement::plan_directory& d) {
-  for (const auto& other : earlier.directories) {
-    if (other.capacity_bytes == d.capacity_bytes &&
-        std::abs(*other.free_bytes - *d.free_bytes) <= *d.capacity_bytes / 1000)
-      return other.volume;
+std::int64_t replica_bytes_on_volume(const broker_sample& sample, const jackdaw::placement::plan_directory& d) {
+  std::int64_t bytes = 0;
+  for (const auto& other : sample.directories) {
+    if (&other != &d && (d.volume.empty() || other.volume != d.volume)) continue;
+    for (const auto& [name, log] : sample.logs) {
+      if (log.directory == other.path) bytes = bounded_size(bytes + log.bytes.value_or(0));
+    }
   }
-  return std::to_string(broker.value()) + ':' + d.path;
+  return bytes;
 }
 
 }  // namespace
@@ -41,7 +42,7 @@ broker_sample sample_of(broker_id broker, const protocol::describe_log_dirs_resp
     if (!directory.is_offline && reported.total_bytes > 0 && reported.usable_bytes >= 0) {
       directory.capacity_bytes = bounded_size(reported.total_bytes);
       directory.free_bytes = bounded_size(std::min(reported.usable_bytes, reported.total_bytes));
-      directory.volume = volume_of(broker, sample, directory);
+      directory.volume = jackdaw::placement::infer_volume(broker, sample.directories, directory);
     }
     for (const auto& topic : reported.topics) {
       for (const auto& p : topic.partitions) {
@@ -92,7 +93,10 @@ std::optional<std::int64_t> spare_bytes(const metadata::image& image, const disk
   std::optional<std::int64_t> spare;
   for (const auto& d : sample->second.directories) {
     if (!d.capacity_bytes || !d.free_bytes) continue;
-    const std::int64_t bytes = *d.free_bytes - *d.capacity_bytes * (100 - percent) / 100;
+    const std::int64_t used = *d.capacity_bytes - *d.free_bytes;
+    const auto other_files = static_cast<double>(used - replica_bytes_on_volume(sample->second, d));
+    const auto limit = jackdaw::placement::usage_limit(static_cast<double>(*d.capacity_bytes), other_files, percent);
+    const std::int64_t bytes = static_cast<std::int64_t>(limit) - used;
     spare = std::min(spare.value_or(bytes), bytes);
   }
   if (!spare) return spare;

@@ -1,8 +1,8 @@
 // Builds the model from samples that can be missing or inconsistent.
 #include <algorithm>
-#include <cmath>
 
 #include "cluster_model.hpp"
+#include "jackdaw/placement/volumes.hpp"
 
 namespace jackdaw::placement {
 
@@ -163,13 +163,15 @@ void cluster_model::finish_loading() {
     if (replicas[r].exists() && !replicas[r].is_estimated)
       reported[disks[replicas[r].disk].volume] += replicas[r].bytes;
   }
-  const amount limit = std::clamp(goal.disk_limit_percent, 0, 100);
-  const amount target = std::clamp<amount>(goal.disk_target_percent, 0, limit);
+  const std::int32_t limit = std::clamp(goal.disk_limit_percent, 0, 100);
+  const std::int32_t target = std::clamp(goal.disk_target_percent, 0, limit);
   for (std::size_t v = 0; v < volumes.size(); ++v) {
     // Sizes and free space are sampled at different times, so the higher usage applies.
-    volumes[v].used = std::max(volumes[v].used, reported[v]);
-    volumes[v].limit = std::floor(volumes[v].capacity * limit / 100);
-    volumes[v].target = std::floor(volumes[v].capacity * target / 100);
+    auto& volume = volumes[v];
+    volume.used = std::max(volume.used, reported[v]);
+    volume.limit = usage_limit(volume.capacity, volume.used - reported[v], limit);
+    volume.target = usage_limit(volume.capacity, volume.used - reported[v], target);
+    volume.is_full_of_other_files = volume.limit * 100 > volume.capacity * limit;
   }
 }
 

@@ -24,6 +24,8 @@ struct model_volume {
   amount limit = 0;
   amount target = 0;
   bool needs_relief = false;
+  // The volume takes only negligible copies. It never relieves another one, which may even be the same host volume.
+  bool is_full_of_other_files = false;
   std::vector<std::size_t> disks{};
 };
 

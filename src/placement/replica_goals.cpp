@@ -75,6 +75,7 @@ std::size_t relief_disk(const cluster_model& m, std::size_t position, relief way
   return best_disk(m, position, [&](std::size_t d) {
     const auto& disk = m.disks[d];
     if (disk.volume == m.disks[r.disk].volume || (way == relief::same_broker && disk.broker != r.broker)) return false;
+    if (m.volume_of(d).is_full_of_other_files) return false;
     if (!(way < relief::up_to_limit ? m.fits_target(position, d) : m.fits(position, d))) return false;
     return way == relief::ignoring_racks || m.rack_change(position, disk.broker) <= 0;
   });

@@ -129,7 +129,9 @@ class step_search {
       if (!m_.is_movable(position)) continue;
       for (std::size_t disk = 0; disk < m_.disks.size() && states_ < search_states_max; ++disk) {
         if (!m_.accepts(position, disk)) continue;
-        m_.move(position, disk, reason_for(position, disk));
+        const plan_reason reason = reason_for(position, disk);
+        if (reason == plan_reason::disk_limit && m_.volume_of(disk).is_full_of_other_files) continue;
+        m_.move(position, disk, reason);
         visit(position + 1, moves - 1);
         m_.undo();
       }

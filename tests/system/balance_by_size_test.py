@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Reassignment plans that use replica sizes and free space. All brokers share one volume here."""
+"""Reassignment plans that use replica sizes and free space."""
 import json
 import os
 import subprocess
 import unittest
 
 from broker import BIN
+from small_disks import SmallDisks
 from three_nodes import NODES, Jackdaws
 
 OK, FAILED, USAGE = 0, 1, 2
@@ -17,9 +18,9 @@ def moves(*replicas):
 
 
 class BalanceBySize(unittest.TestCase):
-    def setUp(self):
+    def start_cluster(self, **options):
         self.cluster = self.enterContext(Jackdaws(['auto.leader.rebalance.enable=false', 'min.insync.replicas=1',
-                                                   'default.replication.factor=1']))
+                                                   'default.replication.factor=1'], **options))
 
     def jackdaw(self, command, status=OK, plan=None):
         done = subprocess.run([BIN / 'jackdaw', '-b', self.cluster.servers(), *command.split()], input=json.dumps(plan),
@@ -37,13 +38,25 @@ class BalanceBySize(unittest.TestCase):
                 client.produce('t', partition, [value.encode()])
         return values
 
+    def test_required_moves_that_exceed_the_disk_limit_are_rejected(self):
+        disks = SmallDisks(self, NODES, 28)
+        self.start_cluster(data=disks.paths, command=dict.fromkeys(NODES, disks.command), shape='combined')
+        self.jackdaw('topic create t -p 1 -r 1')
+        leader = self.cluster.leaders('t')[0]
+        self.fill(0, leader, 4, 500_000)
+        for command in (f'reassign run --remove {leader}', 'reassign run t --replicas 2', f'cluster decommission {leader} --dry-run'):
+            self.assertIn("cannot meet the goal 'replicas'", self.jackdaw(f'{command} --disk-limit 1', FAILED).stderr)
+        self.assertEqual(self.rows('topic describe t')[0]['partitions'][0]['replicas'], [leader])
+
     def test_equal_counts_with_most_bytes_on_one_broker(self):
+        self.start_cluster()
         self.jackdaw('topic create t -p 9 -r 1')
         leaders = self.cluster.leaders('t')
         values = {p: self.fill(p, node, *((8, 500_000) if node == 1 else (1, 40_000))) for p, node in leaders.items()}
-        for command in ('reassign run --remove 1', 'reassign run t --replicas 2'):
-            self.assertIn("cannot meet the goal 'replicas'", self.jackdaw(f'{command} --disk-limit 1', FAILED).stderr)
-        self.assertIn("cannot meet the goal 'replicas'", self.jackdaw('cluster decommission 1 --dry-run --disk-limit 1', FAILED).stderr)
+        # Other files take the host's volume above this limit, but the replicas are negligible.
+        for command in ('reassign plan --remove 1', 'reassign plan t --replicas 2', 'reassign plan --balance'):
+            self.assertTrue(self.rows(f'{command} --disk-limit 1')['partitions'], command)
+        self.assertTrue(self.rows('cluster decommission 1 --dry-run --disk-limit 1')['plan'])
         self.assertEqual(self.cluster.leaders('t'), leaders)
 
         plan = self.rows(f'reassign plan --balance {LIMIT}')
@@ -65,6 +78,7 @@ class BalanceBySize(unittest.TestCase):
             rates = {node: c['value'] for node in NODES for c in self.rows(f'config describe broker {node}') if c['source'] == 'broker'}
             return rates, self.rows('topic describe t')[0]['configs']
 
+        self.start_cluster()
         self.jackdaw('topic create t -p 1 -r 1')
         first = self.cluster.leaders('t')[0]
         second, third = (node for node in NODES if node != first)

@@ -122,6 +122,15 @@ class ClusterCommandLine(unittest.TestCase):
         self.assertEqual(self.partitions('orders')[0]['replicas'], before)
         self.assertEqual(self.rows('topic', 'describe', 'orders')[0]['configs'], {})
 
+    def test_removing_the_broker_of_an_offline_partition_warns(self):
+        self.jackdaw('topic', 'create', 'orders', '-p', '1', '-r', '1')
+        dead, = self.partitions('orders')[0]['replicas']
+        self.nodes.kill(dead)
+        self.await_brokers(*(node for node in NODES if node != dead))
+        plan = self.rows('reassign', 'plan', 'orders', '--remove', str(dead))
+        self.assertEqual(len(plan['partitions']), 1)
+        self.assertIn('offline partitions cannot be copied', ' '.join(plan['warnings']))
+
     def test_an_unclean_election_wants_to_be_meant(self):
         self.jackdaw('topic', 'create', 'orders', '-p', '1', '-r', '3')
         self.wait_for('all in sync', lambda: self.is_in_sync('orders'))

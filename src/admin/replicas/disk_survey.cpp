@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/placement/volumes.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -15,15 +15,8 @@ namespace {
 using placement::plan_directory;
 using placement::plan_log;
 
-// DescribeLogDirs does not identify volumes. Taking two volumes for one is safe, because it only underestimates the
-// space. The tolerance covers writes between the broker's two measurements.
-bool seem_to_share_volume(const plan_directory& a, const plan_directory& b) {
-  if (!a.capacity_bytes || a.capacity_bytes != b.capacity_bytes) return false;
-  return std::abs(*a.free_bytes - *b.free_bytes) <= *a.capacity_bytes / 1000;
-}
-
 void add_surveyed_directory(disk_survey& out, broker_id broker, const data_directory& reported) {
-  plan_directory directory{reported.path, fmt::format("{}:{}", broker.value(), reported.path)};
+  plan_directory directory{reported.path};
   directory.is_offline = reported.error != protocol::error_code::none;
   directory.is_cordoned = reported.is_cordoned;
   if (reported.total_bytes > 0 && reported.usable_bytes >= 0) {
@@ -36,9 +29,7 @@ void add_surveyed_directory(disk_survey& out, broker_id broker, const data_direc
                                        directory.is_offline ? "it is offline" : "the broker does not report it"));
   }
   auto& known = out.directories[broker];
-  for (const auto& other : known) {
-    if (seem_to_share_volume(directory, other)) directory.volume = other.volume;
-  }
+  directory.volume = placement::infer_volume(broker, known, directory);
   known.push_back(std::move(directory));
 }
 
@@ -177,6 +168,7 @@ void choose_directories(disk_survey disks, std::vector<partition_move>& moves) {
 
 std::optional<std::string> find_space_problem(disk_survey disks, const std::vector<partition_move>& moves,
                                               std::int32_t limit_percent) {
+  auto at_start = disks.directories;
   for (const auto& m : moves) {
     for (std::size_t i = 0; i < m.to.size(); ++i) {
       const auto bytes = bytes_to_write(disks, m, i);
@@ -186,7 +178,9 @@ std::optional<std::string> find_space_problem(disk_survey disks, const std::vect
         if (!d.capacity_bytes || (directory.empty() ? d.is_cordoned : d.path != directory)) continue;
         const auto capacity = static_cast<double>(*d.capacity_bytes);
         const auto used = capacity - static_cast<double>(*d.free_bytes - bytes);
-        if (used * 100 <= capacity * limit_percent) continue;
+        // The survey lacks most partitions, so everything except these copies counts as other files.
+        const auto free = *std::ranges::find(at_start[m.to[i]], d.path, &plan_directory::path)->free_bytes;
+        if (used <= placement::usage_limit(capacity, capacity - static_cast<double>(free), limit_percent)) continue;
         return fmt::format(
             "not enough disk space: copying {}:{} ({}) would take log directory {} of broker {} to {:.0f} % of {}, "
             "above the limit of {} %",

@@ -4,6 +4,7 @@
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/partition_health.hpp"
 
 namespace jackdaw::admin {
 
@@ -36,6 +37,24 @@ void append_move(placement::planned_move& sum, const placement::planned_move& ne
   sum.reason = std::min(sum.reason, next.reason);
   sum.bytes += next.bytes;
   sum.is_size_known = sum.is_size_known && next.is_size_known;
+}
+
+// The moves of an offline partition start with the others, and complete when the partition has a leader again.
+std::optional<std::string> include_offline_partitions(const std::map<broker_id, plan_broker>& brokers,
+                                                      const std::set<broker_id>& down,
+                                                      std::vector<plan_partition>& partitions) {
+  const auto is_leaving = [&](broker_id id) { return brokers.at(id).is == plan_broker::state::leaving; };
+  std::map<std::string, std::vector<partition_id>> offline;
+  for (auto& p : partitions) {
+    if (std::ranges::none_of(p.replicas, is_leaving)) continue;
+    const auto is_down = [&](broker_id id) { return down.contains(id); };
+    if (!std::ranges::all_of(p.in_sync, is_down)) continue;
+    offline[p.topic].push_back(p.id);
+    std::ranges::copy_if(p.replicas, std::back_inserter(p.in_sync), is_leaving);
+  }
+  if (offline.empty()) return std::nullopt;
+  return "offline partitions cannot be copied, so their reassignments wait until they have a leader: " +
+         format_partitions(offline) + "; see: jackdaw cluster explain";
 }
 
 }  // namespace
@@ -132,7 +151,10 @@ reassignment_plan plan_reassignment(net::client& client, const partition_selecti
   check_selection(client, selection);
   const auto all = partitions_to_plan(client);
   auto brokers = survey_brokers(client);
-
+  std::set<broker_id> down;
+  for (const auto& [id, b] : brokers) {
+    if (b.is == plan_broker::state::down) down.insert(id);
+  }
   for (const std::int32_t id : goal.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {
@@ -152,6 +174,8 @@ reassignment_plan plan_reassignment(net::client& client, const partition_selecti
       ++brokers[p.replicas.front()].other_leaderships;
     }
   }
+  // A lower replication factor must not guess which replicas are in sync.
+  const auto offline = goal.replicas == 0 ? include_offline_partitions(brokers, down, partitions) : std::nullopt;
   std::vector<plan_broker> list;
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
   if (goal.is_even) {
@@ -160,6 +184,7 @@ reassignment_plan plan_reassignment(net::client& client, const partition_selecti
   }
   auto plan = plan_with_disks(std::move(list), std::move(partitions), goal, survey_disks(client, std::nullopt));
   if (!plan) throw failure{failure_kind::failed, plan.error().detail};
+  if (offline) plan->warnings.push_back(*offline);
   return std::move(*plan);
 }
 

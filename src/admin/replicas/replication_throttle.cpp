@@ -336,13 +336,13 @@ bool move_throttle::remove(net::client& client) const {
 }
 
 std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves) {
-  const std::string enable = "jackdaw.auto.balance.enable";
+  const std::string balance = "jackdaw.auto.balance.enable", heal = "jackdaw.self.healing.enable";
   const std::string key = "jackdaw.auto.balance.throttle.bytes.per.second";
   const auto copy = std::ranges::find_if(moves, [](const auto& m) { return !m.adding.empty(); });
   if (copy == moves.end()) return {};
-  auto settings = attempt([&] { return read_cordon(client, copy->adding.front(), {enable, key}).settings; });
-  if (!settings || (*settings)[enable] != "true") return {};
-  return "moves started by automatic balancing are also limited by " + key + "=" + (*settings)[key];
+  auto settings = attempt([&] { return read_cordon(client, copy->adding.front(), {balance, heal, key}).settings; });
+  if (!settings || ((*settings)[balance] != "true" && (*settings)[heal] != "true")) return {};
+  return "moves started by automatic balancing or self-healing are also limited by " + key + "=" + (*settings)[key];
 }
 
 }  // namespace jackdaw::admin

@@ -19,6 +19,7 @@ struct sized_cluster {
   std::vector<plan_broker> brokers;
   std::vector<plan_partition> partitions;  // the partition ID is the index
   plan_goal goal{.replicas = {}, .tolerance_bytes = 0};
+  std::map<const plan_directory*, std::int64_t> other_files{};  // only where they exceed the limit
 
   plan_broker& broker(broker_id id) { return brokers[static_cast<std::size_t>(id.value())]; }
   plan_directory& directory(const plan_log& log) { return broker(log.broker).directories[std::stoul(log.directory)]; }
@@ -82,6 +83,23 @@ sized_cluster random_cluster(std::uint64_t seed) {
   return c;
 }
 
+// Turns half of the volumes into large ones that other files fill beyond the limit.
+void add_other_files(sized_cluster& c, std::uint64_t seed) {
+  random_source random(seed);
+  for (auto& b : c.brokers) {
+    for (auto& d : b.directories) {
+      if (random.one_in(2)) continue;
+      d.capacity_bytes = 10'000'000;
+      d.free_bytes = between(random, 100'000, 1'400'000);
+      c.other_files[&d] = used_of(d);
+    }
+  }
+  for (const auto& p : c.partitions) {
+    for (const auto& log : p.logs)
+      if (c.other_files.contains(&c.directory(log))) *c.directory(log).free_bytes -= *log.bytes;
+  }
+}
+
 std::size_t rack_pairs(sized_cluster& c, const std::vector<broker_id>& replicas) {
   std::size_t out = 0;
   for (const auto a : replicas)
@@ -109,7 +127,11 @@ std::vector<plan_log> start_move(sized_cluster& c, const planned_move& planned) 
     p.logs.push_back({move.to[i], is_chosen ? move.directories[i] : "0", old != deleted.end() ? old->bytes : largest});
     auto& d = c.directory(p.logs.back());
     *d.free_bytes -= *p.logs.back().bytes;
-    EXPECT_LE(used_of(d) * 100, *d.capacity_bytes * c.goal.disk_limit_percent);
+    if (const auto others = c.other_files.find(&d); others != c.other_files.end()) {
+      EXPECT_LE((used_of(d) - others->second) * 100, *d.capacity_bytes - others->second);
+    } else {
+      EXPECT_LE(used_of(d) * 100, *d.capacity_bytes * c.goal.disk_limit_percent);
+    }
   }
   p.in_sync = p.replicas = move.to;
   return deleted;
@@ -129,9 +151,10 @@ std::int64_t run_plan(sized_cluster& c, const cluster_plan& plan) {
 }
 
 TEST(cluster_plan_property, disks_stay_within_limits_and_a_second_plan_is_empty) {
-  for (std::uint64_t seed = 0; seed < plan_seeds(200); ++seed) {
+  for (std::uint64_t seed = 0; seed < plan_seeds(250); ++seed) {
     SCOPED_TRACE(seed);
     auto c = random_cluster(seed);
+    if (seed % 250 >= 200) add_other_files(c, seed);
     const auto before = c.partitions;
     const auto plan = plan_cluster(c.brokers, c.partitions, c.goal);
     ASSERT_TRUE(plan);

@@ -32,6 +32,13 @@ TEST_F(surveyed_disks, concurrent_and_running_moves_share_the_free_space) {
   EXPECT_TRUE(find_space_problem(survey({directory("/a", 500)}, {running}), {move(0)}));
 }
 
+TEST_F(surveyed_disks, a_full_volume_takes_copies_up_to_one_percent_of_its_free_space) {
+  auto full = directory("/a", 40'000);
+  full.total_bytes = 10'000'000;
+  EXPECT_FALSE(find_space_problem(survey({full}), {move(0)}));
+  EXPECT_TRUE(find_space_problem(survey({full}), {move(0), move(1)}));
+}
+
 TEST_F(surveyed_disks, directories_on_one_volume_share_the_free_space) {
   std::vector moves{move(0), move(1)};
   const auto separate = survey({directory("/a", 500), directory("/b", 450)});

@@ -60,6 +60,27 @@ TEST_F(cluster_plan_test, equal_counts_on_a_shared_volume_are_balanced_by_swaps)
   EXPECT_TRUE(out.obstacles.empty());
 }
 
+TEST_F(cluster_plan_test, a_volume_full_of_other_files_takes_only_negligible_copies) {
+  for (std::int32_t p = 0; p < 6; ++p) add("t", {0}, 1);
+  for (auto& b : brokers) b.directories = {{"/a", "", 10'000 * gib, 700 * gib}};
+  goal.is_even = true;
+  const auto balanced = plan();
+  for (const auto& b : balanced.brokers) EXPECT_EQ(b.bytes_after, 2 * gib);
+  EXPECT_TRUE(balanced.obstacles.empty());
+  goal.is_even = false;
+  brokers[0].is = plan_broker::state::leaving;
+  EXPECT_TRUE(plan().obstacles.empty());
+  for (auto& b : brokers) b.directories[0].free_bytes = 250 * gib;
+  EXPECT_EQ(plan().obstacles.at(0).partitions, 2);
+}
+
+TEST_F(cluster_plan_test, brokers_on_one_full_volume_do_not_relieve_each_other) {
+  for (std::int32_t p = 0; p < 10; ++p) add("t", {0}, 1);
+  for (auto& b : brokers) b.directories = {{"/a", "", 10'000 * gib, 700 * gib}};
+  goal.relieves_disks = true;
+  EXPECT_TRUE(plan().stages.empty());
+}
+
 TEST_F(cluster_plan_test, a_skewed_cluster_ends_within_ten_points) {
   for (std::int32_t p = 0; p < 60; ++p) add("t" + std::to_string(p / 30), {p % 3}, p % 3 == 0 ? 3 + p % 2 : p % 2);
   goal.is_even = true;
