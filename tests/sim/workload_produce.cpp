@@ -33,6 +33,7 @@ constexpr option_rule produce_options[] = {{"clients", option_type::count, "2"},
                                            {"every", option_type::wait, "5ms-50ms"},
                                            {"records", option_type::count, "1-5"},
                                            {"bytes", option_type::count, "20"},
+                                           {"skew", option_type::percent, "0%"},
                                            {"keys", option_type::count, "0"}};  // of records in compacted topics
 
 struct batch {
@@ -107,8 +108,15 @@ class producer {
   }
   void tick() {
     if (is_finishing_) return;
-    if (has_id_) send_new(lanes_[random_.below(lanes_.size())]);
+    if (has_id_) send_new(pick_lane());
     world_.time().after(options_.wait("every", random_), [this] { tick(); });
+  }
+
+  lane& pick_lane() {
+    // Without skew no random number is drawn for it, because tests depend on the outcomes of fixed seeds.
+    const bool is_hot = options_.count("skew") > 0 && options_.happens("skew", random_);
+    const auto first_topic = static_cast<std::size_t>(world_.scenario().topics.front().partitions);
+    return lanes_[random_.below(is_hot ? first_topic : lanes_.size())];
   }
 
   void send_new(lane& l) {

@@ -2,11 +2,12 @@
 #include <array>
 
 #include "workload.hpp"
+#include "workload_healing.hpp"
 
 namespace jackdaw::sim {
 namespace {
 
-std::array<const workload_kind*, 24> workloads() {
+std::array<const workload_kind*, 25> workloads() {
   return {&produce_workload,   &transact_workload,       &consume_workload,
           &commit_workload,    &admin_workload,          &group_workload,
           &reassign_workload,  &elect_workload,          &configure_workload,
@@ -14,7 +15,8 @@ std::array<const workload_kind*, 24> workloads() {
           &consumers_workload, &streams_workload,        &recreate_workload,
           &rights_workload,    &schemas_workload,        &move_workload,
           &limits_workload,    &delete_records_workload, &mirrored_offsets_workload,
-          &destroy_workload,   &move_root_workload,      &admin_order_workload};
+          &destroy_workload,   &move_root_workload,      &admin_order_workload,
+          &healing_workload};
 }
 
 }  // namespace
