@@ -1,9 +1,11 @@
 // The healer's supervision of running moves.
 #include <algorithm>
+#include <utility>
 
 #include "balance_survey.hpp"
 #include "healing_plan.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/placement/volumes.hpp"
 
 namespace jackdaw::controller {
 
@@ -46,6 +48,23 @@ void healer::track_moves(round& r) {
   }
 }
 
+// A move between directories leaves no record. If a broker's first sample shows one that relieves a disk, it is assumed
+// to be from an earlier controller, or from before the broker's restart.
+void healer::adopt_directory_moves(const round& r) {
+  if (!r.has_fresh_samples) return;
+  for (const auto& [id, sample] : r.samples.brokers) {
+    if (std::exchange(brokers_.at(id).is_sampled, true)) continue;
+    for (const auto& [name, reported] : sample.logs) {
+      if (reported.future_directory.empty()) continue;
+      const auto* source = r.samples.find_directory(id, reported.directory);
+      if (source == nullptr || !is_usage_above(*source, r.settings.stop_percent)) continue;
+      const healing_action action{
+          healing_action::kind::relieve, name, {id, reported.directory}, {id, reported.future_directory}};
+      moves_.try_emplace(name, tracked_move{action});
+    }
+  }
+}
+
 std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
   const auto& action = move.action;
   const broker_id to = action.destination.broker;
@@ -61,8 +80,15 @@ std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
   if (reported == nullptr) return "";
   const auto& path = action.destination.directory.empty() ? reported->directory : action.destination.directory;
   const auto* directory = r.samples.find_directory(to, path);
-  const bool is_full = directory != nullptr && is_usage_above(*directory, r.settings.start_percent);
-  return is_full ? full_disk_reason({to, path}) : "";
+  if (directory == nullptr || !is_usage_above(*directory, r.settings.start_percent)) return "";
+  // The planner allows a negligible copy even onto a disk that other files fill.
+  const std::int64_t copied = action.is_local() ? reported->future_bytes : reported->bytes.value_or(0);
+  const std::int64_t remaining = r.samples.largest_replica(action.partition, state.replicas) - copied;
+  const double limit = jackdaw::placement::usage_limit(
+      static_cast<double>(*directory->capacity_bytes),
+      static_cast<double>(bytes_outside_replicas(r.samples, to, *directory)), r.settings.start_percent);
+  const bool fits = static_cast<double>(*directory->capacity_bytes - *directory->free_bytes + remaining) <= limit;
+  return fits ? "" : full_disk_reason({to, path});
 }
 
 void healer::supervise_moves(round& r) {
@@ -83,8 +109,8 @@ void healer::supervise_moves(round& r) {
       action.epoch = find_named_partition(r.image, name)->partition_epoch;
       if (action.is_local()) moves_changed_at_ = r.now;
       r.step.actions.push_back(std::move(action));
-    } else if (r.has_fresh_samples) {
-      // The broker is unreachable, or an operator has redirected the move.
+    } else if (r.has_fresh_samples && (reported != nullptr || !r.step.brokers.contains(action.source.broker))) {
+      // An operator has redirected the move, or the broker is offline. A missed sample only delays the cancellation.
       entry = moves_.erase(entry);
       continue;
     }

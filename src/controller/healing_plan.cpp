@@ -14,12 +14,19 @@ namespace {
 
 namespace planning = jackdaw::placement;
 
-// Otherwise a replica outside the ISR may be the last copy of acknowledged records.
-bool is_safe_to_move(cluster_rules& rules, const metadata::topic& topic, const metadata::partition_state& state) {
-  if (!rules.is_active(state.leader) || state.leader_recovering || !state.elr.empty()) return false;
+// Below min.insync.replicas, a replica outside the ISR may become the last copy of acknowledged records. The replica
+// on `rebuilt` is removed only after its replacement has joined the ISR, so the replacement counts as in sync.
+bool is_safe_to_move(cluster_rules& rules, const metadata::topic& topic, const metadata::partition_state& state,
+                     broker_id rebuilt) {
+  if (!rules.is_active(state.leader) || state.leader_recovering) return false;
   if (state.is_unallocated) return true;
+  const bool gains_replica = state.replicas.contains(rebuilt) && !state.isr.contains(rebuilt);
+  if (!gains_replica && !state.elr.empty()) return false;
   const auto min_isr = static_cast<std::size_t>(std::max(rules.demands_of(topic).min_insync_replicas, 1));
-  return state.isr.size() >= std::min(min_isr, state.replicas.size());
+  if (gains_replica) return state.isr.size() + 1 >= std::min(min_isr, state.replicas.size());
+  // The leader caps min.insync.replicas at the number of replicas, including the new one. With fewer in-sync replicas,
+  // it would reject acks=all writes until the copy is complete.
+  return state.isr.size() >= std::min(min_isr, state.replicas.size() + 1);
 }
 
 struct planner_input {
@@ -28,7 +35,7 @@ struct planner_input {
   std::string unsafe_reason;  // about the first partition that is not safe to move
 };
 
-planner_input planner_input_of(const healing_request& request) {
+planner_input planner_input_of(const healing_request& request, broker_id rebuilt = {}) {
   using broker_state = planning::plan_broker::state;
   const auto& image = request.image;
   planner_input in;
@@ -41,7 +48,7 @@ planner_input planner_input_of(const healing_request& request) {
     planning::plan_partition out{name.first, p, all(state.replicas), all(state.isr)};
     out.adding = all(state.adding_replicas);
     out.removing = all(state.removing_replicas);
-    const bool is_safe = is_safe_to_move(rules, topic, state);
+    const bool is_safe = is_safe_to_move(rules, topic, state, rebuilt);
     out.is_pinned = !is_safe || request.resting.contains(name);
     for (const broker_id id : state.replicas) {
       ids.insert(id);
@@ -128,7 +135,8 @@ std::optional<metadata::partition_state> state_after_healing(const metadata::ima
     return next_state(rules, topic, *state, std::move(wanted));
   }
   const bool is_moving = !state->adding_replicas.empty() || !state->removing_replicas.empty();
-  if (is_moving || !is_safe_to_move(rules, topic, *state)) return std::nullopt;
+  const broker_id rebuilt = action.what == healing_action::kind::rebuild ? action.source.broker : broker_id{};
+  if (is_moving || !is_safe_to_move(rules, topic, *state, rebuilt)) return std::nullopt;
   if (!rules.is_active(action.destination.broker) || is_cordoned(image, action.destination.broker)) return std::nullopt;
   auto wanted = with_reassignment(*state, action.target);
   wanted.is_balancing = true;
@@ -140,6 +148,17 @@ std::optional<metadata::partition_state> state_after_healing(const metadata::ima
 const metadata::partition_state* find_named_partition(const metadata::image& image, const partition_name& name) {
   const auto* topic = image.find_topic(name.first);
   return topic != nullptr ? image.find_partition(topic->id(), name.second) : nullptr;
+}
+
+std::int64_t bytes_outside_replicas(const disk_samples& samples, broker_id broker,
+                                    const jackdaw::placement::plan_directory& directory) {
+  std::int64_t bytes = directory.capacity_bytes.value_or(0) - directory.free_bytes.value_or(0);
+  for (const auto& [name, reported] : samples.brokers.at(broker).logs) {
+    const auto* other = samples.find_directory(broker, reported.directory);
+    if (other == &directory || (other != nullptr && !other->volume.empty() && other->volume == directory.volume))
+      bytes -= reported.bytes.value_or(0);
+  }
+  return bytes;
 }
 
 std::string broker_text(broker_id id) { return "broker " + std::to_string(id.value()); }
@@ -173,7 +192,7 @@ healing_plan plan_rebuild(const healing_request& request, broker_id offline) {
   goal.rebuild = {offline};
   goal.disk_limit_percent = request.settings.start_percent;
   goal.disk_target_percent = request.settings.stop_percent;
-  auto plan = run_planner(request, planner_input_of(request), goal);
+  auto plan = run_planner(request, planner_input_of(request, offline), goal);
   std::erase_if(plan.actions, [&](const auto& action) { return action.source.broker != offline; });
   for (auto& action : plan.actions) {
     action.what = healing_action::kind::rebuild;

@@ -43,6 +43,9 @@ struct healing_plan {
 healing_plan plan_rebuild(const healing_request& request, broker_id offline);
 healing_plan plan_relief(const healing_request& request, const std::map<replica_location, std::int64_t>& full_disks);
 
+// The used bytes of the directory's volume that belong to none of the broker's replicas.
+std::int64_t bytes_outside_replicas(const disk_samples& samples, broker_id broker,
+                                    const jackdaw::placement::plan_directory& directory);
 // Null if the partition does not exist.
 const metadata::partition_state* find_named_partition(const metadata::image& image, const partition_name& name);
 std::string broker_text(broker_id id);

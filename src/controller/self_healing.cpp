@@ -17,18 +17,6 @@ constexpr duration sample_interval_during_moves = std::chrono::seconds(5);
 constexpr duration sample_age_margin = std::chrono::seconds(15);
 constexpr duration replica_deletion_timeout = std::chrono::minutes(2);
 
-// The used bytes of the directory's volume that belong to none of the broker's replicas.
-std::int64_t bytes_outside_replicas(const disk_samples& samples, broker_id broker,
-                                    const jackdaw::placement::plan_directory& directory) {
-  std::int64_t bytes = directory.capacity_bytes.value_or(0) - directory.free_bytes.value_or(0);
-  for (const auto& [name, reported] : samples.brokers.at(broker).logs) {
-    const auto* other = samples.find_directory(broker, reported.directory);
-    if (other == &directory || (other != nullptr && !other->volume.empty() && other->volume == directory.volume))
-      bytes -= reported.bytes.value_or(0);
-  }
-  return bytes;
-}
-
 // Copying the replicas of many brokers could fill the remaining disks. A rack with a single broker counts only if its
 // partitions would end up in fewer racks.
 std::string mass_failure_reason(const metadata::image& image, const healing_survey& survey,
@@ -44,6 +32,10 @@ std::string mass_failure_reason(const metadata::image& image, const healing_surv
   for (const auto& [id, epoch] : active) racks.insert(image.find_broker(id)->rack.value_or(""));
   if (racks.contains(*broker->rack) || racks.size() >= survey.offline.begin()->second) return "";
   return "rack " + *broker->rack + " is offline";
+}
+
+healing_status missing_permission(const std::string& operation) {
+  return {healing_phase::stalled, "the controller's principal lacks the " + operation + " permission on the cluster"};
 }
 
 }  // namespace
@@ -78,6 +70,7 @@ healing_step healer::next(const metadata::image& image, const broker_config& con
                         (!moves_changed_at_ || samples.requested_at > *moves_changed_at_);
   supervise_moves(r);
   if (r.settings.is_enabled) {
+    adopt_directory_moves(r);
     watch_disks(r);
     report(r, decide(r));
     if (r.has_fresh_samples) planned_with_ = samples.requested_at;
@@ -161,6 +154,8 @@ bool healer::is_deletion_pending(const round& r) const {
 healing_status healer::decide(round& r) {
   const bool is_needed = !r.survey.offline.empty() || !full_disks_.empty();
   const bool is_moving = std::ranges::any_of(moves_, [](const auto& entry) { return entry.second.is_own; });
+  // This is reported before a broker fails, so that the operator can grant the permission in time.
+  if (!r.samples.unauthorized.empty()) return missing_permission("DESCRIBE");
   if (const auto waiting = reason_to_wait(r)) return is_needed || is_moving ? *waiting : healing_status{};
   if (!r.has_fresh_samples || planned_with_ == r.samples.requested_at || !r.step.actions.empty()) return status_;
   for (const auto& [id, epoch] : r.step.brokers) {
@@ -180,6 +175,8 @@ healing_status healer::start_moves(round& r) {
   healing_plan plan;
   if (is_rebuild) plan = plan_rebuild(request, r.survey.offline.begin()->first);
   if (plan.actions.empty() && !full_disks_.empty()) {
+    if (directory_move_unauthorized_at_ && r.now - *directory_move_unauthorized_at_ < r.settings.quiet_period)
+      return missing_permission("ALTER");
     if (is_deletion_pending(r)) return is_rebuild ? status_ : running;
     auto relief = plan_relief(request, full_disks_);
     plan.actions = std::move(relief.actions);

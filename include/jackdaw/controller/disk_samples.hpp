@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,7 @@ struct disk_samples {
   time_point requested_at{};
   broker_epoch_map requested_from;
   std::map<broker_id, broker_sample> brokers;  // only the brokers that responded
+  std::set<broker_id> unauthorized{};          // the brokers that rejected the request for lack of permission
 
   // Both return null if the broker did not report it.
   const jackdaw::placement::plan_log* find_log(broker_id broker, const partition_name& name) const;

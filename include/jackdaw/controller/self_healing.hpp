@@ -77,6 +77,8 @@ class healer {
   healing_step next(const metadata::image& image, const broker_config& config, const disk_samples& samples,
                     time_point now);
   const healing_status& status() const noexcept { return status_; }
+  // A broker rejected AlterReplicaLogDirs for lack of permission.
+  void directory_move_unauthorized(time_point now) { directory_move_unauthorized_at_ = now; }
 
  private:
   struct round;
@@ -85,6 +87,7 @@ class healer {
     bool is_active = false;
     time_point since{};
     bool is_catching_up = false;  // has not been in all its ISRs since it became active
+    bool is_sampled = false;
   };
   struct tracked_move {
     healing_action action;
@@ -94,6 +97,7 @@ class healer {
 
   void watch_brokers(round& r);
   void track_moves(round& r);
+  void adopt_directory_moves(const round& r);
   void supervise_moves(round& r);
   static std::string reason_to_cancel(const round& r, const tracked_move& move);
   void watch_disks(const round& r);
@@ -110,6 +114,7 @@ class healer {
   std::map<replica_location, std::int64_t> full_disks_;
   std::optional<time_point> moves_changed_at_;  // earlier samples are stale
   std::optional<time_point> planned_with_;      // `requested_at` of the samples
+  std::optional<time_point> directory_move_unauthorized_at_;
   healing_status status_;
   healing_status reported_;
   time_point reported_at_{};

@@ -21,13 +21,15 @@ task<> collect_broker_sample(shard_context& shard, broker_id id, controller::dis
   request.topics = std::nullopt;
   const to_any_broker to{id};
   const auto response = co_await call(shard, to, request, into->requested_at + log_dirs_timeout);
+  if (response && response->body.error_code == protocol::error_code::cluster_authorization_failed)
+    into->unauthorized.insert(id);
   if (!response || response->body.error_code != protocol::error_code::none || response->body.results.empty()) co_return;
   auto sample = co_await on_worker(shard, work_class::bulk, [&] { return controller::sample_of(id, response->body); });
   into->brokers.emplace(id, std::move(sample));
 }
 
-task<bool> place_in_directory(shard_context& shard, controller::partition_name partition,
-                              controller::replica_location where) {
+task<protocol::error_code> place_in_directory(shard_context& shard, controller::partition_name partition,
+                                              controller::replica_location where) {
   protocol::alter_replica_log_dirs_request request;
   auto& directory = request.dirs.emplace_back();
   directory.path = where.directory;
@@ -36,8 +38,9 @@ task<bool> place_in_directory(shard_context& shard, controller::partition_name p
   topic.partitions.push_back(partition.second);
   const to_any_broker to{where.broker};
   const auto response = co_await call(shard, to, request, shard.now.steady + log_dirs_timeout);
-  if (!response || response->body.results.empty() || response->body.results[0].partitions.empty()) co_return false;
-  co_return response->body.results[0].partitions[0].error_code == protocol::error_code::none;
+  if (!response || response->body.results.empty() || response->body.results[0].partitions.empty())
+    co_return protocol::error_code::network_exception;
+  co_return response->body.results[0].partitions[0].error_code;
 }
 
 events::event healing_status_event(const controller::healing_status& status) {
@@ -115,8 +118,10 @@ task<bool> self_healer::execute(const controller::healing_step* next) {
     const auto& where = is_cancel ? action.source : action.destination;
     // The destination may not have created a new replica yet. A later step then repeats the request.
     if (action.is_local() || (!is_cancel && !where.directory.empty())) {
-      const bool is_placed = co_await place_in_directory(shard_, action.partition, where);
-      if (!is_placed && action.is_local()) continue;
+      const auto error = co_await place_in_directory(shard_, action.partition, where);
+      if (error == protocol::error_code::cluster_authorization_failed && action.is_local())
+        core_.directory_move_unauthorized(shard_.now.steady);
+      if (error != protocol::error_code::none && action.is_local()) continue;
     }
     outbox_.add(healing_action_event(action));
     has_acted = true;

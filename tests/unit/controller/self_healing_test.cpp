@@ -33,8 +33,9 @@ class self_healing : public ::testing::Test, public operated_cluster {
     std::int64_t used = other_mb_[id.value()] * mb;
     for (std::int32_t p = 0; p < partitions; ++p) {
       if (!state("t", p).replicas.contains(id)) continue;
-      const std::int64_t bytes = state("t", p).adding_replicas.contains(id) ? 0 : 50 * mb;
+      const std::int64_t bytes = state("t", p).adding_replicas.contains(id) ? 0 : partition_bytes_;
       out.logs[{"t", partition_id(p)}] = {id, "/a", bytes};
+      if (p == 0 && id.value() == with_empty_disk_) out.logs[{"t", partition_id(p)}].future_directory = future_;
       used += bytes;
     }
     out.directories.push_back({"/a", "", 1000 * mb, 1000 * mb - used});
@@ -46,6 +47,7 @@ class self_healing : public ::testing::Test, public operated_cluster {
     for (const auto& [id, epoch] : out.requested_from) {
       if (id.value() != silent_) out.brokers[id] = sample(id);
     }
+    if (is_unauthorized_) out.unauthorized.insert(broker_id(silent_));
     return out;
   }
 
@@ -100,8 +102,11 @@ class self_healing : public ::testing::Test, public operated_cluster {
   healer healer_;
   time_point now_{};
   std::map<std::int32_t, std::int64_t> other_mb_;
+  std::int64_t partition_bytes_ = 50 * mb;
   std::int32_t silent_ = 0;
   std::int32_t with_empty_disk_ = 0;
+  std::string future_;  // the future directory of partition 0 on that broker
+  bool is_unauthorized_ = false;
   std::optional<disk_samples> frozen_;
   std::vector<healing_action> actions_;
   int reports_ = 0;
@@ -164,9 +169,62 @@ TEST_F(self_healing, stalls_while_a_rack_is_offline) {
 
 TEST_F(self_healing, keeps_a_possibly_last_copy) {
   config(metadata::config_resource::topic, "t", "min.insync.replicas", "3");
+  for (std::int32_t p = 0; p < partitions; ++p) {
+    auto wanted = state("t", p);
+    wanted.isr = {broker_id(1), broker_id(3)};
+    cluster_rules rules(image(), config_);
+    change("t", next_state(rules, *image().find_topic("t"), state("t", p), wanted).value(), p);
+  }
   fence(3);
   run(70);
-  expect_no_action(phase::stalled, "broker 3 is offline");
+  expect_no_action(phase::stalled, "too few in-sync replicas");
+}
+
+TEST_F(self_healing, restores_min_insync_replicas_before_it_removes_the_offline_replica) {
+  config(metadata::config_resource::topic, "t", "min.insync.replicas", "3");
+  start_rebuild();
+  EXPECT_EQ(holds(3), partitions);
+  run(20, true);
+  EXPECT_EQ(holds(3), 0);
+  for (std::int32_t p = 0; p < partitions; ++p) EXPECT_EQ(state("t", p).isr.size(), 3U);
+}
+
+TEST_F(self_healing, starts_no_move_that_would_reject_writes) {
+  config(metadata::config_resource::topic, "t", "min.insync.replicas", "4");
+  other_mb_[1] = 480;
+  run(3);
+  expect_no_action(phase::stalled, "nearly full");
+}
+
+TEST_F(self_healing, reports_missing_permissions) {
+  silent_ = 4;
+  is_unauthorized_ = true;
+  run(2);
+  expect_no_action(phase::stalled, "DESCRIBE");
+  silent_ = 0;
+  is_unauthorized_ = false;
+  run(2);
+  expect_no_action(phase::completed, "");
+  other_mb_[1] = 480;
+  healer_.directory_move_unauthorized(now_);
+  run(2);
+  expect_no_action(phase::stalled, "ALTER");
+}
+
+TEST_F(self_healing, switch_cancels_a_directory_move_after_a_failover_and_a_missed_sample) {
+  with_empty_disk_ = 1;
+  other_mb_[1] = 480;
+  future_ = "/b";
+  healer_ = {};
+  run(2);
+  set("enable", "false");
+  silent_ = 1;
+  run(3);
+  silent_ = 0;
+  run(1);
+  ASSERT_EQ(actions_.size(), 1U);
+  EXPECT_EQ(actions_[0].what, healing_action::kind::cancel);
+  EXPECT_EQ(actions_[0].source.directory, "/a");
 }
 
 TEST_F(self_healing, leaves_a_manual_reassignment_alone) {
@@ -216,6 +274,15 @@ TEST_F(self_healing, cancels_moves_onto_a_dead_or_filling_broker) {
   other_mb_[5] = 900;
   run(4);
   EXPECT_EQ(holds(4) + holds(5), 0);
+}
+
+TEST_F(self_healing, keeps_negligible_moves_onto_disks_that_other_files_fill) {
+  partition_bytes_ = 1000;
+  start_rebuild();
+  other_mb_ = {{4, 900}, {5, 900}};
+  run(4);
+  EXPECT_EQ(moving(), 5);
+  EXPECT_EQ(actions_.size(), 5U);
 }
 
 TEST_F(self_healing, switch_cancels_running_moves) {
