@@ -8,7 +8,9 @@
 cub kafka-ready {{ $count }} 240
 # A failed scale-in leaves brokers cordoned. prepare.sh has marked them, so that manual cordons remain.
 for id in {{ until $count | join " " }}; do
-  configs=$(jackdaw config describe broker "$id")
+  # Only the broker itself can respond, and the rolling update may be restarting it.
+  configs=$(jackdaw config describe broker "$id") ||
+    { cub kafka-ready {{ $count }} 240; configs=$(jackdaw config describe broker "$id"); }
   [[ $configs == *helm.scale.in* ]] || continue
   jackdaw cluster decommission --cancel "$id"
   jackdaw config unset broker "$id" helm.scale.in
