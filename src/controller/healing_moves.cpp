@@ -6,6 +6,8 @@
 #include "healing_plan.hpp"
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/placement/volumes.hpp"
+#include "partition_change.hpp"
+#include "partition_steps.hpp"
 
 namespace jackdaw::controller {
 
@@ -68,11 +70,13 @@ void healer::adopt_directory_moves(const round& r) {
 std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
   const auto& action = move.action;
   const broker_id to = action.destination.broker;
+  const auto& state = *find_named_partition(r.image, action.partition);
+  // The new replica has the only complete copy. Repeating a rejected cancellation would block all other moves.
+  if (!action.is_local() && leaves_records_behind(state, without_reassignment(state).replicas)) return "";
   if (!r.settings.is_enabled) return move.is_own ? std::string(self_healing_key) + " is false" : "";
   const auto* broker = r.image.find_broker(to);
   if (broker == nullptr || broker->fenced) return offline_reason(to);
   if (!action.is_local() && is_cordoned(r.image, to)) return broker_text(to) + " is cordoned";
-  const auto& state = *find_named_partition(r.image, action.partition);
   if (state.lost_replicas.contains(to)) return "the replica on " + broker_text(to) + " is offline";
   if (action.what == healing_action::kind::rebuild && state.isr.contains(action.source.broker))
     return broker_text(action.source.broker) + " is back in the ISR";

@@ -276,6 +276,20 @@ TEST_F(self_healing, cancels_moves_onto_a_dead_or_filling_broker) {
   EXPECT_EQ(holds(4) + holds(5), 0);
 }
 
+TEST_F(self_healing, does_not_cancel_a_move_onto_the_only_complete_copy) {
+  start_rebuild();
+  std::int32_t p = 0;
+  while (!state("t", p).is_balancing) ++p;
+  auto wanted = state("t", p);
+  wanted.leader = wanted.adding_replicas[0];
+  wanted.isr = {wanted.leader};
+  change("t", wanted, p);
+  set("enable", "false");
+  run(2);
+  EXPECT_EQ(moving(), 1);
+  EXPECT_TRUE(healer_.next(image(), config_, samples(), now_).actions.empty());
+}
+
 TEST_F(self_healing, keeps_negligible_moves_onto_disks_that_other_files_fill) {
   partition_bytes_ = 1000;
   start_rebuild();
