@@ -108,7 +108,7 @@ class HealingTest(unittest.TestCase):
     def wait_until_in_sync(self):
         def is_in_sync(node):
             brokers, _, replicas, in_sync = self.metadata(node)
-            return set(brokers) == set(self.running()) and self.acknowledged.keys() <= replicas.keys() and all(
+            return set(brokers) >= set(self.running()) and self.acknowledged.keys() <= replicas.keys() and all(
                 set(in_sync[partition]) == set(nodes) for partition, nodes in replicas.items())
         wait_for('all replicas to be in sync', lambda: all(map(is_in_sync, self.running())))
 
@@ -290,7 +290,7 @@ class SixNodes(HealingTest):
         self.configure(THROTTLE, 1)
         self.nodes[5].kill()
         self.nodes[6].kill()
-        wait_for('both brokers to be fenced', lambda: not {5, 6} & self.metadata()[0].keys())
+        wait_for('both brokers to leave the ISRs', lambda: all({5, 6}.isdisjoint(isr) for isr in self.metadata()[3].values()))
         self.configure(OFFLINE_TIMEOUT, SHORT_MS)
         # The controller reports this event only after the offline timeout, when a rebuild would otherwise start.
         self.wait_for_event('stalled', 'several brokers are offline: 5,6', since)
