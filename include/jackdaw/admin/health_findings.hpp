@@ -20,7 +20,8 @@ struct health_finding {
 using health_findings = std::vector<health_finding>;
 
 health_finding finding_from(const node_problem& problem);
-health_findings broker_findings(const cluster_summary& cluster);
+// Needs statistics_query::health.
+health_findings broker_findings(const statistics& measured);
 // One finding for each kind of problem, with its most common cause. Needs statistics_query::health.
 health_findings degraded_findings(const statistics& measured);
 // Stuck and lagging groups, and long transactions.

@@ -21,6 +21,25 @@ finding_severity severity_of_partitions(partition_finding::kind kind, const part
   return is_missing_replica ? finding_severity::warning : finding_severity::info;
 }
 
+// These brokers are down and hold replicas of offline partitions, so `cluster decommission` rejects them.
+std::set<broker_id> brokers_to_restart(const statistics& measured) {
+  std::set<broker_id> out;
+  for (const auto& partitions : measured.degraded) {
+    if (partitions.example.leader.value() >= 0) continue;
+    for (const broker_id id : partitions.example.replicas) {
+      if (!measured.cluster.up.contains(id)) out.insert(id);
+    }
+  }
+  return out;
+}
+
+std::string restart_advice(broker_id id) {
+  return fmt::format(
+      "check the server log of broker {} and restart it with its data. Do not remove it: it may hold the only "
+      "complete replica of an offline partition",
+      id.value());
+}
+
 struct partition_tally {
   std::int64_t count = 0;
   std::map<std::pair<std::string, std::string>, std::int64_t> causes;  // with their fixes
@@ -119,13 +138,19 @@ health_finding finding_from(const node_problem& problem) {
           {std::to_string(problem.broker.value())}};
 }
 
-health_findings broker_findings(const cluster_summary& cluster) {
+health_findings broker_findings(const statistics& measured) {
+  const auto& cluster = measured.cluster;
   health_findings out;
   const auto add = [&out](broker_id id, node_problem problem) {
     problem.broker = id;
     out.push_back(finding_from(problem));
   };
-  for (const broker_id id : cluster.down) add(id, broker_down(id));
+  const auto to_restart = brokers_to_restart(measured);
+  for (const broker_id id : cluster.down) {
+    auto problem = broker_down(id);
+    if (to_restart.contains(id)) problem.found.way_out = restart_advice(id);
+    add(id, std::move(problem));
+  }
   for (const broker_id id : cluster.unresponsive) {
     add(id, {"broker_unresponsive",
              {fmt::format("Broker {} did not report its status", id.value()),
@@ -137,12 +162,18 @@ health_findings broker_findings(const cluster_summary& cluster) {
 
 health_findings degraded_findings(const statistics& measured) {
   std::map<std::pair<partition_finding::kind, finding_severity>, partition_tally> tallies;
+  const auto to_restart = brokers_to_restart(measured);
   for (const auto& partitions : measured.degraded) {
     // Only the worst problem, so that each partition is counted once.
-    const auto found = explain({partitions.example}, measured.cluster.up);
-    if (!found.empty())
-      tallies[{found.front().is, severity_of_partitions(found.front().is, partitions.example)}].add(found.front(),
-                                                                                                    partitions);
+    auto found = explain({partitions.example}, measured.cluster.up);
+    if (found.empty()) continue;
+    auto& worst = found.front();
+    const auto& p = partitions.example;
+    // A partition that has a leader would otherwise suggest removing the broker.
+    const auto missing = std::ranges::find_if(
+        p.replicas, [&](broker_id id) { return to_restart.contains(id) && !contains(p.in_sync, id); });
+    if (p.leader.value() >= 0 && missing != p.replicas.end()) worst.way_out = restart_advice(*missing);
+    tallies[{worst.is, severity_of_partitions(worst.is, p)}].add(worst, partitions);
   }
   health_findings out;
   for (const auto& [key, tally] : tallies)

@@ -74,8 +74,9 @@ void add_voter_findings(net::client& client, const cluster_summary& cluster, hea
   }
 }
 
-health_findings node_findings(net::client& client, const cluster_summary& cluster, omissions& omitted) {
-  auto out = broker_findings(cluster);
+health_findings node_findings(net::client& client, const statistics& measured, omissions& omitted) {
+  const auto& cluster = measured.cluster;
+  auto out = broker_findings(measured);
   std::vector<broker_id> responding;
   std::ranges::set_difference(cluster.up, cluster.unresponsive, std::back_inserter(responding));
   const auto no_controller = controller_problem(client, responding, omitted);
@@ -152,7 +153,7 @@ cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_a
   auto measured =
       read_statistics(client, {.topics = true, .groups = true, .health = true, .stuck_after = stuck_after}, omitted);
   out.cluster = measured.cluster;
-  out.findings = node_findings(client, out.cluster, omitted);
+  out.findings = node_findings(client, measured, omitted);
   for (const auto& some :
        {degraded_findings(measured), client_findings(measured), uncommitted_findings(client, measured, stuck_after)})
     out.findings.insert(out.findings.end(), some.begin(), some.end());

@@ -26,6 +26,25 @@ TEST(health_findings, partitions_are_summarized_by_their_worst_problem) {
   EXPECT_EQ(found[2].found.why, "for 900 of them, broker 3 is down");
 }
 
+TEST(health_findings, a_broker_with_an_offline_partition_must_be_restarted) {
+  const broker_id a{1};
+  const broker_id c{3};
+  statistics measured;
+  measured.cluster.up = {a};
+  measured.cluster.down = {c};
+  measured.degraded = {{{"replicated", partition_id{0}, a, {a, c}, {a}, {}}, 1}};
+  const auto advises = [](const health_finding& f, const char* text) {
+    return f.found.way_out.find(text) != std::string::npos;
+  };
+  EXPECT_TRUE(advises(broker_findings(measured).at(0), "decommission 3"));
+  EXPECT_TRUE(advises(degraded_findings(measured).at(0), "decommission 3"));
+  measured.degraded.push_back({{"single", partition_id{0}, broker_id{}, {c}, {c}, {}}, 1});
+  for (const auto& f : {broker_findings(measured).at(0), degraded_findings(measured).at(1)}) {
+    EXPECT_TRUE(advises(f, "broker 3 and restart it")) << f.problem;
+    EXPECT_FALSE(advises(f, "decommission")) << f.problem;
+  }
+}
+
 TEST(health_findings, distinguishes_stuck_lagging_and_inactive_groups) {
   statistics measured;
   const auto add = [&measured](std::string name, std::int32_t members, std::optional<consumer_lag> lag) {
