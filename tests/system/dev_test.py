@@ -35,7 +35,8 @@ class Dev(unittest.TestCase):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
         for name in 'dev', 'cmake/jobs':
             write(self.root / name, (ROOT / name).read_text())
-        for name in 'calls', 'work', 'tests/console/package-lock.json', 'tests/console/node_modules/.installed':
+        for name in ('calls', 'work', 'tests/console/package-lock.json', 'tests/console/node_modules/.installed',
+                     'tests/system/requirements.txt', 'build/tools/python/.installed'):
             write(self.root / name, '')
         write(self.root / 'build/release/bin/jackdawd', '#!/bin/sh\n')
         for name in 'apt-get', 'cmake', 'ctest', 'helm', 'npm':
