@@ -8,6 +8,7 @@
 #include "discarding.hpp"
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
+#include "jackdaw/metadata/replica_places.hpp"
 #include "log_housekeeping.hpp"
 #include "tiered_logs.hpp"
 
@@ -18,6 +19,13 @@ namespace {
 constexpr std::uint32_t piece_bytes_max = 1 << 20;
 constexpr std::uint32_t last_piece_bytes_max = 256 << 10;
 constexpr auto retry_pause = std::chrono::seconds(1);
+
+// Reports the log's directory in place of `moving_directory`. A report replaces any pending one, so a damaged replica
+// reports its directory only after the controller has recorded the damage (lost_replicas::follow).
+void end_move_announcement(shard_context& shard, partition_events& events, hosted_partition& p) {
+  if (std::exchange(p.is_moving, false) && !p.is_damaged)
+    events.replica_in(p.key(), shard.storage().directory_id(p.directory));
+}
 
 }  // namespace
 
@@ -76,8 +84,7 @@ void log_mover::cancel(const partition_key& key) {
   if (!found) return;
   const auto& m = found.mapped();
   m->is_cancelled = true;
-  if (m->source && std::exchange(m->source->is_moving, false))
-    events_.replica_in(key, shard_.storage().directory_id(m->source->directory));
+  if (m->source) end_move_announcement(shard_, events_, *m->source);
   if (m->slot) return m->news.wake_all();
   std::erase(waiting_, m);
   tasks_.spawn(run(m));  // an earlier run may have left a copy
@@ -195,6 +202,13 @@ bool log_mover::is_announced(hosted_partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state == nullptr || !metadata::has_to_name(*shard_.image, *state, shard_.node_id(), metadata::moving_directory))
     return true;
+  // The announcement must not replace a pending report of damage or of the log's directory. If the broker lacks a
+  // directory, the controller rejects the announcement until the replica is assigned to a directory that is present.
+  const auto* self = shard_.image->find_broker(shard_.node_id());
+  if (p.is_damaged || !metadata::has_its_directory(*state, *self)) {
+    end_move_announcement(shard_, events_, p);
+    return false;
+  }
   p.is_moving = true;
   events_.replica_in(p.key(), metadata::moving_directory);
   return false;
@@ -235,7 +249,7 @@ void log_mover::switch_over(log_move& m) {
   auto old_leases = p.leases.recall();
   const auto old = std::exchange(p.log, m.copy->take());
   const auto from = std::exchange(p.directory, m.to);
-  if (std::exchange(p.is_moving, false)) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory));
+  end_move_announcement(shard_, events_, p);
   p.log->set_config(configs_.of_logs(*shard_.image->find_topic(p.topic_id)));
   log::inherit(*p.log, *old);
   apply_remote_start(shard_, p);  // the log start offset may have been lowered during the move
