@@ -100,8 +100,7 @@ std::optional<healing_action> healing_action_of(const healing_request& request, 
     if (added.empty() || move.to[i] != added.front()) continue;
     auto target = move.from;
     std::ranges::replace(target, removed.front(), added.front());
-    // With a single change, the planner's order also spreads the preferred leaders.
-    action.target = metadata::broker_list(std::span<const broker_id>(added.size() == 1 ? move.to : target));
+    action.target = metadata::broker_list(std::span<const broker_id>(target));
     return action;
   }
   return std::nullopt;
@@ -140,6 +139,13 @@ std::optional<metadata::partition_state> state_after_healing(const metadata::ima
   if (!rules.is_active(action.destination.broker) || is_cordoned(image, action.destination.broker)) return std::nullopt;
   auto wanted = with_reassignment(*state, action.target);
   wanted.is_balancing = true;
+  // The new replica follows the one that it replaces, so completion and cancellation both keep the replica order.
+  std::vector<broker_id> replicas;
+  for (const broker_id id : state->replicas) {
+    replicas.push_back(id);
+    if (id == action.source.broker) replicas.push_back(action.destination.broker);
+  }
+  wanted.replicas = metadata::broker_list(std::span<const broker_id>(replicas));
   return next_state(rules, topic, *state, std::move(wanted));
 }
 

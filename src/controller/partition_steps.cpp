@@ -72,9 +72,12 @@ metadata::partition_state with_reassignment(const metadata::partition_state& sta
 metadata::partition_state without_reassignment(const metadata::partition_state& state) {
   const auto kept = without(state.replicas, state.adding_replicas);
   std::vector<broker_id> replicas(kept.begin(), kept.end());
-  // The original order is not stored. Preferring the current leader keeps a cancelled automatic move from moving it.
+  // with_reassignment() lists the removing replicas last, which loses the original order. Preferring the current leader
+  // keeps a cancelled automatic move from moving it. A self-healing move keeps the original order.
+  const bool is_reordered =
+      state.is_balancing && state.removing_replicas.contains(state.replicas[state.replicas.size() - 1]);
   const auto leader = std::ranges::find(replicas, state.leader);
-  if (state.is_balancing && leader != replicas.end()) std::rotate(replicas.begin(), leader, leader + 1);
+  if (is_reordered && leader != replicas.end()) std::rotate(replicas.begin(), leader, leader + 1);
   return with_reassignment(state, metadata::broker_list(std::span<const broker_id>(replicas)));
 }
 

@@ -308,6 +308,24 @@ TEST_F(self_healing, switch_cancels_running_moves) {
   EXPECT_TRUE(healer_.next(image(), config_, {}, now_).is_idle);
 }
 
+TEST_F(self_healing, cancellation_and_completion_keep_the_replica_order) {
+  for (const std::int32_t offline : {3, 2, 1}) {
+    fence(offline);
+    run(65);
+    ASSERT_EQ(moving(), 5);
+    restart(offline, true).unfence(offline);
+    catch_up(offline);
+    run(2);
+    for (std::int32_t p = 0; p < partitions; ++p) EXPECT_EQ(ids(state("t", p).replicas), (std::vector{1, 2, 3}));
+  }
+  fence(2);
+  run(80, true);
+  for (std::int32_t p = 0; p < partitions; ++p) {
+    const auto replicas = ids(state("t", p).replicas);
+    EXPECT_TRUE(replicas == (std::vector{1, 4, 3}) || replicas == (std::vector{1, 5, 3})) << p;
+  }
+}
+
 TEST_F(self_healing, relieves_from_the_upper_to_the_lower_threshold) {
   config(metadata::config_resource::broker, "", "jackdaw.auto.balance.max.concurrent.moves", "1");
   other_mb_ = {{1, 440}, {2, 440}};
