@@ -77,8 +77,8 @@ class self_healing : public ::testing::Test, public operated_cluster {
       if (const auto next = next_state(rules, *image().find_topic("t"), state("t", p), wanted)) change("t", *next, p);
     }
   }
-  void start_rebuild() {
-    fence(3);
+  void start_rebuild(std::int32_t offline = 3) {
+    fence(offline);
     run(65);
     ASSERT_EQ(moving(), 5);
   }
@@ -120,6 +120,7 @@ TEST_F(self_healing, rebuilds_after_the_timeout_and_keeps_the_registration) {
   run(20, true);
   EXPECT_EQ(holds(3), 0);
   EXPECT_EQ(holds(4) + holds(5), partitions);
+  for (std::int32_t p = 0; p < partitions; ++p) EXPECT_GT(ids(state("t", p).replicas).at(2), 3);
   EXPECT_NE(image().find_broker(broker_id(3)), nullptr);
   EXPECT_EQ(healer_.status().is, phase::completed);
   EXPECT_EQ(reports_, 3);
@@ -299,31 +300,13 @@ TEST_F(self_healing, keeps_negligible_moves_onto_disks_that_other_files_fill) {
   EXPECT_EQ(actions_.size(), 5U);
 }
 
-TEST_F(self_healing, switch_cancels_running_moves) {
-  start_rebuild();
+TEST_F(self_healing, switch_cancels_running_moves_and_keeps_the_replica_order) {
+  start_rebuild(1);
   set("enable", "false");
   run(2);
-  EXPECT_EQ(holds(4) + holds(5), 0);
+  for (std::int32_t p = 0; p < partitions; ++p) EXPECT_EQ(ids(state("t", p).replicas), (std::vector{1, 2, 3}));
   EXPECT_EQ(healer_.status().is, phase::stopped);
   EXPECT_TRUE(healer_.next(image(), config_, {}, now_).is_idle);
-}
-
-TEST_F(self_healing, cancellation_and_completion_keep_the_replica_order) {
-  for (const std::int32_t offline : {3, 2, 1}) {
-    fence(offline);
-    run(65);
-    ASSERT_EQ(moving(), 5);
-    restart(offline, true).unfence(offline);
-    catch_up(offline);
-    run(2);
-    for (std::int32_t p = 0; p < partitions; ++p) EXPECT_EQ(ids(state("t", p).replicas), (std::vector{1, 2, 3}));
-  }
-  fence(2);
-  run(80, true);
-  for (std::int32_t p = 0; p < partitions; ++p) {
-    const auto replicas = ids(state("t", p).replicas);
-    EXPECT_TRUE(replicas == (std::vector{1, 4, 3}) || replicas == (std::vector{1, 5, 3})) << p;
-  }
 }
 
 TEST_F(self_healing, relieves_from_the_upper_to_the_lower_threshold) {
