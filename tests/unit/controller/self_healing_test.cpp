@@ -33,10 +33,10 @@ class self_healing : public ::testing::Test, public operated_cluster {
     std::int64_t used = other_mb_[id.value()] * mb;
     for (std::int32_t p = 0; p < partitions; ++p) {
       if (!state("t", p).replicas.contains(id)) continue;
-      const std::int64_t bytes = state("t", p).adding_replicas.contains(id) ? 0 : partition_bytes_;
-      out.logs[{"t", partition_id(p)}] = {id, "/a", bytes};
+      const std::int64_t size = state("t", p).adding_replicas.contains(id) ? 0 : partition_bytes_;
+      out.logs[{"t", partition_id(p)}] = {id, "/a", size};
       if (p == 0 && id.value() == with_empty_disk_) out.logs[{"t", partition_id(p)}].future_directory = future_;
-      used += bytes;
+      used += size;
     }
     out.directories.push_back({"/a", "", 1000 * mb, 1000 * mb - used});
     if (id.value() == with_empty_disk_) out.directories.push_back({"/b", "", 1000 * mb, 1000 * mb});
