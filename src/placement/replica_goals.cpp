@@ -160,9 +160,14 @@ void restore_replicas(cluster_model& m) {
   std::vector<std::pair<amount, std::size_t>> largest_first;
   for (std::size_t i = 0; i < m.partitions.size(); ++i) {
     const auto& p = m.partitions[i];
-    if (p.is_pinned || !p.has_source || (m.is_healing() && !p.is_size_known)) continue;
+    if (p.is_pinned || (m.is_healing() && !p.is_size_known)) continue;
+    const auto exists = [](const auto& r) { return r.exists(); };
     const auto must_go = [&](const auto& r) { return r.exists() && m.brokers[r.broker].must_empty; };
-    if (m.goal.replicas || std::ranges::any_of(m.of(i), must_go)) largest_first.emplace_back(-p.copy_bytes, i);
+    const bool loses_replica = std::ranges::any_of(m.of(i), must_go);
+    // An offline partition can safely gain replicas. They start to copy when it has a leader again.
+    const bool only_grows = !loses_replica && std::ranges::count_if(m.of(i), exists) < m.goal.replicas.value_or(0);
+    if (!p.has_source && !only_grows) continue;
+    if (m.goal.replicas || loses_replica) largest_first.emplace_back(-p.copy_bytes, i);
   }
   std::ranges::sort(largest_first);
   for (const auto& entry : largest_first) restore_partition(m, entry.second);

@@ -93,9 +93,9 @@ class BalanceBySize(unittest.TestCase):
         self.assertIn('stage 2 of 2', done.stderr)
         self.assertEqual(self.rows('topic describe t')[0]['partitions'][0]['replicas'], [third])
         self.assertEqual(self.jackdaw('consume t --from beginning --count 1').stdout.strip(), value)
-        self.jackdaw('reassign cancel')
-        self.jackdaw('reassign status --wait')
         self.cluster.ask(lambda _: throttles() == permanent or None)
+        self.jackdaw('reassign status --wait')
+        self.cluster.ask(lambda _: throttles() == ({}, {}) or None)
 
 
 if __name__ == '__main__':

@@ -46,7 +46,7 @@ void cancel(context& ctx, const cancel_options& o) {
   request_directories(client, sources);
   if (back.empty() && sources.empty())
     ctx.note("no reassignments in progress" + std::string(o.topics.empty() ? "" : " for these partitions"));
-  remove_reassignment_throttle(client);
+  remove_idle_throttle(client);
   if (!sources.empty()) ctx.note(counted(sources.size(), "move") + " between log directories cancelled");
   if (!back.empty()) ctx.note(counted(back.size(), "partition") + " reverted to the original replicas");
 }

@@ -88,7 +88,7 @@ bool wait_keeping_throttles(context& ctx, const std::optional<std::set<topic_par
 
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
   // Other reassignments still need the throttle.
-  if (!wait_keeping_throttles(ctx, these)) remove_reassignment_throttle(ctx.client());
+  if (!wait_keeping_throttles(ctx, these)) remove_idle_throttle(ctx.client());
 }
 
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers) {

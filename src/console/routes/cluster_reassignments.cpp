@@ -191,7 +191,7 @@ partition_changes cancel_reassignments(api_call& call, const partition_scope& sc
   const auto moves = admin::plan_cancellation(call.client, selection_of_scope(scope));
   auto out = summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
   if (moves.empty()) return out;
-  const auto removed = admin::attempt([&] { admin::remove_reassignment_throttle(call.client); });
+  const auto removed = admin::attempt([&] { admin::remove_idle_throttle(call.client); });
   if (!removed)
     call.omitted.push_back(
         {broker_id{-1}, "a replication throttle may remain: " + std::string(removed.error().reason())});
