@@ -168,8 +168,8 @@ healing_status healer::decide(round& r) {
 
 healing_status healer::start_moves(round& r) {
   const bool is_rebuild = !r.survey.offline.empty();
-  const healing_status running{healing_phase::running, is_rebuild ? offline_reason(r.survey.offline.begin()->first)
-                                                                  : full_disk_reason(full_disks_.begin()->first)};
+  healing_status running{healing_phase::running, is_rebuild ? offline_reason(r.survey.offline.begin()->first)
+                                                            : full_disk_reason(full_disks_.begin()->first)};
   if (moves_.size() >= r.settings.moves_max) return running;
   const healing_request request{r.image, r.config, r.samples, r.settings, resting_until_};
   healing_plan plan;

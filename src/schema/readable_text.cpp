@@ -72,7 +72,8 @@ std::optional<std::int64_t> utc_offset_seconds(std::string_view text) {
 
 std::string base64_text(bytes_view bytes) {
   std::string text;
-  if (!bytes.empty()) google::protobuf::Base64Escape({as_text(bytes).data(), bytes.size()}, &text);
+  const auto raw = as_text(bytes);
+  if (!raw.empty()) google::protobuf::Base64Escape({raw.data(), raw.size()}, &text);
   return text;
 }
 

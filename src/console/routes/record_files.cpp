@@ -161,15 +161,17 @@ admin::import_progress post_import_validation(api_call& call, const topic_path& 
                                               const import_validation_body& body) {
   const auto data = import_data_of(body);
   admin::record_memory memory(call.reserve, call.memory_limit);
-  return admin::validate_import(call.client, {path.topic, body, body.token, data, body.is_last, body.preview_records},
-                                memory);
+  const admin::import_options& options = body;
+  return admin::validate_import(call.client,
+                                {path.topic, options, body.token, data, body.is_last, body.preview_records}, memory);
 }
 
 admin::import_progress post_import_step(api_call& call, const topic_path& path, const import_step_body& body) {
   const auto data = import_data_of(body);
   admin::record_memory memory(call.reserve, call.memory_limit);
-  return admin::import_records(call.client,
-                               {path.topic, body, body.token, data, body.is_last, 0, body.accepts_duplicates}, memory);
+  const admin::import_options& options = body;
+  return admin::import_records(
+      call.client, {path.topic, options, body.token, data, body.is_last, 0, body.accepts_duplicates}, memory);
 }
 
 }  // namespace

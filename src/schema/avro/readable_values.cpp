@@ -31,7 +31,7 @@ std::int64_t take_component(std::string_view& text, char unit) {
   const std::size_t end = text.find_first_not_of("0123456789");
   if (end == 0 || end > digits_max || text[end] != unit) return 0;
   std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + end, number);
+  std::from_chars(text.data(), text.data() + text.size(), number);
   text.remove_prefix(end + 1);
   return number;
 }
