@@ -25,7 +25,7 @@ decision<std::vector<verdict>> update_mirrors(const link_context& context, const
                                               const link_request& request);
 decision<std::vector<verdict>> recopy_mirrors(const metadata::image& image, const metadata::cluster_link& current,
                                               const link_request& request);
-// Keeps metadata::has_failed_back() true for the previous sources of `topics`, which fail back from another source.
+// Keeps metadata::has_failed_back() true for the sources of `topics`, which are about to lose their fork points.
 void remember_failbacks(const metadata::image& image, const std::set<uuid>& topics,
                         std::vector<metadata::record>& records);
 // For DeleteTopics: keeps the links from mirroring the promoted ones among `topics` again, and keeps

@@ -306,7 +306,7 @@ class acl_planner {
   void report_local_acls() {
     for (const auto& [entry, present] : image_.acls()) {
       if (is_from_before_failback(entry) && !wanted_.contains(entry) && !known_.contains(entry) &&
-          !shared_.contains(entry))
+          !shared_.contains(entry) && !metadata::is_failback_marker(entry))
         skip(entry, acl_from_before_failback);
     }
   }

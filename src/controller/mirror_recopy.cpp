@@ -92,25 +92,6 @@ verdict recopy_mirror(const metadata::image& image, const link_request& request,
   return {};
 }
 
-using changed_links = std::map<std::string, std::shared_ptr<metadata::cluster_link>>;
-
-// Returns the links that must store a failback because `topics` are about to lose their fork points.
-changed_links links_with_stored_failback(const metadata::image& image, const std::set<uuid>& topics) {
-  std::set<std::string_view> sources;
-  for (const uuid& id : topics) {
-    const auto* mirror = image.find_mirror(id);
-    if (mirror != nullptr && !mirror->failback_forks().empty()) sources.insert(mirror->source_cluster_id);
-  }
-  changed_links changed;
-  for (const auto& [name, stored] : image.links()) {
-    if (stored->had_failed_back_topic || !sources.contains(stored->source_cluster_id)) continue;
-    auto next = std::make_shared<metadata::cluster_link>(*stored);
-    next->had_failed_back_topic = true;
-    changed.emplace(name, std::move(next));
-  }
-  return changed;
-}
-
 }  // namespace
 
 decision<std::vector<verdict>> recopy_mirrors(const metadata::image& image, const metadata::cluster_link& current,
@@ -137,15 +118,23 @@ decision<std::vector<verdict>> recopy_mirrors(const metadata::image& image, cons
 
 void remember_failbacks(const metadata::image& image, const std::set<uuid>& topics,
                         std::vector<metadata::record>& records) {
-  if (!metadata::has_link_history(image)) return;
-  for (auto& [name, next] : links_with_stored_failback(image, topics))
-    records.emplace_back(metadata::link_changed{name, std::move(next)});
+  if (image.acls().size() == 0) return;  // No ACL can be the original of a source's ACL.
+  std::set<metadata::acl> markers;
+  for (const uuid& id : topics) {
+    const auto* mirror = image.find_mirror(id);
+    if (mirror != nullptr && !mirror->failback_forks().empty())
+      markers.insert(metadata::failback_marker_of(mirror->source_cluster_id));
+  }
+  for (const auto& marker : markers) {
+    if (image.acls().find(marker) == nullptr) records.emplace_back(metadata::acl_changed{marker, true});
+  }
 }
 
 void remember_deleted_topics(const metadata::image& image, const std::set<uuid>& topics,
                              std::vector<metadata::record>& records) {
+  remember_failbacks(image, topics, records);
   if (image.links().empty() || !metadata::has_link_history(image)) return;
-  auto changed = links_with_stored_failback(image, topics);
+  std::map<std::string, std::shared_ptr<metadata::cluster_link>> changed;
   for (const uuid& id : topics) {
     const auto* mirror = image.find_mirror(id);
     const auto* stored = mirror != nullptr ? image.find_link(mirror->link) : nullptr;

@@ -119,6 +119,7 @@ std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::strin
   const broad_grants grants(of_source);
   std::vector<metadata::acl> copied;
   for (const auto& entry : of_source) {
+    if (metadata::is_failback_marker(entry)) continue;  // It describes the source's own history.
     const auto marker = fence_marker_of(entry.name);
     const bool is_fence =
         entry == marker || (entry == fence_of(entry.name) && std::ranges::binary_search(of_source, marker));
@@ -155,7 +156,7 @@ std::vector<metadata::acl> acls_only_here(const metadata::image& image, std::str
   std::vector<metadata::acl> own;
   for (const auto& [entry, present] : image.acls()) {
     const bool is_copyable = entry.type == topic || entry.type == group || entry.type == transactional_id;
-    if (is_copyable && !names_local_topic(image, source_cluster_id, entry) &&
+    if (is_copyable && !metadata::is_failback_marker(entry) && !names_local_topic(image, source_cluster_id, entry) &&
         !std::ranges::binary_search(copied, entry))
       own.push_back(entry);
   }

@@ -4,6 +4,11 @@
 #include "jackdaw/metadata/link_records.hpp"
 
 namespace jackdaw::metadata {
+namespace {
+
+constexpr std::string_view failback_principal = "User:jackdaw-link-failback";
+
+}  // namespace
 
 bool link_changed::operator==(const link_changed& other) const {
   return name == other.name && (link && other.link ? *link == *other.link : link == other.link);
@@ -35,8 +40,22 @@ const char* name_of(mirror_state state) noexcept {
   return "unknown";
 }
 
-bool has_failed_back(const image& cluster, const cluster_link& link) noexcept {
-  if (link.had_failed_back_topic) return true;
+acl failback_marker_of(std::string_view source_cluster_id) {
+  return {resource_type::transactional_id,
+          pattern_type::literal,
+          "jackdaw-link-failback-" + std::string(source_cluster_id),
+          std::string(failback_principal),
+          acl_permission::deny,
+          acl_operation::describe,
+          std::string(any_name)};
+}
+
+bool is_failback_marker(const acl& entry) noexcept {
+  return entry.principal == failback_principal && entry.permission == acl_permission::deny;
+}
+
+bool has_failed_back(const image& cluster, const cluster_link& link) {
+  if (cluster.acls().find(failback_marker_of(link.source_cluster_id)) != nullptr) return true;
   // The link ID is not compared, because a link can be deleted and re-created after its failback.
   for (const auto& [id, mirror] : cluster.mirrors()) {
     if (mirror->source_cluster_id == link.source_cluster_id && !mirror->failback_forks().empty()) return true;

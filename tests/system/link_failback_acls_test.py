@@ -9,10 +9,11 @@ from links import AUTHORIZER, LinkTest, ThreeNodes, numbers
 SECURED = (AUTHORIZER, 'super.users=User:ANONYMOUS')
 ORDERS, PREFIX = ('--topic', 'orders'), ('--topic', 'o', '--prefix')
 PAY = ('--topic', 'pay', '--prefix')
+MARKER = 'User:jackdaw-link-failback'
 
 
 def grants(site):
-    return {(acl['principal'], acl['name']) for acl in site.json('acl', 'list')}
+    return {(acl['principal'], acl['name']) for acl in site.json('acl', 'list') if acl['principal'] != MARKER}
 
 
 class Failback(LinkTest):
@@ -128,7 +129,7 @@ class Failback(LinkTest):
         primary.run('acl', 'remove', 'eve', 'read', *PAY)
         self.assert_mirrored(standby, primary, 'payroll')
 
-    def check_revocation_for_a_later_topic(self, promotes, deletes=False):
+    def check_revocation_for_a_later_topic(self, promotes, deletes=False, recreates_link=False):
         primary, standby = self.linked_pair('orders')
         primary.run('acl', 'add', 'eve', 'read', *PAY)
         self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
@@ -140,6 +141,10 @@ class Failback(LinkTest):
             primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
         if deletes:
             primary.run('topic', 'delete', 'orders')
+        if recreates_link:
+            primary.link('delete')
+            standby.run('topic', 'delete', 'orders')
+            primary.link_to(standby, '--acls')
         standby.create('payroll')
         self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
         standby.run('acl', 'remove', 'eve', 'read', *PAY)
@@ -153,6 +158,9 @@ class Failback(LinkTest):
 
     def test_revocation_applies_to_a_topic_created_after_the_failed_back_topics_were_deleted(self):
         self.check_revocation_for_a_later_topic(promotes=True, deletes=True)
+
+    def test_revocation_applies_after_the_failed_back_topics_and_the_link_were_deleted(self):
+        self.check_revocation_for_a_later_topic(promotes=True, deletes=True, recreates_link=True)
 
     def test_local_acl_does_not_affect_an_ordinary_link(self):
         source, target = self.linked_pair('orders')

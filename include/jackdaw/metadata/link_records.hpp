@@ -25,8 +25,6 @@ struct cluster_link {
   std::vector<client_quota_changed> mirrored_quotas{};
   // Promoted topics that were deleted here, oldest first. The link does not mirror them again. Needs level 4.
   std::vector<std::string> deleted_topics{};
-  // A topic that failed back from this source was deleted, or has another source now. Needs level 4.
-  bool had_failed_back_topic = false;
   bool operator==(const cluster_link&) const = default;
 };
 
@@ -135,7 +133,11 @@ inline bool is_read_only_mirror(const image& cluster, const uuid& topic) noexcep
 }
 
 // Whether a topic has ever failed back from the link's source, so that this cluster is the source's old primary.
-bool has_failed_back(const image& cluster, const cluster_link& link) noexcept;
+bool has_failed_back(const image& cluster, const cluster_link& link);
+// Records a failback after its topics are gone. It is an ACL, which denies a principal that does not exist, so that it
+// outlives links and needs no feature level.
+acl failback_marker_of(std::string_view source_cluster_id);
+bool is_failback_marker(const acl& entry) noexcept;
 
 // The broker that polls the sources and switches topics: the unfenced one with the lowest ID, or -1.
 broker_id link_coordinator(const image& cluster) noexcept;

@@ -275,6 +275,7 @@ class acls_after_failback : public mirror_acls {
     attach.source_epoch = attach.fork_epoch = leader_epoch{11'000};
     attach.forks.push_back({leader_epoch{0}, offset{40}, 0, {}});
     ASSERT_TRUE(update({attach}).ok());
+    c_.apply(std::vector<metadata::record>{metadata::acl_changed{original_, true}});
   }
 
   void delete_failed_back_topic() {
@@ -288,14 +289,14 @@ class acls_after_failback : public mirror_acls {
     ASSERT_TRUE(send(link::action::create).ok());
   }
   void expect_revocation_on_new_mirror() {
-    const auto original = allow("eve", "payroll");
-    c_.apply(std::vector<metadata::record>{metadata::acl_changed{original, true}});
     ASSERT_TRUE(update(link::mirror_change::create, "payroll").ok());
-    copy({original});
-    EXPECT_TRUE(has(original));
+    copy({original_});
+    EXPECT_TRUE(has(original_));
     copy({});
-    EXPECT_FALSE(has(original));
+    EXPECT_FALSE(has(original_));
   }
+
+  const acl original_ = allow("ann", "payroll");
 };
 
 TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted) {
@@ -311,6 +312,15 @@ TEST_F(acls_after_failback, a_revocation_applies_after_the_link_is_recreated) {
 TEST_F(acls_after_failback, a_revocation_applies_after_the_link_is_recreated_and_the_topic_is_deleted) {
   promote_and_recreate_link();
   delete_failed_back_topic();
+  expect_revocation_on_new_mirror();
+}
+
+TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted_without_a_link_at_level_3) {
+  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::cluster_links_level}});
+  ASSERT_TRUE(update(link::mirror_change::promote, "t").ok());
+  ASSERT_TRUE(send(link::action::remove).ok());
+  delete_failed_back_topic();
+  ASSERT_TRUE(send(link::action::create).ok());
   expect_revocation_on_new_mirror();
 }
 

@@ -194,7 +194,6 @@ std::vector<record> of_links() {
                           acl_operation::read, "*"}}};
   link.mirrored_quotas = {{{{{"user", "ann"}}}, "producer_byte_rate", 5.0}};
   link.deleted_topics = {"orders"};
-  link.had_failed_back_topic = true;
   mirror_topic mirror{"dr", id, "source", {3, 4}, mirror_state::source_expired, "why", timestamp_ms{5}};
   mirror.promoted_epoch = leader_epoch{11'000};
   mirror.fork_epoch = leader_epoch{7};
