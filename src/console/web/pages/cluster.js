@@ -3,7 +3,7 @@ import {
   actionButton, api, badge, format, h, href, link, load, mono, notFound, onCluster, pagedTable, pageHeader, progress,
   row, stat, stats, table, tabs,
 } from '../lib/kit.js';
-import { balance } from './cluster/balance.js';
+import { balance, balanceNeeds, unfinishedBalance } from './cluster/balance.js';
 import { reassignments } from './cluster/reassignments.js';
 import { brokerLink, electLeaders } from './cluster/replicas.js';
 import { settings } from './topics/settings.js';
@@ -18,7 +18,7 @@ const stateBadge = (/** @type {string} */ state) => badge(format.label(state), t
 const brokers = () => pagedTable({
   label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', key: (b) => b.id,
   actions: [h('a', { class: 'button', href: '#/cluster/brokers/default' }, 'Cluster-wide settings'),
-    actionButton('Balance', balance, { needs: [onCluster('DESCRIBE'), onCluster('ALTER')] }),
+    actionButton('Balance', balance, { needs: balanceNeeds }),
     actionButton('Elect preferred leaders', () => electLeaders(), { needs: onCluster('ALTER') })],
   columns: [
     {
@@ -108,6 +108,7 @@ export default function cluster(page) {
     pageHeader({ title: 'Cluster' }),
     tabs(Object.keys(views)
       .map((name) => ({ label: format.label(name), href: href(['cluster', name]), current: name === tab }))),
+    unfinishedBalance(),
     views[tab](page),
   ];
 }

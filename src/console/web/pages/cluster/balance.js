@@ -1,6 +1,14 @@
-// Previews and starts a plan that balances the brokers.
-import { api, field, format, formDialog, href, link, muted, notice, table, toast } from '../../lib/kit.js';
+// Previews and starts a plan that balances the brokers. The user confirms each stage, which is planned from the
+// cluster's current state.
+import {
+  actionButton, api, button, field, format, formDialog, href, link, load, muted, notice, onCluster, refresh, row, stack,
+  table, toast,
+} from '../../lib/kit.js';
+import { cancel } from './reassignments.js';
 import { brokerList, reportChanges } from './replicas.js';
+import { afterStart, describeUnfinished, isBalanced, readUnfinished, saveUnfinished } from './stages.js';
+
+export const balanceNeeds = [onCluster('DESCRIBE'), onCluster('ALTER')];
 
 const previewRows = 100;
 
@@ -58,6 +66,7 @@ async function removeThrottleWhenDone() {
 }
 
 export function balance() {
+  const previous = readUnfinished();
   /** @type {any} */
   let plan;
   /** In bytes per second. @type {number | null} */
@@ -69,6 +78,7 @@ export function balance() {
       plan = await api.query('balance/preview', {}, { throttle_bytes_per_second: rate });
       const problems = [...plan.obstacles, ...plan.warnings].map(sentence);
       if (!plan.partitions.length) {
+        if (isBalanced(plan)) saveUnfinished(null);
         throw new Error(problems.length ? `No move can start. ${problems.join(' ')}` : 'The cluster is balanced.');
       }
       const amount = plan.copy_bytes === null ? 'an unknown amount of data' : format.bytes(plan.copy_bytes);
@@ -77,20 +87,46 @@ export function balance() {
           ? `Copies ${amount} at up to ${format.byteRate(rate)} per broker. Keep the console open: it removes the `
             + 'throttle when the copy has completed.'
           : `Copies ${amount} without a throttle.`),
-        plan.later_moves > 0 && notice('warning', `${format.count(plan.later_moves, 'move')} of this plan cannot start `
-          + 'yet. Balance again when the reassignment has completed.'),
+        plan.later_moves > 0 && notice('warning', `This starts only stage ${(previous?.stage ?? 0) + 1}. The plan has `
+          + `${format.count(plan.later_moves, 'more move')}. The cluster page offers the next stage when this one has `
+          + 'completed.'),
         problems.map((text) => notice('warning', text)),
         usageTable(plan.usage),
         movesTable(plan.partitions),
       ];
     },
-    async onSubmit() {
+    async onSubmit({ throttle }) {
       const changes = await api.post('balance', {}, { partitions: plan.partitions, throttle_bytes_per_second: rate });
+      saveUnfinished(afterStart(previous, plan, changes.changed, throttle));
       if (rate) removeThrottleWhenDone();
       reportChanges('Started reassigning', changes, link(href(['cluster', 'reassignments']), 'View progress'));
     },
   }, field({
-    name: 'throttle', label: 'Throttle per broker in MiB/s', type: 'number', value: 50, attributes: { min: 1 },
+    name: 'throttle', label: 'Throttle per broker in MiB/s', type: 'number', value: previous?.throttle ?? 50,
+    attributes: { min: 1 },
     hint: 'Must exceed the produce rate of the partitions that move. Leave it empty to copy at full speed.',
   }));
 }
+
+function stopBetweenStages() {
+  saveUnfinished(null);
+  refresh();
+}
+
+/** @param {boolean} [isMoving] Undefined if the reassignments are unknown. */
+function unfinishedNotice(isMoving) {
+  const unfinished = readUnfinished();
+  return unfinished && notice('warning', stack(
+    describeUnfinished(unfinished),
+    isMoving && [muted('The next stage can start when the reassignments in progress have completed.'),
+      row(actionButton('Stop balancing', () => cancel({}), { needs: onCluster('ALTER') }))],
+    isMoving === false && [
+      muted('Removed replicas free their disk space after about a minute. Wait for that before you continue.'),
+      row(actionButton('Continue balancing', balance, { needs: balanceNeeds }),
+        button('Stop balancing', stopBetweenStages))]));
+}
+
+/** Stays on the cluster page until the last stage has started, or the user stops balancing. */
+export const unfinishedBalance = () => load(
+  async (signal) => (readUnfinished() ? (await api.get('reassignments', { limit: 1 }, signal)).total > 0 : undefined),
+  unfinishedNotice, { poll: 2000, fallback: () => unfinishedNotice() });

@@ -4,13 +4,18 @@ import {
   toast,
 } from '../../lib/kit.js';
 import { brokerList, reportChanges } from './replicas.js';
+import { saveUnfinished } from './stages.js';
 
 /** @param {{ topic?: string, partition?: number }} scope */
-function cancel({ topic, partition }) {
+export function cancel({ topic, partition }) {
   confirmDialog({
     title: topic ? `Cancel the reassignment of ${topic}-${partition}?` : 'Cancel all reassignments?',
     submit: 'Revert replicas',
-    onSubmit: async () => reportChanges('Reverted', await api.delete('reassignments', { topic, partition })),
+    async onSubmit() {
+      const changes = await api.delete('reassignments', { topic, partition });
+      if (!topic && !changes.failed.length) saveUnfinished(null);
+      reportChanges('Reverted', changes);
+    },
   }, 'The original replicas are kept, and the new copies are deleted.',
   'If no reassignment remains, the throttles of reassignments are removed.');
 }
