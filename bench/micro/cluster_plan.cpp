@@ -56,4 +56,25 @@ BENCHMARK(balance)
     ->ArgsProduct({{1, 100, 10'000}, {100, 92}})
     ->Unit(benchmark::kMillisecond);
 
+// The fullest disk is at 95%. With three filled brokers, each of their disks has 66,667 replicas.
+void relieve_nearly_full_disks(benchmark::State& state) {
+  std::vector<plan_broker> brokers;
+  std::vector<plan_partition> partitions;
+  fill(brokers, partitions, 100, static_cast<std::int32_t>(state.range(0)));
+  const auto used = [](const plan_broker& b) { return capacity - *b.directories[0].free_bytes; };
+  const std::int64_t disk_bytes = used(*std::ranges::max_element(brokers, {}, used)) / 95 * 100;
+  for (auto& b : brokers) {
+    b.directories[0].free_bytes = disk_bytes - used(b);
+    b.directories[0].capacity_bytes = disk_bytes;
+  }
+  for ([[maybe_unused]] auto iteration : state) {
+    const auto plan = plan_cluster(brokers, partitions, {.replicas = {}, .relieves_disks = true});
+    std::size_t moves = 0;
+    for (const auto& stage : plan->stages) moves += stage.size();
+    state.counters["moves"] = static_cast<double>(moves);
+    state.counters["obstacles"] = static_cast<double>(plan->obstacles.size());
+  }
+}
+BENCHMARK(relieve_nearly_full_disks)->ArgName("filled_brokers")->Arg(3)->Arg(92)->Unit(benchmark::kMillisecond);
+
 }  // namespace

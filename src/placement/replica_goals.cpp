@@ -1,6 +1,7 @@
 // The goals above bytes: enough replicas, disk limits, racks and counts.
 #include <algorithm>
 #include <numeric>
+#include <span>
 #include <tuple>
 
 #include "planning.hpp"
@@ -81,6 +82,13 @@ std::size_t relief_disk(const cluster_model& m, std::size_t position, relief way
   });
 }
 
+// The sum of the fewest last values that reach `needed`, or of all values if they do not. The first prefix sum is 0.
+amount sum_from_end(std::span<const amount> prefix_sums, amount needed) {
+  const amount total = prefix_sums.back();
+  if (total < needed) return total;
+  return total - *std::prev(std::ranges::partition_point(prefix_sums, [&](amount s) { return total - s >= needed; }));
+}
+
 void relieve_volume(cluster_model& m, const model_volume& volume, relief way) {
   const amount goal = way < relief::up_to_limit ? volume.target : volume.limit;
   if (volume.used <= goal) return;
@@ -91,16 +99,24 @@ void relieve_volume(cluster_model& m, const model_volume& volume, relief way) {
         candidates.emplace_back(m.replicas[r].bytes, r);
   }
   std::ranges::sort(candidates);
-  while (volume.used > goal && !candidates.empty()) {
-    // The smallest sufficient replica moves, unless smaller ones can free the space with much less copying.
+  std::vector<amount> prefix_sums(1);
+  for (const auto& c : candidates) prefix_sums.push_back(prefix_sums.back() + c.first);
+  // The needed space only shrinks, so a replica that is large enough to free it stays so. Both lists therefore change
+  // only at their ends, and the prefix sums remain valid.
+  decltype(candidates) sufficient;  // the smallest is last
+  while (volume.used > goal && !(candidates.empty() && sufficient.empty())) {
     const amount needed = volume.used - goal;
-    auto next = std::ranges::lower_bound(candidates, std::pair{needed, std::size_t{0}});
-    amount smaller = 0;
-    for (auto c = next; c != candidates.begin() && smaller < needed;) smaller += (--c)->first;
-    if (next == candidates.end() || (smaller >= needed && next->first > std::min(smaller, needed * 1.25))) --next;
-    const std::size_t disk = relief_disk(m, next->second, way);
-    if (disk != nowhere) m.move(next->second, disk, plan_reason::disk_limit);
-    candidates.erase(next);
+    for (; !candidates.empty() && candidates.back().first >= needed; candidates.pop_back())
+      sufficient.push_back(candidates.back());
+    // The smallest sufficient replica moves, unless smaller ones can free the space with much less copying.
+    const amount smaller = sum_from_end(std::span(prefix_sums).first(candidates.size() + 1), needed);
+    const bool takes_smaller =
+        sufficient.empty() || (smaller >= needed && sufficient.back().first > std::min(smaller, needed * 1.25));
+    auto& from = takes_smaller ? candidates : sufficient;
+    const std::size_t position = from.back().second;
+    from.pop_back();
+    const std::size_t disk = relief_disk(m, position, way);
+    if (disk != nowhere) m.move(position, disk, plan_reason::disk_limit);
   }
 }
 
