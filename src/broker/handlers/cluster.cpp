@@ -10,10 +10,10 @@
 #include "entry/forwarding.hpp"
 #include "handler_waits.hpp"
 #include "internal_topics.hpp"
-#include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/hidden_replicas_tag.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
+#include "jackdaw/protocol/wire.hpp"
 #include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -96,11 +96,9 @@ void respond_with_hidden_replicas(request& r, protocol::describe_cluster_respons
     for (partition_id p{0}; topic.has(p); p = partition_id{p.value() + 1})
       for (const broker_id holder : topic.partition(p).replicas) holders.insert(holder);
   }
-  std::vector<std::byte> bytes;
-  for (const broker_id holder : holders) {
-    bytes.resize(bytes.size() + sizeof(std::int32_t));
-    store_be<std::int32_t>(bytes.data() + bytes.size() - sizeof(std::int32_t), holder.value());
-  }
+  std::vector<std::byte> bytes(holders.size() * sizeof(std::int32_t));
+  protocol::writer out(bytes);
+  for (const broker_id holder : holders) out.fixed<std::int32_t>(holder.value());
   response.unknown_tags.add({protocol::hidden_replicas_tag, bytes});
   r.respond(response);
 }

@@ -5,13 +5,13 @@
 #include "ask_coordinator.hpp"
 #include "entry/group_coordinators.hpp"
 #include "group_answers.hpp"
-#include "jackdaw/base/endian.hpp"
 #include "jackdaw/coordinator/transactions/transaction_filter.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/list_transactions.hpp"
 #include "jackdaw/protocol/open_producers_tag.hpp"
 #include "jackdaw/protocol/software_name.hpp"
+#include "jackdaw/protocol/wire.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -81,12 +81,11 @@ std::vector<std::byte> encode_readable_producers(const request& r, const found_t
   const auto is_readable = [&r](const auto& p) {
     return is_allowed(r, acl_operation::read, resource_type::topic, p.topic);
   };
-  std::vector<std::byte> bytes;
-  for (const auto& t : found.all) {
-    if (std::ranges::none_of(t->partitions, is_readable)) continue;
-    bytes.resize(bytes.size() + sizeof(std::int64_t));
-    store_be(bytes.data() + bytes.size() - sizeof(std::int64_t), t->producer_id.value());
-  }
+  std::vector<std::byte> bytes(found.all.size() * sizeof(std::int64_t));
+  protocol::writer out(bytes);
+  for (const auto& t : found.all)
+    if (std::ranges::any_of(t->partitions, is_readable)) out.fixed<std::int64_t>(t->producer_id.value());
+  bytes.resize(out.written());
   return bytes;
 }
 
