@@ -1,4 +1,5 @@
 // The text of a state that a client keeps: base-36 numbers and length-prefixed strings, each followed by a dot.
+// Scan cursors use this encoding, and cursors of earlier releases must remain valid.
 #pragma once
 
 #include <array>
@@ -33,7 +34,8 @@ class state_token_writer {
 // Throws a usage failure for any text that is truncated or out of range.
 class state_token_reader {
  public:
-  explicit state_token_reader(std::string_view text) : rest_(text) {}
+  explicit state_token_reader(std::string_view text, failure (*rejection)() = invalid)
+      : rest_(text), rejection_(rejection) {}
 
   static failure invalid() { return usage("Invalid token: expected a token from an earlier response"); }
 
@@ -41,7 +43,7 @@ class state_token_reader {
   T number(std::int64_t min, std::int64_t max) {
     std::int64_t value = 0;
     const auto [end, problem] = std::from_chars(rest_.begin(), rest_.end(), value, state_token_radix);
-    if (problem != std::errc() || value < min || value > max) throw invalid();
+    if (problem != std::errc() || value < min || value > max) throw rejection_();
     take(static_cast<std::size_t>(end - rest_.begin()));
     return static_cast<T>(value);
   }
@@ -50,22 +52,24 @@ class state_token_reader {
   }
   uuid topic_id() {
     const auto id = parse_uuid(text(36));
-    if (!id) throw invalid();
+    if (!id) throw rejection_();
     return *id;
   }
+  bool is_at_end() const { return rest_.empty(); }
   void finish() const {
-    if (!rest_.empty()) throw invalid();
+    if (!is_at_end()) throw rejection_();
   }
 
  private:
   std::string_view take(std::size_t size) {
-    if (size >= rest_.size() || rest_[size] != '.') throw invalid();
+    if (size >= rest_.size() || rest_[size] != '.') throw rejection_();
     const auto taken = rest_.substr(0, size);
     rest_.remove_prefix(size + 1);
     return taken;
   }
 
   std::string_view rest_;
+  failure (*rejection_)();
 };
 
 }  // namespace jackdaw::admin
