@@ -113,6 +113,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
                                          std::shared_ptr<broker::logger_control> loggers) {
   auto for_console = read_console_settings(config, policies);
   if (!for_console) return for_console.error();
+  if (auto loaded = keys.load_trust_limits(); !loaded) return loaded;
   if (const auto bound = server.bind(); !bound) return bound.error();
   for (auto& l : registry_listeners) {
     l.answer = registry.answers();
@@ -131,6 +132,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   if (!opened) return opened.error();
   node = std::move(*opened);
   if (audit_log) audit_log->start(node->info().storage->metadata_directory(), node->info().cluster_id);
+  keys.set_metadata_directory(node->info().storage->metadata_directory());
   schema_copies->set_node(*node);
   record_image_rules(node->info().storage->metadata_directory());
   std::vector<net::request_handler*> all;

@@ -27,7 +27,8 @@ broker_config with_tls_settings(broker_config config, const config_map& tls) {
 }
 
 // Only the quorum knows whether the static or the stored dynamic TLS configs are current, so a node tries both in turn
-// until it has caught up. The jitter prevents two nodes from always trying incompatible configs at the same time.
+// until it has caught up. The trust limits apply to both. The jitter prevents two nodes from always trying incompatible
+// configs at the same time.
 class config_alternation {
  public:
   bool uses_static() const noexcept { return uses_static_; }
@@ -68,16 +69,12 @@ result<std::shared_ptr<net::tls_context>> make(const keys_in_use& keys) {
   return keys.is_for_peers ? net::tls_context::for_client(keys.made_of) : net::tls_context::for_server(keys.made_of);
 }
 
-}  // namespace
-
-result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers) {
-  const auto effective = with_tls_settings(config, config.dynamic.tls);
-  const auto settings = net::listener_ssl_settings(effective, l);
+result<keys_in_use> open_keys_with(result<net::tls_options> options, const net::ssl_settings& settings,
+                                   const listener_config& l, bool is_for_peers) {
   const auto about = [&l](const error& e, const std::string& more = {}) {
     return fail(e.code, fmt::format("Listener {} ({}): {}{}", l.name, name_of(l.security), e.detail, more));
   };
   keys_in_use keys{l, is_for_peers, {}, nullptr};
-  auto options = net::read_tls_options(settings);
   if (!options) return about(options.error());
   keys.made_of = std::move(*options);
   auto context = make(keys);
@@ -89,6 +86,14 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
         .warn("Ignoring unsupported ssl.cipher.suites entries (listener={}): {}", l.name, fmt::join(unknown, ", "));
   }
   return keys;
+}
+
+}  // namespace
+
+result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers) {
+  const auto effective = with_tls_settings(config, config.dynamic.tls);
+  const auto settings = net::listener_ssl_settings(effective, l);
+  return open_keys_with(net::read_tls_options(settings), settings, l, is_for_peers);
 }
 
 // A Kafka import has already applied its dynamic settings.
@@ -111,18 +116,57 @@ key_watch::~key_watch() {
   if (thread_.joinable()) thread_.join();
 }
 
-std::vector<std::string> key_watch::settings_changed(const dynamic_config& now) {
-  std::unique_lock lock(mutex_);
-  if (std::exchange(set_, now.tls) == now.tls || is_caught_up_) return {};
+result<void> key_watch::load_trust_limits() {
+  const std::lock_guard lock(mutex_);
+  const std::lock_guard reloading(reload_mutex_);
+  if (all_.empty()) return {};
+  if (auto loaded = limits_.load(static_config_); !loaded) return loaded;
+  if (limits_.empty() || is_caught_up_) return {};
   has_dynamic_configs_ = true;
-  return reload_all(key_use::clients, std::move(lock));
+  reload_all(static_config_, true);
+  for (const auto& one : all_) {
+    if (!one.complaint.empty()) return fail(errc::invalid_argument, one.complaint);
+  }
+  return {};
+}
+
+void key_watch::set_metadata_directory(const std::string& directory) {
+  const std::lock_guard lock(mutex_);
+  const std::lock_guard reloading(reload_mutex_);
+  limits_.set_directory(directory);
+  has_metadata_directory_ = true;
+}
+
+bool key_watch::update_trust_limits(const broker_config& config) {
+  if (!has_metadata_directory_) return false;
+  std::vector<listener_config> listeners;
+  for (const auto& one : all_) {
+    if (std::ranges::count(listeners, one.keys.listener.name, &listener_config::name) == 0)
+      listeners.push_back(one.keys.listener);
+  }
+  return limits_.update(static_config_, config, set_, listeners, is_caught_up_);
+}
+
+// The limits are written here, not in the next round, so that a crash after the change does not lose them.
+std::vector<std::string> key_watch::settings_changed(const dynamic_config& now) {
+  const std::lock_guard lock(mutex_);
+  if (std::exchange(set_, now.tls) == now.tls) return {};
+  const auto config = config_with(set_);
+  const std::lock_guard reloading(reload_mutex_);
+  const bool have_limits_changed = update_trust_limits(config);
+  if (is_caught_up_) return {};
+  has_dynamic_configs_ = true;
+  return reload_all(config, have_limits_changed);
 }
 
 std::vector<std::string> key_watch::metadata_caught_up() {
-  std::unique_lock lock(mutex_);
+  const std::lock_guard lock(mutex_);
+  const std::lock_guard reloading(reload_mutex_);
   is_caught_up_ = true;
   if (!has_dynamic_configs_) return {};
-  return reload_all(key_use::quorum, std::move(lock));
+  const auto config = config_with(set_);
+  update_trust_limits(config);
+  return reload_all(config, true);
 }
 
 bool key_watch::may_be_stale() {
@@ -136,23 +180,25 @@ key_watch::key_use key_watch::use_of(const watched& one) const {
   return one.keys.is_for_peers || is_controller_listener ? key_use::quorum : key_use::clients;
 }
 
-std::vector<std::string> key_watch::reload_all(key_use use, std::unique_lock<std::mutex> lock) {
-  const auto config = config_with(set_);
-  const std::lock_guard reloading(reload_mutex_);
-  lock.unlock();
+std::vector<std::string> key_watch::reload_all(const broker_config& config, bool includes_quorum) {
   std::vector<std::string> changed;
   for (auto& one : all_) {
-    if (use_of(one) != use) continue;
+    if (use_of(one) == key_use::quorum && !includes_quorum) continue;
     reload_now(config, one);
     if (std::exchange(one.has_reloaded, false) && !one.keys.is_for_peers) changed.push_back(one.keys.listener.name);
   }
   return changed;
 }
 
+result<net::tls_options> key_watch::options_for(const broker_config& config, const watched& one) {
+  auto options = net::read_tls_options(net::listener_ssl_settings(config, one.keys.listener));
+  if (options && !is_caught_up_) limits_.apply(one.keys.listener.name, *options);
+  return options;
+}
+
 // The files were complete when the settings were accepted, so the reload need not wait for another round.
 void key_watch::reload_now(const broker_config& config, watched& one) {
-  if (auto options = net::read_tls_options(net::listener_ssl_settings(config, one.keys.listener)))
-    one.seen = std::move(*options);
+  if (auto options = options_for(config, one)) one.seen = std::move(*options);
   look_at(config, one);
 }
 
@@ -197,7 +243,8 @@ void key_watch::run() {
     const bool is_alternating = has_dynamic_configs_ && !is_caught_up_;
     const bool has_switched = is_alternating && alternation.next_round();
     const auto& quorum_config = is_alternating && alternation.uses_static() ? static_config_ : config;
-    reloading.lock();  // before the settings can change, so that outdated settings never replace newer ones
+    reloading.lock();             // before the settings can change, so that outdated settings never replace newer ones
+    update_trust_limits(config);  // the truststore files can change without a config change
     lock.unlock();
     for (auto& one : all_) {
       if (use_of(one) == key_use::clients) {
@@ -217,7 +264,7 @@ void key_watch::run() {
 // An administrator's tool may still be writing the files, one after the other. So new keys count once the files haven't
 // changed for one round.
 void key_watch::look_at(const broker_config& config, watched& one) {
-  const auto options = net::read_tls_options(net::listener_ssl_settings(config, one.keys.listener));
+  const auto options = options_for(config, one);
   std::string complaint;
   if (!options) {
     complaint = options.error().detail;
@@ -227,7 +274,8 @@ void key_watch::look_at(const broker_config& config, watched& one) {
     one.seen = *options;
     return;
   } else {
-    auto newer = open_keys(config, one.keys.listener, one.keys.is_for_peers);
+    const auto& l = one.keys.listener;
+    auto newer = open_keys_with(options, net::listener_ssl_settings(config, l), l, one.keys.is_for_peers);
     if (newer) {
       one.keys.context->take_up(*newer->context);
       one.keys.made_of = std::move(newer->made_of);

@@ -16,6 +16,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/net/tls.hpp"
+#include "trust_limits_file.hpp"
 
 namespace jackdaw::app {
 
@@ -39,9 +40,13 @@ class key_watch {
   key_watch(const key_watch&) = delete;
   key_watch& operator=(const key_watch&) = delete;
 
+  // Applies the restrictions that the previous process recorded. Call it before the first connection.
+  result<void> load_trust_limits();
+  // Call it before the first settings_changed.
+  void set_metadata_directory(const std::string& directory);
   // Until the node has caught up, this applies the settings to client listeners immediately, so that the static
   // settings cannot admit a client that the dynamic settings reject. Returns the listeners whose connections must be
-  // closed. Reads files. Any thread.
+  // closed. Reads files, and writes the trust limits if they change. Any thread.
   std::vector<std::string> settings_changed(const dynamic_config& now);
   // The same for the controller listeners and outgoing connections, once the node's metadata is current.
   std::vector<std::string> metadata_caught_up();
@@ -65,21 +70,26 @@ class key_watch {
 
   void run();
   key_use use_of(const watched& one) const;
-  // `lock` holds mutex_. Returns the listeners that may have connections from other keys than the current ones.
-  std::vector<std::string> reload_all(key_use use, std::unique_lock<std::mutex> lock);
+  // Requires both mutexes. Returns whether the limits changed.
+  bool update_trust_limits(const broker_config& config);
+  // Requires reload_mutex_. Returns the listeners that may have connections from other keys than the current ones.
+  std::vector<std::string> reload_all(const broker_config& config, bool includes_quorum);
   broker_config config_with(const config_map& tls) const;
-  static void look_at(const broker_config& config, watched& one);
-  static void reload_now(const broker_config& config, watched& one);
+  result<net::tls_options> options_for(const broker_config& config, const watched& one);
+  void look_at(const broker_config& config, watched& one);
+  void reload_now(const broker_config& config, watched& one);
   static void remind(watched& one);
 
   const broker_config static_config_;
   std::mutex reload_mutex_;  // protects all_, except the listeners' names and the contexts
   std::vector<watched> all_;
+  trust_limits_file limits_;  // protected by reload_mutex_
   std::mutex mutex_;
   std::condition_variable ended_;
-  config_map set_;  // over the settings of static_config_
-  bool is_caught_up_;
+  config_map set_;                    // over the settings of static_config_
+  bool is_caught_up_;                 // changed under both mutexes
   bool has_dynamic_configs_ = false;  // at any time before the node caught up
+  bool has_metadata_directory_ = false;
   bool is_over_ = false;
   std::thread thread_;
 };

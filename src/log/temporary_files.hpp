@@ -17,6 +17,7 @@ inline bool is_own_temporary_file(std::string_view name) {
                                       "disk-identity",
                                       "initial-controllers",
                                       "initial-users",
+                                      "tls-restrictions",
                                       "write-check",
                                       "registered-broker"};
   if (!name.ends_with(".tmp")) return false;

@@ -51,7 +51,8 @@ class ControllerTls(unittest.TestCase):
 
     def context(self, certificate='new'):
         context = ssl.create_default_context(cafile=self.folder / 'both.crt')
-        context.load_cert_chain(self.folder / f'{certificate}.pem')
+        if certificate:
+            context.load_cert_chain(self.folder / f'{certificate}.pem')
         return context
 
     def connect(self, node, certificate='new'):
@@ -108,6 +109,46 @@ class ControllerTls(unittest.TestCase):
         self.controllers[2].launch()
         wait_until(lambda: self.metrics()[0] == 200 and self.send(1, DESCRIBE_ACLS), 'the node to catch up')
         self.assertFalse(self.send(1, API_VERSIONS, 'old'))
+
+    def assert_rejected_until_caught_up(self, certificate):
+        """Node 1 has the old keystore in its static configs and the new one in its stored configs."""
+        def presents_while_rejecting(keystore):
+            self.assertFalse(self.send(1, API_VERSIONS, certificate))
+            return self.presents(1, keystore)
+
+        self.controllers[1].launch()
+        for keystore in 'new', 'old':
+            wait_until(lambda k=keystore: presents_while_rejecting(k), f'the {keystore} keystore')
+        self.assertFalse(self.send(1, API_VERSIONS, certificate))
+        self.assertTrue(self.send(1, API_VERSIONS))
+
+    def test_removed_ca_is_never_trusted_after_a_restart(self):
+        self.rotate_ca(NODES)
+        for controller in self.controllers.values():
+            controller.kill()
+        self.assert_rejected_until_caught_up('old')
+        node = self.controllers[1]
+        path = node.data / 'tls-restrictions'
+        node.said(f'TLS restrictions apply .* delete {path}')
+        node.kill()
+        path.write_text(path.read_text()[:-4])
+        status, output = node.refusal()
+        self.assertNotEqual(status, 0)
+        self.assertIn(f'Corrupt TLS restrictions file: {path}', output)
+        path.unlink()
+        node.launch()
+        self.controllers[2].launch()
+        wait_until(path.exists, 'the node to record the removed CA again')
+        self.set_config(str(CONTROLLERS_FROM + 1), TRUSTSTORE, f'{self.folder}/both.crt')
+        wait_until(lambda: not path.exists(), 'the node to delete the file')
+
+    def test_client_authentication_stays_required_after_a_restart(self):
+        self.set_config(str(CONTROLLERS_FROM + 1), 'listener.name.controller.ssl.client.auth', 'required')
+        self.set_config(str(CONTROLLERS_FROM + 1), KEYSTORE, f'{self.folder}/new.pem')
+        wait_until(lambda: self.presents(1, 'new'), 'the new keystore')
+        self.stop_all()
+        self.controllers[1].arguments += ['--override', 'ssl.client.auth=none']
+        self.assert_rejected_until_caught_up(None)
 
     def test_rejoins_after_it_missed_a_rotation_and_waited_for_the_quorum(self):
         self.set_config(str(CONTROLLERS_FROM + 1), KEYSTORE, f'{self.folder}/renewed.pem')

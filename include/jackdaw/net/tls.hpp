@@ -40,9 +40,14 @@ struct tls_options {
   std::vector<std::string> cipher_suites;  // by their names in the standards; empty: the library's choice
   // Of a client: whether the server's certificate has to be that of the host that it connects to.
   bool checks_host = true;
+  std::vector<std::string> excluded_cas{};  // entries of ca_fingerprints(trust) that are not trusted
 
   bool operator==(const tls_options&) const = default;
 };
+
+// The SHA-256 fingerprints of a truststore's CAs, in lowercase hexadecimal. An empty store has only this entry:
+inline constexpr std::string_view system_cas_fingerprint = "system";
+result<std::vector<std::string>> ca_fingerprints(const tls_store& truststore);
 
 // The names in `cipher_suites` that contexts pass over.
 std::vector<std::string> unknown_cipher_suites(const tls_options& options);

@@ -114,21 +114,35 @@ int is_signed_by(X509_STORE_CTX*, X509* certificate, X509* issuer) {
   return is_signed ? 1 : 0;
 }
 
-result<void> trust(SSL_CTX* context, const tls_store& store) {
-  if (store.bytes.empty()) {
-    SSL_CTX_set_default_verify_paths(context);
-    return {};
-  }
+std::string sha256_fingerprint(const X509& certificate) {
+  std::array<unsigned char, 32> digest{};
+  X509_digest(&certificate, EVP_sha256(), digest.data(), nullptr);
+  return fmt::format("{:02x}", fmt::join(digest, ""));
+}
+
+result<std::vector<owned_certificate>> read_trust_anchors(const tls_store& store) {
   auto read = read_key_store(store, store_use::trust);
   if (!read) return fail(read.error().code, "cannot load the truststore: " + read.error().detail);
   auto& chain = read->above_keys;
   if (std::any_of(chain.begin(), chain.end(), [](const auto& c) { return X509_self_signed(c.get(), 0) == 1; }))
     std::move(chain.begin(), chain.end(), std::back_inserter(read->certificates));
   if (read->certificates.empty()) return tls_error("the truststore has no certificate");
+  return std::move(read->certificates);
+}
+
+result<void> trust(SSL_CTX* context, const tls_options& options) {
+  const auto& excluded = options.excluded_cas;
+  if (options.trust.bytes.empty()) {
+    if (std::ranges::count(excluded, system_cas_fingerprint) == 0) SSL_CTX_set_default_verify_paths(context);
+    return {};
+  }
+  const auto certificates = read_trust_anchors(options.trust);
+  if (!certificates) return certificates.error();
   auto* const anchors = SSL_CTX_get_cert_store(context);
   X509_STORE_set_flags(anchors, X509_V_FLAG_PARTIAL_CHAIN);
   std::set<std::string> names;
-  for (const auto& c : read->certificates) {
+  for (const auto& c : *certificates) {
+    if (!excluded.empty() && std::ranges::count(excluded, sha256_fingerprint(*c)) != 0) continue;
     X509_STORE_add_cert(anchors, c.get());
     if (names.insert(subject_of(*c)).second) {
       SSL_CTX_add_client_CA(context, c.get());
@@ -184,7 +198,7 @@ result<void> fill_for_server(SSL_CTX* context, const tls_options& options) {
         "ssl.keystore.certificate.chain");
   if (auto shown = show_keys(context, options); !shown) return shown;
   SSL_CTX_set_verify(context, verification_of(options.from_clients), nullptr);
-  return options.from_clients == client_certificates::none ? result<void>() : trust(context, options.trust);
+  return options.from_clients == client_certificates::none ? result<void>() : trust(context, options);
 }
 
 timestamp_ms end_of(const X509& certificate) {
@@ -199,7 +213,7 @@ result<void> fill_for_client(SSL_CTX* context, const tls_options& options) {
     if (auto shown = show_keys(context, options); !shown) return shown;
   }
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
-  return trust(context, options.trust);
+  return trust(context, options);
 }
 
 }  // namespace
@@ -218,6 +232,15 @@ result<std::shared_ptr<tls_context>> tls_context::for_client(const tls_options& 
   if (made == nullptr) return fail(errc::io, "failed to initialize TLS: " + take_openssl_error());
   if (auto filled = fill_for_client(made.get(), options); !filled) return filled.error();
   return std::shared_ptr<tls_context>(new tls_context(made, options.checks_host));
+}
+
+result<std::vector<std::string>> ca_fingerprints(const tls_store& truststore) {
+  if (truststore.bytes.empty()) return std::vector<std::string>{std::string(system_cas_fingerprint)};
+  const auto certificates = read_trust_anchors(truststore);
+  if (!certificates) return certificates.error();
+  std::vector<std::string> fingerprints;
+  for (const auto& c : *certificates) fingerprints.push_back(sha256_fingerprint(*c));
+  return fingerprints;
 }
 
 std::vector<std::string> unknown_cipher_suites(const tls_options& options) {
