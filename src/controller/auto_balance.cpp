@@ -32,11 +32,7 @@ std::optional<metadata::partition_state> state_after(const metadata::image& imag
   const auto* state = image.find_partition(action.topic, action.partition);
   if (state == nullptr || state->partition_epoch != action.epoch) return std::nullopt;
   const auto& topic = *image.find_topic(action.topic);
-  if (action.what == balance_action::kind::cancel) {
-    auto wanted = without_reassignment(*state);
-    if (leaves_records_behind(*state, wanted.replicas)) return std::nullopt;
-    return next_state(rules, topic, *state, std::move(wanted));
-  }
+  if (action.what == balance_action::kind::cancel) return state_after_cancellation(rules, topic, *state);
   if (!std::ranges::all_of(state->replicas, [&](broker_id id) { return rules.is_active(id); })) return std::nullopt;
   auto wanted = action.what == balance_action::kind::elect ? *state : with_reassignment(*state, action.target);
   if (!std::ranges::all_of(wanted.adding_replicas, [&](broker_id id) { return is_balance_target(image, id); }))
@@ -134,7 +130,7 @@ balance_status balancer::decide(const metadata::image& image, std::size_t moves_
     if (step.remaining == 0 && step.actions.empty()) step.balanced = survey.targets;
   }
   if (const auto full = space.full_broker(); full && step.actions.empty() && survey.moves_in_flight == 0)
-    return {balance_phase::paused, survey.targets, "broker " + std::to_string(full->value()) + " lacks disk space"};
+    return {balance_phase::paused, survey.targets, broker_text(*full) + " lacks disk space"};
   return {balance_phase::running, survey.targets};
 }
 
@@ -145,7 +141,7 @@ balance_status balancer::without_targets(const metadata::image& image) const {
       return {balance_phase::paused, brokers, offline_reason(id)};
   }
   if (brokers.empty()) return {};
-  const std::string name = "broker " + std::to_string(brokers.front().value());
+  const std::string name = broker_text(brokers.front());
   if (image.find_broker(brokers.front()) == nullptr)
     return {balance_phase::stopped, brokers, name + " was unregistered"};
   if (is_cordoned(image, brokers.front())) return {balance_phase::stopped, brokers, name + " is cordoned"};

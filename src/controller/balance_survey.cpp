@@ -5,6 +5,7 @@
 
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
+#include "partition_change.hpp"
 #include "partition_steps.hpp"
 
 namespace jackdaw::controller {
@@ -69,8 +70,7 @@ class balance_surveyor {
 
   std::string pause_reason() const {
     if (offline_) return offline_reason(*offline_);
-    if (with_offline_replicas_)
-      return "broker " + std::to_string(with_offline_replicas_->value()) + " has offline replicas";
+    if (with_offline_replicas_) return broker_text(*with_offline_replicas_) + " has offline replicas";
     if (is_under_replicated_) return "partitions are under-replicated";
     return out_.has_manual_reassignment ? "a manual reassignment is in progress" : "";
   }
@@ -89,7 +89,16 @@ bool is_balance_target(const metadata::image& image, broker_id id) {
   return is_active(image, id) && image.find_broker(id)->is_new && !is_cordoned(image, id);
 }
 
-std::string offline_reason(broker_id id) { return "broker " + std::to_string(id.value()) + " is offline"; }
+std::string broker_text(broker_id id) { return "broker " + std::to_string(id.value()); }
+
+std::string offline_reason(broker_id id) { return broker_text(id) + " is offline"; }
+
+std::optional<metadata::partition_state> state_after_cancellation(cluster_rules& rules, const metadata::topic& topic,
+                                                                  const metadata::partition_state& state) {
+  auto wanted = without_reassignment(state);
+  if (leaves_records_behind(state, wanted.replicas)) return std::nullopt;
+  return next_state(rules, topic, state, std::move(wanted));
+}
 
 balance_survey survey_for_balance(const metadata::image& image) {
   balance_surveyor surveyor(image);

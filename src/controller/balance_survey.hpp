@@ -1,6 +1,7 @@
 // The facts about a cluster that automatic balancing depends on.
 #pragma once
 
+#include "cluster_rules.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/auto_balance.hpp"
 
@@ -27,7 +28,11 @@ T balance_setting(const metadata::image& image, const broker_config& config, std
 
 // Whether replicas can move onto the broker now.
 bool is_balance_target(const metadata::image& image, broker_id id);
+std::string broker_text(broker_id id);
 std::string offline_reason(broker_id id);
+// Nothing if no reassignment is in progress, or if only a new replica has all acknowledged records.
+std::optional<metadata::partition_state> state_after_cancellation(cluster_rules& rules, const metadata::topic& topic,
+                                                                  const metadata::partition_state& state);
 balance_survey survey_for_balance(const metadata::image& image);
 
 }  // namespace jackdaw::controller

@@ -1,5 +1,6 @@
 // The healer's supervision of running moves.
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "balance_survey.hpp"
@@ -10,6 +11,30 @@
 #include "partition_steps.hpp"
 
 namespace jackdaw::controller {
+namespace {
+
+constexpr duration move_progress_timeout = std::chrono::minutes(5);
+
+// Nothing if the size of the original or of the copy is unknown.
+std::optional<std::int64_t> remaining_bytes_of(const healing_action& move, broker_id leader,
+                                               const disk_samples& samples) {
+  const auto* copy = samples.find_log(move.destination.broker, move.partition);
+  const auto* original = move.is_local() ? copy : samples.find_log(leader, move.partition);
+  if (copy == nullptr || original == nullptr || !copy->bytes || !original->bytes) return std::nullopt;
+  return *original->bytes - (move.is_local() ? copy->future_bytes : *copy->bytes);
+}
+
+std::string slow_move_reason(const healing_action& move) {
+  const std::string destination = broker_text(move.destination.broker);
+  return "the move of partition " + move.partition.first + '-' + std::to_string(move.partition.second.value()) +
+         " to " + (move.is_local() ? move.destination.directory + " on " + destination : destination) +
+         " is not catching up; raise " +
+         (move.is_local() ? "replica.alter.log.dirs.io.max.bytes.per.second"
+                          : "jackdaw.auto.balance.throttle.bytes.per.second and any replication throttle") +
+         " above the produce rate";
+}
+
+}  // namespace
 
 void healer::track_moves(round& r) {
   std::erase_if(resting_until_, [&](const auto& entry) { return entry.second <= r.now; });
@@ -93,6 +118,23 @@ std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
       static_cast<double>(bytes_outside_replicas(r.samples, to, *directory)), r.settings.start_percent);
   const bool fits = static_cast<double>(*directory->capacity_bytes - *directory->free_bytes + remaining) <= limit;
   return fits ? "" : full_disk_reason({to, path});
+}
+
+// Only a new minimum counts as progress, because retention makes the remaining bytes of a slow move rise and fall.
+void healer::watch_progress(const round& r) {
+  slow_move_.reset();
+  for (auto& [name, move] : moves_) {
+    const auto remaining = remaining_bytes_of(move.action, find_named_partition(r.image, name)->leader, r.samples);
+    if (remaining && r.has_fresh_samples) {
+      if (*remaining <= 0 || *remaining < move.least_remaining_bytes.value_or(INT64_MAX)) {
+        move.least_remaining_bytes = remaining;
+        move.progressed_at = r.samples.requested_at;
+      }
+      move.is_slow = r.samples.requested_at - move.progressed_at >= move_progress_timeout;
+    }
+    if (move.is_slow && move.is_own && !slow_move_)
+      slow_move_ = healing_status{healing_status::phase::stalled, slow_move_reason(move.action)};
+  }
 }
 
 void healer::supervise_moves(round& r) {

@@ -128,11 +128,7 @@ std::optional<metadata::partition_state> state_after_healing(const metadata::ima
   const auto* state = image.find_partition(action.topic, action.partition.second);
   if (state == nullptr || state->partition_epoch != action.epoch) return std::nullopt;
   const auto& topic = *image.find_topic(action.topic);
-  if (action.what == healing_action::kind::cancel) {
-    auto wanted = without_reassignment(*state);
-    if (leaves_records_behind(*state, wanted.replicas)) return std::nullopt;
-    return next_state(rules, topic, *state, std::move(wanted));
-  }
+  if (action.what == healing_action::kind::cancel) return state_after_cancellation(rules, topic, *state);
   const bool is_moving = !state->adding_replicas.empty() || !state->removing_replicas.empty();
   const broker_id rebuilt = action.what == healing_action::kind::rebuild ? action.source.broker : broker_id{};
   if (is_moving || !is_safe_to_move(rules, topic, *state, rebuilt)) return std::nullopt;
@@ -166,8 +162,6 @@ std::int64_t bytes_outside_replicas(const disk_samples& samples, broker_id broke
   }
   return bytes;
 }
-
-std::string broker_text(broker_id id) { return "broker " + std::to_string(id.value()); }
 
 std::string full_disk_reason(const replica_location& disk) {
   return "log directory " + disk.directory + " of " + broker_text(disk.broker) + " is nearly full";

@@ -48,7 +48,6 @@ std::int64_t bytes_outside_replicas(const disk_samples& samples, broker_id broke
                                     const jackdaw::placement::plan_directory& directory);
 // Null if the partition does not exist.
 const metadata::partition_state* find_named_partition(const metadata::image& image, const partition_name& name);
-std::string broker_text(broker_id id);
 std::string full_disk_reason(const replica_location& disk);
 
 }  // namespace jackdaw::controller

@@ -71,13 +71,14 @@ healing_step healer::next(const metadata::image& image, const broker_config& con
   supervise_moves(r);
   if (r.settings.is_enabled) {
     adopt_directory_moves(r);
+    watch_progress(r);
     watch_disks(r);
     report(r, decide(r));
     if (r.has_fresh_samples) planned_with_ = samples.requested_at;
   } else {
     brokers_.clear();
     full_disks_.clear();
-    if (status_.is != healing_phase::completed || !r.step.actions.empty())
+    if (status().is != healing_phase::completed || !r.step.actions.empty())
       report(r, {healing_phase::stopped, std::string(self_healing_key) + " is false"});
     r.step.is_idle = std::ranges::none_of(moves_, [](const auto& entry) { return entry.second.is_own; });
   }
@@ -85,6 +86,11 @@ healing_step healer::next(const metadata::image& image, const broker_config& con
       moves_.empty() ? r.settings.interval : std::min(r.settings.interval, sample_interval_during_moves);
   r.step.needs_samples = !r.step.is_idle && (!r.has_fresh_samples || age >= interval || moves_changed_at_ == now);
   return std::move(r.step);
+}
+
+const healing_status& healer::status() const noexcept {
+  const bool has_priority = status_.is == healing_phase::stalled || status_.is == healing_phase::stopped;
+  return slow_move_ && !has_priority ? *slow_move_ : status_;
 }
 
 // A broker that is seen for the first time counts as restarted, because a rolling restart also moves the controller.
@@ -202,11 +208,12 @@ healing_status healer::start_moves(round& r) {
 }
 
 // Reasons can contain changing numbers, so a new reason alone is reported at most once per quiet period.
-void healer::report(round& r, healing_status status) {
-  status_ = std::move(status);
-  if (status_ == reported_ || (status_.is == reported_.is && r.now - reported_at_ < r.settings.quiet_period)) return;
-  if (status_.is != healing_phase::completed || reported_.is != healing_phase::stopped) r.step.status = status_;
-  reported_ = status_;
+void healer::report(round& r, healing_status decided) {
+  status_ = std::move(decided);
+  const auto& current = status();
+  if (current == reported_ || (current.is == reported_.is && r.now - reported_at_ < r.settings.quiet_period)) return;
+  if (current.is != healing_phase::completed || reported_.is != healing_phase::stopped) r.step.status = current;
+  reported_ = current;
   reported_at_ = r.now;
 }
 

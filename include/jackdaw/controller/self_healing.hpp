@@ -76,7 +76,9 @@ class healer {
   // Reads every partition and sometimes plans, so it belongs on a worker.
   healing_step next(const metadata::image& image, const broker_config& config, const disk_samples& samples,
                     time_point now);
-  const healing_status& status() const noexcept { return status_; }
+  const healing_status& status() const noexcept;
+  // True even if a slow move makes the status `stalled`, because the other moves continue.
+  bool is_running() const noexcept { return status_.is == healing_status::phase::running; }
   // A broker rejected AlterReplicaLogDirs for lack of permission.
   void directory_move_unauthorized(time_point now) { directory_move_unauthorized_at_ = now; }
 
@@ -93,6 +95,9 @@ class healer {
     healing_action action;
     bool is_own = true;       // false: automatic balancing may have started it
     bool has_started = true;  // false: the action may have been dropped
+    std::optional<std::int64_t> least_remaining_bytes{};
+    time_point progressed_at{};
+    bool is_slow = false;
   };
 
   void watch_brokers(round& r);
@@ -100,12 +105,13 @@ class healer {
   void adopt_directory_moves(const round& r);
   void supervise_moves(round& r);
   static std::string reason_to_cancel(const round& r, const tracked_move& move);
+  void watch_progress(const round& r);
   void watch_disks(const round& r);
   healing_status decide(round& r);
   std::optional<healing_status> reason_to_wait(const round& r) const;
   bool is_deletion_pending(const round& r) const;
   healing_status start_moves(round& r);
-  void report(round& r, healing_status status);
+  void report(round& r, healing_status decided);
 
   std::map<broker_id, watched_broker> brokers_;
   std::map<partition_name, tracked_move> moves_;
@@ -116,6 +122,7 @@ class healer {
   std::optional<time_point> planned_with_;      // `requested_at` of the samples
   std::optional<time_point> directory_move_unauthorized_at_;
   healing_status status_;
+  std::optional<healing_status> slow_move_;
   healing_status reported_;
   time_point reported_at_{};
 };

@@ -90,7 +90,7 @@ task<healing_outcome> self_healer::step(const controller::disk_samples* samples)
   if (next.status) outbox_.add(healing_status_event(*next.status));
   healing_outcome out;
   out.needs_samples = next.needs_samples;
-  out.is_busy = core_.status().is == phase::running || !next.actions.empty();
+  out.is_busy = core_.is_running() || !next.actions.empty();
   out.is_stalled = core_.status().is == phase::stalled;
   out.is_idle = next.is_idle;
   if (!next.actions.empty()) {

@@ -33,7 +33,7 @@ class self_healing : public ::testing::Test, public operated_cluster {
     std::int64_t used = other_mb_[id.value()] * mb;
     for (std::int32_t p = 0; p < partitions; ++p) {
       if (!state("t", p).replicas.contains(id)) continue;
-      const std::int64_t size = state("t", p).adding_replicas.contains(id) ? 0 : partition_bytes_;
+      const std::int64_t size = state("t", p).adding_replicas.contains(id) ? copied_bytes_ : partition_bytes_;
       out.logs[{"t", partition_id(p)}] = {id, "/a", size};
       if (p == 0 && id.value() == with_empty_disk_) out.logs[{"t", partition_id(p)}].future_directory = future_;
       used += size;
@@ -103,6 +103,7 @@ class self_healing : public ::testing::Test, public operated_cluster {
   time_point now_{};
   std::map<std::int32_t, std::int64_t> other_mb_;
   std::int64_t partition_bytes_ = 50 * mb;
+  std::int64_t copied_bytes_ = 0;
   std::int32_t silent_ = 0;
   std::int32_t with_empty_disk_ = 0;
   std::string future_;  // the future directory of partition 0 on that broker

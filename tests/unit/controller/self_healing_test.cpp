@@ -186,6 +186,42 @@ TEST_F(self_healing, does_not_cancel_a_move_onto_the_only_complete_copy) {
   EXPECT_TRUE(healer_.next(image(), config_, samples(), now_).actions.empty());
 }
 
+TEST_F(self_healing, reports_a_move_that_is_slower_than_the_produce_rate) {
+  const auto copy = [&](int minutes, std::int64_t copied_per_minute) {
+    for (int i = 0; i < minutes; ++i) {
+      partition_bytes_ += mb;
+      copied_bytes_ += copied_per_minute;
+      run(60);
+    }
+  };
+  start_rebuild();
+  copy(7, 2 * mb);
+  EXPECT_EQ(healer_.status().is, phase::running);
+  const int before = reports_;
+  copy(12, mb / 2);
+  EXPECT_EQ(healer_.status().is, phase::stalled);
+  EXPECT_NE(healer_.status().reason.find("raise jackdaw.auto.balance.throttle.bytes.per.second"), std::string::npos);
+  EXPECT_EQ(reports_, before + 1);
+  EXPECT_EQ(moving(), 5);
+  EXPECT_TRUE(healer_.is_running());
+  copy(1, 20 * mb);
+  EXPECT_EQ(healer_.status().is, phase::running);
+  run(20, true);
+  EXPECT_EQ(healer_.status().is, phase::completed);
+}
+
+TEST_F(self_healing, reports_a_slow_directory_move_until_it_is_disabled) {
+  with_empty_disk_ = 1;
+  other_mb_[1] = 400;
+  future_ = "/b";
+  healer_ = {};
+  run(310);
+  expect_no_action(phase::stalled, "raise replica.alter.log.dirs.io.max.bytes.per.second");
+  set("enable", "false");
+  run(1);
+  EXPECT_EQ(healer_.status().is, phase::stopped);
+}
+
 TEST_F(self_healing, keeps_negligible_moves_onto_disks_that_other_files_fill) {
   partition_bytes_ = 1000;
   start_rebuild();
