@@ -294,6 +294,7 @@ class SixNodes(HealingTest):
         self.configure(OFFLINE_TIMEOUT, SHORT_MS)
         # The controller reports this event only after the offline timeout, when a rebuild would otherwise start.
         self.wait_for_event('stalled', 'several brokers are offline: 5,6', since)
+        wait_for('the finding', lambda: 'Self-healing stalled: several brokers' in self.jackdaw('cluster explain'))
         self.assert_nothing_moved(before, since)
 
         self.nodes[5].launch()

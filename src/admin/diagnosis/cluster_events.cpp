@@ -21,6 +21,11 @@ result<std::vector<events::named_event>> events_in_response(const protocol::desc
 // Queries every broker, because each has local events, and a restarted one has fewer replicated events.
 std::vector<events::named_event> read_events(net::client& client, events::query wanted, omissions& omitted) {
   need(client.refresh_metadata(std::vector<std::string>{}));
+  return read_events_from(client, brokers_up(client), std::move(wanted), omitted);
+}
+
+std::vector<events::named_event> read_events_from(net::client& client, const std::set<broker_id>& brokers,
+                                                  events::query wanted, omissions& omitted) {
   if (wanted.group) wanted.group = events::truncated(*wanted.group);
   const auto query = events::encode(wanted);
   protocol::describe_cluster_request request;
@@ -28,8 +33,7 @@ std::vector<events::named_event> read_events(net::client& client, events::query 
   const auto make = [&request](broker_id, std::int16_t) { return request; };
   std::vector<events::named_event> all;
   bool has_response = false;
-  for (const auto& [broker, response] :
-       fan_out<protocol::describe_cluster_response>(client, brokers_up(client), make, omitted)) {
+  for (const auto& [broker, response] : fan_out<protocol::describe_cluster_response>(client, brokers, make, omitted)) {
     auto found = events_in_response(response.body);
     if (!found) {
       omitted.push_back({broker, found.error().detail});

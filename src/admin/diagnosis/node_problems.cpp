@@ -6,8 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "balance_findings.hpp"
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/cluster_events.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/quorum.hpp"
@@ -87,6 +89,33 @@ void check_placement(net::client& client, const std::vector<broker_id>& brokers,
     }
   }
   for (auto& problem : placement_problems(replicas, cordoned_brokers(client))) out.push_back(std::move(problem));
+}
+
+// The status comes from events, because clients cannot reach a dedicated controller. All brokers have these events,
+// except that a restarted broker lacks the older ones, so a few brokers are enough.
+void check_self_healing(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  if (brokers.empty()) return;
+  auto settings = read_settings_of_broker(client, brokers.front());
+  if (!settings.empty() && settings["jackdaw.self.healing.enable"] != "true") return;
+  const std::set<broker_id> some{brokers.front(), brokers[brokers.size() / 2], brokers.back()};
+  omissions ignored;
+  const auto history = attempt([&] { return read_events_from(client, some, {.limit = 100'000}, ignored); });
+  if (!history) return;
+  if (auto problem = self_healing_problem(*history)) out.push_back(std::move(*problem));
+}
+
+void check_disk_balance(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  const auto read = [&](const std::optional<std::set<topic_partition>>& partitions) {
+    std::vector<data_directory> all;
+    for (auto& [id, found] : read_directories(client, {brokers.begin(), brokers.end()}, partitions)) {
+      if (!found) continue;
+      for (auto& directory : *found) all.push_back(std::move(directory));
+    }
+    return all;
+  };
+  // Listing all replicas is expensive in a large cluster.
+  if (!is_disk_usage_uneven(read(std::set<topic_partition>()))) return;
+  if (auto problem = disks_uneven(read(std::nullopt))) out.push_back(std::move(*problem));
 }
 
 void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
@@ -204,6 +233,8 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
     compare_settings(client, up, out.nodes);
     check_node_passwords(client, up, out.nodes);
     check_placement(client, up, out.nodes);
+    check_self_healing(client, up, out.nodes);
+    check_disk_balance(client, up, out.nodes);
     for (auto& problem : check_links(client, ignored))
       out.nodes.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
   }
