@@ -198,6 +198,33 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
   return unmounted;
 }
 
+result<void> check_same_history(log::disk& d, const std::vector<surveyed_directory>& all, const std::string& path) {
+  const auto& own = std::ranges::find(all, path, &surveyed_directory::path)->meta;
+  if (!own) return {};
+  const auto is_present = [&all](const uuid& id) {
+    return std::ranges::any_of(all, [&id](const auto& s) { return s.meta && s.meta->directory_id == id; });
+  };
+  for (const auto& s : all) {
+    // Opening a directory of another node or cluster fails with a more specific error.
+    if (!s.meta || s.meta->node != own->node || s.meta->cluster_id != own->cluster_id) continue;
+    const uuid& used_with = s.meta->metadata_directory;
+    if (s.path == path || s.metadata_path.empty() || used_with.is_zero() || used_with == own->directory_id) continue;
+    const auto known = load_known_directories(d, path);
+    if (!known) return known.error();
+    // A disk that was offline while the metadata disk was replaced takes the place of no other directory.
+    const auto is_displaced = [&](const known_directory& k) {
+      return k.path == s.path && k.state != directory_state::given_up && !is_present(k.id);
+    };
+    if (known->find(s.meta->directory_id) != nullptr || std::ranges::none_of(known->all, is_displaced)) continue;
+    return fail(errc::invalid_argument,
+                "Data directories do not belong together: " + s.path + " was not used with the metadata log in " +
+                    path + ". One of them may have been created while its disk was not mounted. Mount all of the " +
+                    "node's disks. If the missing disk is permanently lost, remove " + s.path +
+                    "/.lock to use both directories");
+  }
+  return {};
+}
+
 result<void> check_metadata_directory(const std::vector<surveyed_directory>& all, const std::string& path) {
   const auto own = std::ranges::find(all, path, &surveyed_directory::path);
   const auto newer = std::ranges::find_if(all, [&own](const auto& s) { return s.registered_as > own->registered_as; });

@@ -53,6 +53,11 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
 // given up and lies under the mount point. What is written there would be hidden later.
 std::set<std::string> compare_directories(const std::vector<surveyed_directory>& all, known_directories& known);
 
+// A node that starts with none of its disks mounted looks new, so it formats the mount points. This check keeps it from
+// combining those directories with its real disks later. errc::invalid_argument if a directory was used with another
+// metadata directory than `path`, which is one of `all`, and has taken the place of a directory that `path` lists.
+result<void> check_same_history(log::disk& d, const std::vector<surveyed_directory>& all, const std::string& path);
+
 // errc::invalid_argument if the directory with the metadata log, which is one of `all`, has the note of an earlier
 // registration than another one: then `data-directories` in it is outdated, too.
 result<void> check_metadata_directory(const std::vector<surveyed_directory>& all, const std::string& path);

@@ -56,6 +56,7 @@ result<std::unique_ptr<storage>> storage::open(log::disk& d, const broker_config
   if (!found) return found.error();
   auto metadata = find_metadata_directory(*found, config);
   if (!metadata) return metadata.error();
+  if (auto is_same = check_same_history(d, *found, *metadata); !is_same) return is_same.error();
   if (auto is_newest = check_metadata_directory(*found, *metadata); !is_newest) return is_newest.error();
   s->metadata_path_ = std::move(*metadata);
   s->cluster_id_ = config.cluster_id;

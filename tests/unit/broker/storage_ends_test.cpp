@@ -217,5 +217,77 @@ TEST_F(storage_test, a_loss_stays_known_until_the_broker_is_registered) {
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
 }
 
+// The node has started once with neither disk mounted, and has formatted both mount points.
+class formatted_mount_points_test : public storage_test {
+ protected:
+  void SetUp() override {
+    config.cluster_id = "5L6g3nShT-eMCtK--X86sw";
+    config.metadata_log_dir = "/data/a";
+    ASSERT_TRUE(run_as(broker_epoch{5})) << why;
+    for (const auto& path : config.log_dirs) ASSERT_TRUE(disk.rename(path, path + "-unmounted"));
+    ASSERT_NE(open(), nullptr) << why;
+  }
+  bool run_as(broker_epoch epoch) {
+    const auto s = open();
+    if (s) s->note_registered(epoch);
+    return s != nullptr;
+  }
+  void mount(const std::string& path) {
+    ASSERT_TRUE(disk.remove_all(path));
+    ASSERT_TRUE(disk.rename(path + "-unmounted", path));
+  }
+  void expect_startup_only_with_both(const std::string& first, const std::string& second) {
+    mount(first);
+    EXPECT_FALSE(run_as(broker_epoch{9}));
+    EXPECT_TRUE(why.starts_with("Data directories do not belong together")) << why;
+    mount(second);
+    const auto s = open();
+    ASSERT_NE(s, nullptr) << why;
+    EXPECT_EQ(s->failed_count(), 0u);
+    EXPECT_FALSE(s->is_one_away());
+  }
+};
+
+TEST_F(formatted_mount_points_test, startup_fails_until_the_metadata_disk_is_mounted) {
+  expect_startup_only_with_both("/data/b", "/data/a");
+}
+
+TEST_F(formatted_mount_points_test, startup_fails_until_the_data_disk_is_mounted) {
+  expect_startup_only_with_both("/data/a", "/data/b");
+}
+
+TEST_F(formatted_mount_points_test, startup_also_fails_if_the_broker_registered_with_the_mount_points) {
+  ASSERT_TRUE(run_as(broker_epoch{7})) << why;
+  expect_startup_only_with_both("/data/b", "/data/a");
+}
+
+TEST_F(formatted_mount_points_test, an_operator_can_accept_the_loss_of_the_other_disk) {
+  mount("/data/b");
+  EXPECT_EQ(open(), nullptr);
+  EXPECT_NE(why.find("remove /data/b/.lock"), std::string::npos) << why;
+  ASSERT_TRUE(disk.remove("/data/b/.lock"));
+  EXPECT_TRUE(run_as(broker_epoch{9})) << why;
+  EXPECT_TRUE(run_as(broker_epoch{10})) << why;
+}
+
+TEST_F(storage_test, a_disk_that_was_offline_while_the_metadata_disk_was_replaced_is_used_again) {
+  auto s = open();
+  ASSERT_NE(s, nullptr) << why;
+  s->note_registered(broker_epoch{5});
+  const log::meta_properties formatted{s->cluster_id(), broker_id{1}, uuid{9, 9}};
+  s.reset();
+  ASSERT_TRUE(disk.remove_all("/data/meta"));
+  ASSERT_TRUE(disk.create_directories("/data/meta"));
+  ASSERT_TRUE(log::replace_file(disk, "/data/meta/meta.properties", as_bytes(formatted.encode()), true));
+  disk.set_fault_hook([](auto, const std::string& path) -> std::optional<errc> {
+    return path.starts_with("/data/b") ? std::optional(errc::io) : std::nullopt;
+  });
+  ASSERT_NE(open(), nullptr) << why;
+  disk.set_fault_hook(nullptr);
+  s = open();
+  ASSERT_NE(s, nullptr) << why;
+  EXPECT_EQ(s->failed_count(), 0u);
+}
+
 }  // namespace
 }  // namespace jackdaw::broker
