@@ -82,7 +82,8 @@ void healer::adopt_directory_moves(const round& r) {
   for (const auto& [id, sample] : r.samples.brokers) {
     if (std::exchange(brokers_.at(id).is_sampled, true)) continue;
     for (const auto& [name, reported] : sample.logs) {
-      if (reported.future_directory.empty()) continue;
+      // The topic may have been deleted since the sample was taken.
+      if (reported.future_directory.empty() || find_named_partition(r.image, name) == nullptr) continue;
       const auto* source = r.samples.find_directory(id, reported.directory);
       if (source == nullptr || !is_usage_above(*source, r.settings.stop_percent)) continue;
       const healing_action action{

@@ -32,7 +32,7 @@ bool is_safe_to_move(cluster_rules& rules, const metadata::topic& topic, const m
 struct planner_input {
   std::vector<planning::plan_broker> brokers;
   std::vector<planning::plan_partition> partitions;
-  std::string unsafe_reason;  // about the first partition that is not safe to move
+  std::map<broker_id, partition_name> unsafe;  // each broker's first partition that is not safe to move
 };
 
 planner_input planner_input_of(const healing_request& request, broker_id rebuilt = {}) {
@@ -52,16 +52,13 @@ planner_input planner_input_of(const healing_request& request, broker_id rebuilt
     out.is_pinned = !is_safe || request.resting.contains(name);
     for (const broker_id id : state.replicas) {
       ids.insert(id);
+      if (!is_safe) in.unsafe.try_emplace(id, name);
       if (const auto* reported = request.samples.find_log(id, name)) {
         out.logs.push_back(*reported);
         out.is_pinned = out.is_pinned || !reported->future_directory.empty();
       } else if (state.is_unallocated) {
         out.logs.push_back({id, "", 0});
       }
-    }
-    if (!is_safe && in.unsafe_reason.empty()) {
-      in.unsafe_reason =
-          "partition " + name.first + '-' + std::to_string(p.value()) + " has no leader or too few in-sync replicas";
     }
     in.partitions.push_back(std::move(out));
   });
@@ -114,7 +111,12 @@ healing_plan run_planner(const healing_request& request, const planner_input& in
     const auto& first = planned->obstacles.front();
     using cause = planning::plan_obstacle::cause;
     const bool is_held = first.why == cause::pinned || first.why == cause::no_source;
-    out.obstacle = is_held && !in.unsafe_reason.empty() ? in.unsafe_reason : first.message;
+    out.obstacle = first.message;
+    if (const auto unsafe = in.unsafe.find(first.broker.value_or(broker_id{})); is_held && unsafe != in.unsafe.end()) {
+      const auto& [topic, p] = unsafe->second;
+      out.obstacle =
+          "partition " + topic + '-' + std::to_string(p.value()) + " has no leader or too few in-sync replicas";
+    }
   }
   if (planned->stages.empty()) return out;
   for (const auto& each : planned->stages.front()) {

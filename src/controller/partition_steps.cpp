@@ -64,8 +64,9 @@ metadata::partition_state with_reassignment(const metadata::partition_state& sta
   next.replicas = metadata::broker_list(std::span<const broker_id>(replicas));
   // Replicas that an earlier reassignment was adding, and that this one doesn't want, leave the ISR.
   next.isr = without(state.isr, without(state.replicas, next.replicas));
-  // Reordering the replicas, as a drain does, must not lift the throttle.
-  next.is_balancing = state.is_balancing && std::ranges::is_permutation(next.adding_replicas, state.adding_replicas);
+  // Reordering the replicas, as a drain does, must not lift the throttle. Any other change makes the move manual.
+  next.is_balancing = state.is_balancing && std::ranges::is_permutation(next.adding_replicas, state.adding_replicas) &&
+                      std::ranges::is_permutation(next.removing_replicas, state.removing_replicas);
   return next;
 }
 

@@ -123,6 +123,36 @@ TEST_F(self_healing, switch_cancels_a_directory_move_after_a_failover_and_a_miss
   EXPECT_EQ(actions_[0].source.directory, "/a");
 }
 
+TEST_F(self_healing, ignores_a_directory_move_of_a_topic_deleted_after_the_sample) {
+  with_empty_disk_ = 1;
+  other_mb_[1] = 480;
+  future_ = "/b";
+  const auto before = samples();
+  apply({metadata::topic_deleted{id_of("t")}});
+  EXPECT_TRUE(healer().next(image(), config_, before, now_).actions.empty());
+}
+
+TEST_F(self_healing, does_not_cancel_a_rebuild_that_an_operator_has_changed) {
+  start_rebuild();
+  std::int32_t p = 0;
+  while (!state("t", p).is_balancing) ++p;
+  const broker_id added = state("t", p).adding_replicas[0];
+  reassign("t", p, std::vector{broker_id(1), broker_id(3), added});
+  set("enable", "false");
+  run(2);
+  EXPECT_EQ(ids(state("t", p).removing_replicas), std::vector{2});
+  EXPECT_EQ(moving(), 0);
+}
+
+TEST_F(self_healing, stall_names_a_partition_of_the_offline_broker) {
+  // Neither topic is safe to move, but only one of them is on broker 4.
+  config(metadata::config_resource::topic, "t", "min.insync.replicas", "4");
+  topic("u", 1, {broker_id(4)});
+  fence(4);
+  run(70);
+  expect_no_action(phase::stalled, "partition u-0 has no leader");
+}
+
 TEST_F(self_healing, leaves_a_manual_reassignment_alone) {
   reassign("t", 0, std::vector{broker_id(1), broker_id(2), broker_id(4)});
   fence(3);
