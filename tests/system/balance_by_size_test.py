@@ -2,10 +2,13 @@
 """Reassignment plans that use replica sizes and free space."""
 import json
 import os
+import signal
 import subprocess
+import tempfile
 import unittest
 
-from broker import BIN
+from broker import BIN, Broker
+from self_healing_test import wait_for
 from small_disks import SmallDisks
 from three_nodes import NODES, Jackdaws
 
@@ -96,6 +99,81 @@ class BalanceBySize(unittest.TestCase):
         self.cluster.ask(lambda _: throttles() == permanent or None)
         self.jackdaw('reassign status --wait')
         self.cluster.ask(lambda _: throttles() == ({}, {}) or None)
+
+    def replicas(self):
+        return [row['replicas'] for row in self.rows('topic describe t')[0]['partitions']]
+
+    def test_a_saved_plan_does_not_undo_a_higher_replication_factor(self):
+        self.start_cluster()
+        self.jackdaw('topic create t -p 1 -r 1')
+        plan = self.rows(f"reassign plan --remove {self.cluster.leaders('t')[0]} {LIMIT}")
+        self.jackdaw(f'reassign run t --replicas 3 {LIMIT}')
+        self.cluster.wait_for('t')
+        self.assertIn('the plan is outdated', self.jackdaw(f'reassign run --file - {LIMIT}', FAILED, plan).stderr)
+        self.assertCountEqual(self.replicas()[0], NODES)
+
+    def start_two_stages(self):
+        """Returns the command while its throttled first stage moves partition 0. The second stage moves partition 1."""
+        self.start_cluster()
+        with self.cluster.client(1) as client:
+            client.create_topic('t', 2, [], nodes=[1])
+        self.cluster.leaders('t', [1])
+        for partition in (0, 1):
+            self.fill(partition, 1, 8, 500_000)
+        plan = moves(2, 3)
+        plan['stages'] = [{'partitions': [move]} for move in plan['partitions']]
+        run = self.enterContext(subprocess.Popen(
+            [BIN / 'jackdaw', '-b', self.cluster.servers(), *f'reassign run --file - --throttle 1 {LIMIT}'.split()],
+            stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        self.addCleanup(run.kill)
+        with run.stdin:
+            json.dump(plan, run.stdin)
+        wait_for('the first stage', lambda: self.rows('reassign status'))
+        return run
+
+    def raise_throttle(self):
+        for node in NODES:
+            self.jackdaw(f'config set broker {node} leader.replication.throttled.rate={10**9} follower.replication.throttled.rate={10**9}')
+
+    def test_a_later_stage_does_not_undo_another_reassignment(self):
+        run = self.start_two_stages()
+        self.jackdaw(f'reassign run t:1 --replicas 3 --no-wait {LIMIT}')
+        self.raise_throttle()
+        self.assertEqual(run.wait(60), FAILED)
+        self.assertIn('partition t:1 does not match the plan', run.stderr.read())
+        self.assertCountEqual(self.replicas()[1], NODES)
+
+    def test_a_throttle_that_is_removed_between_stages_is_set_again(self):
+        run = self.start_two_stages()
+        run.send_signal(signal.SIGSTOP)
+        self.raise_throttle()
+        self.jackdaw('reassign status --wait')
+        wait_for('the removal of the throttle', lambda: 'throttle' not in self.jackdaw('reassign status').stderr)
+        run.send_signal(signal.SIGCONT)
+        wait_for('a throttled second stage', lambda: 'throttled to 1 B' in self.jackdaw('reassign status').stdout)
+
+
+class LogDirectoryMoves(unittest.TestCase):
+    def test_cancel_stops_a_move_between_log_directories(self):
+        def jackdaw(command, text=None):
+            return subprocess.run([BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', *command.split()], input=text,
+                                  capture_output=True, text=True, timeout=90, check=True)
+
+        folder = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-'))
+        broker = self.enterContext(Broker([f'log.dirs={folder}/a,{folder}/b']))
+        jackdaw('topic create t -p 1')
+        values = [os.urandom(250_000).hex() for _ in range(8)]
+        jackdaw('produce t', '\n'.join(values))
+        jackdaw('config set broker 1 replica.alter.log.dirs.io.max.bytes.per.second=1')
+        source, target = ('a', 'b') if os.path.exists(f'{folder}/a/t-0') else ('b', 'a')
+        plan = moves(1)
+        plan['partitions'][0]['log_dirs'] = [f'{folder}/{target}']
+        jackdaw(f'reassign run --file - --no-wait {LIMIT}', json.dumps(plan))
+        wait_for('the move', lambda: 'moving between' in jackdaw('reassign status').stderr)
+        self.assertIn('1 move between log directories cancelled', jackdaw('reassign cancel').stderr)
+        wait_for('the cancellation', lambda: 'moving between' not in jackdaw('reassign status').stderr)
+        self.assertTrue(os.path.exists(f'{folder}/{source}/t-0'))
+        self.assertTrue(jackdaw('consume t --from beginning --count 8').stdout.split() == values)
 
 
 if __name__ == '__main__':

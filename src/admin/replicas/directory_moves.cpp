@@ -77,6 +77,7 @@ void await_directory_requests(net::client& client, requested_directories targets
 }
 
 requested_directories list_directory_moves(net::client& client, const partition_selection& selection) {
+  need(client.refresh_metadata(std::nullopt));  // for the addresses of the brokers
   std::set<broker_id> brokers;
   // A first request without partitions finds the brokers that have several directories.
   for (const auto& [id, directories] : read_directories(client, brokers_up(client), std::set<topic_partition>())) {

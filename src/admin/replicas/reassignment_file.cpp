@@ -88,6 +88,11 @@ result<partition_move> parse_move(const json::value& value, bool with_directorie
     }
     out.to.emplace_back(*broker);
   }
+  if (const auto* previous = object->if_contains("previous_replicas"); previous != nullptr && previous->is_array()) {
+    for (const auto& replica : previous->get_array()) {
+      if (const auto broker = integer_of(&replica)) out.from.emplace_back(*broker);
+    }
+  }
   if (with_directories) return with_its_directories(std::move(out), *object, name);
   return out;
 }

@@ -17,6 +17,25 @@ namespace {
 
 bool is_forced(const plan_options& o) { return !o.remove.empty() || o.replicas != 0; }
 
+// A saved plan must not undo a later change of the replication factor, which could delete all replicas but one.
+void check_replication_factors(net::client& client, const std::string& file,
+                               const std::vector<std::vector<partition_move>>& stages) {
+  std::map<topic_partition, std::set<std::size_t>> planned;
+  for (const auto& stage : stages) {
+    for (const auto& m : stage) {
+      if (!m.from.empty()) planned[{m.topic, m.id}].insert({m.from.size(), m.to.size()});
+    }
+  }
+  if (planned.empty()) return;
+  for (const auto& p : partitions_to_plan(client)) {
+    const auto factors = planned.find({p.topic, p.id});
+    if (factors == planned.end() || factors->second.contains(p.replicas.size())) continue;
+    throw failure{exit_status::failed, file + ": the plan is outdated: the replication factor of partition " + p.topic +
+                                           ":" + std::to_string(p.id.value()) + " has changed to " +
+                                           std::to_string(p.replicas.size()) + "; create a new plan"};
+  }
+}
+
 // A partition that already has its final replicas skips the intermediate ones, so that a plan can be resumed.
 void resolve_stages(net::client& client, const std::string& file, std::vector<std::vector<partition_move>>& stages) {
   need(client.refresh_metadata(std::nullopt));
@@ -46,6 +65,7 @@ void resolve_stages(net::client& client, const std::string& file, std::vector<st
 reassignment_plan read_plan(net::client& client, const plan_options& o) {
   auto stages = parse_stages(read_text(o.file));
   if (!stages) throw failure{exit_status::usage, o.file + ": " + stages.error().detail};
+  check_replication_factors(client, o.file, *stages);
   resolve_stages(client, o.file, *stages);
   reassignment_plan out;
   out.is_from_file = true;

@@ -45,6 +45,7 @@ void print_file_moves(protocol::json_printer& json, const std::vector<planned_mo
       for (const auto& directory : m.move.directories) json.value(std::string_view(directory));
       json.end_array();
     }
+    put("previous_replicas", numbers(m.move.from));
     put("reason", std::string(name_of(m.reason)));
     put("bytes", m.is_size_known ? cell{m.bytes} : cell{});
     json.end_object();

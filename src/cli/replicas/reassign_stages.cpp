@@ -28,6 +28,7 @@ class stage_runner {
   }
 
   void run() {
+    if (plan_.stages.size() > 1) expected_replicas_ = target_replicas();
     try {
       for (std::size_t i = 0; i < plan_.stages.size(); ++i) run_stage(i);
     } catch (const failure&) {
@@ -51,7 +52,10 @@ class stage_runner {
     if (plan_.stages.size() > 1)
       ctx_.note(fmt::format("stage {} of {}: {}", index + 1, plan_.stages.size(), counted(moves.size(), "partition")));
     await_space(moves, index == 0 ? std::chrono::seconds(0) : deletion_timeout);
-    if (index == 0) {
+    if (index != 0) check_unchanged(moves);
+    for (const auto& m : moves) expected_replicas_[{m.topic, m.id}] = m.to;
+    // Between two stages no reassignment is in progress, so `reassign status --wait` may have removed the throttle.
+    if (index == 0 || (options_.bytes_per_second != 0 && find_throttle_rates(client_).brokers.empty())) {
       for (const auto& note : throttle_.apply(client_, plan_.all_moves())) ctx_.note(note);
     }
     throttle_directory_moves(moves, waits);
@@ -66,6 +70,23 @@ class stage_runner {
     check_arrival(moves);
     await_directories(moves);
     remove_directory_throttles();
+  }
+
+  // The replicas that each partition will have when the reassignments in progress complete.
+  std::map<topic_partition, broker_ids> target_replicas() {
+    std::map<topic_partition, broker_ids> out;
+    for (auto& p : partitions_to_plan(client_)) out[{p.topic, p.id}] = std::move(p.replicas);
+    return out;
+  }
+
+  // A later stage must not remove replicas that another operator added while the earlier stages ran.
+  void check_unchanged(const std::vector<partition_move>& moves) {
+    auto current = target_replicas();
+    for (const auto& m : moves) {
+      const topic_partition partition{m.topic, m.id};
+      if (!std::ranges::is_permutation(current[partition], expected_replicas_[partition]))
+        throw plan_mismatch(partition);
+    }
   }
 
   void pause_or_stop() {
@@ -109,8 +130,14 @@ class stage_runner {
     for (const auto& [id, values] :
          read_broker_configs(client_, brokers, {"replica.alter.log.dirs.io.max.bytes.per.second"})) {
       if (!values) throw failure(values.error());
-      if (std::ranges::any_of(*values, [](const auto& v) { return v.second.source == config_source::dynamic_broker; }))
+      if (std::ranges::any_of(*values,
+                              [](const auto& v) { return v.second.source == config_source::dynamic_broker; })) {
+        ctx_.note(
+            fmt::format("broker {0} keeps its throttle for moves between log directories; to remove it, run: "
+                        "jackdaw config unset broker {0} replica.alter.log.dirs.io.max.bytes.per.second",
+                        id.value()));
         continue;
+      }
       directory_throttles_.insert(id);
       limit_copying(client_, id, copying::between_directories, options_.bytes_per_second);
     }
@@ -171,6 +198,7 @@ class stage_runner {
   const stage_options& options_;
   move_throttle throttle_;
   std::set<broker_id> directory_throttles_;
+  std::map<topic_partition, broker_ids> expected_replicas_;
 };
 
 }  // namespace
