@@ -1,6 +1,7 @@
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include <fmt/format.h>
 #include <algorithm>
+#include <utility>
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/offsets.hpp"
@@ -55,6 +56,71 @@ std::optional<std::string> include_offline_partitions(const std::map<broker_id, 
   if (offline.empty()) return std::nullopt;
   return "offline partitions cannot be copied, so their reassignments wait until they have a leader: " +
          format_partitions(offline) + "; see: jackdaw cluster explain";
+}
+
+bool has_in_sync_size(const plan_partition& p) {
+  return std::ranges::any_of(p.logs, [&p](const auto& log) { return log.bytes && contains(p.in_sync, log.broker); });
+}
+
+// An offline broker reports no sizes, so its in-sync replica gets the size of the partition's largest other replica.
+// An empty replica may not have started to copy, so it does not indicate a size.
+void estimate_offline_replicas(const std::vector<plan_broker>& brokers, const disk_survey& disks,
+                               std::vector<plan_partition>& partitions) {
+  broker_ids offline;
+  for (const auto& b : brokers) {
+    const bool may_be_offline = b.is == plan_broker::state::down || b.is == plan_broker::state::leaving;
+    if (may_be_offline && b.directories.empty()) offline.push_back(b.id);
+  }
+  for (auto& p : partitions) {
+    const auto replica = std::ranges::find_first_of(p.in_sync, offline);
+    if (replica == p.in_sync.end() || has_in_sync_size(p)) continue;
+    const auto size = disks.size_of({p.topic, p.id});
+    if (size.value_or(0) > 0) p.logs.push_back({*replica, {}, size});
+  }
+}
+
+// Removes the partitions that need a new replica but have no known size, and returns them by topic.
+std::map<std::string, std::vector<partition_id>> extract_unmeasured(const std::vector<plan_broker>& brokers,
+                                                                    const plan_goal& goal,
+                                                                    std::vector<plan_partition>& partitions) {
+  std::map<std::string, std::vector<partition_id>> out;
+  const auto is_unmeasured = [&](const plan_partition& p) {
+    const auto is_leaving = [&p](const plan_broker& b) {
+      return b.is == plan_broker::state::leaving && contains(p.replicas, b.id);
+    };
+    return !has_in_sync_size(p) &&
+           (std::cmp_less(p.replicas.size(), goal.replicas.value_or(0)) || std::ranges::any_of(brokers, is_leaving));
+  };
+  for (const auto& p : partitions) {
+    if (is_unmeasured(p)) out[p.topic].push_back(p.id);
+  }
+  std::erase_if(partitions, is_unmeasured);
+  return out;
+}
+
+// The planner reserves the size of the largest partition for each partition of unknown size, which can leave no space
+// for the others. A second plan without these partitions shows whether the disks are really too full.
+std::string explain_missing_move(const placement::plan_obstacle& obstacle, const std::vector<plan_broker>& brokers,
+                                 std::vector<plan_partition> partitions, const plan_goal& goal) {
+  using cause = placement::plan_obstacle::cause;
+  if (obstacle.why != cause::no_space && obstacle.why != cause::unknown_size) return describe_obstacle(obstacle);
+  const auto unmeasured = extract_unmeasured(brokers, goal, partitions);
+  if (unmeasured.empty() || partitions.empty()) return describe_obstacle(obstacle);
+  const auto rest = placement::plan_cluster(brokers, partitions, goal);
+  if (!rest) return describe_obstacle(obstacle);
+  for (const auto& other : rest->obstacles) {
+    if (other.goal == placement::plan_reason::replicas) return describe_obstacle(other);
+  }
+  std::string options = goal.replicas ? fmt::format(" --replicas {}", *goal.replicas) : "";
+  const char* separator = " --remove ";
+  for (const auto& b : brokers) {
+    if (b.is == plan_broker::state::leaving) options += std::exchange(separator, ",") + std::to_string(b.id.value());
+  }
+  return fmt::format(
+      "cannot meet the goal 'replicas': partition sizes are unknown, and the disks are too full to assume the size of "
+      "the largest partition for each of: {0}; start their brokers, or first reassign only these partitions, without "
+      "reserving disk space: jackdaw reassign run {0}{1} --no-wait",
+      format_partitions(unmeasured), options);
 }
 
 }  // namespace
@@ -128,6 +194,7 @@ std::string describe_obstacle(const placement::plan_obstacle& obstacle) {
 result<reassignment_plan> plan_with_disks(std::vector<plan_broker> brokers, std::vector<plan_partition> partitions,
                                           const reassignment_goal& goal, const disk_survey& disks) {
   disks.add_to(brokers, partitions);
+  estimate_offline_replicas(brokers, disks, partitions);
   plan_goal wanted{goal.replicas == 0 ? std::nullopt : std::optional(goal.replicas), goal.is_even};
   wanted.disk_target_percent += goal.disk_limit_percent - wanted.disk_limit_percent;
   wanted.disk_target_percent = std::max(wanted.disk_target_percent, 1);
@@ -136,7 +203,7 @@ result<reassignment_plan> plan_with_disks(std::vector<plan_broker> brokers, std:
   if (!plan) return plan.error();
   for (const auto& obstacle : plan->obstacles) {
     if (obstacle.goal == placement::plan_reason::replicas)
-      return fail(errc::invalid_argument, describe_obstacle(obstacle));
+      return fail(errc::invalid_argument, explain_missing_move(obstacle, brokers, std::move(partitions), wanted));
   }
   return reassignment_plan{std::move(*plan), disks.warnings};
 }

@@ -66,5 +66,45 @@ TEST_F(surveyed_disks, a_required_move_without_space_fails_the_plan) {
   EXPECT_NE(full.error().detail.find("goal 'replicas'"), std::string::npos);
 }
 
+// Broker 3 is offline and is being removed. Only broker 2 has space, and u-0 is the largest partition.
+class offline_broker_removal : public surveyed_disks {
+ public:
+  result<reassignment_plan> plan(std::int64_t free) const {
+    directories_by_broker reported;
+    reported.emplace(one, std::vector{directory("/a", 200, {{"t", 0, 200}, {"u", 0, 600}})});
+    reported.emplace(two, std::vector{directory("/a", free)});
+    return plan_with_disks({{one}, {two}, {three, {}, plan_broker::state::leaving}}, partitions, {},
+                           make_disk_survey(reported, {}));
+  }
+
+  broker_id three{3};
+  std::vector<plan_partition> partitions{{"t", partition_id{0}, {one, three}, {one}},
+                                         {"u", partition_id{0}, {one}, {one}}};
+};
+
+TEST_F(offline_broker_removal, a_replica_has_the_size_of_the_other_replicas) {
+  for (const broker_id in_sync : {one, three}) {
+    partitions[0].in_sync = {in_sync};
+    const auto planned = plan(600);
+    ASSERT_TRUE(planned) << planned.error().detail;
+    EXPECT_EQ(planned->copy_bytes(), 200);
+  }
+}
+
+TEST_F(offline_broker_removal, the_error_lists_partitions_of_unknown_size_only_if_the_others_fit) {
+  partitions.push_back({"r", partition_id{0}, {three}, {three}});
+  EXPECT_TRUE(plan(1000));
+  // With 800 free bytes the estimate for r-0 displaces t-0, and with 600 it does not fit at all.
+  for (const std::int64_t free : {800, 600}) {
+    const auto rejected = plan(free);
+    ASSERT_FALSE(rejected);
+    EXPECT_TRUE(rejected.error().detail.ends_with("jackdaw reassign run r:0 --remove 3 --no-wait"))
+        << rejected.error().detail;
+  }
+  const auto full = plan(300);
+  ASSERT_FALSE(full);
+  EXPECT_NE(full.error().detail.find("(t-0): no destination has enough disk space"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace jackdaw::admin
