@@ -62,23 +62,6 @@ bool has_in_sync_size(const plan_partition& p) {
   return std::ranges::any_of(p.logs, [&p](const auto& log) { return log.bytes && contains(p.in_sync, log.broker); });
 }
 
-// An offline broker reports no sizes, so its in-sync replica gets the size of the partition's largest other replica.
-// An empty replica may not have started to copy, so it does not indicate a size.
-void estimate_offline_replicas(const std::vector<plan_broker>& brokers, const disk_survey& disks,
-                               std::vector<plan_partition>& partitions) {
-  broker_ids offline;
-  for (const auto& b : brokers) {
-    const bool may_be_offline = b.is == plan_broker::state::down || b.is == plan_broker::state::leaving;
-    if (may_be_offline && b.directories.empty()) offline.push_back(b.id);
-  }
-  for (auto& p : partitions) {
-    const auto replica = std::ranges::find_first_of(p.in_sync, offline);
-    if (replica == p.in_sync.end() || has_in_sync_size(p)) continue;
-    const auto size = disks.size_of({p.topic, p.id});
-    if (size.value_or(0) > 0) p.logs.push_back({*replica, {}, size});
-  }
-}
-
 // Removes the partitions that need a new replica but have no known size, and returns them by topic.
 std::map<std::string, std::vector<partition_id>> extract_unmeasured(const std::vector<plan_broker>& brokers,
                                                                     const plan_goal& goal,
@@ -194,7 +177,6 @@ std::string describe_obstacle(const placement::plan_obstacle& obstacle) {
 result<reassignment_plan> plan_with_disks(std::vector<plan_broker> brokers, std::vector<plan_partition> partitions,
                                           const reassignment_goal& goal, const disk_survey& disks) {
   disks.add_to(brokers, partitions);
-  estimate_offline_replicas(brokers, disks, partitions);
   plan_goal wanted{goal.replicas == 0 ? std::nullopt : std::optional(goal.replicas), goal.is_even};
   wanted.disk_target_percent += goal.disk_limit_percent - wanted.disk_limit_percent;
   wanted.disk_target_percent = std::max(wanted.disk_target_percent, 1);

@@ -82,13 +82,12 @@ class offline_broker_removal : public surveyed_disks {
                                          {"u", partition_id{0}, {one}, {one}}};
 };
 
-TEST_F(offline_broker_removal, a_replica_has_the_size_of_the_other_replicas) {
-  for (const broker_id in_sync : {one, three}) {
-    partitions[0].in_sync = {in_sync};
-    const auto planned = plan(600);
-    ASSERT_TRUE(planned) << planned.error().detail;
-    EXPECT_EQ(planned->copy_bytes(), 200);
-  }
+TEST_F(offline_broker_removal, a_replica_has_the_size_of_the_in_sync_replicas) {
+  const auto planned = plan(600);
+  ASSERT_TRUE(planned) << planned.error().detail;
+  EXPECT_EQ(planned->copy_bytes(), 200);
+  partitions[0].in_sync = {three};  // Broker 1 may now have only a small part of the log.
+  EXPECT_FALSE(plan(600));
 }
 
 TEST_F(offline_broker_removal, the_error_lists_partitions_of_unknown_size_only_if_the_others_fit) {
