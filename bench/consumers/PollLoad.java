@@ -1,6 +1,8 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -17,59 +20,81 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A producer at a fixed rate and a consumer group: BOOTSTRAP TOPIC PARTITIONS CONSUMERS RATE auto|async.
- * `auto` uses auto-commit, and `async` calls commitAsync after every poll that returns records. Once every consumer has received
- * a record, each line on standard input prints the counters as JSON. Exits at the end of standard input.
+ * Producers that share a fixed rate, and a consumer group:
+ * TOPIC PARTITIONS PRODUCERS CONSUMERS RATE auto|async round-robin|default CLIENT_KEY=VALUE...
+ *
+ * `auto` uses auto-commit, and `async` calls commitAsync after every poll that returns records. Records have no key.
+ * `round-robin` sends each record to the next partition, and `default` leaves the choice to the producer's partitioner.
+ *
+ * Once every consumer has received a record, each line on standard input prints JSON with the counters and with the latencies
+ * since the previous line. Exits at the end of standard input.
  */
 public class PollLoad {
   private static final int RECORD_BYTES = 1024;
   private static final AtomicLong RECORDS = new AtomicLong();
   private static final AtomicLong COMMITS = new AtomicLong();
   private static final AtomicLong ERRORS = new AtomicLong();
+  private static final Latencies PUBLISH = new Latencies();
+  private static final Latencies END_TO_END = new Latencies();
+  private static final Properties CLIENT_CONFIG = new Properties();
 
   public static void main(String[] arguments) throws Exception {
-    String servers = arguments[0];
-    String topic = arguments[1];
-    int partitions = Integer.parseInt(arguments[2]);
+    String topic = arguments[0];
+    int partitions = Integer.parseInt(arguments[1]);
+    int producers = Integer.parseInt(arguments[2]);
     int consumers = Integer.parseInt(arguments[3]);
     double rate = Double.parseDouble(arguments[4]);
     boolean isAsync = arguments[5].equals("async");
+    boolean isRoundRobin = arguments[6].equals("round-robin");
+    for (String setting : Arrays.copyOfRange(arguments, 7, arguments.length)) {
+      String[] keyAndValue = setting.split("=", 2);
+      CLIENT_CONFIG.put(keyAndValue[0], keyAndValue[1]);
+    }
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
     });
     var receiving = new CountDownLatch(consumers);
-    new Thread(() -> produce(servers, topic, partitions, rate)).start();
-    for (int i = 0; i < consumers; i++) new Thread(() -> consume(servers, topic, isAsync, receiving)).start();
+    long origin = System.nanoTime();
+    for (int i = 0; i < producers; i++) {
+      long phase = origin + (long) (i * 1e9 / rate);
+      new Thread(() -> produce(topic, partitions, isRoundRobin, producers * 1e9 / rate, phase)).start();
+    }
+    for (int i = 0; i < consumers; i++) new Thread(() -> consume(topic, isAsync, receiving)).start();
     var input = new BufferedReader(new InputStreamReader(System.in));
     while (input.readLine() != null) {
       receiving.await();
-      System.out.println("{\"records\": " + RECORDS + ", \"commits\": " + COMMITS + ", \"errors\": " + ERRORS + "}");
+      System.out.println("{\"seconds\": " + (System.nanoTime() - origin) / 1e9 + ", \"records\": " + RECORDS + ", \"commits\": " + COMMITS
+          + ", \"errors\": " + ERRORS + ", " + PUBLISH.drain("publish") + ", " + END_TO_END.drain("end_to_end") + "}");
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private static void produce(String servers, String topic, int partitions, double rate) {
+  /** Sends at `phase` plus multiples of `intervalNs`, so that the producers are evenly staggered in every run. */
+  private static void produce(String topic, int partitions, boolean isRoundRobin, double intervalNs, long phase) {
     Properties config = new Properties();
-    config.put("bootstrap.servers", servers);
+    config.putAll(CLIENT_CONFIG);
+    config.put("acks", "all");
     config.put("linger.ms", "1");
     byte[] value = new byte[RECORD_BYTES];
     try (var producer = new KafkaProducer<byte[], byte[]>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       producer.partitionsFor(topic);
-      long start = System.nanoTime();
-      for (long sent = 0; ; sent++) {
-        long due = start + (long) (sent * 1e9 / rate);
+      for (long slot = (long) ((System.nanoTime() - phase) / intervalNs); ; slot++) {
+        long due = phase + (long) (slot * intervalNs);
         while (System.nanoTime() < due) LockSupport.parkNanos(due - System.nanoTime());
-        producer.send(new ProducerRecord<byte[], byte[]>(topic, (int) (sent % partitions), null, value), (metadata, error) -> {
-          if (error != null) ERRORS.incrementAndGet();
+        ByteBuffer.wrap(value).putLong(due);   // send() copies the value before it returns
+        Integer partition = isRoundRobin ? Integer.valueOf((int) (slot % partitions)) : null;
+        producer.send(new ProducerRecord<byte[], byte[]>(topic, partition, null, value), (metadata, error) -> {
+          if (error == null) PUBLISH.add(System.nanoTime() - due);
+          else ERRORS.incrementAndGet();
         });
       }
     }
   }
 
-  private static void consume(String servers, String topic, boolean isAsync, CountDownLatch receiving) {
+  private static void consume(String topic, boolean isAsync, CountDownLatch receiving) {
     Properties config = new Properties();
-    config.put("bootstrap.servers", servers);
+    config.putAll(CLIENT_CONFIG);
     config.put("group.id", topic + (isAsync ? "-async" : "-auto"));
     config.put("enable.auto.commit", String.valueOf(!isAsync));
     try (var consumer = new KafkaConsumer<byte[], byte[]>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -80,6 +105,8 @@ public class PollLoad {
         if (isFirst) receiving.countDown();
         isFirst = false;
         RECORDS.addAndGet(records.count());
+        long now = System.nanoTime();
+        for (var record : records) END_TO_END.add(now - ByteBuffer.wrap(record.value()).getLong());
         if (!isAsync) continue;
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (var record : records) {
@@ -87,6 +114,30 @@ public class PollLoad {
         }
         consumer.commitAsync(offsets, (committed, error) -> (error == null ? COMMITS : ERRORS).incrementAndGet());
       }
+    }
+  }
+
+  private static class Latencies {
+    private LongStream.Builder samples = LongStream.builder();
+
+    synchronized void add(long nanoseconds) {
+      samples.add(nanoseconds);
+    }
+
+    private synchronized LongStream take() {
+      LongStream taken = samples.build();
+      samples = LongStream.builder();
+      return taken;
+    }
+
+    /** Returns JSON fields with the percentiles in milliseconds, and discards the samples. */
+    String drain(String name) {
+      long[] sorted = take().sorted().toArray();
+      return "\"" + name + "_p50\": " + percentileMs(sorted, 50) + ", \"" + name + "_p99\": " + percentileMs(sorted, 99);
+    }
+
+    private static double percentileMs(long[] sorted, long percent) {
+      return sorted.length == 0 ? Double.NaN : sorted[(int) (sorted.length * percent / 100)] / 1e6;
     }
   }
 }

@@ -7,7 +7,7 @@ import pathlib
 import re
 import subprocess
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import servers   # puts tests/system on the path
 import apache_kafka
@@ -69,6 +69,10 @@ class Cluster(three_nodes.Cluster, contextlib.ExitStack):
 
     def roles(self, node: int) -> list[str]:
         return ['broker'] * (node in self.brokers) + ['controller'] * (node in self.controllers)
+
+    def client_settings(self) -> list[str]:
+        """For Java clients, as KEY=VALUE."""
+        return [f'bootstrap.servers={self.servers()}']
 
     def add_topic(self, name: str, partitions: int, replicas: int) -> None:
         with self.client(self.brokers[0]) as client:
@@ -140,6 +144,7 @@ class Jackdaw(Cluster):
     name = 'jackdaw'
     offsets_log = METADATA_LOG
     program = servers.Jackdaw.program
+    environment: Mapping[str, str] = {}
 
     def launch_all(self, settings: Sequence[str]) -> None:
         self.http_ports = {node: free_port() for node in self.nodes}
@@ -147,7 +152,7 @@ class Jackdaw(Cluster):
         for node in self.nodes:
             listeners = {'broker': f'PLAINTEXT://{HOST}:{self.ports[node]}',
                          'controller': f'CONTROLLER://{HOST}:{self.controller_ports[node]}'}
-            process = Broker(port=self.ports[node], program=self.program, overrides=(
+            process = Broker(port=self.ports[node], program=self.program, environment=self.environment, overrides=(
                 f'node.id={node}', f'process.roles={",".join(self.roles(node))}', f'jackdaw.cluster.id={three_nodes.CLUSTER_ID}',
                 f'controller.quorum.voters={voters}', 'controller.listener.names=CONTROLLER',
                 f'listeners={",".join(listeners[role] for role in self.roles(node))}',

@@ -139,6 +139,13 @@ def rdkafka_performance() -> pathlib.Path:
     return cached('rdkafka-performance', build_rdkafka_performance) / 'rdkafka_performance'
 
 
+def allocation_counter() -> pathlib.Path:
+    """A library for LD_PRELOAD."""
+    source = SETUP / 'count_allocations.c'
+    return cached(f'count-allocations-{hashlib.sha256(source.read_bytes()).hexdigest()[:8]}', lambda directory: run(
+        ['cc', '-O2', '-shared', '-fPIC', str(source), '-o', 'count_allocations.so'], directory)) / 'count_allocations.so'
+
+
 def download_librdkafka(directory: pathlib.Path) -> None:
     run([sys.executable, '-m', 'pip', 'install', '--no-deps', '--only-binary=:all:', '--target', '.',
          f'confluent-kafka=={KIP_848_LIBRDKAFKA}'], directory,
