@@ -51,10 +51,10 @@ def attach(pids: Iterable[int], seconds: float) -> list[str]:
 
 def perf_rates(pids: Iterable[int], seconds: float) -> dict[str, float]:
     """The available events per second."""
-    counts = perf_stat([*available_events(), 'duration_time'], attach(pids, seconds))
-    if missing := {*available_events(), 'duration_time'} - counts.keys():
+    counts = perf_stat(available_events(), attach(pids, seconds))
+    if missing := set(available_events()) - counts.keys():
         sys.exit(f'perf stat failed to count: {", ".join(sorted(missing))}. Run with --no-counts to skip it.')
-    return {PERF_EVENTS[event]: counts[event] / counts['duration_time'] * 1e9 for event in available_events()}
+    return {PERF_EVENTS[event]: counts[event] / seconds for event in available_events()}
 
 
 def profile(pids: Iterable[int], seconds: float, file: pathlib.Path) -> None:
