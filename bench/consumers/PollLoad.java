@@ -64,8 +64,10 @@ public class PollLoad {
     var input = new BufferedReader(new InputStreamReader(System.in));
     while (input.readLine() != null) {
       receiving.await();
-      System.out.println("{\"seconds\": " + (System.nanoTime() - origin) / 1e9 + ", \"records\": " + RECORDS + ", \"commits\": " + COMMITS
-          + ", \"errors\": " + ERRORS + ", " + PUBLISH.drain("publish") + ", " + END_TO_END.drain("end_to_end") + "}");
+      double cpuSeconds = ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
+      System.out.println("{\"seconds\": " + (System.nanoTime() - origin) / 1e9 + ", \"cpu_seconds\": " + cpuSeconds
+          + ", \"records\": " + RECORDS + ", \"commits\": " + COMMITS + ", \"errors\": " + ERRORS
+          + ", " + PUBLISH.drain("publish") + ", " + END_TO_END.drain("end_to_end") + "}");
     }
     Runtime.getRuntime().halt(0);
   }

@@ -29,6 +29,7 @@ class Node:
     """`prefix` is a command that wraps the JVM, for example to enter a network namespace."""
     roles: Sequence[str] = ('broker', 'controller')
     heap = '-Xms1G -Xmx1G'
+    overrides: Sequence[str] = ()   # KEY=VALUE settings of this node alone
 
     def __init__(self, node_id: int, port: int, controller_port: int, host: str = '127.0.0.1', prefix: Sequence[str] = ()) -> None:
         self.id, self.host, self.port = node_id, host, port
@@ -50,7 +51,7 @@ class Node:
         listeners = ','.join(by_role[role] for role in self.roles)
         quorum = ['--initial-controllers', voters] if 'controller' in self.roles else ['--no-initial-controllers']
         lines = [f'node.id={self.id}', f'process.roles={",".join(self.roles)}', f'log.dirs={self.data}', f'listeners={listeners}',
-                 f'advertised.listeners={listeners}', 'controller.listener.names=CONTROLLER', *settings]
+                 f'advertised.listeners={listeners}', 'controller.listener.names=CONTROLLER', *settings, *self.overrides]
         (self.directory / 'server.properties').write_text('\n'.join(lines) + '\n')
         dependencies.run([*self.java, '-XX:TieredStopAtLevel=1', 'kafka.tools.StorageTool', 'format', '--config', 'server.properties',
                           '--cluster-id', cluster_id, *quorum], self.directory,

@@ -11,6 +11,8 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import servers   # puts tests/system on the path
 import apache_kafka
+import dependencies
+import encryption
 import three_nodes
 from broker import Broker, free_port
 
@@ -55,24 +57,41 @@ class Cluster(three_nodes.Cluster, contextlib.ExitStack):
         self.hosts = dict.fromkeys(self.nodes, HOST)
         self.ports = {node: free_port() for node in self.nodes}
         self.controller_ports = {node: free_port() for node in self.nodes}
+        self.secure_ports: dict[int, dict[str, int]] = {}   # by node and listener name
         self.pids: dict[int, int] = {}
         self.data: dict[int, pathlib.Path] = {}
 
     def launch_all(self, settings: Sequence[str]) -> None:
         raise NotImplementedError
 
-    def start(self, settings: Sequence[str] = ()) -> None:
-        """Call inside the `with` block, which kills the nodes and deletes their data."""
+    def start(self, settings: Sequence[str] = (), secure: bool = False) -> None:
+        """Call inside the `with` block, which kills the nodes and deletes their data. `secure` gives combined nodes a client
+        listener and an inter-broker listener with TLS and SCRAM. The scripts still administer the cluster in plain text."""
+        if secure:
+            self.secure_ports = {node: {'CLIENTS': free_port(), 'BROKERS': free_port()} for node in self.brokers}
         self.launch_all(settings)
         for node in self.brokers:
             self.ask(lambda client: len(client.metadata()[0]) == len(self.brokers) or None, [node])
+        if secure:
+            dependencies.run([str(servers.BIN.resolve() / 'jackdaw'), '-b', self.servers(), 'user', 'add', encryption.USER,
+                              '--mechanism', encryption.MECHANISM, '--password', encryption.PASSWORD], dependencies.ROOT,
+                             'The cluster needs this SCRAM user.')
+
+    def security_settings(self, node: int) -> list[str]:
+        if node not in self.secure_ports:
+            return []
+        return encryption.scram_broker_settings(
+            {'PLAINTEXT': self.ports[node], **self.secure_ports[node], 'CONTROLLER': self.controller_ports[node]})
 
     def roles(self, node: int) -> list[str]:
         return ['broker'] * (node in self.brokers) + ['controller'] * (node in self.controllers)
 
     def client_settings(self) -> list[str]:
         """For Java clients, as KEY=VALUE."""
-        return [f'bootstrap.servers={self.servers()}']
+        if not self.secure_ports:
+            return [f'bootstrap.servers={self.servers()}']
+        addresses = ','.join(f'{HOST}:{ports["CLIENTS"]}' for ports in self.secure_ports.values())
+        return [f'bootstrap.servers={addresses}', *encryption.scram_client_settings()]
 
     def add_topic(self, name: str, partitions: int, replicas: int) -> None:
         with self.client(self.brokers[0]) as client:
@@ -157,7 +176,8 @@ class Jackdaw(Cluster):
                 f'controller.quorum.voters={voters}', 'controller.listener.names=CONTROLLER',
                 f'listeners={",".join(listeners[role] for role in self.roles(node))}',
                 *([f'advertised.listeners={listeners["broker"]}'] if node in self.brokers else []),
-                f'jackdaw.http.listeners=http://{HOST}:{self.http_ports[node]}', 'jackdaw.schema.registry.listeners=', *settings))
+                f'jackdaw.http.listeners=http://{HOST}:{self.http_ports[node]}', 'jackdaw.schema.registry.listeners=', *settings,
+                *self.security_settings(node)))
             self.push(process)
             self.pids[node], self.data[node] = process.launch().process.pid, process.data
 
@@ -190,7 +210,7 @@ class Kafka(Cluster):
         processes = [apache_kafka.Node(node, self.ports[node], self.controller_ports[node]) for node in self.nodes]
         for process in processes:
             self.callback(process.remove)
-            process.roles = self.roles(process.id)
+            process.roles, process.overrides = self.roles(process.id), self.security_settings(process.id)
             if self.controllers != self.brokers:
                 process.heap = '-Xms128M -Xmx512M'
         apache_kafka.start(processes, settings)

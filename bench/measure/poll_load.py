@@ -31,8 +31,10 @@ class PollLoad:
     @contextlib.contextmanager
     def running(self, cluster: Cluster) -> Iterator[Counters]:
         """Yields a function that reads the clients' counters. Its first call waits until every consumer receives records."""
-        # Without the optimizing compiler, the JVM warms up in seconds and then leaves the cores to the brokers.
-        command = [dependencies.java(), '-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1',
+        # Without the optimizing compiler, the JVM warms up in seconds and then leaves the cores to the brokers. TLS needs that
+        # compiler, because only its code uses the processor's instructions for AES-GCM.
+        compiler = [] if cluster.secure_ports else ['-XX:TieredStopAtLevel=1']
+        command = [dependencies.java(), '-Xmx512m', '-XX:+UseSerialGC', *compiler,
                    '-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', f'{dependencies.java_client_jars(JAVA_CLIENT)}/*', str(SOURCE),
                    *map(str, dataclasses.astuple(self)), *cluster.client_settings()]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as process:

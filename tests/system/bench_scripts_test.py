@@ -15,6 +15,7 @@ from unittest import mock
 BENCH = pathlib.Path(__file__).resolve().parents[2] / 'bench'
 sys.path.append(str(BENCH / 'measure'))
 
+import counters       # noqa: E402
 import dependencies   # noqa: E402
 import report         # noqa: E402
 import scenarios      # noqa: E402
@@ -84,6 +85,18 @@ class CpuTime(unittest.TestCase):
                     while thread.is_alive():
                         cpu_s()
                 self.assertGreater(cpu_s() - time.thread_time() - before, 0.08)
+
+
+class Counters(unittest.TestCase):
+    def test_counts_the_allocations_of_a_process(self):
+        self.enterContext(mock.patch.object(dependencies, 'CACHE', pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))))
+
+        def allocations(buffers):
+            with counters.allocation_counter() as (environment, count):
+                subprocess.run([sys.executable, '-c', f'for _ in range({buffers}): bytes(4096)'], env=environment, check=True)
+                return count()
+
+        self.assertAlmostEqual(allocations(20_000) - allocations(10_000), 10_000, delta=100)
 
 
 class Reports(unittest.TestCase):
