@@ -219,7 +219,7 @@ void partition_progress::watch(const read_item& item, const read_job& job) {
   auto w = watcher_of(item, job);
   w.slot = item.slot;
   w.wanted_bytes = std::max<std::int64_t>(job.session_min_bytes, 1);
-  if (watched_by_sessions_[w.fetch].insert(key).second) return watchers.push_back(w);
+  if (insert_key(watched_by_sessions_[w.fetch], key)) return watchers.push_back(w);
   const auto known = find_watcher(watchers, w.fetch);
   if (known == watchers.end()) return watchers.push_back(w);
   *known = w;
@@ -235,15 +235,26 @@ void partition_progress::unwatch(fetch_key key) {
 void partition_progress::unwatch(fetch_key session, const partition_key& key) {
   const auto found = watched_by_sessions_.find(session);
   if (found == watched_by_sessions_.end() || found->second.erase(key) == 0) return;
-  if (found->second.empty()) watched_by_sessions_.erase(found);
   table_.remove_watcher(key, session);
 }
 
+// Returns false if the set already had the key.
+bool partition_progress::insert_key(partition_set& into, const partition_key& key) {
+  if (spare_nodes_.empty()) return into.insert(key).second;
+  spare_nodes_.back().value() = key;
+  auto outcome = into.insert(std::move(spare_nodes_.back()));
+  spare_nodes_.pop_back();
+  if (!outcome.inserted) spare_nodes_.push_back(std::move(outcome.node));
+  return outcome.inserted;
+}
+
 void partition_progress::forget_watcher(const partition_watcher& w, const partition_key& key) {
+  constexpr std::size_t spare_nodes_max = 1024;
   const auto found = watched_by_sessions_.find(w.fetch);
-  JD_ASSERT(found != watched_by_sessions_.end() && found->second.contains(key), w.fetch.fetch_id, w.slot);
-  found->second.erase(key);
-  if (found->second.empty()) watched_by_sessions_.erase(found);
+  JD_ASSERT(found != watched_by_sessions_.end(), w.fetch.fetch_id, w.slot);
+  auto node = found->second.extract(key);
+  JD_ASSERT(!node.empty(), w.fetch.fetch_id, w.slot);
+  if (spare_nodes_.size() < spare_nodes_max) spare_nodes_.push_back(std::move(node));
 }
 
 // The watchers are told at the end of the batch: that ends fetches and starts others, which must not happen while this

@@ -97,6 +97,7 @@ class partition_progress {
     std::vector<std::uint32_t> slots;
   };
   using wake_ups = std::map<fetch_key, wake_up>;
+  using partition_set = std::unordered_set<partition_key, partition_key_hash>;
 
   void note_disk_error(std::size_t directory, errc code) {
     if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);
@@ -104,6 +105,7 @@ class partition_progress {
   void note_news(const hosted_partition& p, const news& n);
   void note_visible(hosted_partition& p, std::int64_t bytes, bool end_moved);
   bool tell(partition_watcher& w, const news& n, wake_ups& to) const;
+  bool insert_key(partition_set& into, const partition_key& key);
   void forget_watcher(const partition_watcher& w, const partition_key& key);
   void became_visible(hosted_partition& p, leading& l);
   void release(hosted_partition& p, leading& l);
@@ -114,7 +116,9 @@ class partition_progress {
   partition_events& events_;
   partition_table& table_;
   std::map<fetch_key, std::vector<partition_key>> watched_;
-  std::map<fetch_key, std::unordered_set<partition_key, partition_key_hash>> watched_by_sessions_;
+  std::map<fetch_key, partition_set> watched_by_sessions_;  // an entry remains until its session closes
+  // Each wake-up removes a session's watch and its next fetch adds it again, so the nodes are reused.
+  std::vector<partition_set::node_type> spare_nodes_;
   std::vector<news> news_;
   wake_ups to_wake_;
   unique_function<void(hosted_partition&)> follower_holds_;
