@@ -54,6 +54,7 @@ class fetch_operation {
   void read(bool may_wait);
   void next_pass();
   void end_reads();
+  void read_for_follower();
   void arm_read_deadline();
   void watch_for_stalled_owners();
   void abandon_reads();

@@ -21,6 +21,7 @@ void fetch_operation::next_pass() {
     if (!job) {
       job = std::make_unique<read_job>();
       job->allows_oversized_batch = planned.is_first;
+      job->items.reserve(plan.size() / shard.shard_count() + 1);
     }
     auto& item = job->items.emplace_back();
     item.target = source.target;
@@ -78,10 +79,18 @@ void fetch_operation::end_reads() {
 
 // A stalled shard must not stop the replication of other shards' partitions. The first read of a session and a read
 // that was late once have no deadline, or a slow disk would never deliver its records.
+void fetch_operation::read_for_follower() {
+  const bool has_deadline = incremental_ && !std::exchange(session_->had_late_read, false);
+  const auto& fetches = r_->home().fetches;
+  const auto id = id_;
+  next_pass();
+  // Local reads usually complete during the call. That may have destroyed *this, or begun a read with its own timer.
+  if (!fetches.contains(id) || reading_.empty() || timer_ != timer_queue::handle{}) return;
+  has_deadline ? arm_read_deadline() : watch_for_stalled_owners();
+}
+
 void fetch_operation::arm_read_deadline() {
   constexpr duration min_read_time = std::chrono::milliseconds(100);
-  if (!is_replica()) return;
-  if (!incremental_ || std::exchange(session_->had_late_read, false)) return watch_for_stalled_owners();
   auto& shard = r_->home();
   timer_ = shard.timers.schedule(std::max(deadline_, shard.now.steady + min_read_time), [this] {
     timer_ = {};
