@@ -47,6 +47,7 @@ follower_session::request_number follower_session::next(protocol::fetch_request&
   request.session_epoch = epoch_;
   if (epoch_ != 0) epoch_ = epoch_ == INT32_MAX ? 1 : epoch_ + 1;
   std::vector<partition_key> wanted;
+  wanted.reserve(std::min(news_.size(), named_max_));
   std::vector<partition_key> unwanted;
   while (!news_.empty() && wanted.size() + unwanted.size() < named_max_) {
     const auto key = news_.front();

@@ -172,7 +172,7 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
 
 void replica_fetcher::on_response(follower_session::request_number number,
                                   const std::shared_ptr<replica_response>& response) {
-  shard_.timers.cancel(std::exchange(request_timeout_, {}));
+  response_deadline_.reset();
   slowest_response_ = std::max(slowest_response_ - slowest_response_ / 64, shard_.now.steady - waiting_since_);
   if (--*in_flight_ > 0) arm_request_timeout();
   auto decoded = protocol::decode_response<protocol::fetch_response>(response->frame->view(), fetch_version);
@@ -224,7 +224,7 @@ void replica_fetcher::distribute(follower_session::request_number number,
 void replica_fetcher::reset_session() {
   session_.lost();
   in_flight_ = std::make_shared<std::size_t>(0);
-  shard_.timers.cancel(std::exchange(request_timeout_, {}));
+  response_deadline_.reset();
 }
 
 // A connection that is much slower than usual is replaced early. The retry gets the full timeout.
@@ -236,19 +236,30 @@ duration replica_fetcher::request_timeout() const {
                             duration_of_ms(std::max(shard_.config().replica_fetch_wait_max_ms, 0)) + margin);
 }
 
-// The retry uses a new connection: this one may be dead in one direction, or belong to a stalled shard of the leader.
 void replica_fetcher::arm_request_timeout() {
-  if (request_timeout_ != timer_queue::handle{}) return;
-  const auto timeout = request_timeout();
+  if (response_deadline_) return;
   waiting_since_ = shard_.now.steady;
-  request_timeout_ = shard_.timers.schedule(waiting_since_ + timeout, [this, timeout] {
-    slowest_response_ = timeout;
-    request_timeout_ = {};
-    shard_.log(log_level::warning, fmt::format("Replica fetch timed out; retrying (leader={} timeout_ms={})",
-                                               leader_.value(), timeout / std::chrono::milliseconds(1)));
-    failed();
-    shard_.env.renew_connection(leader_, peer_lane::replication);
-  });
+  response_deadline_ = waiting_since_ + request_timeout();
+  if (request_timeout_ == timer_queue::handle{} || request_timeout_.when > *response_deadline_)
+    schedule_timeout_check();
+}
+
+void replica_fetcher::schedule_timeout_check() {
+  shard_.timers.cancel(request_timeout_);
+  request_timeout_ = shard_.timers.schedule(*response_deadline_, [this] { check_request_timeout(); });
+}
+
+// The retry uses a new connection: this one may be dead in one direction, or belong to a stalled shard of the leader.
+void replica_fetcher::check_request_timeout() {
+  request_timeout_ = {};
+  if (!response_deadline_) return;
+  if (shard_.now.steady < *response_deadline_) return schedule_timeout_check();
+  const duration timeout = *response_deadline_ - waiting_since_;
+  slowest_response_ = timeout;
+  shard_.log(log_level::warning, fmt::format("Replica fetch timed out; retrying (leader={} timeout_ms={})",
+                                             leader_.value(), timeout / std::chrono::milliseconds(1)));
+  failed();
+  shard_.env.renew_connection(leader_, peer_lane::replication);
 }
 
 void replica_fetcher::failed() {

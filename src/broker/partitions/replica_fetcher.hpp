@@ -85,6 +85,8 @@ class replica_fetcher {
   void failed();
   duration request_timeout() const;
   void arm_request_timeout();
+  void schedule_timeout_check();
+  void check_request_timeout();
   void start_delay(timer_queue::handle& timer, duration length);
 
   shard_context& shard_;
@@ -99,11 +101,12 @@ class replica_fetcher {
   bool is_session_denied_ = false;  // the leader has no slot for it
   std::size_t last_response_bytes_ = 0;
   time_point waiting_since_;
-  duration slowest_response_{};  // decays with each response
+  std::optional<time_point> response_deadline_;  // while a request is in flight
+  duration slowest_response_{};                  // decays with each response
   backoff retries_ = backoff::up_to(duration_of_ms(shard_.config().replica_fetch_backoff_ms));
   broker_epoch epoch_{};  // of this broker's registration when the session began
   timer_queue::handle backoff_{};
-  timer_queue::handle request_timeout_{};
+  timer_queue::handle request_timeout_{};  // due no later than response_deadline_, and outlives many requests
   timer_queue::handle owner_timeout_{};
   timer_queue::handle quota_delay_{};
   metrics::recent_sum requests_;
