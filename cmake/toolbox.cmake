@@ -227,6 +227,10 @@ endfunction()
 function(jackdaw_program NAME MODULE)
   add_executable(${NAME} ${CMAKE_SOURCE_DIR}/src/${MODULE}/main.cpp)
   target_link_libraries(${NAME} PRIVATE jackdaw_${MODULE} jackdaw_build_info jackdaw_options)
+  if(MOLD AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT JACKDAW_SANITIZE)
+    # Unused and identical template instances are 4% of the programs.
+    target_link_options(${NAME} PRIVATE -Wl,--gc-sections -Wl,--icf=safe)
+  endif()
 endfunction()
 
 # jackdaw_test(NAME SOURCES files... LINKS libs...): a GoogleTest program that ctest runs whole.
