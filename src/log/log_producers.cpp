@@ -1,6 +1,5 @@
 // Producers' state after opening or truncating: the newest snapshot that can be read, then the batches behind it.
 #include <algorithm>
-#include <utility>
 
 #include "log_state.hpp"
 #include "log_tail_headers.hpp"
@@ -87,8 +86,6 @@ offset partition_log::last_stable_offset(offset high_watermark) const noexcept {
 void partition_log::high_watermark_moved(offset high_watermark) {
   if (!state_) return;
   state_->producers.high_watermark_moved(high_watermark);
-  if (high_watermark != state_->high_watermark)
-    state_->previous_high_watermark = std::exchange(state_->high_watermark, high_watermark);
   if (high_watermark >= log_end_) state_->tail.newest.release();
 }
 

@@ -24,15 +24,11 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
   if (from >= last.base()) {
     if (const auto start = state_->tail.find(from - last.base()); start && last.has_log_file()) {
       out.slice = read_tail(last, *start, max_bytes, upper_bound, min_one_batch);
-      // The batch tail knows positions, but its batches may be days old and no longer in the page cache. The probes are
-      // skipped only for a caught-up reader, which fetches right after the append. A wrong guess costs one disk read.
-      constexpr std::uint64_t unprobed_bytes_max = 64 << 10;
+      // The tail knows where its batches lie, not that they are still in memory: they may be large, or days old. Only
+      // the newest batch goes unchecked: a reader that keeps up asks for it right after its append.
       const bool is_newest = state_->tail.next_boundary(*start, last.size_bytes()) == last.size_bytes();
       if (is_newest && !out.slice.empty()) out.slice.file = state_->tail.newest.source(std::move(out.slice.file));
-      const bool is_recent = from >= std::min(state_->previous_high_watermark, state_->high_watermark) &&
-                             last.size_bytes() - *start <= unprobed_bytes_max;
-      if (is_newest || is_recent || out.slice.empty() ||
-          seems_cached(*out.slice.file, out.slice.position, out.slice.size_bytes))
+      if (is_newest || out.slice.empty() || seems_cached(*out.slice.file, out.slice.position, out.slice.size_bytes))
         return out;
     }
   }

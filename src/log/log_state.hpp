@@ -77,9 +77,6 @@ struct partition_log::state {
   std::vector<segment> segments;  // at least one; appends go to the last
   std::uint64_t reserved_to = 0;  // the last segment's file goes on with zeros from its end to here (preallocate)
   batch_tail tail;
-  // The last two values that were reported. Caught-up followers and consumers fetch from one of them or later.
-  offset high_watermark{INT64_MAX};
-  offset previous_high_watermark{INT64_MAX};
   producer_table producers;
   std::vector<offset> snapshots;  // offsets of the producer snapshots on the disk, rising
   std::vector<doomed_file> doomed;

@@ -108,7 +108,8 @@ void fetch_operation::read(bool may_wait) {
   }
   const bool has_reads = std::ranges::any_of(items_, &read_item::is_deferred);
   may_wait_ = may_wait && (has_reads || (session_ && session_->size() > items_.size()));
-  has_reads&& is_replica() ? read_for_follower() : next_pass();
+  if (has_reads && is_replica()) return read_for_follower();
+  next_pass();
 }
 
 // Adds what the partitions' owner has to know besides the partitions.

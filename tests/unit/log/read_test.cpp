@@ -118,30 +118,6 @@ TEST_F(read_test, batches_near_the_end_may_have_left_memory_too) {
   EXPECT_TRUE(was_cold);
 }
 
-// With the page cache reported as empty, a read is cold exactly if it probes.
-TEST_F(read_test, caught_up_readers_do_not_probe_the_page_cache) {
-  for (int i = 0; i < 8; ++i) put(1);
-  disk.set_cached(false);
-  for (const std::int64_t high_watermark : {1, 2, 5, 5}) log->high_watermark_moved(offset{high_watermark});
-  EXPECT_THAT(records_in(bytes_of(read(5))), SizeIs(3));
-  EXPECT_FALSE(was_cold) << "a follower";
-  EXPECT_THAT(records_in(bytes_of(read(2, 1 << 20, 5))), SizeIs(3));
-  EXPECT_FALSE(was_cold) << "a consumer";
-  EXPECT_THAT(records_in(bytes_of(read(1, 1 << 20, 5))), SizeIs(4));
-  EXPECT_TRUE(was_cold) << "a lagging consumer";
-}
-
-TEST_F(read_test, a_large_unreplicated_range_is_probed) {
-  put(1);
-  log->high_watermark_moved(offset{1});
-  for (int i = 0; i < 3; ++i) put(1, std::string(25'000, 'v'));
-  disk.set_cached(false);
-  EXPECT_THAT(records_in(bytes_of(read(1))), SizeIs(3));
-  EXPECT_TRUE(was_cold);
-  EXPECT_THAT(records_in(bytes_of(read(2))), SizeIs(2));
-  EXPECT_FALSE(was_cold);
-}
-
 TEST(cache_probes, warm_ends_do_not_hide_a_cold_middle) {
   struct file_with_gap {
     std::uint64_t cold_from, cold_to;
