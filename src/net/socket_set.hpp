@@ -75,6 +75,9 @@ class waited_socket {
   bool is_open() const noexcept { return static_cast<bool>(fd_); }
   int fd() const noexcept { return fd_.get(); }
 
+  // Call after a read. True: the kernel reported that neither bytes nor the end of the stream remain. The next wait
+  // for `readable` then needs no system call.
+  void set_drained(bool is_drained) noexcept;
   // A wait replaces an open one for the same `what`. Has no effect on a closed socket.
   void wait(readiness what, stream_watcher& watcher) { wait_until(what, what, watcher); }
   // Reports `what` once the socket is `needed`: a TLS stream may have to write before it can read.

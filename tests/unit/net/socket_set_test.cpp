@@ -1,7 +1,12 @@
 // Waits for sockets, and the plain stream.
 #include "socket_set.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+
 #include <cerrno>
+#include <thread>
 
 #include "loop_support.hpp"
 
@@ -190,6 +195,127 @@ TEST(socket_set, a_watcher_that_closes_the_socket_hears_no_more) {
   look_once(sockets);
   EXPECT_EQ(heard.heard.size(), 1U);
   EXPECT_FALSE(look_once(sockets));
+}
+
+// Only TCP reports that a short read drained the socket. The first wait is open, and the stream has been read once.
+class tcp_socket_set : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    const unique_fd listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    auto* name = reinterpret_cast<sockaddr*>(&address);
+    socklen_t size = sizeof address;
+    ASSERT_EQ(::bind(listener.get(), name, size), 0);
+    ASSERT_EQ(::listen(listener.get(), 1), 0);
+    ASSERT_EQ(::getsockname(listener.get(), name, &size), 0);
+    c.peer.reset(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const int on = 1;
+    ASSERT_EQ(::setsockopt(c.peer.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on), 0);
+    ASSERT_EQ(::connect(c.peer.get(), name, size), 0);
+    fd = ::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int error = 0;
+    c.stream = make_plain_stream(sockets, unique_fd(fd), error);
+    ASSERT_EQ(error, 0);
+    ASSERT_EQ(c.drain(), 0);
+    ASSERT_FALSE(wait_completes());
+  }
+  // Waits until the kernel has the event, and then lets Asio report it.
+  void receive(short event) {
+    pollfd check{fd, event, 0};
+    ASSERT_EQ(::poll(&check, 1, 20'000), 1);
+    look_once(sockets);
+  }
+  void send_and_receive(std::string_view bytes) {
+    c.say(bytes);
+    receive(POLLIN);
+  }
+  std::size_t read_once(std::size_t limit = 16) {
+    std::byte bytes[16];
+    return c.stream->read({bytes, limit}).bytes;
+  }
+  bool wait_completes() {
+    watcher.heard.clear();
+    c.stream->wait(readiness::readable, watcher);
+    look_once(sockets);
+    return watcher.heard == "r";
+  }
+
+  polled_context next;
+  polled_sockets sockets;
+  recording_watcher watcher;
+  connected c{sockets};
+  int fd = -1;
+};
+
+TEST_F(tcp_socket_set, a_wait_after_a_short_read_completes_only_for_new_bytes) {
+  for (int i = 0; i < 3; ++i) {
+    send_and_receive("abc");
+    EXPECT_EQ(watcher.heard, "r");
+    EXPECT_EQ(read_once(), 3U);
+    EXPECT_FALSE(wait_completes());
+  }
+}
+
+TEST_F(tcp_socket_set, unread_bytes_complete_the_next_wait) {
+  send_and_receive("abc");
+  EXPECT_EQ(read_once(2), 2U);
+  EXPECT_TRUE(wait_completes());
+  EXPECT_TRUE(wait_completes());
+}
+
+TEST_F(tcp_socket_set, bytes_between_the_read_and_the_wait_complete_it) {
+  send_and_receive("abc");
+  EXPECT_EQ(read_once(), 3U);
+  send_and_receive("d");
+  EXPECT_EQ(watcher.heard, "r") << "no wait is open";
+  EXPECT_FALSE(look_once(sockets));
+  EXPECT_TRUE(wait_completes());
+}
+
+TEST_F(tcp_socket_set, a_fin_in_the_same_event_as_the_last_bytes_completes_the_next_wait) {
+  c.say("last");
+  ::shutdown(c.peer.get(), SHUT_WR);
+  receive(POLLRDHUP);
+  EXPECT_EQ(read_once(), 4U);
+  EXPECT_TRUE(wait_completes());
+}
+
+TEST_F(tcp_socket_set, a_reset_in_the_same_event_as_the_last_bytes_completes_the_next_wait) {
+  c.say("last");
+  const linger reset{1, 0};
+  ASSERT_EQ(::setsockopt(c.peer.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset), 0);
+  c.peer.reset();
+  receive(POLLHUP);
+  read_once();
+  EXPECT_TRUE(wait_completes());
+}
+
+TEST_F(tcp_socket_set, bytes_that_arrive_before_a_move_complete_the_wait_in_the_new_context) {
+  send_and_receive("abc");
+  EXPECT_EQ(read_once(), 3U);
+  send_and_receive("d");
+  sockets.use(next.context);
+  EXPECT_FALSE(wait_completes());
+  next.context.poll();
+  sockets.notify_watchers();
+  EXPECT_EQ(watcher.heard, "r");
+}
+
+TEST(socket_set, a_socket_can_close_while_another_thread_reports_its_events) {
+  polled_sockets sockets;
+  recording_watcher watcher;
+  std::thread reporter([&] { sockets.context.run(); });
+  for (int i = 0; i < 500; ++i) {
+    connected c(sockets);
+    c.stream->wait(readiness::readable, watcher);
+    c.say("x");
+  }
+  sockets.context.stop();
+  reporter.join();
+  sockets.notify_watchers();
+  EXPECT_EQ(watcher.heard, "");
 }
 
 }  // namespace
