@@ -3,25 +3,48 @@
 #pragma once
 
 #include <atomic>
+#include <boost/container/small_vector.hpp>
 #include <cstddef>
+#include <memory>
 #include <utility>
-#include <vector>
 
 namespace jackdaw::net {
 
 // Messages of one sender arrive in the order sent. Nothing here blocks or takes a lock.
 template <class Message>
 class inbox {
+  struct bundle {
+    // Most bundles are small, and then need one allocation.
+    boost::container::small_vector<Message, 4> messages;
+    bundle* next = nullptr;
+  };
+
  public:
+  // Collects one sender's messages for one send(). Moving from it leaves it empty.
+  class outbox {
+   public:
+    bool empty() const noexcept { return bundle_ == nullptr; }
+    template <class Value>
+    void push(Value&& message) {
+      if (empty()) bundle_ = std::make_unique_for_overwrite<bundle>();
+      bundle_->messages.emplace_back(std::forward<Value>(message));
+    }
+
+   private:
+    friend class inbox;
+    std::unique_ptr<bundle> bundle_;
+  };
+
   inbox() = default;
   inbox(const inbox&) = delete;
   inbox& operator=(const inbox&) = delete;
   ~inbox() { destroy(arrived_.load(std::memory_order_acquire)); }
 
   // Any thread. True: the receiver sleeps, and this sender, alone among all, has to wake it.
-  [[nodiscard]] bool send(std::vector<Message> messages) {
+  [[nodiscard]] bool send(outbox messages) {
     if (messages.empty()) return false;
-    auto* b = new bundle{std::move(messages), arrived_.load(std::memory_order_relaxed)};
+    bundle* b = messages.bundle_.release();
+    b->next = arrived_.load(std::memory_order_relaxed);
     while (!arrived_.compare_exchange_weak(b->next, b, std::memory_order_seq_cst, std::memory_order_relaxed)) {
     }
     // Only looked at first, because nearly every bundle finds its receiver awake.
@@ -61,10 +84,6 @@ class inbox {
   }
 
  private:
-  struct bundle {
-    std::vector<Message> messages;
-    bundle* next;
-  };
   static void destroy(bundle* b) {
     while (b != nullptr) delete std::exchange(b, b->next);
   }

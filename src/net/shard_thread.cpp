@@ -109,7 +109,7 @@ void shard_thread::finish_batch() {
   if (parted_ && !connections_->has_clients()) end_parting();
 }
 
-std::vector<shard_thread::message>& shard_thread::outbox_for(shard_id to) {
+inbox<shard_thread::message>::outbox& shard_thread::outbox_for(shard_id to) {
   auto& outbox = outboxes_[to.value()];
   if (outbox.empty()) receivers_.push_back(to.value());
   return outbox;
@@ -118,7 +118,7 @@ std::vector<shard_thread::message>& shard_thread::outbox_for(shard_id to) {
 void shard_thread::send_messages() {
   for (const std::size_t to : receivers_) {
     shard_thread& receiver = *everybody_[to];
-    if (receiver.inbox_.send(std::exchange(outboxes_[to], {}))) receiver.loop_.wake();
+    if (receiver.inbox_.send(std::move(outboxes_[to]))) receiver.loop_.wake();
   }
   receivers_.clear();
 }
@@ -127,15 +127,15 @@ bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && c
 
 void shard_thread::deliver(message l) {
   deliveries_.fetch_add(1, std::memory_order_relaxed);
-  std::vector<message> one;
-  one.push_back(std::move(l));
+  inbox<message>::outbox one;
+  one.push(std::move(l));
   if (inbox_.send(std::move(one))) loop_.wake();
   deliveries_.fetch_sub(1, std::memory_order_release);
 }
 
 void shard_thread::run_here(unique_function<void()> what) { deliver(std::move(what)); }
 
-void shard_thread::run_at(shard_id to, unique_function<void()> what) { outbox_for(to).emplace_back(std::move(what)); }
+void shard_thread::run_at(shard_id to, unique_function<void()> what) { outbox_for(to).push(std::move(what)); }
 
 void shard_thread::give_socket(shard_id to, accepted_socket socket) {
   connection_table& table = *everybody_[to.value()]->connections_;
@@ -167,7 +167,7 @@ void shard_thread::drain_and_stop(duration grace) {
 }
 
 void shard_thread::post(shard_id to, unique_function<void(broker::shard&)> what) {
-  outbox_for(to).emplace_back(std::move(what));
+  outbox_for(to).push(std::move(what));
 }
 
 void shard_thread::run_on_worker(broker::work_class what, unique_function<void()> work, unique_function<void()> done) {

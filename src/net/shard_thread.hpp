@@ -103,7 +103,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void read_messages();
   void end_parting();
   void finish_batch();
-  std::vector<message>& outbox_for(shard_id to);
+  inbox<message>::outbox& outbox_for(shard_id to);
   void send_messages();
   void deliver(message l);
   bool is_finished();
@@ -119,8 +119,8 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   now_t now_;
   time_point wake_at_ = time_point::max();
   std::vector<shard_thread*> everybody_;
-  std::vector<std::vector<message>> outboxes_;  // by shard
-  std::vector<std::size_t> receivers_;          // the shards whose outbox is not empty
+  std::vector<inbox<message>::outbox> outboxes_;  // by shard
+  std::vector<std::size_t> receivers_;            // the shards whose outbox is not empty
   std::size_t on_workers_ = 0;
   unique_function<void()> parted_;  // while clients leave
   bool is_finishing_ = false;
