@@ -1,9 +1,6 @@
 #!/usr/bin/env python3
 """The console's listener: assets, browser guards, limits and sessions. http_login_test.py covers TLS and bearer tokens."""
-import base64
 import gzip
-import hashlib
-import hmac as hmacs
 import pathlib
 import re
 import signal
@@ -15,18 +12,7 @@ import unittest
 import api
 from broker import Broker, free_port
 from console import MECHANISM, USERS, Api, Consoles, wait_until
-
-
-def authenticate_with_scram(client, user, password):
-    client.ask('sasl_handshake', 1, mechanism='SCRAM-SHA-512')
-    first = f'n={user},r=nonce'
-    challenge = bytes(client.ask('sasl_authenticate', 2, auth_bytes=f'n,,{first}'.encode())['auth_bytes']).decode()
-    fields = dict(field.split('=', 1) for field in challenge.split(','))
-    salted = hashlib.pbkdf2_hmac('sha512', password.encode(), base64.b64decode(fields['s']), int(fields['i']))
-    key, final = hmacs.digest(salted, b'Client Key', 'sha512'), f'c=biws,r={fields["r"]}'
-    signature = hmacs.digest(hashlib.sha512(key).digest(), f'{first},{challenge},{final}'.encode(), 'sha512')
-    proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
-    client.ask('sasl_authenticate', 2, auth_bytes=f'{final},p={proof}'.encode())
+from scram import authenticate_with_scram
 
 
 class Listener(unittest.TestCase):

@@ -24,6 +24,8 @@ JAVA_SETTINGS = {'request.timeout.ms': 2000, 'socket.connection.setup.timeout.ms
                  'enable.metrics.push': 'false'}
 PRODUCER_SETTINGS = {'transaction.timeout.ms': LONG_TIMEOUT_MS, 'linger.ms': 0}
 
+Settings = dict[str, int | str]
+
 
 class ClientError(Exception):
     """The client library reported an error. It is fatal if the transaction cannot be aborted afterwards."""
@@ -38,9 +40,9 @@ def librdkafka_errors() -> Iterator[None]:
 
 
 class LibrdkafkaProducer:
-    def __init__(self, servers: str, name: str) -> None:
+    def __init__(self, servers: str, name: str, common: Settings) -> None:
         self.name, self.errors = name, []
-        settings = {**LIBRDKAFKA_SETTINGS, **PRODUCER_SETTINGS, 'request.timeout.ms': 1500, 'transactional.id': name}
+        settings = {**common, **PRODUCER_SETTINGS, 'request.timeout.ms': 1500, 'transactional.id': name}
         self.producer = rdkafka.TransactionalProducer(servers, TOPIC, settings, self.on_delivery)
 
     def on_delivery(self, _number: int, error: str | None, _offset: int) -> None:
@@ -85,8 +87,8 @@ class LibrdkafkaProducer:
 
 
 class LibrdkafkaCommitter:
-    def __init__(self, servers: str, name: str) -> None:
-        settings = {**LIBRDKAFKA_SETTINGS, 'group.id': name, 'enable.auto.commit': 'false'}
+    def __init__(self, servers: str, name: str, common: Settings) -> None:
+        settings = {**common, 'group.id': name, 'enable.auto.commit': 'false'}
         self.consumer = rdkafka.Consumer(servers, TOPIC, settings, assignment={})
 
     @librdkafka_errors()
@@ -99,7 +101,15 @@ class LibrdkafkaCommitter:
 
 class Librdkafka:
     name, protocol = 'librdkafka', 1
-    producer, committer = LibrdkafkaProducer, LibrdkafkaCommitter
+
+    def __init__(self, security: Settings | None = None) -> None:
+        self.settings = LIBRDKAFKA_SETTINGS | (security or {})
+
+    def producer(self, servers: str, name: str) -> LibrdkafkaProducer:
+        return LibrdkafkaProducer(servers, name, self.settings)
+
+    def committer(self, servers: str, name: str) -> LibrdkafkaCommitter:
+        return LibrdkafkaCommitter(servers, name, self.settings)
 
 
 class JavaClient:

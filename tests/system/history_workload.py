@@ -11,8 +11,9 @@ import api
 import inventory
 import rdkafka
 from history_checker import History, OffsetRead, Operation, Outcome, Record, Violation
-from history_clients import LIBRDKAFKA_SETTINGS, TOPIC, ClientError, Java, Librdkafka
-from three_nodes import NODES, Cluster
+from history_clients import TOPIC, ClientError, Java, Librdkafka
+from sites import StretchedCluster
+from three_nodes import NODES
 
 PARTITIONS = 6
 OFFSET_PARTITIONS = (0, 1, 2)
@@ -156,7 +157,7 @@ class Consumer(Task):
     """Reads during the faults, because the final log does not show what a broker served only briefly."""
 
     def work(self) -> None:
-        settings = {**LIBRDKAFKA_SETTINGS, 'group.id': self.name, 'enable.auto.commit': 'false', 'isolation.level': 'read_committed',
+        settings = {**self.workload.settings, 'group.id': self.name, 'enable.auto.commit': 'false', 'isolation.level': 'read_committed',
                     'auto.offset.reset': 'earliest'}
         consumer = rdkafka.Consumer(self.servers, TOPIC, settings, assignment=dict.fromkeys(range(PARTITIONS), 0))
         while not self.stopping.is_set():
@@ -174,12 +175,12 @@ class OffsetReader(Task):
 
     def __init__(self, name: str, workload: 'Workload', node: int) -> None:
         super().__init__(name, workload)
-        self.address = workload.cluster.ports[node], workload.cluster.hosts[node]
+        self.node, self.address = node, (workload.cluster.ports[node], workload.cluster.hosts[node])
 
     def work(self) -> None:
         while not self.stopping.wait(0.2):
             try:
-                with api.Connection(*self.address, timeout_s=2) as connection:
+                with self.workload.cluster.connect(self.node, timeout_s=2) as connection:
                     while not self.stopping.wait(0.25):
                         self.read(connection)
             except OSError:
@@ -202,8 +203,10 @@ class OffsetReader(Task):
 
 
 class Workload:
-    def __init__(self, cluster: Cluster, libraries: list[Java | Librdkafka], seed: int) -> None:
-        self.cluster, self.seed, self.history = cluster, seed, History()
+    """The first library must be librdkafka. The consumer uses its settings."""
+
+    def __init__(self, cluster: StretchedCluster, libraries: list[Java | Librdkafka], seed: int) -> None:
+        self.cluster, self.seed, self.history, self.settings = cluster, seed, History(), libraries[0].settings
         cluster.create_topic(TOPIC, PARTITIONS)
         self.producers = [Producer(f'{library.name}-producer-{index}', self, library)
                           for library in libraries for index in range(PRODUCERS_PER_LIBRARY)]
@@ -254,7 +257,7 @@ class Workload:
     def read_partition(self, partition: int) -> list[Record]:
         def read() -> inventory.Partition:
             leader = self.cluster.leaders(TOPIC)[partition]
-            with api.Connection(self.cluster.ports[leader], self.cluster.hosts[leader]) as connection:
+            with self.cluster.connect(leader) as connection:
                 return inventory.read_partition(connection, TOPIC, partition)
         deadline = now() + RECOVERY_TIMEOUT_S
         while (log := api.patiently(read)).stable < log.end and now() < deadline:

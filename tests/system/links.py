@@ -59,13 +59,16 @@ def keyed_batch(records, last_delta=None):
 class Site:
     """Requests and commands for one cluster. Subclasses provide `hosts`, `ports`, servers() and each_process()."""
 
+    def connect(self, node):
+        return api.Connection(self.ports[node], self.hosts[node])
+
     def on_any_broker(self, action):
         """Tries each broker until one responds without a retriable error, which also finds leaders and coordinators."""
         deadline = time.monotonic() + TIMEOUT_S
         while True:
-            for node, port in self.ports.items():
+            for node in self.ports:
                 try:
-                    with api.Connection(port, self.hosts[node]) as connection:
+                    with self.connect(node) as connection:
                         return action(connection)
                 except (OSError, api.Refused) as error:
                     if time.monotonic() > deadline or isinstance(error, api.Refused) and not error.is_passing():
@@ -125,7 +128,7 @@ class Site:
         """The offsets, batches and aborted transactions that consumers see."""
         def read_from_leader(_):
             leader = self.partitions(topic)[partition]['leader_id']
-            with api.Connection(self.ports[leader], self.hosts[leader]) as connection:
+            with self.connect(leader) as connection:
                 return inventory.read_partition(connection, topic, partition)
         return self.on_any_broker(read_from_leader)
 

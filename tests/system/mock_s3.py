@@ -12,6 +12,7 @@ import hmac
 import http.server
 import re
 import socket
+import socketserver
 import sys
 import threading
 import time
@@ -191,9 +192,9 @@ class MockS3(http.server.ThreadingHTTPServer):
     `faults[operation]` lists the faults of the next requests; after those, `choose_fault(operation, key)` decides."""
     request_queue_size = 256
 
-    def __init__(self, port=0, latency_s=0, tls=None):
+    def __init__(self, port=0, latency_s=0, tls=None, host='127.0.0.1'):
         """With an ssl.SSLContext in `tls`, the port also accepts HTTPS."""
-        super().__init__(('127.0.0.1', port), Handler)
+        super().__init__((host, port), Handler)
         self.latency_s, self.tls = latency_s, tls
         self.region, self.clock_offset_s, self.page_size, self.has_versioning = 'us-east-1', 0, 1000, False
         self.objects, self.requests, self.connections = {}, [], 0
@@ -201,8 +202,13 @@ class MockS3(http.server.ThreadingHTTPServer):
         self.bucket, self.modified = BUCKET, collections.defaultdict(time.time)
         self.faults, self.choose_fault = collections.defaultdict(list), lambda _operation, _key: None
         self.lock, self.closing = threading.Lock(), threading.Event()
-        self.endpoint = f'http://127.0.0.1:{self.server_port}'
+        self.endpoint = f'http://{host}:{self.server_port}'
         self.environment = client_environment(self.endpoint)
+
+    def server_bind(self):
+        """Omits HTTPServer's reverse DNS lookup, which can block in a network namespace."""
+        socketserver.TCPServer.server_bind(self)
+        self.server_port = self.server_address[1]
 
     def __enter__(self):
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()

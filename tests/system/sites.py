@@ -15,6 +15,7 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
+import api
 import network
 from broker import BIN, Broker
 from three_nodes import CLUSTER_ID, CONTROLLERS_FROM, NODES, Jackdaws
@@ -102,10 +103,12 @@ class SiteNetwork(network.Network):
 
 class StretchedCluster(Jackdaws):
     """Nodes use TLS and SCRAM with each other, and default timeouts. Clients use a plaintext listener."""
+    cluster_id = CLUSTER_ID
+    first_host = 0   # node N runs on host first_host + N
 
     def __init__(self, net: SiteNetwork, dedicated: bool = False, settings: Iterable[str] = (), programs: pathlib.Path = BIN) -> None:
         self.net, self.is_apart, self.settings, self.programs = net, dedicated, tuple(settings), programs
-        self.hosts = {node: network.host(node) for node in NODES}
+        self.hosts = {node: self.host(node) for node in NODES}
         self.ports = dict.fromkeys(NODES, CLIENT_PORT)
         self.voters = CONTROLLERS if dedicated else NODES
         self.keys = tempfile.TemporaryDirectory(prefix='jackdaw-test-')
@@ -116,6 +119,16 @@ class StretchedCluster(Jackdaws):
     def __exit__(self, *_: object) -> None:
         super().__exit__()
         self.keys.cleanup()
+
+    def host(self, node: int) -> str:
+        return network.host(self.first_host + node)
+
+    def command(self, node: int) -> tuple[str, ...]:
+        """The prefix that runs a program on the node's host."""
+        return self.net.inside(self.first_host + node)
+
+    def connect(self, node: int, timeout_s: float = 30) -> api.Connection:
+        return api.Connection(self.ports[node], self.hosts[node], timeout_s)
 
     def write_logs_to(self, directory: pathlib.Path) -> None:
         directory.mkdir(parents=True, exist_ok=True)
@@ -131,9 +144,9 @@ class StretchedCluster(Jackdaws):
         both.write_text(key.read_text() + certificate.read_text())
 
     def properties(self, node: int) -> list[str]:
-        host, listeners = network.host(node), {}
-        voters = ','.join(f'{voter}@{network.host(voter)}:{CONTROLLER_PORT}' for voter in self.voters)
-        lines = [f'node.id={node}', f'jackdaw.cluster.id={CLUSTER_ID}', f'controller.quorum.voters={voters}', 'log.dirs=data',
+        host, listeners = self.host(node), {}
+        voters = ','.join(f'{voter}@{self.host(voter)}:{CONTROLLER_PORT}' for voter in self.voters)
+        lines = [f'node.id={node}', f'jackdaw.cluster.id={self.cluster_id}', f'controller.quorum.voters={voters}', 'log.dirs=data',
                  'controller.listener.names=CONTROLLER', 'min.insync.replicas=2', 'jackdaw.http.listeners=',
                  'jackdaw.schema.registry.listeners=',
                  'listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:SASL_SSL,CONTROLLER:SASL_SSL',
@@ -150,9 +163,10 @@ class StretchedCluster(Jackdaws):
 
     def create_node(self, node: int) -> Broker:
         process = Broker(properties='\n'.join(self.properties(node)), port=CLIENT_PORT, program=self.programs / 'jackdawd')
-        process.command = self.net.inside(node)
+        process.command = self.command(node)
         if node in self.voters:
-            subprocess.run([self.programs / 'jackdaw', 'storage', 'format', '--config', 'server.properties', '--cluster-id', CLUSTER_ID,
+            subprocess.run([*process.command, self.programs / 'jackdaw', 'storage', 'format', '--config',
+                            process.folder / 'server.properties', '--cluster-id', self.cluster_id,
                             '--add-scram', f'{MECHANISM}=[name=node,password=node-secret]'],
                            cwd=process.folder, check=True, stdout=subprocess.DEVNULL)
         return process
