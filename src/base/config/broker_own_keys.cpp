@@ -156,6 +156,9 @@ constexpr key_row broker_own_table[] = {
      honoured, "",
      "Retention time of orphaned logs, which were quarantined because their partitions are not in the cluster "
      "metadata. -1 means no limit."},
+    {"jackdaw.replica.linger.ms", int32, "0", between(0, 100), read_only, low, honoured, "",
+     "Time for which a leader collects small batches after it has sent records to a follower. It lowers CPU usage, "
+     "and adds up to this time to `acks=all` writes. 0 disables it."},
     {"jackdaw.schema.registry.listeners", list, "http://localhost:8081", items, read_only, medium, honoured,
      "`https://` uses the `ssl.*` settings, which the prefix `listener.name.registry.` overrides",
      "Listeners for the schema registry. An empty value disables them."},

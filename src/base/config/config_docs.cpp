@@ -117,7 +117,7 @@ constexpr docs_section docs_sections[] = {
     {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last.,jackdaw.remote.,jackdaw.log.remote."},
     {"Replication and leader election",
      "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover,jackdaw.auto.balance.,"
-     "jackdaw.self.healing."},
+     "jackdaw.self.healing.,jackdaw.replica."},
     {"Consumer groups and offsets", "group.,offset"},
     {"Share groups", "group.share.,share."},
     {"Streams groups", "group.streams."},

@@ -58,6 +58,8 @@ class fetch_session {
   // Its newest fetch that isn't answered yet, 0 if none. A follower that wants more asks again before it is answered.
   std::uint64_t fetch = 0;
   bool had_late_read = false;  // a read returned after its fetch had been completed
+  duration linger{};           // jackdaw.replica.linger.ms for a follower, else zero
+  time_point records_sent_at{};
 
   // The shards that watch partitions for this session.
   std::set<shard_id> owners;

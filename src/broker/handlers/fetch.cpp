@@ -204,7 +204,11 @@ void fetch_operation::wait() {
   duration longest = std::chrono::milliseconds(request_.max_wait_ms);
   if (waits_for_store_) longest = deadline_ - waits_since_;
   if (try_again_after_ > duration::zero()) longest = std::min(longest, try_again_after_);
-  timer_ = shard.timers.schedule(waits_since_ + longest, [this] {
+  wait_until(waits_since_ + longest);
+}
+
+void fetch_operation::wait_until(time_point end) {
+  timer_ = r_->home().timers.schedule(end, [this] {
     timer_ = {};
     end_wait();
     read_again();
@@ -218,9 +222,24 @@ void fetch_operation::end_wait() {
       std::min<duration>(r_->home().now.steady - waits_since_, std::chrono::milliseconds(request_.max_wait_ms)));
 }
 
+// Shortens the wait to the end of the session's linger time, during which small batches collect for one response.
+bool fetch_operation::lingers() {
+  constexpr std::int64_t lingering_bytes_max = 8 * 1024;
+  auto& shard = r_->home();
+  if (!session_ || arrived_bytes_ > lingering_bytes_max) return false;
+  const time_point end = session_->records_sent_at + session_->linger;
+  if (end <= shard.now.steady) return false;
+  if (end < timer_.when) {
+    shard.timers.cancel(timer_);
+    wait_until(end);
+  }
+  return true;
+}
+
 void fetch_operation::data_arrived(std::int64_t bytes) {
   arrived_bytes_ += bytes;
   if (!waiting_ || !has_enough_arrived()) return;  // round_done() asks again when the last read is back
+  if (lingers()) return;
   end_wait();
   r_->home().timers.cancel(timer_);
   timer_ = {};

@@ -178,6 +178,7 @@ void fetch_operation::answer() {
     if (sent == nullptr) continue;
     if (has_data && by_replica) {
       sent->was_given = true;
+      session_->records_sent_at = r_->home().now.steady;
     } else if (has_data) {
       gave.push_back(item.slot);
     } else if (!item.is_watched) {

@@ -2,6 +2,7 @@
 #include "cluster_view.hpp"
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 
 namespace jackdaw::broker {
 
@@ -47,6 +48,8 @@ void fetch_operation::begin_session(bool by_id) {
   if (session_ && !update_session(*session_)) session_.reset();
   if (!session_) return;
   session_->fetch = id_;
+  if (is_follower)
+    session_->linger = duration_of_ms(setting<std::int32_t>(shard.config(), "jackdaw.replica.linger.ms"));
   auto* c = shard.find_connection(r_->connection());
   if (c == nullptr) return;
   std::erase_if(c->sessions, [&shard](auto number) { return shard.sessions.find_numbered(number) == nullptr; });

@@ -67,6 +67,8 @@ class fetch_operation {
   bool must_answer_now() const;
   bool has_enough_arrived() const;
   void wait();
+  void wait_until(time_point end);
+  bool lingers();
   void end_wait();
   void limit_by_quota();
   void trim();
