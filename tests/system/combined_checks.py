@@ -1,4 +1,5 @@
 """Compares the logs of the clusters of tests/system/combined_features. It does no I/O."""
+import collections
 import dataclasses
 import itertools
 from collections.abc import Iterator
@@ -8,6 +9,8 @@ from history_checker import Operation, Outcome, Record, Violation
 from history_clients import TOPIC as LEDGER
 from inventory import ABORT, Partition
 from streams_totals import INPUT, OUTPUT, find_errors
+
+EXAMPLES_PER_KIND = 3
 
 Logs = dict[tuple[str, int], Partition]
 
@@ -59,3 +62,13 @@ def check_restored_transactions(operations: list[Operation], logs: Logs, floor_t
         data_end = max((batch.last + 1 for batch in log.batches if not batch.is_control()), default=0)
         if not min(number, data_end) <= (offset or 0) <= number:
             yield Violation('torn transaction', f'group {group} has offset {offset} for partition {index}, but its records imply {number}')
+
+
+def summarize(violations: list[Violation]) -> str:
+    counts: collections.Counter[str] = collections.Counter()
+    lines = []
+    for violation in dict.fromkeys(violations):   # history_checker repeats the failures of the clients
+        counts[violation.kind] += 1
+        if counts[violation.kind] <= EXAMPLES_PER_KIND:
+            lines.append(f'VIOLATION {violation.kind}: {violation.details}')
+    return '\n'.join([*lines, f'Violations: {", ".join(f"{count} {kind}" for kind, count in counts.items())}'])

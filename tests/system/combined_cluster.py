@@ -19,7 +19,7 @@ from tiered import EARLIEST_LOCAL
 ADMIN, APPLICATION, LINK_USER, DENIED = 'node', 'application', 'link', 'denied'
 # The size limits keep a long run within the small disks.
 SETTINGS = ('listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SASL_SSL,CONTROLLER:SASL_SSL', AUTHORIZER, f'super.users=User:{ADMIN}',
-            f'listener.name.clients.sasl.enabled.mechanisms=PLAIN,{MECHANISM}',
+            f'listener.name.clients.sasl.enabled.mechanisms={MECHANISM}',
             audit_records.ENABLE, 'jackdaw.audit.interval.ms=5000', f'jackdaw.audit.max.bytes={16 << 20}',
             f'metadata.log.segment.bytes={8 << 20}', f'metadata.log.max.record.bytes.between.snapshots={1 << 20}',
             f'jackdaw.remote.storage.cache.bytes={16 << 20}', 'auto.create.topics.enable=false')
@@ -107,9 +107,15 @@ class SecuredCluster(Site, StretchedCluster):
         topics = [{'name': topic, 'partitions': [{'partition_index': index, 'timestamp': EARLIEST_LOCAL}]}]
         return self.request('list_offsets', 8, replica_id=-1, topics=topics)['topics'][0]['partitions'][0]['offset']
 
+    def verify_describe_allowed(self, user: str, topic: str) -> None:
+        def describe() -> object:
+            with self.connect(NODES[0], user=user) as connection:
+                return connection.ask('metadata', 12, allow_auto_topic_creation=False, topics=[{'name': topic}])
+        api.patiently(describe)
+
     def librdkafka_security(self) -> Settings:
-        """SCRAM requires librdkafka 2.6.1, which is newer than Debian's. The broker checks PLAIN against the SCRAM credentials."""
-        return {'security.protocol': 'SASL_SSL', 'ssl.ca.location': self.certificate, 'sasl.mechanism': 'PLAIN',
+        """SCRAM requires librdkafka 2.6.1 or later."""
+        return {'security.protocol': 'SASL_SSL', 'ssl.ca.location': self.certificate, 'sasl.mechanism': MECHANISM,
                 'sasl.username': APPLICATION, 'sasl.password': password(APPLICATION)}
 
     def client_file(self, user: str) -> pathlib.Path:

@@ -123,7 +123,13 @@ class Faults:
         """docs/operations/tiered-storage.md, "Store failures". With lost_response, the store executes the requests."""
         fault, last = self.random.choice(STORE_FAULTS), self.choose_duration()
         log(f'Failing all requests to the store with {fault}')
-        self.store.choose_fault = lambda *_: fault
+        has_failed = threading.Event()
+
+        def fail(*_: str) -> str:
+            has_failed.set()
+            return fault
+        self.store.choose_fault = fail
+        require('a request to the store during the outage', has_failed.is_set)
         last()
         self.store.choose_fault = lambda *_: None
 

@@ -25,9 +25,6 @@ RECORDS_PER_PRODUCER = 20_000   # A longer run produces more slowly, because the
 STORED_OFFSET = -1000   # RD_KAFKA_OFFSET_STORED
 TOPIC_AUTHORIZATION_FAILED = 29
 OPERATIONS = ('Fetch', 'Produce')
-# Before 2.3, librdkafka fails fatally if a batch is lost in a disconnection, its retry is rejected, and the next batch then gets
-# OUT_OF_ORDER_SEQUENCE_NUMBER (librdkafka pull request 4438). Those versions must have only one batch per partition in flight.
-CAN_PIPELINE = tuple(map(int, rdkafka.version().split('.')[:2])) >= (2, 3)
 
 
 def require(description: str, condition: Callable[[], object], failures: list | tuple = ()) -> None:
@@ -50,8 +47,7 @@ class Application(Task):
                                   'isolation.level': 'read_committed'}
 
     def work(self) -> None:
-        settings = {**self.workload.settings, **PRODUCER_SETTINGS, 'request.timeout.ms': 1500, 'transactional.id': GROUP,
-                    'linger.ms': 0 if CAN_PIPELINE else 5000}
+        settings = {**self.workload.settings, **PRODUCER_SETTINGS, 'request.timeout.ms': 1500, 'transactional.id': GROUP}
         while not self.stopping.is_set():
             producer = rdkafka.TransactionalProducer(self.servers, OUTPUT, settings, lambda *_: None)
             producer.init()
@@ -180,8 +176,6 @@ def task_context(cluster: SecuredCluster, seed: int, history_: History) -> Workl
 
 def plain_producers(workload: Workload, duration_s: float, overrides: Settings) -> list[history.Writer]:
     settings = {**workload.settings, 'request.timeout.ms': 1500, **overrides}
-    if not CAN_PIPELINE:
-        settings['queue.buffering.max.messages'] = 1
     interval_s = max(PRODUCE_INTERVAL_S, duration_s / RECORDS_PER_PRODUCER)
     return [history.Writer(workload.cluster.servers(), topic, partition, interval_s, settings)
             for topic in (INPUT, EVENTS) for partition in PARTITIONS]

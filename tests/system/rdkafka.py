@@ -3,6 +3,7 @@ can load it, and any version of it. JACKDAW_LIBRDKAFKA names another one than th
 import contextlib
 import ctypes
 import os
+import pathlib
 
 ERROR_TEXT_BYTES = 512
 PRODUCER, CONSUMER = 0, 1
@@ -22,8 +23,8 @@ class Message(ctypes.Structure):
 DELIVERED = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.POINTER(Message), ctypes.c_void_p)
 
 
-def load():
-    library = ctypes.CDLL(os.environ.get('JACKDAW_LIBRDKAFKA', 'librdkafka.so.1'))
+def load(default='librdkafka.so.1'):
+    library = ctypes.CDLL(os.environ.get('JACKDAW_LIBRDKAFKA', default))
     pointer, text, number = ctypes.c_void_p, ctypes.c_char_p, ctypes.c_int
     for name, returns, takes in (
             ('conf_new', pointer, []),
@@ -69,6 +70,16 @@ def load():
 
 
 LIBRARY = load()
+
+
+def use_wheel():
+    """Switches to the librdkafka of the confluent-kafka wheel in requirements.txt. Call it before creating any client."""
+    global LIBRARY
+    directory = pathlib.Path(__file__).resolve().parents[2] / 'build/tools/python/confluent_kafka.libs'
+    path = next(directory.glob('librdkafka*.so*'), None)
+    if not path and 'JACKDAW_LIBRDKAFKA' not in os.environ:
+        raise SystemExit(f'{directory} has no librdkafka. Run ./dev deps test.')
+    LIBRARY = load(str(path))
 
 
 def version():
