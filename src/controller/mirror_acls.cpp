@@ -222,7 +222,10 @@ class acl_planner {
 
   bool follow(const metadata::acl& entry) {
     if (exists(entry)) {
-      if (!shared_.contains(entry) && !is_from_before_failback(entry)) {
+      // The source can revoke an ALLOW before it creates the first topic that the ALLOW matches.
+      const bool can_match_later_mirror =
+          scope_.has_failed_back && entry.type == metadata::resource_type::topic && !is_denial(entry);
+      if (!shared_.contains(entry) && !is_from_before_failback(entry) && !can_match_later_mirror) {
         unowned_.push_back(&entry);
         return true;
       }

@@ -162,6 +162,37 @@ class Failback(LinkTest):
     def test_revocation_applies_after_the_failed_back_topics_and_the_link_were_deleted(self):
         self.check_revocation_for_a_later_topic(promotes=True, deletes=True, recreates_link=True)
 
+    def test_new_mirror_waits_for_an_acl_whose_revocation_no_link_recorded(self):
+        primary, standby = self.linked_pair('orders')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
+        self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
+        standby.link('failover', '--execute')
+        standby.link('delete')
+        standby.run('acl', 'remove', 'eve', 'read', *PAY)
+        primary.create('local')
+        primary.link_to(standby, '--acls')
+        primary.link('failback', '--execute')
+        primary.run('acl', 'add', 'monitor', 'describe', '--topic', '*')   # matches a mirror, so it withholds none
+        for topic in 'payroll', 'invoices':
+            standby.create(topic)
+            standby.write(topic, numbers(3))
+        self.assert_mirrored(standby, primary, 'invoices')
+        self.assertNotIn('payroll', primary.topics())
+        primary.run('acl', 'remove', 'eve', 'read', *PAY)
+        self.assert_mirrored(standby, primary, 'payroll')
+
+    def test_revocation_applies_after_a_full_copy_instead_of_a_failback(self):
+        primary, standby = self.linked_pair('orders')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
+        self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
+        standby.link('failover', '--execute')
+        primary.run('topic', 'delete', 'orders')
+        standby.create('payroll')
+        primary.link_to(standby, '--acls')
+        self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
+        standby.run('acl', 'remove', 'eve', 'read', *PAY)
+        self.wait_for(primary, lambda: grants(primary), set())
+
     def test_local_acl_does_not_affect_an_ordinary_link(self):
         source, target = self.linked_pair('orders')
         target.run('acl', 'add', 'eve', 'read', *PAY)

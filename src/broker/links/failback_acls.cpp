@@ -220,16 +220,27 @@ void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_l
   }
 }
 
-bool reject_unmatched_grants(const link_session& session, const link_command& command,
-                             std::set<std::string_view> topics, std::set<metadata::acl> accepted, link_result& out) {
+task<result<void>> create_failback_marker(shard_state& shard, std::string source_cluster_id) {
+  const std::set marker{metadata::failback_marker_of(source_cluster_id)};
+  co_return co_await create_acls_here(shard, asker(), &marker);
+}
+
+std::vector<metadata::acl> find_unmatched_grants(const link_session& session, std::set<std::string_view> topics,
+                                                 std::set<metadata::acl> accepted) {
   const auto* current = session.shard.image->find_link(session.link.name);
-  if (topics.empty() || current == nullptr || command.skips(link::promotion_check::local_acls)) return false;
+  if (topics.empty() || current == nullptr) return {};
   controller::grant_check check{std::move(topics), std::move(accepted), session.shard.access.super_users};
   // With other kinds of authentication, only the source knows the link's principal.
   const auto& client = *session.source.settings().security;
   if (client.mechanism == "PLAIN" || client.mechanism.starts_with("SCRAM-"))
     check.link_principal = "User:" + client.user;
-  const auto unmatched = controller::unmatched_grants(*session.shard.image, *current, check);
+  return controller::unmatched_grants(*session.shard.image, *current, check);
+}
+
+bool reject_unmatched_grants(const link_session& session, const link_command& command,
+                             std::set<std::string_view> topics, std::set<metadata::acl> accepted, link_result& out) {
+  if (command.skips(link::promotion_check::local_acls)) return false;
+  const auto unmatched = find_unmatched_grants(session, std::move(topics), std::move(accepted));
   if (unmatched.empty()) return false;
   out.hold_ready_topics(
       {link::topic_outcome::rejected,

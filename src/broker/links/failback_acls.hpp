@@ -12,6 +12,12 @@ namespace jackdaw::broker {
 // On the standby. Also adds the outdated quotas. The links of `out` must be from `image`, and get views into it.
 void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out);
 
+// Makes metadata::has_failed_back() true for the links to that source.
+task<result<void>> create_failback_marker(shard_state& shard, std::string source_cluster_id);
+
+// controller::unmatched_grants(), with the exemptions for super users and the link's principal.
+std::vector<metadata::acl> find_unmatched_grants(const link_session& session, std::set<std::string_view> topics,
+                                                 std::set<metadata::acl> accepted);
 // On the old primary. Rejects the ready topics of `out` and returns true if an ALLOW ACL that is not in `accepted`
 // applies to `topics`, unless the command skips this check. The link cannot tell whether the source revoked such an
 // ACL, and other topics may need it, so the operator must decide.

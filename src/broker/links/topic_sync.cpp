@@ -9,8 +9,8 @@
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/config_translation.hpp"
-#include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "recopy.hpp"
+#include "withheld_mirrors.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -84,78 +84,6 @@ std::string update_failure_reason(const controller::verdict& v) {
   if (v.code != protocol::error_code::invalid_topic_exception || reason.find("collides with") == std::string::npos)
     return reason;
   return "its name collides with an existing topic, whose name differs only in '.' and '_'";
-}
-
-// The ALLOW ACLs on topics that the source copied from this cluster and has deleted. Empty unless the source has
-// promoted a topic of this cluster, because two links in opposite directions do not imply a failover.
-std::set<metadata::acl> grants_deleted_by_new_primary(const metadata::image& image,
-                                                      const protocol::describe_cluster_links_response& source) {
-  using namespace metadata;
-  const bool has_promoted = std::ranges::any_of(source.mirrors, [&image](const auto& m) {
-    return m.source_cluster_id == image.cluster_id() && mirror_state{m.state} == mirror_state::promoted;
-  });
-  std::set<acl> found;
-  for (const auto& row : source.links) {
-    if (!has_promoted || row.source_cluster_id != image.cluster_id()) continue;
-    for (const auto& a : row.deleted_acls) {
-      acl entry{resource_type{a.resource_type},
-                pattern_type{a.pattern_type},
-                std::string(a.resource_name),
-                std::string(a.principal),
-                acl_permission{a.permission_type},
-                acl_operation{a.operation},
-                std::string(a.host)};
-      if (entry.type == resource_type::topic && entry.permission == acl_permission::allow)
-        found.insert(std::move(entry));
-    }
-  }
-  return found;
-}
-
-// By topic: the reason why its mirror is not created.
-using withheld_mirrors = std::map<std::string, std::string>;
-
-withheld_mirrors mirrors_matching_grants(std::set<std::string_view> names, const std::set<metadata::acl>& revoked) {
-  withheld_mirrors withheld;
-  for (const auto& entry : revoked) {
-    const bool is_prefixed = entry.pattern == metadata::pattern_type::prefixed;
-    const bool is_wildcard = !is_prefixed && entry.name == metadata::any_name;
-    const auto prefix = is_wildcard ? std::string_view() : std::string_view(entry.name);
-    for (auto name = names.lower_bound(prefix); name != names.end(); name = names.erase(name)) {
-      if (is_prefixed || is_wildcard ? !name->starts_with(prefix) : *name != prefix) break;
-      withheld[std::string(*name)] = fmt::format(
-          "an ACL in this cluster grants access that the source has revoked: {}. Remove it with `jackdaw acl remove`, "
-          "or add it at the source",
-          omission_of(entry, {}).name);
-    }
-  }
-  return withheld;
-}
-
-// An old primary keeps its ACLs from before the failover, and they would apply to the records of a new mirror.
-task<result<withheld_mirrors>> find_mirrors_with_revoked_grants(const link_session* session,
-                                                                const std::vector<link::mirror_update>* creations) {
-  if (!session->shard.access.is_enforced && !session->shard.has_authorizer()) co_return withheld_mirrors();
-  std::vector<std::string> names;
-  for (const auto& update : *creations) names.emplace_back(update.name);
-  const auto image = session->shard.image;
-  if (names.empty()) co_return withheld_mirrors();
-  const auto granted = controller::accessible_topic_names(*image, names, false);
-  if (granted.empty()) co_return withheld_mirrors();
-  protocol::describe_cluster_links_request request;
-  request.include_deleted_acls = true;
-  const auto links = co_await call(to_source(session->source), request);
-  // Only Jackdaw supports the request, and only Jackdaw can have been this cluster's standby.
-  if (!links && links.error().code == errc::unsupported) co_return withheld_mirrors();
-  if (!links) co_return links.error();
-  if (links->body.error_code != protocol::error_code::none)
-    co_return fail(errc::busy, link::source_error("DescribeClusterLinks", links->body.error_code));
-  const auto deleted = grants_deleted_by_new_primary(*image, links->body);
-  if (deleted.empty()) co_return withheld_mirrors();
-  const auto of_source =
-      co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::topic);
-  if (!of_source) co_return of_source.error();
-  co_return mirrors_matching_grants(granted, controller::revoked_local_acls(*image, granted, *of_source, deleted));
 }
 
 }  // namespace

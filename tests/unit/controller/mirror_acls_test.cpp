@@ -299,6 +299,12 @@ class acls_after_failback : public mirror_acls {
   const acl original_ = allow("ann", "payroll");
 };
 
+TEST_F(acls_after_failback, a_revocation_applies_before_a_matching_mirror_exists) {
+  copy({original_});
+  copy({});
+  EXPECT_FALSE(has(original_));
+}
+
 TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted) {
   delete_failed_back_topic();
   expect_revocation_on_new_mirror();
