@@ -120,7 +120,7 @@ result<void> key_watch::load_trust_limits() {
   const std::lock_guard lock(mutex_);
   const std::lock_guard reloading(reload_mutex_);
   if (all_.empty()) return {};
-  if (auto loaded = limits_.load(static_config_); !loaded) return loaded;
+  if (auto loaded = limits_.load(static_config_, distinct_listeners()); !loaded) return loaded;
   if (limits_.empty() || is_caught_up_) return {};
   has_dynamic_configs_ = true;
   reload_all(static_config_, true);
@@ -137,14 +137,17 @@ void key_watch::set_metadata_directory(const std::string& directory) {
   has_metadata_directory_ = true;
 }
 
-bool key_watch::update_trust_limits(const broker_config& config) {
-  if (!has_metadata_directory_) return false;
+std::vector<listener_config> key_watch::distinct_listeners() const {
   std::vector<listener_config> listeners;
   for (const auto& one : all_) {
     if (std::ranges::count(listeners, one.keys.listener.name, &listener_config::name) == 0)
       listeners.push_back(one.keys.listener);
   }
-  return limits_.update(static_config_, config, set_, listeners, is_caught_up_);
+  return listeners;
+}
+
+bool key_watch::update_trust_limits(const broker_config& config) {
+  return has_metadata_directory_ && limits_.update(static_config_, config, set_, distinct_listeners(), is_caught_up_);
 }
 
 // The limits are written here, not in the next round, so that a crash after the change does not lose them.

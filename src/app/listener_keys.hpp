@@ -69,6 +69,7 @@ class key_watch {
   enum class key_use : std::uint8_t { clients, quorum };
 
   void run();
+  std::vector<listener_config> distinct_listeners() const;
   key_use use_of(const watched& one) const;
   // Requires both mutexes. Returns whether the limits changed.
   bool update_trust_limits(const broker_config& config);

@@ -23,7 +23,10 @@ trust_limit next_trust_limit(trust_limit limit, const trust_limit& at_startup, c
   if (now.cas) {
     removed.insert(now.previous_dynamic_cas.begin(), now.previous_dynamic_cas.end());
     // Before the node has caught up, a CA that only the static truststore has may be newer than the stored configs.
-    if (now.is_caught_up) removed.insert(now.static_cas.begin(), now.static_cas.end());
+    if (now.is_caught_up) {
+      limit.static_cas.clear();
+      for (const auto& ca : now.static_cas) (now.cas->contains(ca) ? limit.static_cas : removed).insert(ca);
+    }
     for (const auto& ca : *now.cas) removed.erase(ca);
   }
   limit.min_client_auth = now.dynamic_client_auth;
@@ -34,10 +37,18 @@ trust_limit next_trust_limit(trust_limit limit, const trust_limit& at_startup, c
   return limit;
 }
 
+void apply_static_removals(trust_limit& recorded, const ca_set& static_cas) {
+  if (static_cas.contains(std::string(net::system_cas_fingerprint))) return;  // there is no static truststore
+  for (const auto& ca : recorded.static_cas) {
+    if (!static_cas.contains(ca)) recorded.removed_cas.insert(ca);
+  }
+}
+
 std::string encode_trust_limits(const trust_limits& limits) {
   std::string text(trust_limits_header);
   for (const auto& [listener, limit] : limits) {
     for (const auto& ca : limit.removed_cas) text += fmt::format("removed-ca {} {}\n", ca, listener);
+    for (const auto& ca : limit.static_cas) text += fmt::format("static-ca {} {}\n", ca, listener);
     if (limit.min_client_auth == net::client_certificates::none) continue;
     const bool is_required = limit.min_client_auth == net::client_certificates::required;
     text += fmt::format("client-auth {} {}\n", is_required ? "required" : "requested", listener);
@@ -55,6 +66,8 @@ result<trust_limits> decode_trust_limits(std::string_view text) {
     const auto kind = fields.size() == 3 ? fields[0] : std::string_view();
     if (kind == "removed-ca" && is_ca_fingerprint(fields[1])) {
       limits[std::string(fields[2])].removed_cas.emplace(fields[1]);
+    } else if (kind == "static-ca" && is_ca_fingerprint(fields[1])) {
+      limits[std::string(fields[2])].static_cas.emplace(fields[1]);
     } else if (kind == "client-auth" && (fields[1] == "required" || fields[1] == "requested")) {
       limits[std::string(fields[2])].min_client_auth =
           fields[1] == "required" ? net::client_certificates::required : net::client_certificates::requested;

@@ -18,6 +18,7 @@ using ca_set = std::set<std::string>;  // see net::ca_fingerprints
 struct trust_limit {
   ca_set removed_cas{};
   net::client_certificates min_client_auth = net::client_certificates::none;
+  ca_set static_cas{};  // trusted by both the static and a dynamic truststore
 
   bool operator==(const trust_limit&) const = default;
 };
@@ -35,6 +36,8 @@ struct trust_observation {
 
 // `at_startup` is the limit that the previous process recorded.
 trust_limit next_trust_limit(trust_limit limit, const trust_limit& at_startup, const trust_observation& now);
+// A CA that left the static truststore while the node was down may also have left the dynamic one.
+void apply_static_removals(trust_limit& recorded, const ca_set& static_cas);
 
 std::string encode_trust_limits(const trust_limits& limits);
 result<trust_limits> decode_trust_limits(std::string_view text);

@@ -32,7 +32,7 @@ result<net::tls_options> read_selected_options(const broker_config& config, cons
 
 }  // namespace
 
-result<void> trust_limits_file::load(const broker_config& config) {
+result<void> trust_limits_file::load(const broker_config& config, const std::vector<listener_config>& listeners) {
   disk::posix_disk d;
   const auto has_log = [&d](const std::string& directory) { return d.exists(directory + "/__cluster_metadata-0"); };
   const auto holder = std::ranges::find_if(config.log_dirs, has_log);
@@ -46,7 +46,13 @@ result<void> trust_limits_file::load(const broker_config& config) {
                                            "has the current truststores and ssl.client.auth, then delete the file",
                                            path_, limits.error().detail));
   }
-  at_startup_ = limits_ = written_ = std::move(*limits);
+  written_ = *limits;
+  for (const auto& l : listeners) {
+    const auto recorded = limits->find(l.name);
+    if (recorded == limits->end()) continue;
+    if (const auto cas = cas_of(config, l)) apply_static_removals(recorded->second, *cas);
+  }
+  at_startup_ = limits_ = std::move(*limits);
   return {};
 }
 
@@ -127,9 +133,9 @@ void trust_limits_file::apply(const std::string& listener, net::tls_options& opt
   if (!warned_listeners_.insert(listener).second) return;
   net::log_of(net::log_component::security)
       .warn(
-          "TLS restrictions apply until the node has caught up (listener={} removed_cas={}): dynamic configs removed "
-          "these CAs or raised ssl.client.auth. If that change was reverted while the node was down and the node "
-          "cannot join the quorum, stop it and delete {}",
+          "TLS restrictions apply until the node has caught up (listener={} removed_cas={}): config changes removed "
+          "these CAs or raised ssl.client.auth. If the cluster now uses one of these CAs or a lower ssl.client.auth, "
+          "and the node cannot join the quorum, stop it and delete {}",
           listener, fmt::join(options.excluded_cas, ","), path_);
 }
 

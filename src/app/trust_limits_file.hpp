@@ -16,7 +16,7 @@ namespace jackdaw::app {
 class trust_limits_file {
  public:
   // Runs before the node opens its directories, so that an error leaves them unchanged.
-  result<void> load(const broker_config& config);
+  result<void> load(const broker_config& config, const std::vector<listener_config>& listeners);
   void set_directory(const std::string& metadata_directory);
   bool empty() const noexcept { return limits_.empty(); }
 

@@ -150,6 +150,18 @@ class ControllerTls(unittest.TestCase):
         self.controllers[1].arguments += ['--override', 'ssl.client.auth=none']
         self.assert_rejected_until_caught_up(None)
 
+    def test_ca_removed_while_the_node_was_down_is_not_trusted(self):
+        node = self.controllers[1]
+        self.set_config(str(CONTROLLERS_FROM + 1), TRUSTSTORE, f'{self.folder}/both.crt')
+        self.set_config(str(CONTROLLERS_FROM + 1), KEYSTORE, f'{self.folder}/new.pem')
+        wait_until(lambda: self.presents(1, 'new'), 'the new keystore')
+        node.stop()
+        self.rotate_ca((2, 3))
+        for other in 2, 3:
+            self.controllers[other].kill()
+        node.arguments += ['--override', f'ssl.truststore.location={self.folder}/new.crt']
+        self.assert_rejected_until_caught_up('old')
+
     def test_rejoins_after_it_missed_a_rotation_and_waited_for_the_quorum(self):
         self.set_config(str(CONTROLLERS_FROM + 1), KEYSTORE, f'{self.folder}/renewed.pem')
         wait_until(lambda: self.presents(1, 'renewed'), 'the renewed keystore')
