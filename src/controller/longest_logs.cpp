@@ -42,6 +42,10 @@ bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const met
   const auto usable =
       std::count_if(s.replicas.begin(), s.replicas.end(), [&](broker_id id) { return rules.can_serve(s, id); });
   if (has_nobody_with_rights(s) && static_cast<std::size_t>(usable) == s.replicas.size()) return true;
+  const auto is_usable_original = [&](broker_id id) {
+    return rules.can_serve(s, id) && !s.adding_replicas.contains(id);
+  };
+  if (std::none_of(s.replicas.begin(), s.replicas.end(), is_usable_original)) return false;
   return usable > 1 && rules.demands_of(topic).allows_unclean_election;
 }
 

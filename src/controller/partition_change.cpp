@@ -72,8 +72,12 @@ class partition_step {
       const auto& adding = next_.adding_replicas;
       const bool has_all =
           !isr.empty() && std::all_of(adding.begin(), adding.end(), [&](broker_id id) { return isr.contains(id); });
+      // A lower replication factor must not remove an in-sync replica while a target replica is out of sync.
+      const std::size_t removing = next_.removing_replicas.size();
+      const bool shrinks_isr =
+          adding.size() < removing && isr.size() < next_.isr.size() && isr.size() + removing < next_.replicas.size();
       // The move waits if it would remove an active leader and leave no active replica in the ISR.
-      if (has_all && (is_anybody_active(isr) || !rules_.is_active(next_.leader))) {
+      if (has_all && !shrinks_isr && (is_anybody_active(isr) || !rules_.is_active(next_.leader))) {
         next_.replicas = without(next_.replicas, next_.removing_replicas);
         next_.isr = isr;
         next_.adding_replicas = next_.removing_replicas = {};
@@ -198,6 +202,8 @@ class partition_step {
       if (usable.empty()) usable = filtered(next_.replicas, is_there);
     }
     if (usable.empty()) return std::nullopt;
+    // An adding replica may be empty, so only an operator can elect it while all original replicas are offline.
+    if (choice != leader_choice::unclean && next_.adding_replicas.contains(usable[0])) return std::nullopt;
     // Several are compared first (longest_logs.hpp).
     if (usable.size() > 1 && choice != leader_choice::unclean) return std::nullopt;
     return extents_ == nullptr ? usable[0] : longest_log(usable, *extents_, before_.last_known_elr);

@@ -1,4 +1,5 @@
 // Which brokers hold a partition after AlterPartitionReassignments.
+#include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "support.hpp"
 
@@ -68,6 +69,16 @@ TEST_F(reassignments, who_has_to_go_while_leading_is_fenced_off_by_an_epoch) {
   EXPECT_TRUE(reassign(broker_ids({1})).ok());
   EXPECT_EQ(state().leader, broker_id(1));
   EXPECT_EQ(state().leader_epoch, leader_epoch(1)) << "broker 2 must learn that it follows no more";
+}
+
+TEST_F(reassignments, a_lower_replication_factor_waits_for_its_target_replicas) {
+  auto s = state();
+  s.replicas = {broker_id(1), broker_id(2), broker_id(3)};
+  s.isr = {broker_id(1), broker_id(3)};
+  change(s);
+  ASSERT_TRUE(reassign(broker_ids({1, 2})).ok());
+  EXPECT_EQ(ids(state().isr), (std::vector{1, 3}));
+  EXPECT_EQ(ids(state().removing_replicas), (std::vector{3}));
 }
 
 TEST_F(reassignments, a_running_move_can_be_replaced_and_taken_back) {
@@ -143,6 +154,21 @@ TEST_F(reassignments, to_brokers_of_which_none_is_in_sync_a_finished_move_is_ref
   EXPECT_EQ(ids(state().replicas), (std::vector{2, 1}));
   EXPECT_EQ(ids(state().removing_replicas), (std::vector{1}));
   EXPECT_EQ(state().leader, broker_id(1));
+}
+
+TEST_F(reassignments, adding_replicas_do_not_trigger_an_unclean_election) {
+  c_.eligible_replicas().config(metadata::config_resource::topic, "t", "unclean.leader.election.enable", "true");
+  auto s = state();
+  s.isr = {};
+  s.elr = {broker_id(1)};
+  s.leader = broker_id{};
+  change(s);
+  c_.broker(1, "", true);
+  c_.broker(2, "", true);
+  ASSERT_TRUE(reassign(broker_ids({3, 2})).ok());
+  EXPECT_EQ(state().leader, broker_id{});
+  ASSERT_TRUE(reassign(broker_ids({3, 4})).ok());
+  EXPECT_TRUE(partitions_to_measure(c_.image(), config_, 1).empty());
 }
 
 TEST_F(reassignments, bad_wishes_are_refused) {
