@@ -4,6 +4,7 @@
 
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/placement/volumes.hpp"
+#include "jackdaw/protocol/block_device_tag.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "partition_steps.hpp"
 
@@ -42,7 +43,8 @@ broker_sample sample_of(broker_id broker, const protocol::describe_log_dirs_resp
     if (!directory.is_offline && reported.total_bytes > 0 && reported.usable_bytes >= 0) {
       directory.capacity_bytes = bounded_size(reported.total_bytes);
       directory.free_bytes = bounded_size(std::min(reported.usable_bytes, reported.total_bytes));
-      directory.volume = jackdaw::placement::infer_volume(broker, sample.directories, directory);
+      directory.volume = jackdaw::placement::infer_volume(broker, sample.directories, directory,
+                                                          protocol::block_device_in(reported.unknown_tags));
     }
     for (const auto& topic : reported.topics) {
       for (const auto& p : topic.partitions) {

@@ -92,7 +92,8 @@ class obstacle_finder {
     for (std::size_t position = p.first; position < p.first + p.positions; ++position) {
       const auto& r = m_.replicas[position];
       if (!r.exists()) vacant = position;
-      if (m_.goal.is_even && m_.can_improve_racks(position)) crowded = position;
+      const bool is_manual_move = !m_.is_healing() && r.broker != m_.original[position].broker;
+      if ((m_.goal.is_even || is_manual_move) && m_.can_improve_racks(position)) crowded = position;
       if (!r.exists() || !m_.brokers[r.broker].must_empty) continue;
       add_partition(add(plan_reason::replicas, cause_for(position, anywhere), r.broker,
                         "Replicas cannot leave " + name(r.broker)),

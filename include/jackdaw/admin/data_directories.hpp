@@ -27,6 +27,7 @@ struct data_directory {
   std::int64_t usable_bytes = -1;
   std::vector<stored_replica> replicas;
   bool is_cordoned = false;
+  std::string block_device = {};  // empty: unknown
 
   std::int64_t size_bytes() const;
 };

@@ -19,16 +19,19 @@ inline double usage_limit(double capacity_bytes, double other_files_bytes, std::
   return std::floor(std::max(capacity_bytes * percent / 100, others + (capacity_bytes - others) / 100));
 }
 
-// Infers `plan_directory::volume` from the broker's earlier directories, because DescribeLogDirs does not identify
-// volumes. Mistaking two volumes for one only underestimates the space. The tolerance covers writes between the
-// broker's measurements.
-inline std::string infer_volume(broker_id broker, std::span<const plan_directory> earlier, const plan_directory& d) {
+// Infers `plan_directory::volume` from the broker's earlier directories, because `block_device` can be empty, and
+// quotas can divide a device. Mistaking two volumes for one only underestimates the space. The tolerance covers writes
+// between the broker's measurements.
+inline std::string infer_volume(broker_id broker, std::span<const plan_directory> earlier, const plan_directory& d,
+                                const std::string& block_device) {
+  const auto prefix = std::to_string(broker.value()) + ':' + block_device + ':';
   for (const auto& other : earlier) {
+    if (!other.volume.starts_with(prefix)) continue;
     if (d.capacity_bytes && d.free_bytes && other.free_bytes && other.capacity_bytes == d.capacity_bytes &&
         std::abs(*other.free_bytes - *d.free_bytes) <= *d.capacity_bytes / 1000)
       return other.volume;
   }
-  return std::to_string(broker.value()) + ':' + d.path;
+  return prefix + d.path;
 }
 
 }  // namespace jackdaw::placement

@@ -30,7 +30,7 @@ std::vector<volume_usage> volume_usages_of(const std::vector<data_directory>& di
       return 100 * static_cast<double>(bytes) / static_cast<double>(d.total_bytes);
     };
     jackdaw::placement::plan_directory seen{d.path, "", d.total_bytes, d.usable_bytes};
-    seen.volume = jackdaw::placement::infer_volume(broker_id{d.broker}, earlier[d.broker], seen);
+    seen.volume = jackdaw::placement::infer_volume(broker_id{d.broker}, earlier[d.broker], seen, d.block_device);
     earlier[d.broker].push_back(seen);
     auto& volume = by_name.try_emplace(seen.volume, volume_usage{&d, 100 - percent(d.usable_bytes)}).first->second;
     volume.replica_percent += percent(d.size_bytes());
@@ -69,6 +69,8 @@ bool changes_healing_status(const events::named_event& e) {
 std::string stalled_healing_fix(const std::string& reason) {
   const auto has = [&reason](std::string_view text) { return reason.find(text) != std::string::npos; };
   if (has("is not catching up")) return "run: jackdaw config set broker default SETTING=BYTES_PER_SECOND";
+  if (has("manual reassignment") || has("being reassigned")) return "run: jackdaw reassign status";
+  if (has("paused for too long")) return "repair or stop any broker that lags or keeps restarting";
   if (has("permission")) return "add an ACL that grants this permission to the principal of the nodes";
   if (has("in-sync replicas")) return "start the brokers that have the partition's other replicas";
   if (reason.starts_with("several brokers") || reason.starts_with("rack "))

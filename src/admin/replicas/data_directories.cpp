@@ -2,6 +2,7 @@
 
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/protocol/block_device_tag.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/remote_size.hpp"
 
@@ -18,6 +19,7 @@ std::vector<data_directory> directories_in(broker_id broker, const protocol::des
   for (const auto& d : response.results) {
     out.push_back(
         {broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}, d.is_cordoned});
+    out.back().block_device = protocol::block_device_in(d.unknown_tags);
     for (const auto& t : d.topics) {
       for (const auto& p : t.partitions) {
         out.back().replicas.push_back(
@@ -68,7 +70,9 @@ directories_by_broker read_directories(net::client& client, const std::set<broke
   }
   const auto make = [&asked](broker_id, std::int16_t version) {
     auto request = asked;
-    if (version >= 2) request.unknown_tags.add({protocol::remote_size_tag, {}});
+    if (version < 2) return request;
+    request.unknown_tags.add({protocol::remote_size_tag, {}});
+    request.unknown_tags.add({protocol::block_device_tag, {}});
     return request;
   };
   directories_by_broker out;

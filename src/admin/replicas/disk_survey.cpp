@@ -29,7 +29,7 @@ void add_surveyed_directory(disk_survey& out, broker_id broker, const data_direc
                                        directory.is_offline ? "it is offline" : "the broker does not report it"));
   }
   auto& known = out.directories[broker];
-  directory.volume = placement::infer_volume(broker, known, directory);
+  directory.volume = placement::infer_volume(broker, known, directory, reported.block_device);
   known.push_back(std::move(directory));
 }
 

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "context/calls.hpp"
+#include "jackdaw/protocol/block_device_tag.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 
@@ -19,6 +20,7 @@ struct to_any_broker {
 task<> collect_broker_sample(shard_context& shard, broker_id id, controller::disk_samples* into) {
   protocol::describe_log_dirs_request request;
   request.topics = std::nullopt;
+  request.unknown_tags.add({protocol::block_device_tag, {}});
   const to_any_broker to{id};
   const auto response = co_await call(shard, to, request, into->requested_at + log_dirs_timeout);
   if (response && response->body.error_code == protocol::error_code::cluster_authorization_failed)

@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/protocol/block_device_tag.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
@@ -107,9 +108,17 @@ struct directory_space {
   error_code error = error_code::none;
   std::int64_t total_bytes = -1;
   std::int64_t usable_bytes = -1;
+  std::string block_device;
 };
 
-std::vector<directory_space> measure_space(storage& s) {
+// Empty for major number 0. Such file systems, like ZFS datasets and Btrfs subvolumes, can share their free space.
+std::string block_device_of(log::disk& disk, const std::string& path) {
+  constexpr std::uint64_t major_number_bits = 0xfff00;
+  const auto identity = disk.identify(path);
+  return identity && (identity->device & major_number_bits) != 0 ? std::to_string(identity->device) : std::string();
+}
+
+std::vector<directory_space> measure_space(storage& s, bool wants_devices) {
   std::vector<directory_space> all(s.directory_count());
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto total = s.disk().total_bytes(s.directory_path(i));
@@ -121,6 +130,7 @@ std::vector<directory_space> measure_space(storage& s) {
     constexpr std::uint64_t most = INT64_MAX;  // -1 would read as unknown
     all[i].total_bytes = static_cast<std::int64_t>(std::min(*total, most));
     all[i].usable_bytes = static_cast<std::int64_t>(std::min(*usable, most));
+    if (wants_devices) all[i].block_device = block_device_of(s.disk(), s.directory_path(i));
   }
   return all;
 }
@@ -135,6 +145,8 @@ void respond_with_sizes(request& r, const std::vector<size_question>& filled,
     directory.error_code = space[i].error;
     directory.total_bytes = space[i].total_bytes;
     directory.usable_bytes = space[i].usable_bytes;
+    if (!space[i].block_device.empty())
+      directory.unknown_tags.add({protocol::block_device_tag, as_bytes(r.keep(space[i].block_device))});
     directory.is_cordoned = controller::is_cordoned(*r.home().image, r.home().node_id());
     std::map<std::string_view, describe_log_dirs_response::describe_log_dirs_topic> topics;
     for (const auto& q : filled) {
@@ -171,9 +183,10 @@ task<> handle_describe_log_dirs(request_ptr r) {
     if (asked.unknown_tags.find(protocol::remote_size_tag) != nullptr) add_remote_size(*image, q);
   }
   co_await on_owners(shard, &questions, measure_size);
+  const bool wants_devices = asked.unknown_tags.find(protocol::block_device_tag) != nullptr;
   // statfs of a sick disk may hang, so a worker asks.
   const auto disks = shard.options.server->storage;
-  const auto space = co_await on_worker(shard, work_class::bulk, [&] { return measure_space(*disks); });
+  const auto space = co_await on_worker(shard, work_class::bulk, [&] { return measure_space(*disks, wants_devices); });
   respond_with_sizes(*r, questions, space);
 }
 

@@ -39,6 +39,17 @@ TEST_F(surveyed_disks, a_full_volume_takes_copies_up_to_one_percent_of_its_free_
   EXPECT_TRUE(find_space_problem(survey({full}), {move(0), move(1)}));
 }
 
+TEST_F(surveyed_disks, equally_full_block_devices_are_separate_volumes) {
+  std::vector directories{directory("/a", 500), directory("/b", 500)};
+  directories[0].block_device = "2048";
+  directories[1].block_device = "2064";
+  std::vector moves{move(0), move(1)};
+  choose_directories(survey(directories), moves);
+  EXPECT_FALSE(find_space_problem(survey(directories), moves));
+  directories[1].block_device = "2048";
+  EXPECT_TRUE(find_space_problem(survey(directories), moves));
+}
+
 TEST_F(surveyed_disks, directories_on_one_volume_share_the_free_space) {
   std::vector moves{move(0), move(1)};
   const auto separate = survey({directory("/a", 500), directory("/b", 450)});
@@ -64,6 +75,20 @@ TEST_F(surveyed_disks, a_required_move_without_space_fails_the_plan) {
   const auto full = plan_with_disks(brokers, partitions, {}, survey({directory("/a", 350)}));
   ASSERT_FALSE(full);
   EXPECT_NE(full.error().detail.find("goal 'replicas'"), std::string::npos);
+}
+
+TEST_F(surveyed_disks, a_required_move_reports_that_replicas_share_a_rack) {
+  const broker_id three{3}, four{4};
+  directories_by_broker reported;
+  for (const broker_id id : {one, three}) reported.emplace(id, std::vector{directory("/a", 700, {{"t", 0, 300}})});
+  reported.emplace(two, std::vector{directory("/a", 1000)});
+  reported.emplace(four, std::vector{directory("/a", 200)});
+  const std::vector<plan_broker> brokers{
+      {one, "a"}, {two, "a"}, {three, "b", plan_broker::state::leaving}, {four, "b"}};
+  const std::vector<plan_partition> partitions{{"t", partition_id{0}, {one, three}, {one, three}}};
+  const auto plan = plan_with_disks(brokers, partitions, {}, make_disk_survey(reported, {}));
+  ASSERT_TRUE(plan);
+  EXPECT_EQ(plan->obstacles.at(0).goal, placement::plan_reason::racks);
 }
 
 // Broker 3 is offline and is being removed. Only broker 2 has space, and u-0 is the largest partition.
