@@ -70,7 +70,10 @@ void healer::track_moves(round& r) {
     const broker_id to = state.adding_replicas[0];
     const auto what = state.isr.contains(from) ? healing_action::kind::relieve : healing_action::kind::rebuild;
     const auto* destination = r.image.find_broker(to);
-    const bool is_own = what == healing_action::kind::rebuild || destination == nullptr || !destination->is_new;
+    // Automatic balancing lists the removing replica last, and self-healing lists it before the new replica.
+    const bool has_healing_order = !state.removing_replicas.contains(state.replicas[state.replicas.size() - 1]);
+    const bool is_own =
+        has_healing_order || what == healing_action::kind::rebuild || destination == nullptr || !destination->is_new;
     moves_[name] = {{what, name, {from}, {to}}, is_own};
   }
 }

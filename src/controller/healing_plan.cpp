@@ -35,7 +35,7 @@ struct planner_input {
   std::map<broker_id, partition_name> unsafe;  // each broker's first partition that is not safe to move
 };
 
-planner_input planner_input_of(const healing_request& request, broker_id rebuilt = {}) {
+planner_input planner_input_of(const healing_request& request, const std::set<broker_id>& sources) {
   using broker_state = planning::plan_broker::state;
   const auto& image = request.image;
   planner_input in;
@@ -48,7 +48,8 @@ planner_input planner_input_of(const healing_request& request, broker_id rebuilt
     planning::plan_partition out{name.first, p, all(state.replicas), all(state.isr)};
     out.adding = all(state.adding_replicas);
     out.removing = all(state.removing_replicas);
-    const bool is_safe = is_safe_to_move(rules, topic, state, rebuilt);
+    const bool is_safe =
+        std::ranges::any_of(sources, [&](broker_id id) { return is_safe_to_move(rules, topic, state, id); });
     out.is_pinned = !is_safe || request.resting.contains(name);
     for (const broker_id id : state.replicas) {
       ids.insert(id);
@@ -132,8 +133,7 @@ std::optional<metadata::partition_state> state_after_healing(const metadata::ima
   const auto& topic = *image.find_topic(action.topic);
   if (action.what == healing_action::kind::cancel) return state_after_cancellation(rules, topic, *state);
   const bool is_moving = !state->adding_replicas.empty() || !state->removing_replicas.empty();
-  const broker_id rebuilt = action.what == healing_action::kind::rebuild ? action.source.broker : broker_id{};
-  if (is_moving || !is_safe_to_move(rules, topic, *state, rebuilt)) return std::nullopt;
+  if (is_moving || !is_safe_to_move(rules, topic, *state, action.source.broker)) return std::nullopt;
   if (!rules.is_active(action.destination.broker) || is_cordoned(image, action.destination.broker)) return std::nullopt;
   auto wanted = with_reassignment(*state, action.target);
   wanted.is_balancing = true;
@@ -175,7 +175,9 @@ healing_survey survey_for_healing(const metadata::image& image, const broker_epo
     if (state.is_balancing) {
       out.moving.emplace_back(topic.name(), p);
     } else if (!state.adding_replicas.empty() || !state.removing_replicas.empty()) {
-      out.has_manual_reassignment = true;
+      // A reassignment onto an offline broker cannot complete, so it must not delay the rebuild of that broker.
+      out.has_manual_reassignment |=
+          std::ranges::all_of(state.adding_replicas, [&](broker_id id) { return active.contains(id); });
     }
     for (const broker_id id : state.replicas) {
       if (!active.contains(id)) {
@@ -194,7 +196,7 @@ healing_plan plan_rebuild(const healing_request& request, broker_id offline) {
   goal.rebuild = {offline};
   goal.disk_limit_percent = request.settings.start_percent;
   goal.disk_target_percent = request.settings.stop_percent;
-  auto plan = run_planner(request, planner_input_of(request, offline), goal);
+  auto plan = run_planner(request, planner_input_of(request, {offline}), goal);
   std::erase_if(plan.actions, [&](const auto& action) { return action.source.broker != offline; });
   for (auto& action : plan.actions) {
     action.what = healing_action::kind::rebuild;
@@ -209,7 +211,9 @@ healing_plan plan_relief(const healing_request& request, const std::map<replica_
   planning::plan_goal goal;
   goal.relieves_disks = true;
   goal.disk_limit_percent = goal.disk_target_percent = request.settings.stop_percent;
-  auto in = planner_input_of(request);
+  std::set<broker_id> sources;
+  for (const auto& [disk, bytes] : full_disks) sources.insert(disk.broker);
+  auto in = planner_input_of(request, sources);
   for (auto& broker : in.brokers) {
     for (auto& d : broker.directories) {
       if (full_disks.contains({broker.id, d.path}) || !is_usage_above(d, goal.disk_limit_percent)) continue;
@@ -219,7 +223,12 @@ healing_plan plan_relief(const healing_request& request, const std::map<replica_
     }
   }
   auto plan = run_planner(request, in, goal);
-  std::erase_if(plan.actions, [&](const auto& action) { return !full_disks.contains(action.source); });
+  cluster_rules rules(request.image, request.config);
+  std::erase_if(plan.actions, [&](const healing_action& action) {
+    const auto& state = *find_named_partition(request.image, action.partition);
+    return !full_disks.contains(action.source) ||
+           !is_safe_to_move(rules, *request.image.find_topic(action.topic), state, action.source.broker);
+  });
   std::ranges::stable_partition(plan.actions, &healing_action::is_local);
   for (auto& action : plan.actions) {
     action.what = healing_action::kind::relieve;

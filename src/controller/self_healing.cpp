@@ -15,6 +15,7 @@ constexpr duration healing_quiet_period_max = std::chrono::minutes(5);
 constexpr duration sample_interval_during_moves = std::chrono::seconds(5);
 // A sample may be this much older than the interval, because collecting it takes time.
 constexpr duration sample_age_margin = std::chrono::seconds(15);
+constexpr duration healing_pause_max = std::chrono::minutes(30);  // in addition to the offline timeout
 constexpr duration replica_deletion_timeout = std::chrono::minutes(2);
 
 // Copying the replicas of many brokers could fill the remaining disks. A rack with a single broker counts only if its
@@ -209,6 +210,13 @@ healing_status healer::start_moves(round& r) {
 
 // Reasons can contain changing numbers, so a new reason alone is reported at most once per quiet period.
 void healer::report(round& r, healing_status decided) {
+  if (decided.is == healing_phase::paused) {
+    if (!paused_since_) paused_since_ = r.now;
+    if (r.now - *paused_since_ >= r.settings.offline_timeout + healing_pause_max)
+      decided = {healing_phase::stalled, "paused for too long: " + decided.reason};
+  } else if (decided != status_) {
+    paused_since_.reset();
+  }
   status_ = std::move(decided);
   const auto& current = status();
   if (current == reported_ || (current.is == reported_.is && r.now - reported_at_ < r.settings.quiet_period)) return;

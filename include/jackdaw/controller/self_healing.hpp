@@ -121,6 +121,7 @@ class healer {
   std::optional<time_point> moves_changed_at_;  // earlier samples are stale
   std::optional<time_point> planned_with_;      // `requested_at` of the samples
   std::optional<time_point> directory_move_unauthorized_at_;
+  std::optional<time_point> paused_since_;
   healing_status status_;
   std::optional<healing_status> slow_move_;
   healing_status reported_;

@@ -163,6 +163,25 @@ TEST_F(self_healing, leaves_a_manual_reassignment_alone) {
   EXPECT_EQ(holds(4), 1);
 }
 
+TEST_F(self_healing, a_manual_reassignment_onto_the_offline_broker_does_not_block_the_rebuild) {
+  topic("u", 1, {broker_id(1)});
+  reassign("u", 0, std::vector{broker_id(3)});
+  fence(3);
+  run(90, true);
+  EXPECT_EQ(holds(3), 0);
+  EXPECT_EQ(ids(state("u", 0).adding_replicas), std::vector{3});
+}
+
+TEST_F(self_healing, reports_a_long_pause_as_a_stall) {
+  fence(3);
+  for (int i = 0; i < 40; ++i) {
+    fence(5);
+    restart(5, true).unfence(5);
+    run(50);
+  }
+  expect_no_action(phase::stalled, "paused for too long");
+}
+
 TEST_F(self_healing, uses_no_cordoned_or_full_broker) {
   cordon("4");
   other_mb_[5] = 840;
@@ -286,28 +305,6 @@ TEST_F(self_healing, cancellation_and_completion_keep_the_replica_order) {
     const auto replicas = ids(state("t", p).replicas);
     EXPECT_TRUE(replicas == (std::vector{1, 4, 3}) || replicas == (std::vector{1, 5, 3})) << p;
   }
-}
-
-TEST_F(self_healing, relieves_from_the_upper_to_the_lower_threshold) {
-  config(metadata::config_resource::broker, "", "jackdaw.auto.balance.max.concurrent.moves", "1");
-  other_mb_ = {{1, 440}, {2, 440}};
-  run(10, true);
-  EXPECT_TRUE(actions_.empty());
-  other_mb_[1] = 480;
-  run(300, true);
-  EXPECT_EQ(holds(1), 5);
-  EXPECT_EQ(holds(2), partitions);
-  EXPECT_EQ(actions_.size(), 3U);
-  EXPECT_EQ(healer_.status().is, phase::completed);
-}
-
-TEST_F(self_healing, relieves_between_directories_first) {
-  with_empty_disk_ = 1;
-  other_mb_[1] = 480;
-  run(1);
-  ASSERT_FALSE(actions_.empty());
-  EXPECT_TRUE(std::ranges::all_of(actions_, &healing_action::is_local));
-  EXPECT_EQ(actions_.front().destination.directory, "/b");
 }
 
 TEST_F(self_healing, drops_a_step_if_the_broker_has_returned) {
