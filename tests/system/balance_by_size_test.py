@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -111,6 +112,31 @@ class BalanceBySize(unittest.TestCase):
         self.cluster.wait_for('t')
         self.assertIn('the plan is outdated', self.jackdaw(f'reassign run --file - {LIMIT}', FAILED, plan).stderr)
         self.assertCountEqual(self.replicas()[0], NODES)
+
+    def test_lowering_the_replication_factor_of_all_topics_can_be_interrupted(self):
+        self.start_cluster()
+        self.jackdaw('topic create t -p 1 -r 3')
+        with subprocess.Popen([BIN / 'jackdaw', '-b', self.cluster.servers(), 'reassign', 'run', '-r', '1'],
+                              stderr=subprocess.PIPE, text=True) as command:
+            self.assertTrue(any('deletes replicas of' in line for line in command.stderr))
+            command.send_signal(signal.SIGINT)
+            self.assertEqual(command.wait(30), FAILED)
+        self.assertCountEqual(self.replicas()[0], NODES)
+
+    def test_a_repeated_run_takes_over_its_reassignments(self):
+        self.start_cluster()
+        self.jackdaw('topic create t -p 1 -r 1')
+        self.fill(0, self.cluster.leaders('t')[0], 12, 500_000)
+        for uses_file in True, False:
+            source, = self.replicas()[0]
+            plan = self.rows(f'reassign plan t --remove {source} {LIMIT}')
+            command = f'reassign run {"--file -" if uses_file else f"t --remove {source}"} {LIMIT}'
+            self.jackdaw(f'{command} --throttle 1K --no-wait', plan=plan)
+            self.jackdaw(f'{command} --throttle 100M', plan=plan)
+            self.assertNotIn(source, self.replicas()[0])
+        self.jackdaw(f'reassign run t --replicas 2 --throttle 1M --no-wait {LIMIT}')
+        self.jackdaw(f'reassign run t --replicas 2 {LIMIT}')
+        self.assertEqual(self.rows('reassign status'), [])
 
     def start_two_stages(self):
         """Returns the command while its throttled first stage moves partition 0. The second stage moves partition 1."""

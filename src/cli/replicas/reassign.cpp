@@ -62,12 +62,40 @@ void resolve_stages(net::client& client, const std::string& file, std::vector<st
   std::erase_if(stages, [](const auto& stage) { return stage.empty(); });
 }
 
-reassignment_plan read_plan(net::client& client, const plan_options& o) {
+// The reassignments in progress, each from its original replicas to its target replicas.
+std::vector<partition_move> moves_in_progress(net::client& client) {
+  std::vector<partition_move> moves;
+  for (const auto& ongoing : list_moves(client)) {
+    partition_move m{ongoing.partition.first, ongoing.partition.second, ongoing.replicas, ongoing.replicas};
+    std::erase_if(m.from, [&](broker_id id) { return contains(ongoing.adding, id); });
+    std::erase_if(m.to, [&](broker_id id) { return contains(ongoing.removing, id); });
+    moves.push_back(std::move(m));
+  }
+  return moves;
+}
+
+bool serves_goal(const partition_move& m, const plan_options& o) {
+  const auto is_removed = [&m](std::int32_t id) {
+    return contains(m.from, broker_id{id}) && !contains(m.to, broker_id{id});
+  };
+  return (std::ssize(m.to) == o.replicas && m.from.size() != m.to.size()) || std::ranges::any_of(o.remove, is_removed);
+}
+
+void keep_planned_moves(std::vector<partition_move>& moves, const std::vector<std::vector<partition_move>>& stages) {
+  std::set<std::tuple<std::string_view, partition_id, broker_ids>> targets;
+  for (const auto& stage : stages) {
+    for (const auto& m : stage) targets.emplace(m.topic, m.id, m.to);
+  }
+  std::erase_if(moves, [&](const auto& m) { return !targets.contains({m.topic, m.id, m.to}); });
+}
+
+resumable_plan read_plan(net::client& client, const plan_options& o) {
   auto stages = parse_stages(read_text(o.file));
   if (!stages) throw failure{exit_status::usage, o.file + ": " + stages.error().detail};
   check_replication_factors(client, o.file, *stages);
+  resumable_plan out{{}, moves_in_progress(client)};
+  keep_planned_moves(out.in_progress, *stages);
   resolve_stages(client, o.file, *stages);
-  reassignment_plan out;
   out.is_from_file = true;
   if (stages->empty()) return out;
   const auto disks = survey_disks(client, std::nullopt);
@@ -82,6 +110,14 @@ reassignment_plan read_plan(net::client& client, const plan_options& o) {
                          .is_size_known = size.has_value()});
     }
   }
+  return out;
+}
+
+resumable_plan plan_for_goal(net::client& client, const partition_selection& selection, const plan_options& o) {
+  resumable_plan out{plan_reassignment(client, selection, o), moves_in_progress(client)};
+  std::erase_if(out.in_progress, [&](const auto& m) {
+    return !serves_goal(m, o) || !(selection.empty() || is_selected(selection, {m.topic, m.id}));
+  });
   return out;
 }
 
@@ -130,7 +166,7 @@ void add_throttle_warnings(context& ctx, reassignment_plan& plan, std::uint64_t 
     plan.warnings.push_back(std::move(warning));
 }
 
-reassignment_plan make_plan(context& ctx, const plan_options& o) {
+resumable_plan make_plan(context& ctx, const plan_options& o) {
   const auto rate = parse_throttle(o.throttle);
   check_disk_limit(o.disk_limit_percent);
   const bool is_planned = is_forced(o) || o.is_even;
@@ -142,7 +178,7 @@ reassignment_plan make_plan(context& ctx, const plan_options& o) {
   auto& client = ctx.client();
   if (!o.remove.empty() && selection.empty() && may_hide_topics(client, broker_ids(o.remove.begin(), o.remove.end())))
     ctx.note("warning: replicas may remain on the brokers, because you lack DESCRIBE permission on some topics");
-  auto out = o.file.empty() ? plan_reassignment(client, selection, o) : read_plan(client, o);
+  auto out = o.file.empty() ? plan_for_goal(client, selection, o) : read_plan(client, o);
   add_throttle_warnings(ctx, out, rate);
   return out;
 }

@@ -20,7 +20,10 @@ struct plan_options : reassignment_goal {
 void declare_plan(command verb, plan_options& o);
 void declare_disk_limit(command verb, std::int32_t& percent);
 void check_disk_limit(std::int32_t percent);
-reassignment_plan make_plan(context& ctx, const plan_options& o);
+struct resumable_plan : reassignment_plan {
+  std::vector<partition_move> in_progress;  // toward the same goal, as after an interrupted run
+};
+resumable_plan make_plan(context& ctx, const plan_options& o);
 void add_throttle_warnings(context& ctx, reassignment_plan& plan, std::uint64_t bytes_per_second);
 
 table plan_table(const context& ctx, const reassignment_plan& plan);
@@ -39,6 +42,8 @@ struct stage_options {
   std::int32_t disk_limit_percent = default_disk_limit_percent;
   bool waits = true;  // for the last stage too
 };
+// Throws if a reassignment was cancelled or changed.
+void check_arrival(net::client& client, const std::vector<partition_move>& moves);
 // Checks the free space before each stage.
 void run_stages(context& ctx, const reassignment_plan& plan, const stage_options& options);
 

@@ -1,4 +1,6 @@
 // jackdaw reassign run|cancel
+#include <cstdio>
+
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/replication_throttle.hpp"
@@ -15,21 +17,61 @@ struct run_options {
   bool no_wait = false;
 };
 
+// `-r 1` is easily mistaken for `--remove 1`. A prompt or an error would break existing scripts.
+void delay_replica_deletion(context& ctx, const reassignment_plan& plan) {
+  constexpr std::chrono::seconds delay{10};
+  std::set<std::string> topics;
+  for (const auto& m : moves_of(plan.net_moves())) {
+    if (m.to.size() < m.from.size()) topics.insert(m.topic);
+  }
+  if (topics.empty()) return;
+  catch_interrupts();
+  const auto warning = "warning: --replicas applies to all topics, and deletes replicas of " +
+                       counted(topics.size(), "topic") + " in " + std::to_string(delay.count()) +
+                       " seconds; press Ctrl-C to stop. To move replicas off a broker, use --remove\n";
+  std::fputs(warning.c_str(), stderr);
+  for (const auto end = net::client::clock::now() + delay; net::client::clock::now() < end;) {
+    if (!pause(ctx.client())) throw failure{exit_status::failed, "interrupted; nothing was changed"};
+  }
+}
+
+void await_resumed_moves(context& ctx, const resumable_plan& plan, const move_throttle& throttle) {
+  auto moves = plan.in_progress;
+  const auto replanned = admin::partitions_of(plan.all_moves());
+  std::erase_if(moves, [&](const auto& m) { return replanned.contains({m.topic, m.id}); });
+  wait_keeping_throttles(ctx, admin::partitions_of(moves));
+  // This includes the throttle of the earlier run.
+  if (!remove_reassignment_throttle(ctx.client())) throttle.remove(ctx.client());
+  check_arrival(ctx.client(), moves);
+}
+
 void run(context& ctx, const run_options& o) {
   const auto plan = make_plan(ctx, o.plan);
   note_plan_warnings(ctx, plan);
-  if (plan.stages.empty()) {
+  if (o.plan.replicas != 0 && o.plan.topics.empty()) delay_replica_deletion(ctx, plan);
+  const stage_options options{parse_throttle(o.plan.throttle), o.plan.replicas == 0, o.plan.disk_limit_percent,
+                              !o.no_wait};
+  const bool is_resumed = !plan.in_progress.empty();
+  if (plan.stages.empty() && !is_resumed) {
     ctx.note(describe_empty_plan(plan));
     if (!o.no_wait) wait_for_removal(ctx, o.plan.remove);
     return;
   }
-  ctx.note(summary_of(plan));
-  run_stages(ctx, plan, {parse_throttle(o.plan.throttle), o.plan.replicas == 0, o.plan.disk_limit_percent, !o.no_wait});
+  move_throttle throttle{.bytes_per_second = options.bytes_per_second, .replaces_rates = options.replaces_rates};
+  if (is_resumed) {
+    ctx.note(counted(plan.in_progress.size(), "reassignment") + " already in progress");
+    for (const auto& note : throttle.apply(ctx.client(), plan.in_progress)) ctx.note(note);
+  }
+  if (!plan.stages.empty()) {
+    ctx.note(summary_of(plan));
+    run_stages(ctx, plan, options);
+  }
   if (o.no_wait) {
     ctx.note("reassignment started; wait for it and remove throttles with: jackdaw reassign status --wait");
     return;
   }
   wait_for_removal(ctx, o.plan.remove);
+  if (is_resumed) await_resumed_moves(ctx, plan, throttle);
   ctx.note("done");
 }
 

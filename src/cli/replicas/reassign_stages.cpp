@@ -67,7 +67,7 @@ class stage_runner {
     if (!waits) return;
     wait_keeping_throttles(ctx_, admin::partitions_of(moves));
     elect_planned_leaders(moves);
-    check_arrival(moves);
+    check_arrival(client_, moves);
     await_directories(moves);
     remove_directory_throttles();
   }
@@ -161,14 +161,6 @@ class stage_runner {
     if (!changed.empty()) elect(client_, election::preferred, changed);
   }
 
-  void check_arrival(const std::vector<partition_move>& moves) {
-    need(client_.refresh_metadata(std::nullopt));
-    for (const auto& m : moves) {
-      const auto* now = client_.metadata().partition(m.topic, m.id);
-      if (now != nullptr && now->replicas != m.to) throw plan_mismatch({m.topic, m.id});
-    }
-  }
-
   void await_directories(const std::vector<partition_move>& moves) {
     auto left = directory_targets_of(moves);
     progress shown;
@@ -202,6 +194,14 @@ class stage_runner {
 };
 
 }  // namespace
+
+void check_arrival(net::client& client, const std::vector<partition_move>& moves) {
+  need(client.refresh_metadata(std::nullopt));
+  for (const auto& m : moves) {
+    const auto* now = client.metadata().partition(m.topic, m.id);
+    if (now != nullptr && now->replicas != m.to) throw plan_mismatch({m.topic, m.id});
+  }
+}
 
 void run_stages(context& ctx, const reassignment_plan& plan, const stage_options& options) {
   stage_runner(ctx, plan, options).run();
