@@ -219,7 +219,7 @@ result<void> check_same_history(log::disk& d, const std::vector<surveyed_directo
     return fail(errc::invalid_argument,
                 "Data directories do not belong together: " + s.path + " was not used with the metadata log in " +
                     path + ". One of them may have been created while its disk was not mounted. Mount all of the " +
-                    "node's disks. If the missing disk is permanently lost, remove " + s.path +
+                    "node's disks. If all are mounted, or the missing disk is permanently lost, remove " + s.path +
                     "/.lock to use both directories");
   }
   return {};

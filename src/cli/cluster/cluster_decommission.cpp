@@ -90,6 +90,8 @@ void cancel_decommission(context& ctx, decommission_goal goal, const decommissio
     if (!changed && cluster.nodes.at(id).is_live) throw failure(changed.error());
     ctx.note(format_nodes("broker", {id}) +
              (changed ? " uncordoned" : " is down and could not be uncordoned; repeat this command when it is up"));
+    if (!cluster.nodes.at(id).is_live)
+      ctx.note("warning: a decommission command that is still running restarts the reassignments; interrupt it");
   }
   std::vector<partition_move> reverted;
   for (const auto& m : list_moves(client)) {
