@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(jackdaw VERSION 0.2.0 LANGUAGES CXX)
+project(jackdaw VERSION 0.3.0 LANGUAGES CXX)
 
 option(JACKDAW_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(JACKDAW_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, comma-separated (needs clang)")
