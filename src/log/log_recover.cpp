@@ -6,6 +6,18 @@
 #include "log_opener.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+// A node must start on a full disk. The metadata log is read only by offset, so a short index only makes it slower.
+// Other logs need a complete time index for retention.
+result<void> finish_recovered_index(disk& d, const partition_log& log, segment& s) {
+  constexpr uuid metadata_topic_id{0, 1};
+  auto finished = s.finish_index(d, log.directory());
+  if (!finished && finished.error().code == errc::no_space && log.topic_id() == metadata_topic_id) return {};
+  return finished;
+}
+
+}  // namespace
 
 // The offset in a closed segment's last time index entry, before recovery rewrites the index; otherwise no_offset.
 result<offset> log_opener::last_indexed_offset(std::size_t index) {
@@ -80,7 +92,7 @@ result<bool> log_opener::recover(std::size_t index) {
     return false;
   }
   if (!is_last) {
-    if (auto finished = s.finish_index(d, log.directory_); !finished) return finished.error();
+    if (auto finished = finish_recovered_index(d, log, s); !finished) return finished.error();
     restore_epochs_from(s.end());
     s.set_end(limit);
   }

@@ -188,6 +188,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   if (!f) return f.error();
   const std::uint64_t from = s.size_bytes() == 0 ? UINT64_MAX : s.size_bytes();  // the batch before isn't known
   batch_stream batches(**f, s.size_bytes(), file_size);
+  bool has_space = true;  // otherwise the index entries stay in memory, as after an append
   for (bool first = true;;) {
     auto step = batches.next();
     if (!step) return step.error();
@@ -208,8 +209,10 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
                  index_interval_bytes);
     JD_ASSERT(s.size_bytes() == batches.next_position(), s.size_bytes(), batches.next_position(), directory);
     if (epochs.latest() != batch.leader_epoch()) epochs.assign(batch.leader_epoch(), batch.base_offset());
-    if (s.wants_index_write()) {
-      if (auto written = s.write_index(d, directory); !written) return written.error();
+    if (has_space && s.wants_index_write()) {
+      const auto written = s.write_index(d, directory);
+      if (!written && written.error().code != errc::no_space) return written.error();
+      has_space = bool(written);
     }
   }
 }

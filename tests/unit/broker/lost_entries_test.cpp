@@ -96,6 +96,23 @@ TEST_F(raft_log_test, what_was_never_synced_is_no_loss_and_neither_is_what_was_c
   EXPECT_EQ(last(), raft_index{1});
 }
 
+TEST_F(raft_log_test, recovery_needs_no_disk_space) {
+  segment_bytes_ = 3 << 20;  // more than one page of index entries
+  open();
+  constexpr std::int64_t count = 1200;
+  const auto payload = [](std::int64_t index) { return std::to_string(index) + std::string(5000, 'x'); };
+  for (std::int64_t i = 1; i <= count; ++i) ASSERT_TRUE(write({make(i, 1, payload(i))}));
+  sync();
+  ASSERT_GT(segments(), 1U);
+  // Another writer takes the space that recovery frees by truncating the indexes.
+  for (const std::uint64_t capacity : {std::uint64_t{0}, std::uint64_t{0}, UINT64_MAX}) {
+    disk_.set_capacity_bytes(capacity);
+    ASSERT_NO_FATAL_FAILURE(crash(crash_kind::process));
+    ASSERT_EQ(last(), raft_index{count});
+    for (std::int64_t i = 1; i <= count; i += 109) EXPECT_EQ(text(i), payload(i));
+  }
+}
+
 TEST_F(raft_log_test, what_a_full_disk_didnt_take_at_the_start_isnt_durable) {
   ASSERT_TRUE(write({}, raft::hard_state{raft_term{1}, broker_id{1}}));
   sync();
