@@ -49,6 +49,8 @@ void fetch_operation::begin() {
 
 namespace {
 
+constexpr std::int64_t lingering_bytes_max = 8 * 1024;
+
 reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t version) {
   if (version < 15) return {asked.replica_id, broker_epoch{-1}};
   return {asked.replica_state.replica_id, asked.replica_state.replica_epoch};
@@ -128,6 +130,9 @@ void fetch_operation::complete(read_job& job, bool may_wait) const {
   if (session_ && shard.sessions.find_numbered(session_->number()) != nullptr) {
     job.session = fetch_key{shard.id(), session_->number()};
     job.session_min_bytes = session_->wanted_bytes();
+    // The watch must outlast a small batch, so that a large one after it ends the linger time.
+    if (session_->linger > duration::zero())
+      job.session_min_bytes = std::max(job.session_min_bytes, lingering_bytes_max + 1);
   }
 }
 
@@ -224,7 +229,6 @@ void fetch_operation::end_wait() {
 
 // Shortens the wait to the end of the session's linger time, during which small batches collect for one response.
 bool fetch_operation::lingers() {
-  constexpr std::int64_t lingering_bytes_max = 8 * 1024;
   auto& shard = r_->home();
   if (!session_ || arrived_bytes_ > lingering_bytes_max) return false;
   const time_point end = session_->records_sent_at + session_->linger;

@@ -51,6 +51,14 @@ TEST_P(replica_linger, a_large_batch_is_not_delayed) {
   EXPECT_LT(time_to_write(std::string(20'000, 'b')), linger / 2);
 }
 
+TEST_P(replica_linger, a_large_batch_after_a_small_one_is_not_delayed) {
+  time_to_write("a");
+  const auto small = send(n1, "b");
+  cluster.run_for(linger / 10);
+  EXPECT_FALSE(small->arrived);
+  EXPECT_LT(time_to_write(std::string(20'000, 'c')), linger / 2);
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, replica_linger, ::testing::Range(std::uint64_t{1}, std::uint64_t{4}));
 
 }  // namespace
