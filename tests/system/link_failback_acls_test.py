@@ -92,21 +92,24 @@ class Failback(LinkTest):
         primary, standby = self.linked_pair('orders')
         standby.link('failover', '--execute')
         primary.create('local')
-        primary.run('acl', 'add', 'eve', 'read', *PAY)
         standby.create('payroll')
         primary.link_to(standby, '--acls')
         self.wait_for(primary, lambda: primary.state('payroll'), 'mirroring')
+        primary.run('acl', 'add', 'eve', 'read', *PAY)
         fix = ['acl', 'remove', 'User:eve', 'read', *PAY]
         self.assertEqual(self.rejection(primary, 'failback'), fix)
         primary.link('failback', '--execute', '--allow-local-acls')
         primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
         self.assertEqual(self.rejection(primary, 'promote', '--topics', 'payroll', '--quiet-period', '100ms'), fix)
 
-    def withhold_payroll(self):
+    def withhold_payroll(self, deletes_link=False):
         primary, standby = self.linked_pair('orders')
         primary.run('acl', 'add', 'eve', 'read', *PAY)
         self.wait_for(standby, lambda: grants(standby), {('User:eve', 'pay')})
         standby.link('failover', '--execute')
+        if deletes_link:
+            standby.link('delete')
+            primary.run('acl', 'add', 'monitor', 'describe', '--topic', '*')   # exposes no records, so it withholds no mirror
         standby.run('acl', 'remove', 'eve', 'read', *PAY)
         for topic in 'payroll', 'invoices':
             standby.create(topic)
@@ -128,6 +131,9 @@ class Failback(LinkTest):
         primary, standby = self.withhold_payroll()
         primary.run('acl', 'remove', 'eve', 'read', *PAY)
         self.assert_mirrored(standby, primary, 'payroll')
+
+    def test_new_mirror_waits_although_the_standby_has_deleted_its_link(self):
+        self.withhold_payroll(deletes_link=True)
 
     def check_revocation_for_a_later_topic(self, promotes, deletes=False, recreates_link=False):
         primary, standby = self.linked_pair('orders')
@@ -172,7 +178,7 @@ class Failback(LinkTest):
         primary.create('local')
         primary.link_to(standby, '--acls')
         primary.link('failback', '--execute')
-        primary.run('acl', 'add', 'monitor', 'describe', '--topic', '*')   # matches a mirror, so it withholds none
+        primary.run('acl', 'add', 'auditor', 'read', '--topic', '*')   # matches a mirror, so it withholds none
         for topic in 'payroll', 'invoices':
             standby.create(topic)
             standby.write(topic, numbers(3))

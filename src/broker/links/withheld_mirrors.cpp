@@ -72,6 +72,9 @@ std::set<metadata::acl> grants_unchecked_by_failback(const link_session& session
   }
   std::set<metadata::acl> found;
   for (auto& entry : find_unmatched_grants(session, new_mirrors, std::move(accepted))) {
+    // Access to a topic's metadata does not justify a standby without its records.
+    using metadata::acl_operation;
+    if (entry.operation == acl_operation::describe || entry.operation == acl_operation::describe_configs) continue;
     if (entry.type == metadata::resource_type::topic && first_name_matching(mirrors, entry) == mirrors.end())
       found.insert(std::move(entry));
   }
@@ -110,22 +113,21 @@ task<result<withheld_mirrors>> find_mirrors_with_revoked_grants(const link_sessi
   if (!links) co_return links.error();
   if (links->body.error_code != protocol::error_code::none)
     co_return fail(errc::busy, link::source_error("DescribeClusterLinks", links->body.error_code));
-  bool has_failed_back = metadata::has_failed_back(*image, *current);
+  const bool has_failed_back = metadata::has_failed_back(*image, *current);
   // A former topic that is deleted and copied in full fails back without fork points.
   const auto promoted = topics_promoted_by(links->body, *image);
   if (!has_failed_back && std::ranges::any_of(names, [&](const auto& name) { return promoted.contains(name); })) {
     const auto recorded = co_await create_failback_marker(session->shard, current->source_cluster_id);
     if (!recorded) co_return recorded.error();
-    has_failed_back = true;
   }
   const auto granted = controller::accessible_topic_names(*image, names, false);
   const auto deleted = grants_deleted_by_new_primary(*image, links->body);
-  if (granted.empty() || (deleted.empty() && !has_failed_back)) co_return withheld_mirrors();
+  if (granted.empty() || (promoted.empty() && !has_failed_back)) co_return withheld_mirrors();
   const auto of_source =
       co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::topic);
   if (!of_source) co_return of_source.error();
   auto revoked = controller::revoked_local_acls(*image, granted, *of_source, deleted);
-  if (has_failed_back) revoked.merge(grants_unchecked_by_failback(*session, *current, granted, *of_source));
+  revoked.merge(grants_unchecked_by_failback(*session, *current, granted, *of_source));
   co_return mirrors_matching_grants(granted, revoked);
 }
 
