@@ -176,8 +176,9 @@ healing_survey survey_for_healing(const metadata::image& image, const broker_epo
       out.moving.emplace_back(topic.name(), p);
     } else if (!state.adding_replicas.empty() || !state.removing_replicas.empty()) {
       // A reassignment onto an offline broker cannot complete, so it must not delay the rebuild of that broker.
-      out.has_manual_reassignment |=
-          std::ranges::all_of(state.adding_replicas, [&](broker_id id) { return active.contains(id); });
+      const bool lowers_factor = state.adding_replicas.size() < state.removing_replicas.size();
+      const auto awaited = lowers_factor ? without(state.replicas, state.removing_replicas) : state.adding_replicas;
+      out.has_manual_reassignment |= std::ranges::all_of(awaited, [&](broker_id id) { return active.contains(id); });
     }
     for (const broker_id id : state.replicas) {
       if (!active.contains(id)) {

@@ -74,8 +74,10 @@ class partition_step {
           !isr.empty() && std::all_of(adding.begin(), adding.end(), [&](broker_id id) { return isr.contains(id); });
       // A lower replication factor must not remove an in-sync replica while a target replica is out of sync.
       const std::size_t removing = next_.removing_replicas.size();
+      // It keeps waiting while that replica restarts.
+      const bool may_be_needed = isr.size() < next_.isr.size() || before_.removing_replicas == next_.removing_replicas;
       const bool shrinks_isr =
-          adding.size() < removing && isr.size() < next_.isr.size() && isr.size() + removing < next_.replicas.size();
+          adding.size() < removing && may_be_needed && isr.size() + removing < next_.replicas.size();
       // The move waits if it would remove an active leader and leave no active replica in the ISR.
       if (has_all && !shrinks_isr && (is_anybody_active(isr) || !rules_.is_active(next_.leader))) {
         next_.replicas = without(next_.replicas, next_.removing_replicas);

@@ -111,7 +111,7 @@ class CopiedGaps(unittest.TestCase):
     def test_gap_in_a_topic_that_was_compacted_only_before_an_upgrade_may_have_held_a_marker(self):
         cluster = self.start()
         self.remove_a_marker_that_broker_3_lacks(cluster)
-        reassign(cluster, [1, 2, 3])
+        reassign(cluster, [2, 3])
         self.end_compaction_before_an_upgrade(cluster, 2)
         self.assertEqual(self.read_from_broker_3(cluster), {b'a': b'old', b'b': b'next transaction', b'roll': b''})
 

@@ -79,6 +79,11 @@ TEST_F(reassignments, a_lower_replication_factor_waits_for_its_target_replicas) 
   ASSERT_TRUE(reassign(broker_ids({1, 2})).ok());
   EXPECT_EQ(ids(state().isr), (std::vector{1, 3}));
   EXPECT_EQ(ids(state().removing_replicas), (std::vector{3}));
+  s = state();
+  s.isr = {broker_id(1)};
+  change(s);
+  ASSERT_TRUE(reassign(broker_ids({1, 2})).ok());
+  EXPECT_EQ(ids(state().removing_replicas), (std::vector{3}));
 }
 
 TEST_F(reassignments, a_running_move_can_be_replaced_and_taken_back) {

@@ -172,6 +172,14 @@ TEST_F(self_healing, a_manual_reassignment_onto_the_offline_broker_does_not_bloc
   EXPECT_EQ(ids(state("u", 0).adding_replicas), std::vector{3});
 }
 
+TEST_F(self_healing, a_waiting_replication_factor_decrease_does_not_block_the_rebuild) {
+  topic("u", 1, {broker_id(1), broker_id(2), broker_id(3)});
+  fence(3);
+  reassign("u", 0, std::vector{broker_id(1), broker_id(3)});
+  run(90, true);
+  EXPECT_EQ(holds(3), 0);
+}
+
 TEST_F(self_healing, reports_a_long_pause_as_a_stall) {
   fence(3);
   for (int i = 0; i < 40; ++i) {
