@@ -65,7 +65,11 @@ void resolve_stages(net::client& client, const std::string& file, std::vector<st
 // The reassignments in progress, each from its original replicas to its target replicas.
 std::vector<partition_move> moves_in_progress(net::client& client) {
   std::vector<partition_move> moves;
-  for (const auto& ongoing : list_moves(client)) {
+  const auto listed = attempt([&] { return list_moves(client); });
+  // A user without cluster permissions can preview a plan.
+  if (!listed && listed.error().code == protocol::error_code::cluster_authorization_failed) return moves;
+  if (!listed) throw failure(listed.error());
+  for (const auto& ongoing : *listed) {
     partition_move m{ongoing.partition.first, ongoing.partition.second, ongoing.replicas, ongoing.replicas};
     std::erase_if(m.from, [&](broker_id id) { return contains(ongoing.adding, id); });
     std::erase_if(m.to, [&](broker_id id) { return contains(ongoing.removing, id); });

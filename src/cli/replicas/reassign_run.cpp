@@ -40,8 +40,8 @@ void await_resumed_moves(context& ctx, const resumable_plan& plan, const move_th
   const auto replanned = admin::partitions_of(plan.all_moves());
   std::erase_if(moves, [&](const auto& m) { return replanned.contains({m.topic, m.id}); });
   wait_keeping_throttles(ctx, admin::partitions_of(moves));
-  // This includes the throttle of the earlier run.
-  if (!remove_reassignment_throttle(ctx.client())) throttle.remove(ctx.client());
+  throttle.remove(ctx.client());
+  ctx.note("to remove the throttle of an earlier run, use: jackdaw reassign status --wait");
   check_arrival(ctx.client(), moves);
 }
 
@@ -57,7 +57,7 @@ void run(context& ctx, const run_options& o) {
     if (!o.no_wait) wait_for_removal(ctx, o.plan.remove);
     return;
   }
-  move_throttle throttle{.bytes_per_second = options.bytes_per_second, .replaces_rates = options.replaces_rates};
+  move_throttle throttle{.bytes_per_second = options.bytes_per_second, .replaces_rates = true};
   if (is_resumed) {
     ctx.note(counted(plan.in_progress.size(), "reassignment") + " already in progress");
     for (const auto& note : throttle.apply(ctx.client(), plan.in_progress)) ctx.note(note);
