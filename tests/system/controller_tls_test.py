@@ -140,7 +140,7 @@ class ControllerTls(unittest.TestCase):
         self.controllers[2].launch()
         wait_until(path.exists, 'the node to record the removed CA again')
         self.set_config(str(CONTROLLERS_FROM + 1), TRUSTSTORE, f'{self.folder}/both.crt')
-        wait_until(lambda: not path.exists(), 'the node to delete the file')
+        wait_until(lambda: 'removed-ca' not in path.read_text(), 'the node to lift the restriction')
 
     def test_client_authentication_stays_required_after_a_restart(self):
         self.set_config(str(CONTROLLERS_FROM + 1), 'listener.name.controller.ssl.client.auth', 'required')
