@@ -173,12 +173,13 @@ result<void> segment::create_indexes(disk& d, const std::string& directory) {
 result<void> segment::write_index(disk& d, const std::string& directory) {
   if (pending_.empty() && time_pending_.empty()) return {};
   if (auto made = create_indexes(d, directory); !made) return made;
-  if (auto written = append_entries(*index_file_, index_count_, pending_); !written) return written;
-  index_count_ += static_cast<std::uint32_t>(pending_.size());
-  pending_.clear();
+  // The time index is first, so that wants_index_write() stays true after either error and holds the recovery point.
   if (auto written = append_entries(*time_index_file_, time_index_count_, time_pending_); !written) return written;
   time_index_count_ += static_cast<std::uint32_t>(time_pending_.size());
   time_pending_.clear();
+  if (auto written = append_entries(*index_file_, index_count_, pending_); !written) return written;
+  index_count_ += static_cast<std::uint32_t>(pending_.size());
+  pending_.clear();
   return {};
 }
 

@@ -12,6 +12,21 @@ using ::testing::SizeIs;
 
 using recovery_test = log_fixture;
 
+TEST_F(recovery_test, keeps_the_largest_timestamp_after_the_time_index_had_no_space) {
+  disk.set_fault_hook([](disk_operation what, const std::string& path) {
+    return what == disk_operation::write && path.ends_with(".timeindex") ? std::optional(errc::no_space) : std::nullopt;
+  });
+  for (int i = 0; i < 1500; ++i) put(1, std::string(100, 'v'), i == 10 ? 9000 : 1000);
+  disk.set_fault_hook({});
+  flush();
+  const offset flushed = log->recovery_point();
+  disk.crash(crash_kind::process);
+  open(false, false, flushed);
+  const auto found = log->find_timestamp({9000}, log->log_end_offset()).run();
+  ASSERT_TRUE(found && *found);
+  EXPECT_EQ((*found)->at, offset{10});
+}
+
 TEST_F(recovery_test, an_empty_log_opens_again) {
   open();
   EXPECT_EQ(log->log_end_offset(), offset{0});
