@@ -14,6 +14,8 @@ namespace jackdaw::controller {
 namespace {
 
 constexpr duration move_progress_timeout = std::chrono::minutes(5);
+// A broker that once had the partition on a replaced disk briefly reports the new replica as lost.
+constexpr duration offline_replica_timeout = std::chrono::seconds(10);
 
 // Nothing if the size of the original or of the copy is unknown.
 std::optional<std::int64_t> remaining_bytes_of(const healing_action& move, broker_id leader,
@@ -106,7 +108,8 @@ std::string healer::reason_to_cancel(const round& r, const tracked_move& move) {
   const auto* broker = r.image.find_broker(to);
   if (broker == nullptr || broker->fenced) return offline_reason(to);
   if (!action.is_local() && is_cordoned(r.image, to)) return broker_text(to) + " is cordoned";
-  if (state.lost_replicas.contains(to)) return "the replica on " + broker_text(to) + " is offline";
+  if (move.replica_offline_since && r.now - *move.replica_offline_since >= offline_replica_timeout)
+    return "the replica on " + broker_text(to) + " is offline";
   if (action.what == healing_action::kind::rebuild && state.isr.contains(action.source.broker))
     return broker_text(action.source.broker) + " is back in the ISR";
   const auto* reported = r.has_fresh_samples ? r.samples.find_log(to, action.partition) : nullptr;
@@ -143,8 +146,10 @@ void healer::watch_progress(const round& r) {
 
 void healer::supervise_moves(round& r) {
   for (auto entry = moves_.begin(); entry != moves_.end();) {
-    const auto& [name, move] = *entry;
+    auto& [name, move] = *entry;
     auto action = move.action;
+    const bool is_offline = find_named_partition(r.image, name)->lost_replicas.contains(action.destination.broker);
+    move.replica_offline_since = is_offline ? std::optional(move.replica_offline_since.value_or(r.now)) : std::nullopt;
     action.reason = reason_to_cancel(r, move);
     const auto* reported = r.has_fresh_samples ? r.samples.find_log(action.destination.broker, name) : nullptr;
     const auto& wanted = action.destination.directory;

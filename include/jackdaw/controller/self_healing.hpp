@@ -98,6 +98,7 @@ class healer {
     std::optional<std::int64_t> least_remaining_bytes{};
     time_point progressed_at{};
     bool is_slow = false;
+    std::optional<time_point> replica_offline_since{};  // at the destination
   };
 
   void watch_brokers(round& r);

@@ -180,6 +180,19 @@ TEST_F(self_healing, a_waiting_replication_factor_decrease_does_not_block_the_re
   EXPECT_EQ(holds(3), 0);
 }
 
+TEST_F(self_healing, cancels_a_move_only_if_its_new_replica_stays_offline) {
+  start_rebuild();
+  const auto p = actions_.front().partition.second.value();
+  auto next = state("t", p);
+  next.lost_replicas = next.adding_replicas;
+  ++next.partition_epoch;
+  change("t", next, p);
+  run(5);
+  EXPECT_TRUE(state("t", p).is_balancing);
+  run(10);
+  EXPECT_FALSE(state("t", p).is_balancing);
+}
+
 TEST_F(self_healing, reports_a_long_pause_as_a_stall) {
   fence(3);
   for (int i = 0; i < 40; ++i) {
