@@ -133,8 +133,8 @@ class BalanceBySize(unittest.TestCase):
             self.jackdaw(f'{command} --throttle 1K --no-wait', plan=plan)
             self.jackdaw(f'{command} --throttle 100M', plan=plan)
             self.assertNotIn(source, self.replicas()[0])
-        self.jackdaw(f'reassign run t --replicas 2 --throttle 1K --no-wait {LIMIT}')
-        self.jackdaw(f'reassign run t --replicas 2 --throttle 100M {LIMIT}')
+        self.jackdaw(f'reassign run t --replicas 2 --throttle 1M --no-wait {LIMIT}')
+        self.jackdaw(f'reassign run t --replicas 2 {LIMIT}')
         self.assertEqual(self.rows('reassign status'), [])
 
     def start_two_stages(self):

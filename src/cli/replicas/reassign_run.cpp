@@ -57,7 +57,7 @@ void run(context& ctx, const run_options& o) {
     if (!o.no_wait) wait_for_removal(ctx, o.plan.remove);
     return;
   }
-  move_throttle throttle{.bytes_per_second = options.bytes_per_second, .replaces_rates = true};
+  move_throttle throttle{.bytes_per_second = options.bytes_per_second, .replaces_rates = options.replaces_rates};
   if (is_resumed) {
     ctx.note(counted(plan.in_progress.size(), "reassignment") + " already in progress");
     for (const auto& note : throttle.apply(ctx.client(), plan.in_progress)) ctx.note(note);
