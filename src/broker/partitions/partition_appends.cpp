@@ -15,32 +15,6 @@ using protocol::error_code;
 
 namespace {
 
-error_code to_error_code(log::append_error e) {
-  switch (e) {
-    case log::append_error::none: return error_code::none;
-    case log::append_error::corrupt_message: return error_code::corrupt_message;
-    case log::append_error::invalid_record: return error_code::invalid_record;
-    case log::append_error::invalid_timestamp: return error_code::invalid_timestamp;
-    case log::append_error::message_too_large: return error_code::message_too_large;
-    case log::append_error::record_list_too_large: return error_code::record_list_too_large;
-    case log::append_error::unsupported_for_message_format: return error_code::unsupported_for_message_format;
-    case log::append_error::unsupported_compression_type: return error_code::unsupported_compression_type;
-    case log::append_error::out_of_order_sequence_number: return error_code::out_of_order_sequence_number;
-    case log::append_error::invalid_producer_epoch: return error_code::invalid_producer_epoch;
-    case log::append_error::invalid_txn_state: return error_code::invalid_txn_state;
-    case log::append_error::transaction_coordinator_fenced: return error_code::transaction_coordinator_fenced;
-    case log::append_error::kafka_storage_error: return error_code::kafka_storage_error;
-    case log::append_error::unexpected_offset: return error_code::unknown_server_error;
-  }
-  return error_code::unknown_server_error;
-}
-
-// As Kafka counts failures: batches that are too large or arrive damaged aren't counted.
-bool is_failure(log::append_error e) noexcept {
-  return e != log::append_error::message_too_large && e != log::append_error::record_list_too_large &&
-         e != log::append_error::corrupt_message;
-}
-
 bool must_be_checked(const append_item& item) noexcept {
   return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
 }
@@ -256,7 +230,9 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
     return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
   if (job.wait_for_all && !l.core.has_enough_replicas()) {
     count_failure(p);
-    return refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
+    refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
+    if (has_sequence(item)) rejections_.note_rejected(item);
+    return;
   }
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);
@@ -274,28 +250,11 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   auto outcome = claim_disk_space(shard_, p, is_marker ? 0 : item.records.size());
   if (outcome.ok()) outcome = check ? p.log->append(*check, how, scratch_) : p.log->append(item.records, how, scratch_);
   if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
-  item.error = to_error_code(outcome.error);
-  if (outcome.ok()) {
-    if (is_marker) verifications_.marker_appended(item);
-    verifications_.forget_refused(item);
-    return record_outcome(p, item, job, outcome, size);
-  }
-  is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();
-  item.error_message = std::move(outcome.message);
-  for (auto& e : outcome.record_errors) item.refusals.push_back({e.batch_index, std::move(e.message)});
-  if (outcome.error == log::append_error::kafka_storage_error) {
-    progress_.write_failed(p.key(), p.directory, outcome.storage);
-    log_failed_write(p, item.error_message);
-  }
-}
-
-// Only now and then, since clients try again and again.
-void partition_appends::log_failed_write(hosted_partition& p, const std::string& why) {
-  constexpr auto logged_again_after = std::chrono::minutes(1);
-  const auto now = shard_.now.steady;
-  if (p.appends.failure_logged && now - *p.appends.failure_logged < logged_again_after) return;
-  p.appends.failure_logged = now;
-  shard_.log(log_level::error, fmt::format("Log append failed (partition={}): {}", log::directory_name(p.name), why));
+  if (!outcome.ok()) return record_failure(p, item, std::move(outcome));
+  if (is_marker) verifications_.marker_appended(item);
+  verifications_.forget_refused(item);
+  if (!outcome.duplicate) rejections_.note_appended(item);
+  record_outcome(p, item, job, outcome, size);
 }
 
 // Holds the partition until a worker has checked the batch. A batch that unpacks to much is only validated first: its

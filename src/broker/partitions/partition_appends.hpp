@@ -14,6 +14,7 @@
 #include "partition_progress.hpp"
 #include "partition_roles.hpp"
 #include "partition_table.hpp"
+#include "retriable_rejections.hpp"
 #include "schema_checks.hpp"
 #include "verification_queue.hpp"
 
@@ -74,6 +75,7 @@ class partition_appends {
   bool is_refused_for_schemas(hosted_partition& p, append_item& item);
   void record_outcome(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,
                       std::int64_t size);
+  void record_failure(hosted_partition& p, append_item& item, log::append_outcome outcome);
   void with_writable(const partition_key& key, opened_function then);
   void finish_job(append_job_ptr job);
 
@@ -86,6 +88,7 @@ class partition_appends {
   partition_opener& opener_;
   mirror_appends& mirrors_;
   verification_queue verifications_;
+  retriable_rejections rejections_;
   marker_fence marker_fence_;
   schema_checks schemas_;
   fenced_transactions fenced_;
