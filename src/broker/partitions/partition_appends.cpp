@@ -110,6 +110,7 @@ void partition_appends::append_piece(append_job_ptr piece) {
       append_one(**found, item, *piece);
     } else {
       refuse(item, found.error().code, std::move(found.error().detail));
+      if (item.error == error_code::kafka_storage_error && has_sequence(item)) rejections_.note_rejected(item);
       // The allocation timed out. A new log accepts any sequence, so a later batch could overtake the retry.
       if (item.error == error_code::request_timed_out && has_sequence(item) && !verifications_.follows_refused(item))
         verifications_.refused(item, shard_.now.steady);
@@ -276,6 +277,7 @@ bool partition_appends::is_refused_for_schemas(hosted_partition& p, append_item&
   const auto check = std::exchange(item.schemas, nullptr);
   count_failure(p);
   refuse(item, check->refused_for()->code, check->refused_for()->why);
+  if (item.error == error_code::not_enough_replicas && has_sequence(item)) rejections_.note_rejected(item);
   for (const auto& r : check->refused()) item.refusals.push_back({r.batch_index, r.message});
   return true;
 }

@@ -292,11 +292,13 @@ TEST_F(schema_validation, refuses_the_batch_if_the_queue_doesnt_take_its_record)
 TEST_F(schema_validation, lets_the_client_try_again_while_the_queue_cant_be_written) {
   make("dlq.t", {});
   make("t", {{checks_values, "true"}, {queue_key, "dlq.t"}});
+  const auto at = [](std::int32_t sequence) { return producer{producer_id{7}, producer_epoch{0}, sequence}; };
+  ASSERT_EQ(produce(b, "t", 0, {"first"}, at(0)).error_code, error_code::none);
   b.disk->set_fault_hook([](disk_operation what, const std::string& path) -> std::optional<errc> {
     const bool is_refused = what == disk_operation::write && path.find("dlq.t-0") != std::string::npos;
     return is_refused ? std::optional(errc::no_space) : std::nullopt;
   });
-  const auto records = batch(b, {"plain text"}, {});
+  const auto records = batch(b, {"plain text"}, at(1));
   const auto answer = send_produce(b, b.connection(), "t", 0, records);
   EXPECT_FALSE(answer->arrived) << "it may still work";
   for (int i = 0; i < 50; ++i) b.advance(100);
@@ -304,8 +306,9 @@ TEST_F(schema_validation, lets_the_client_try_again_while_the_queue_cant_be_writ
   EXPECT_EQ(told.responses.at(0).partition_responses.at(0).error_code, error_code::not_enough_replicas);
   free_disk(b);
   for (int i = 0; i < 100; ++i) b.advance(100);
-  EXPECT_EQ(produce(b, "t", 0, {"plain text"}).error_code, error_code::none);
-  EXPECT_EQ(letters("dlq.t").size(), 1u);
+  EXPECT_EQ(produce(b, "t", 0, {"in flight"}, at(2)).error_code, error_code::not_enough_replicas);
+  EXPECT_EQ(produce(b, "t", 0, {"plain text"}, at(1)).error_code, error_code::none);
+  EXPECT_EQ(letters("dlq.t").size(), 2u);
 }
 
 TEST_F(schema_validation, creates_the_queue_where_that_is_allowed) {
