@@ -19,6 +19,12 @@ bool must_be_checked(const append_item& item) noexcept {
   return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
 }
 
+// The log accepts any sequence from a producer that it does not know.
+bool is_new_producer(const hosted_partition& p, const append_item& item) {
+  const protocol::batch_view batch(item.records);
+  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+}
+
 }  // namespace
 
 void partition_appends::count_failure(const hosted_partition& p) {
@@ -213,8 +219,7 @@ bool partition_appends::overtakes_retry(const hosted_partition& p, const append_
   // If another leader has written to the log, it may have accepted the retry.
   if (item.transaction == transaction_part::none && !p.is_promoted() && p.log->epochs().epoch_at(offset{0}) != p.epoch)
     return false;
-  const protocol::batch_view batch(item.records);
-  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+  return is_new_producer(p, item);
 }
 
 void partition_appends::append_one(hosted_partition& p, append_item& item, const append_job& job) {
@@ -234,6 +239,10 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
     refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
     if (has_sequence(item)) rejections_.note_rejected(item);
     return;
+  }
+  if (has_sequence(item) && rejections_.follows_rejected(item) && is_new_producer(p, item)) {
+    count_failure(p);
+    return refuse(item, rejections_.error_for_gap(item), "the preceding batch was rejected");
   }
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 
+#include "jackdaw/protocol/record_batch.hpp"
 #include "partition_jobs.hpp"
 #include "verification_queue.hpp"
 
@@ -16,10 +18,19 @@ class retriable_rejections {
  public:
   void note_rejected(const append_item& item) {
     if (by_producer_.size() >= producers_max) by_producer_.erase(by_producer_.begin());
-    by_producer_.insert_or_assign(verification_queue::key_of(item), rejection{item.error});
+    const protocol::batch_view batch(item.records);
+    by_producer_.insert_or_assign(verification_queue::key_of(item),
+                                  rejection{item.error, batch.producer_epoch(), batch.base_sequence()});
   }
   void note_appended(const append_item& item) {
     if (!by_producer_.empty()) by_producer_.erase(verification_queue::key_of(item));
+  }
+  bool follows_rejected(const append_item& item) const {
+    if (by_producer_.empty()) return false;
+    const auto found = by_producer_.find(verification_queue::key_of(item));
+    const protocol::batch_view batch(item.records);
+    return found != by_producer_.end() && found->second.epoch == batch.producer_epoch() &&
+           found->second.sequence < batch.base_sequence();
   }
   // The error for a batch that is out of sequence. A producer that never retries still learns of the gap.
   protocol::error_code error_for_gap(const append_item& item) {
@@ -36,6 +47,8 @@ class retriable_rejections {
 
   struct rejection {
     protocol::error_code code;
+    producer_epoch epoch;
+    std::int32_t sequence = 0;
     int repeats_left = batches_in_flight_max;
   };
   std::map<verification_queue::producer_key, rejection> by_producer_;
