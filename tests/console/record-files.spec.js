@@ -126,7 +126,7 @@ test('exports a topic, and resumes its import after a reload', async ({ page, ui
   await dialog.getByLabel('File', { exact: true }).setInputFiles(file);
   await click(dialog, 'Resume');
   await expect(dialog).toContainText('Imported 3 records.');
-  expect(await valuesOf(cluster, 'files.copy')).toEqual(values.toSorted());
+  expect(await valuesOf(cluster, 'files.copy')).toEqual([...values].sort());
 });
 
 test('an invalid import file reports the line and writes nothing', async ({ page, ui, cluster }) => {
