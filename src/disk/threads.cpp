@@ -4,6 +4,7 @@
 #include <pthread.h>
 
 #include <sys/resource.h>
+#include <unistd.h>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -61,8 +62,11 @@ thread_local int thread_niceness = 0;
 void configure_thread(const char* name, int niceness) noexcept {
   ::pthread_setname_np(::pthread_self(), name);
   thread_niceness = niceness;
+  if (niceness == 0) return;
+  // Relative to the main thread, so that a higher priority for the process does not starve its workers.
+  const int base = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
   // On Linux, this affects only the thread. If it fails, the work still gets done.
-  if (niceness != 0) static_cast<void>(::setpriority(PRIO_PROCESS, 0, niceness));
+  static_cast<void>(::setpriority(PRIO_PROCESS, 0, base + niceness));
 }
 
 bool has_low_priority() noexcept { return thread_niceness > 0; }

@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <condition_variable>
+#include <cstdlib>
 #include <mutex>
 
 namespace jackdaw::disk {
@@ -54,8 +56,23 @@ TEST(worker_pool_test, threads_of_a_nice_pool_leave_the_processor_to_others) {
   worker_pool workers({1, 10});
   workers.run([&] { of_worker = ::getpriority(PRIO_PROCESS, 0); });
   workers.stop();
-  EXPECT_GE(of_worker, 10);
+  EXPECT_EQ(of_worker, std::min(own + 10, 19));
   EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), own);
+}
+
+[[noreturn]] void exit_with_worker_niceness(int process_niceness) {
+  ::setpriority(PRIO_PROCESS, 0, process_niceness);
+  int of_worker = -1;
+  worker_pool workers({1, 2});
+  workers.run([&] { of_worker = ::getpriority(PRIO_PROCESS, 0); });
+  workers.stop();
+  std::_Exit(of_worker);
+}
+
+// In a child process, because an unprivileged process cannot restore its priority.
+TEST(worker_pool_test, niceness_is_relative_to_the_process) {
+  const int base = std::max(::getpriority(PRIO_PROCESS, 0), 5);
+  EXPECT_EXIT(exit_with_worker_niceness(base), ::testing::ExitedWithCode(std::min(base + 2, 19)), "");
 }
 
 }  // namespace
