@@ -1,6 +1,7 @@
 #include "handshake_queue.hpp"
 
 #include <cerrno>
+#include <iterator>
 
 namespace jackdaw::net {
 namespace {
@@ -24,11 +25,21 @@ void handshake_queue::clear() {
   }
 }
 
+// A queue that is longer than the clients' timeout has only abandoned connections at its front, and their retries keep
+// it that long. Every other turn therefore goes to the newest client.
+handshake_queue::step handshake_queue::take_next() {
+  const bool is_client = ahead_.empty();
+  auto& line = is_client ? waiting_ : ahead_;
+  const auto chosen = is_client && is_newest_next_ ? std::prev(line.end()) : line.begin();
+  auto next = std::move(*chosen);
+  line.erase(chosen);
+  if (is_client && !next.stream.expired()) is_newest_next_ = !is_newest_next_;
+  return next;
+}
+
 void handshake_queue::begin_next() {
   while (running_ < running_max && !(ahead_.empty() && waiting_.empty())) {
-    auto& line = ahead_.empty() ? waiting_ : ahead_;
-    auto next = std::move(line.front());
-    line.pop_front();
+    auto next = take_next();
     auto stream = next.stream.lock();
     if (!stream) {
       next.done(given_up);

@@ -34,12 +34,14 @@ class handshake_queue {
     std::weak_ptr<byte_stream> stream;
     done_function done;
   };
+  step take_next();
   void begin_next();
 
   run_function run_on_worker_;
   std::deque<step> ahead_;
   std::deque<step> waiting_;
   std::size_t running_ = 0;
+  bool is_newest_next_ = false;
 };
 
 }  // namespace jackdaw::net

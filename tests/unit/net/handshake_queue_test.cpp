@@ -73,5 +73,12 @@ TEST_F(handshake_order, a_connection_that_closed_while_it_waited_costs_no_worker
   EXPECT_EQ(given_up, "c");
 }
 
+TEST_F(handshake_order, a_backlog_delays_neither_the_newest_nor_the_oldest_client) {
+  add("abcdefgh", place::last);
+  streams.erase('c');
+  let_workers_end();
+  EXPECT_EQ(greeted, "abdhegf");
+}
+
 }  // namespace
 }  // namespace jackdaw::net
