@@ -53,6 +53,8 @@ class byte_stream {
   virtual bool is_own_certificate_rejected() const noexcept { return false; }
   // greet() takes milliseconds. It may be called on any thread, while nothing else is.
   virtual bool has_handshake() const noexcept { return false; }
+  // Before the first greet(): the peer has closed the connection, so the handshake cannot complete.
+  virtual bool is_handshake_abandoned() const noexcept { return false; }
   // What comes before the peer's bytes, such as a TLS handshake. `some`: it is over, as where there is none; `full`:
   // call again when the stream is readable.
   virtual io_result greet() { return {}; }

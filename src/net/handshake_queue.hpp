@@ -34,14 +34,23 @@ class handshake_queue {
     std::weak_ptr<byte_stream> stream;
     done_function done;
   };
+  // Handshakes that have not begun.
+  struct backlog {
+    step take();
+    void drop_abandoned();
+
+    std::deque<step> steps;
+    bool is_newest_next = false;
+  };
   step take_next();
   void begin_next();
 
   run_function run_on_worker_;
-  std::deque<step> ahead_;
-  std::deque<step> waiting_;
+  std::deque<step> begun_;
+  backlog brokers_;
+  backlog clients_;
   std::size_t running_ = 0;
-  bool is_newest_next_ = false;
+  int broker_turns_ = 0;  // in a row, while clients waited
 };
 
 }  // namespace jackdaw::net

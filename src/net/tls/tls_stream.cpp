@@ -1,5 +1,6 @@
 // TLS between a connection and its socket.
 #include <openssl/x509_vfy.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -43,6 +44,11 @@ class tls_stream final : public byte_stream {
   }
 
   bool has_handshake() const noexcept override { return true; }
+  bool is_handshake_abandoned() const noexcept override {
+    pollfd closed{socket_.fd(), POLLRDHUP, 0};
+    // A plaintext client may have sent a whole request before it closed.
+    return !takes_plain_text_ && ::poll(&closed, 1, 0) > 0;
+  }
   io_result greet() override {
     if (takes_plain_text_ && !look_at_first_byte()) return {io_result::state::full};
     return is_plain_ ? io_result{} : session_->greet();

@@ -18,6 +18,7 @@ class noting_stream final : public byte_stream {
     greeted_ += letter_;
     return {};
   }
+  bool is_handshake_abandoned() const noexcept override { return letter_ == '-' || letter_ == '_'; }
   io_result read(mutable_bytes) override { return {}; }
   io_result write(std::span<const iovec>, bool) override { return {}; }
   bool sends_files() const noexcept override { return false; }
@@ -37,7 +38,7 @@ class handshake_order : public ::testing::Test {
     for (const char letter : letters) {
       streams[letter] = std::make_shared<noting_stream>(greeted, letter);
       queue.add(streams[letter], where, [this, letter](const io_result& outcome) {
-        if (outcome.what == io_result::state::failed) given_up += letter;
+        if (outcome.what != io_result::state::some) given_up += letter;
       });
     }
   }
@@ -78,6 +79,21 @@ TEST_F(handshake_order, a_backlog_delays_neither_the_newest_nor_the_oldest_clien
   streams.erase('c');
   let_workers_end();
   EXPECT_EQ(greeted, "abdhegf");
+}
+
+TEST_F(handshake_order, abandoned_handshakes_are_closed_without_a_worker) {
+  add("ab-c", place::last);
+  add("_X", place::of_broker);
+  let_workers_end();
+  EXPECT_EQ(greeted, "abXc");
+  EXPECT_EQ(given_up, "_-");
+}
+
+TEST_F(handshake_order, a_backlog_on_the_inter_broker_listener_blocks_no_listener) {
+  add("ABCDEFG", place::of_broker);
+  add("a", place::last);
+  let_workers_end();
+  EXPECT_EQ(greeted, "ABCGDaFE");
 }
 
 }  // namespace
