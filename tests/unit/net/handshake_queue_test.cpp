@@ -38,7 +38,8 @@ class handshake_order : public ::testing::Test {
     for (const char letter : letters) {
       streams[letter] = std::make_shared<noting_stream>(greeted, letter);
       queue.add(streams[letter], where, [this, letter](const io_result& outcome) {
-        if (outcome.what != io_result::state::some) given_up += letter;
+        if (outcome.what == io_result::state::failed) given_up += letter;
+        if (outcome.what == io_result::state::end) closed_by_peer += letter;
       });
     }
   }
@@ -51,6 +52,7 @@ class handshake_order : public ::testing::Test {
 
   std::string greeted;
   std::string given_up;
+  std::string closed_by_peer;
   std::map<char, std::shared_ptr<byte_stream>> streams;
   std::deque<std::pair<unique_function<void()>, unique_function<void()>>> on_workers;
   handshake_queue queue{[this](auto work, auto done) { on_workers.emplace_back(std::move(work), std::move(done)); }};
@@ -86,7 +88,8 @@ TEST_F(handshake_order, abandoned_handshakes_are_closed_without_a_worker) {
   add("_X", place::of_broker);
   let_workers_end();
   EXPECT_EQ(greeted, "abXc");
-  EXPECT_EQ(given_up, "_-");
+  EXPECT_EQ(closed_by_peer, "_-");
+  EXPECT_EQ(given_up, "");
 }
 
 TEST_F(handshake_order, a_backlog_on_the_inter_broker_listener_blocks_no_listener) {
