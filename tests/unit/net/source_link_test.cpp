@@ -84,7 +84,7 @@ TEST_F(source_link_test, response_holds_memory_from_its_first_bytes_until_it_is_
   EXPECT_TRUE(as_text(outcome(0).value()->view().subspan(4)) == body);
   EXPECT_EQ(as_text(outcome(1).value()->view().subspan(4)), "small");
   shard.settle();
-  EXPECT_EQ(connection->received_bytes(), response.size() + 13);
+  shard.server().run(0, [&] { EXPECT_EQ(connection->received_bytes(), response.size() + 13); });
   EXPECT_EQ(memory->used(), body.size() + 4 + 9);
   outcomes.change([](auto& all) { all.clear(); });
   EXPECT_EQ(memory->used(), 0U);
