@@ -39,9 +39,11 @@ class produce_turns {
     return in_flight_.empty() ? nullptr : std::exchange(in_flight_.front().then, nullptr);
   }
 
-  // The client must retry a rejected batch itself, and later batches must not overtake it.
-  void stop_relaying() noexcept { may_relay_ = false; }
-  bool may_relay() const noexcept { return may_relay_; }
+  // The client must retry a rejected batch itself, and later batches must not overtake it. This lasts as long as the
+  // connection, because the broker cannot tell when the client has read the response.
+  void note_failure() noexcept { has_failed_ = true; }
+  bool may_relay() const noexcept { return !has_failed_; }
+  bool may_follow_failure(request_key r) const { return has_failed_ || !is_first(r); }
 
  private:
   struct turn {
@@ -52,7 +54,7 @@ class produce_turns {
   std::vector<turn>::iterator find(request_key r) { return std::ranges::find(in_flight_, r, &turn::key); }
 
   std::vector<turn> in_flight_;
-  bool may_relay_ = true;
+  bool has_failed_ = false;
 };
 
 }  // namespace jackdaw::broker

@@ -5,7 +5,6 @@
 #include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/group_coordinators.hpp"
-#include "entry/unreplicated_writes.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
@@ -13,6 +12,7 @@
 #include "partitions/partition_jobs.hpp"
 #include "produce_batches.hpp"
 #include "produce_relay.hpp"
+#include "produce_topics.hpp"
 #include "transaction_verification.hpp"
 
 namespace jackdaw::broker {
@@ -63,7 +63,7 @@ class produce_operation {
   // requests of the same connection wait behind this one.
   bool must_wait() const {
     auto* from = connection();
-    const bool is_blocked = awaits_admission() || has_lost_leader();
+    const bool is_blocked = awaits_admission(*r_, request_) || has_lost_leader(*r_, request_);
     return from == nullptr ? is_blocked : !from->produces.try_dispatch(r_.get(), is_blocked);
   }
 
@@ -83,52 +83,23 @@ class produce_operation {
     }
   }
 
-  const metadata::topic* find(const produce_request::topic_produce_data& topic) const {
-    const auto& image = *r_->home().image;
-    return r_->version() >= 13 ? image.find_topic(topic.topic_id) : image.find_topic(topic.name);
-  }
-
-  bool has_lost_leader() const {
-    const auto& lost = r_->home().forwarding->leaders();
-    if (!lost.are_any()) return false;
-    return std::any_of(request_.topic_data.begin(), request_.topic_data.end(), [&](const auto& topic) {
-      const auto* known = find(topic);
-      return known != nullptr &&
-             std::any_of(topic.partition_data.begin(), topic.partition_data.end(), [&](const auto& p) {
-               if (!known->has(p.index)) return false;
-               const broker_id leader = known->partition(p.index).leader;
-               return leader != r_->home().node_id() && lost.is_lost(leader);
-             });
-    });
-  }
-
-  bool awaits_admission() const {
-    auto& writes = *r_->home().unreplicated;
-    if ((request_.acks != 0 && request_.acks != 1) || !writes.is_enabled()) return false;
-    bool waits = false;
-    for (const auto& topic : request_.topic_data) {
-      const auto* known = find(topic);
-      const auto is_affected = [&](const auto& p) { return writes.needs_admission(*known, p.index); };
-      if (known != nullptr && std::ranges::any_of(topic.partition_data, is_affected))
-        waits |= !writes.admit(known->id());
-    }
-    return waits;
-  }
-
   void fail_all(error_code code) {
     for (auto* row : rows_) row->error_code = code;
   }
 
   void sort_by_owner() {
+    const auto* from = connection();
+    may_follow_failure_ = from == nullptr || from->produces.may_follow_failure(r_.get());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
       const bool by_id = r_->version() >= 13;
-      const auto* known = find(topic);
+      const auto* known = find_produced_topic(*r_, topic);
       const bool is_internal = is_internal_topic(known != nullptr ? std::string_view(known->name()) : topic.name) ||
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
+        is_idempotent_ = is_idempotent_ || has_sequence(part);
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -151,6 +122,7 @@ class produce_operation {
     item.topic_id = topic_id;
     item.partition = part.index;
     item.answer_at = at;
+    item.may_follow_failure = may_follow_failure_;
     if (is_transactional(part)) item.transaction = transaction_part::unverified;
     if (part.records) {
       // The request owns its frame and may write into it; decoding showed it as const.
@@ -270,7 +242,7 @@ class produce_operation {
     const auto is_rejected = [](const answer_row* row) {
       return row->error_code == error_code::not_leader_or_follower;
     };
-    if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.stop_relaying();
+    if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.note_failure();
     if (is_released || (from != nullptr && !from->produces.may_relay())) return op->finish_produce();
     auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
     shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
@@ -313,6 +285,9 @@ class produce_operation {
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
+    if (is_idempotent_ && std::ranges::any_of(rows_, can_leave_gap, &answer_row::error_code)) {
+      if (auto* from = connection()) from->produces.note_failure();
+    }
     answer();
     end_turn();
   }
@@ -338,6 +313,8 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
+  bool is_idempotent_ = false;
+  bool may_follow_failure_ = false;
   timer_queue::handle release_timer_{};
 };
 

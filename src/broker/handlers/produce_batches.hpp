@@ -1,4 +1,4 @@
-// What the batch headers of a Produce request say about transactions.
+// What the batch headers of a Produce request say about sequences and transactions.
 #pragma once
 
 #include <optional>
@@ -6,8 +6,18 @@
 
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
+#include "partitions/batch_sequence.hpp"
 
 namespace jackdaw::broker {
+
+inline bool has_sequence(const protocol::produce_request::partition_produce_data& part) {
+  return part.records && batch_sequence::of({part.records->data, part.records->size}).is_set();
+}
+
+// Whether the producer retries a batch with this error, and keeps the sequences of its later batches.
+inline bool can_leave_gap(protocol::error_code code) {
+  return protocol::is_retriable(code) && code != protocol::error_code::corrupt_message;
+}
 
 // Looks at the first batch only: whether it is valid, and the only one, is checked where it is appended.
 inline bool is_transactional(const protocol::produce_request::partition_produce_data& part) {

@@ -32,11 +32,6 @@ void partition_appends::count_failure(const hosted_partition& p) {
   p.traffic->add<metric::failed_produce_requests>();
 }
 
-// The batch has not been validated yet.
-bool partition_appends::has_sequence(const append_item& item) noexcept {
-  return item.records.size() >= protocol::batch_header_bytes && protocol::batch_view(item.records).base_sequence() >= 0;
-}
-
 void partition_appends::refuse(append_item& item, error_code code, std::string why) {
   item.error = code;
   item.error_message = std::move(why);
@@ -116,10 +111,9 @@ void partition_appends::append_piece(append_job_ptr piece) {
       append_one(**found, item, *piece);
     } else {
       refuse(item, found.error().code, std::move(found.error().detail));
-      if (item.error == error_code::kafka_storage_error && has_sequence(item)) rejections_.note_rejected(item);
+      rejections_.note_rejected(item);
       // The allocation timed out. A new log accepts any sequence, so a later batch could overtake the retry.
-      if (item.error == error_code::request_timed_out && has_sequence(item) && !verifications_.follows_refused(item))
-        verifications_.refused(item, shard_.now.steady);
+      if (item.error == error_code::request_timed_out) verifications_.refused(item, shard_.now.steady);
     }
     if (item.check) return check_apart(std::move(piece));
     const auto first = as_verified(item);
@@ -148,8 +142,7 @@ void partition_appends::check_apart(append_job_ptr piece) {
 std::optional<partition_appends::verified_batch> partition_appends::as_verified(const append_item& item) {
   if (!item.verdict || item.must_be_verified || item.check) return std::nullopt;
   if (item.error != error_code::none) verifications_.refused(item, shard_.now.steady);
-  const protocol::batch_view batch(item.records);
-  return verified_batch{verification_queue::key_of(item), batch.producer_epoch(), batch.base_sequence(), item.error};
+  return verified_batch{verification_queue::key_of(item), batch_sequence::of(item.records), item.error};
 }
 
 // The batches go on in the order in which they came. If the first was refused, batches with later sequences would be,
@@ -157,9 +150,7 @@ std::optional<partition_appends::verified_batch> partition_appends::as_verified(
 void partition_appends::go_on_behind(const verified_batch& first) {
   for (auto& piece : verifications_.end(first.key)) {
     auto& item = piece->items[0];
-    const protocol::batch_view batch(item.records);
-    const bool follows = batch.producer_epoch() == first.epoch && batch.base_sequence() > first.sequence;
-    if (first.refusal == error_code::none || !follows) {
+    if (first.refusal == error_code::none || !batch_sequence::of(item.records).follows(first.sequence)) {
       append_piece(std::move(piece));
       continue;
     }
@@ -215,11 +206,20 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
 }
 
 bool partition_appends::overtakes_retry(const hosted_partition& p, const append_item& item) const {
-  if (!has_sequence(item) || !verifications_.follows_refused(item)) return false;
+  if (!verifications_.follows_refused(item)) return false;
   // If another leader has written to the log, it may have accepted the retry.
   if (item.transaction == transaction_part::none && !p.is_promoted() && p.log->epochs().epoch_at(offset{0}) != p.epoch)
     return false;
   return is_new_producer(p, item);
+}
+
+// Runs before the verification of a transaction: a rejection after it would give the next batches a sequence error,
+// for which librdkafka aborts the transaction.
+bool partition_appends::reject_if_overtaking(const hosted_partition& p, append_item& item, const append_job& job) {
+  if (!item.may_follow_failure || !batch_sequence::of(item.records).is_set() || !is_new_producer(p, item)) return false;
+  const bool must_start_at_zero = item.transaction == transaction_part::unverified && job.has_epoch_per_transaction;
+  if (must_start_at_zero || overtakes_retry(p, item)) return false;  // a gap is then a sequence error
+  return reject_unless_earliest(p, item);
 }
 
 void partition_appends::append_one(hosted_partition& p, append_item& item, const append_job& job) {
@@ -231,18 +231,15 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if ((p.is_mirror() || p.must_abort_mirrored) && is_stopped_by_mirror(p, item, is_marker)) return;
   if (job.marker_from) item.error = marker_fence_.admit(*job.marker_from, p.epoch);
   if (item.error != error_code::none || (is_marker && fenced_.intercepts(p, item, job.marker_from))) return;
+  if (reject_if_overtaking(p, item, job)) return;
   if (item.transaction == transaction_part::unverified && !may_be_appended(p, item, job)) return;
   if (overtakes_retry(p, item))
     return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
   if (job.wait_for_all && !l.core.has_enough_replicas()) {
     count_failure(p);
     refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
-    if (has_sequence(item)) rejections_.note_rejected(item);
+    rejections_.note_rejected(item);
     return;
-  }
-  if (has_sequence(item) && rejections_.follows_rejected(item) && is_new_producer(p, item)) {
-    count_failure(p);
-    return refuse(item, rejections_.error_for_gap(item), "the preceding batch was rejected");
   }
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);
@@ -286,7 +283,7 @@ bool partition_appends::is_refused_for_schemas(hosted_partition& p, append_item&
   const auto check = std::exchange(item.schemas, nullptr);
   count_failure(p);
   refuse(item, check->refused_for()->code, check->refused_for()->why);
-  if (item.error == error_code::not_enough_replicas && has_sequence(item)) rejections_.note_rejected(item);
+  rejections_.note_rejected(item);
   for (const auto& r : check->refused()) item.refusals.push_back({r.batch_index, r.message});
   return true;
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "batch_sequence.hpp"
 #include "context/shard_context.hpp"
 #include "fenced_transactions.hpp"
 #include "file_budget.hpp"
@@ -50,13 +51,11 @@ class partition_appends {
   // A batch that was appended, or refused, after the coordinator's answer: the batches behind it can go on.
   struct verified_batch {
     verification_queue::producer_key key;
-    producer_epoch epoch;
-    std::int32_t sequence = 0;
+    batch_sequence sequence;
     protocol::error_code refusal;
   };
 
   static void count_failure(const hosted_partition& p);
-  static bool has_sequence(const append_item& item) noexcept;
   static void refuse(append_item& item, protocol::error_code code, std::string why);
   void append_apart(append_job_ptr job, const std::vector<std::size_t>& places);
   void append_piece(append_job_ptr piece);
@@ -66,6 +65,8 @@ class partition_appends {
   // False: the item is refused, or the coordinator must be asked first.
   bool may_be_appended(hosted_partition& p, append_item& item, const append_job& job);
   bool overtakes_retry(const hosted_partition& p, const append_item& item) const;
+  bool reject_if_overtaking(const hosted_partition& p, append_item& item, const append_job& job);
+  bool reject_unless_earliest(const hosted_partition& p, append_item& item);
   // True if the item is not to be appended: it has been rejected, or is a marker that a mirror ignores.
   bool is_stopped_by_mirror(hosted_partition& p, append_item& item, bool is_marker);
   std::optional<partition_problem> mirror_problem(hosted_partition& p);

@@ -38,14 +38,25 @@ bool is_failure(log::append_error e) noexcept {
 
 }  // namespace
 
+bool partition_appends::reject_unless_earliest(const hosted_partition& p, append_item& item) {
+  const auto error = rejections_.error_unless_earliest(item);
+  if (error == error_code::none) return false;
+  count_failure(p);
+  refuse(item, error, "an earlier batch of this producer may have been rejected; retry the batches in order");
+  rejections_.note_rejected(item);
+  return true;
+}
+
 void partition_appends::record_failure(hosted_partition& p, append_item& item, log::append_outcome outcome) {
   item.error = to_error_code(outcome.error);
-  if (item.error == error_code::out_of_order_sequence_number) item.error = rejections_.error_for_gap(item);
+  if (item.error == error_code::out_of_order_sequence_number && item.may_follow_failure &&
+      reject_unless_earliest(p, item))
+    return;
   is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();
   item.error_message = std::move(outcome.message);
   for (auto& e : outcome.record_errors) item.refusals.push_back({e.batch_index, std::move(e.message)});
   if (outcome.error == log::append_error::kafka_storage_error) {
-    if (has_sequence(item)) rejections_.note_rejected(item);
+    rejections_.note_rejected(item);
     progress_.write_failed(p.key(), p.directory, outcome.storage);
     log_failed_write(p, item.error_message);
   }

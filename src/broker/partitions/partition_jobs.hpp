@@ -60,6 +60,8 @@ struct append_item {
   offset log_start_offset{-1};
   // Rejects invalid records even if the topic has a dead-letter queue, so that a console user sees the error.
   bool bypasses_dead_letter_queue = false;
+  // An earlier request of the connection has failed with a retriable error, or still can.
+  bool may_follow_failure = false;
 };
 
 struct append_job {

@@ -46,17 +46,18 @@ std::vector<append_job_ptr> verification_queue::end(const producer_key& key) {
 }
 
 void verification_queue::refused(const append_item& item, time_point now) {
+  const auto sequence = batch_sequence::of(item.records);
+  if (!sequence.is_set() || follows_refused(item)) return;
   if (refused_.size() >= many_) forget_old(now);
-  const protocol::batch_view batch(item.records);
-  refused_.insert_or_assign(key_of(item), hole{batch.producer_epoch(), batch.base_sequence(), now});
+  refused_.insert_or_assign(key_of(item), hole{sequence, now});
 }
 
 bool verification_queue::follows_refused(const append_item& item) const {
   if (refused_.empty()) return false;
+  const auto sequence = batch_sequence::of(item.records);
+  if (!sequence.is_set()) return false;
   const auto found = refused_.find(key_of(item));
-  const protocol::batch_view batch(item.records);
-  return found != refused_.end() && found->second.epoch == batch.producer_epoch() &&
-         found->second.sequence < batch.base_sequence();
+  return found != refused_.end() && sequence.follows(found->second.first);
 }
 
 void verification_queue::forget_refused(const append_item& item) {

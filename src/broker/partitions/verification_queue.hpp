@@ -13,6 +13,7 @@
 #include <optional>
 #include <vector>
 
+#include "batch_sequence.hpp"
 #include "context/partition_key.hpp"
 #include "jackdaw/base/time.hpp"
 #include "partition_jobs.hpp"
@@ -42,6 +43,7 @@ class verification_queue {
   // The first batch was appended or refused. Gives the batches that waited behind it.
   std::vector<append_job_ptr> end(const producer_key& key);
 
+  // Keeps the earliest rejected batch of each producer, and ignores batches without a sequence.
   void refused(const append_item& item, time_point now);
   // A batch that came before it was refused, and hasn't come again.
   bool follows_refused(const append_item& item) const;
@@ -50,8 +52,7 @@ class verification_queue {
 
  private:
   struct hole {
-    producer_epoch epoch;
-    std::int32_t sequence = 0;
+    batch_sequence first;
     time_point since;
   };
   struct verification {

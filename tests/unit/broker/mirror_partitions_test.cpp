@@ -174,6 +174,16 @@ TEST_P(mirror_partitions, reject_writes_until_the_promotion_and_keep_their_order
   expect_everywhere({"0/3:a", "1/11000:b", "2/11000:c"});
 }
 
+TEST_P(mirror_partitions, accept_the_retry_of_a_continued_sequence_after_the_promotion) {
+  ASSERT_NO_FATAL_FAILURE(start_mirror());
+  copy(n1, source_batch(0, 3, "a"));
+  const written_by continued{producer_id{7}, producer_epoch{0}, 100};
+  EXPECT_EQ(write(n1, "b", -1, continued).error_code, error_code::not_enough_replicas);
+  promote();
+  EXPECT_EQ(write(n1, "b", -1, continued).error_code, error_code::none);
+  expect_everywhere({"0/3:a", "1/11000:b"});
+}
+
 TEST_P(mirror_partitions, abort_the_open_transactions_of_the_source_once_promoted) {
   ASSERT_NO_FATAL_FAILURE(start_mirror());
   copy(n1, source_batch(0, 3, "open", from_producer(7, 2, 0, true)));

@@ -84,6 +84,8 @@ TEST_P(first_writes, a_timeout_is_forgotten_once_another_leader_has_written) {
   EXPECT_EQ(write(n2, "a").error_code, error_code::none);  // like a retry whose producer state has expired
   elect(n1);
   ASSERT_TRUE(cluster.run_until([&] { return leads(n1); }));
+  // Only the retry shows that sequence 0 is no longer pending.
+  EXPECT_EQ(write(n1, "b", -1, {producer_id{7}, producer_epoch{0}, 1}).error_code, error_code::not_enough_replicas);
   EXPECT_EQ(write(n1, "b", -1, {producer_id{7}, producer_epoch{0}, 1}).error_code, error_code::none);
 }
 

@@ -37,6 +37,21 @@ TEST_P(relayed_produce, later_request_does_not_overtake_a_released_payload) {
   EXPECT_EQ(interrupt(50'000), std::vector(2, error_code::not_leader_or_follower));
 }
 
+TEST_P(relayed_produce, later_request_does_not_overtake_a_rejected_first_batch) {
+  const auto sequence = [](std::int32_t n) { return written_by{producer_id{7}, producer_epoch{0}, n}; };
+  start_all();
+  make_topic(1);
+  const auto leaving = controller() == n2 ? n3 : n2;
+  cluster.run_for(std::chrono::seconds(1));
+  EXPECT_EQ(write(leaving, "first", -1, sequence(0)).error_code, error_code::not_leader_or_follower);
+  cluster.hand_over(leaving, [] {});
+  cluster.run_for(std::chrono::milliseconds(150));
+  EXPECT_EQ(write(leaving, "second", -1, sequence(1)).error_code, error_code::not_leader_or_follower);
+  client.disconnect(leaving, shard_of(0));
+  EXPECT_EQ(write(leaving, "first", -1, sequence(0)).error_code, error_code::none);
+  EXPECT_EQ(end_at(n1), offset{1});
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, relayed_produce, ::testing::Range<std::uint64_t>(1, 4));
 
 }  // namespace

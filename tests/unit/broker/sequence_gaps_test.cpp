@@ -1,4 +1,7 @@
 // The errors for batches that follow a batch which was rejected with a retriable error.
+#include <limits>
+
+#include "broker_fixture.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -7,8 +10,10 @@ namespace {
 class sequence_gaps : public replication_test {
  protected:
   static constexpr producer_id new_producer{8};
+  static constexpr producer_id wrapping_producer{9};
+  static constexpr auto last_sequence = std::numeric_limits<std::int32_t>::max();
 
-  // Sequence 0 is written, and sequence 1 is rejected. So is the first batch of `new_producer`.
+  // Sequence 0 is written, and sequence 1 is rejected. So are the first batches of the other producers.
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(start_all());
     ASSERT_NO_FATAL_FAILURE(make_topic(1, {{"min.insync.replicas", "3"}}));
@@ -18,6 +23,7 @@ class sequence_gaps : public replication_test {
     ASSERT_TRUE(cluster.run_until([this] { return has_isr(n1, {n1, n3}); }));
     ASSERT_EQ(write_sequence(1), error_code::not_enough_replicas);
     ASSERT_EQ(write_sequence(0, new_producer), error_code::not_enough_replicas);
+    ASSERT_EQ(write_sequence(last_sequence, wrapping_producer), error_code::not_enough_replicas);
     cluster.start(n2);
     ASSERT_TRUE(cluster.run_until([this] { return has_isr(n1, {n1, n2, n3}); }));
   }
@@ -29,12 +35,11 @@ class sequence_gaps : public replication_test {
 TEST_P(sequence_gaps, batches_in_flight_get_the_retriable_error) {
   EXPECT_EQ(write_sequence(2), error_code::not_enough_replicas);
   for (std::int32_t sequence = 0; sequence < 3; ++sequence) EXPECT_EQ(write_sequence(sequence), error_code::none);
-  EXPECT_EQ(write_sequence(4), error_code::out_of_order_sequence_number);
   EXPECT_EQ(end_at(n3), offset{3});
 }
 
-TEST_P(sequence_gaps, a_producer_that_does_not_retry_learns_of_the_gap) {
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(write_sequence(2), error_code::not_enough_replicas);
+TEST_P(sequence_gaps, a_retry_that_starts_after_the_gap_gets_the_sequence_error) {
+  EXPECT_EQ(write_sequence(2), error_code::not_enough_replicas);
   EXPECT_EQ(write_sequence(2), error_code::out_of_order_sequence_number);
   EXPECT_EQ(end_at(n1), offset{1});
 }
@@ -47,13 +52,123 @@ TEST_P(sequence_gaps, a_later_batch_does_not_overtake_a_producers_first_batch) {
   EXPECT_EQ(end_at(n3), offset{3});
 }
 
-TEST_P(sequence_gaps, a_new_producer_that_does_not_retry_can_continue) {
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(write_sequence(1, new_producer), error_code::not_enough_replicas);
-  EXPECT_EQ(write_sequence(1, new_producer), error_code::none);
-  EXPECT_EQ(end_at(n3), offset{2});
+// Another leader may have accepted sequence 0, and the producer's state may have expired since.
+TEST_P(sequence_gaps, an_unknown_producer_continues_where_its_retries_start) {
+  for (std::int32_t i = 2; i < 10; ++i) EXPECT_EQ(write_sequence(i, new_producer), error_code::not_enough_replicas);
+  for (std::int32_t i = 2; i < 10; ++i) EXPECT_EQ(write_sequence(i, new_producer), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{9});
+}
+
+TEST_P(sequence_gaps, a_wrapped_sequence_does_not_overtake_the_rejected_batch) {
+  EXPECT_EQ(write_sequence(0, wrapping_producer), error_code::not_enough_replicas);
+  EXPECT_EQ(write_sequence(last_sequence, wrapping_producer), error_code::none);
+  EXPECT_EQ(write_sequence(0, wrapping_producer), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{3});
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, sequence_gaps, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
+
+class batch_order : public replication_test {
+ protected:
+  void SetUp() override { ASSERT_NO_FATAL_FAILURE(start_all()); }
+  void create_topic() {
+    ASSERT_NO_FATAL_FAILURE(make_topic(1));
+    ASSERT_TRUE(cluster.run_until([this] { return leads(n1) && at(n2) != nullptr && at(n3) != nullptr; }));
+  }
+  void move_leader(broker_id to) {
+    elect(to);
+    ASSERT_TRUE(cluster.run_until([&] { return leads(to) && !leads(to == n1 ? n2 : n1); }));
+  }
+  error_code write_sequence(broker_id to, std::int32_t sequence) {
+    return write(to, "v", -1, written_by{producer_id{7}, producer_epoch{0}, sequence}).error_code;
+  }
+  void expect_only_ordered_retries_succeed(broker_id to) {
+    EXPECT_EQ(write_sequence(to, 1), error_code::not_enough_replicas);
+    EXPECT_EQ(end_at(to), offset{0});
+    EXPECT_EQ(write_sequence(to, 0), error_code::none);
+    EXPECT_EQ(write_sequence(to, 1), error_code::none);
+    EXPECT_EQ(end_at(n3), offset{2});
+  }
+};
+
+TEST_P(batch_order, holds_when_the_broker_becomes_the_leader_between_two_batches) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n2, 0), error_code::not_leader_or_follower);
+  move_leader(n2);
+  EXPECT_EQ(write_sequence(n2, 1), error_code::not_enough_replicas);
+  move_leader(n1);
+  EXPECT_EQ(write_sequence(n2, 0), error_code::not_leader_or_follower);
+  move_leader(n2);
+  expect_only_ordered_retries_succeed(n2);
+}
+
+TEST_P(batch_order, holds_when_the_broker_learns_of_the_topic_between_two_batches) {
+  EXPECT_EQ(write_sequence(n1, 0), error_code::unknown_topic_or_partition);
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  expect_only_ordered_retries_succeed(n1);
+}
+
+TEST_P(batch_order, gives_no_sequence_error_when_the_leader_returns_between_two_batches) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n1, 0), error_code::none);
+  move_leader(n2);
+  EXPECT_EQ(write_sequence(n1, 1), error_code::not_leader_or_follower);
+  move_leader(n1);
+  EXPECT_EQ(write_sequence(n1, 2), error_code::not_enough_replicas);
+  for (std::int32_t i = 0; i < 3; ++i) EXPECT_EQ(write_sequence(n1, i), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{3});
+}
+
+TEST_P(batch_order, is_checked_while_an_earlier_request_is_in_flight) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  const auto earlier = send(n1, "earlier");
+  EXPECT_EQ(write_sequence(n1, 5), error_code::not_enough_replicas);
+  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
+  EXPECT_EQ(row_of(earlier).error_code, error_code::none);
+  EXPECT_EQ(end_at(n3), offset{2});
+}
+
+TEST_P(batch_order, is_not_checked_on_a_connection_without_failures) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
+  EXPECT_EQ(write_sequence(n1, 7), error_code::out_of_order_sequence_number);
+  EXPECT_EQ(end_at(n3), offset{1});
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
+
+class storage_error_gaps : public broker_test {
+ protected:
+  void SetUp() override {
+    ASSERT_EQ(create_topic(node, "t"), error_code::none);
+    ASSERT_EQ(produce(node, "t", 0, {"before"}).error_code, error_code::none);
+  }
+  error_code write_sequence(std::int32_t sequence) {
+    const producer from{producer_id{7}, producer_epoch{0}, sequence};
+    const auto sent = send_produce(node, node.connection(), "t", 0, batch(node, {std::to_string(sequence)}, from), -1);
+    const auto response = node.decode<protocol::produce_response>(sent, produce_version);
+    return response.responses.at(0).partition_responses.at(0).error_code;
+  }
+  void fail_sequence(std::int32_t sequence) {
+    node.disk->set_fault_hook([](disk_operation what, const std::string& path) {
+      const bool fails = what == disk_operation::write && path.find("/t-0/") != std::string::npos;
+      return fails ? std::optional(errc::no_space) : std::nullopt;
+    });
+    EXPECT_EQ(write_sequence(sequence), error_code::kafka_storage_error);
+    node.disk->set_fault_hook(nullptr);
+    node.advance(1000);
+  }
+
+  test_broker node{1};
+};
+
+TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(write_sequence(0), error_code::none);
+  EXPECT_EQ(write_sequence(1), error_code::none);
+  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
+}
 
 }  // namespace
 }  // namespace jackdaw::testing

@@ -33,6 +33,7 @@ class verification : public transactions {
     item.partition = partition_id{0};
     item.records = s->records;
     item.transaction = broker::transaction_part::unverified;
+    item.may_follow_failure = is_pipelined;
     return append(s, std::move(job));
   }
   // The coordinator has answered.
@@ -41,6 +42,8 @@ class verification : public transactions {
     job->items.at(0).verdict = verdict;
     return append(s, std::move(job));
   }
+
+  bool is_pipelined = false;
 
  private:
   sent_ptr append(const sent_ptr& s, broker::append_job_ptr job) {
@@ -74,6 +77,15 @@ TEST_F(verification, that_fails_refuses_what_follows_until_the_first_batch_comes
   EXPECT_TRUE(tell(send(0), error_code::none)->is_stored());
   EXPECT_TRUE(send(1)->is_stored());
   EXPECT_TRUE(send(2)->is_stored());
+}
+
+TEST_F(verification, gives_no_sequence_error_to_a_producer_whose_state_has_expired) {
+  is_pipelined = true;
+  EXPECT_EQ(send(5)->refusal(), error_code::not_enough_replicas);
+  EXPECT_EQ(send(6)->refusal(), error_code::not_enough_replicas);
+  EXPECT_TRUE(tell(send(5), error_code::none)->is_stored());
+  EXPECT_TRUE(send(6)->is_stored());
+  EXPECT_THAT(read_all(b, "t", 0), ElementsAre("0:50", "1:60"));
 }
 
 TEST_F(verification, isnt_asked_for_where_an_epochs_first_batch_is_missing) {

@@ -1,0 +1,45 @@
+// Looks up the topics of a Produce request, and checks whether the request must wait for one of them.
+#pragma once
+
+#include <algorithm>
+
+#include "entry/forwarding.hpp"
+#include "entry/unreplicated_writes.hpp"
+#include "handlers.hpp"
+#include "jackdaw/protocol/messages/produce.hpp"
+
+namespace jackdaw::broker {
+
+inline const metadata::topic* find_produced_topic(request& r,
+                                                  const protocol::produce_request::topic_produce_data& topic) {
+  const auto& image = *r.home().image;
+  return r.version() >= 13 ? image.find_topic(topic.topic_id) : image.find_topic(topic.name);
+}
+
+inline bool has_lost_leader(request& r, const protocol::produce_request& message) {
+  const auto& lost = r.home().forwarding->leaders();
+  if (!lost.are_any()) return false;
+  return std::any_of(message.topic_data.begin(), message.topic_data.end(), [&](const auto& topic) {
+    const auto* known = find_produced_topic(r, topic);
+    return known != nullptr &&
+           std::any_of(topic.partition_data.begin(), topic.partition_data.end(), [&](const auto& p) {
+             if (!known->has(p.index)) return false;
+             const broker_id leader = known->partition(p.index).leader;
+             return leader != r.home().node_id() && lost.is_lost(leader);
+           });
+  });
+}
+
+inline bool awaits_admission(request& r, const protocol::produce_request& message) {
+  auto& writes = *r.home().unreplicated;
+  if ((message.acks != 0 && message.acks != 1) || !writes.is_enabled()) return false;
+  bool waits = false;
+  for (const auto& topic : message.topic_data) {
+    const auto* known = find_produced_topic(r, topic);
+    const auto is_affected = [&](const auto& p) { return writes.needs_admission(*known, p.index); };
+    if (known != nullptr && std::ranges::any_of(topic.partition_data, is_affected)) waits |= !writes.admit(known->id());
+  }
+  return waits;
+}
+
+}  // namespace jackdaw::broker

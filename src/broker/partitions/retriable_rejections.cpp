@@ -1,0 +1,37 @@
+#include "retriable_rejections.hpp"
+
+namespace jackdaw::broker {
+
+using protocol::error_code;
+
+void retriable_rejections::note_rejected(const append_item& item) {
+  const auto sequence = batch_sequence::of(item.records);
+  if (!sequence.is_set()) return;
+  const auto key = verification_queue::key_of(item);
+  const auto found = by_producer_.find(key);
+  if (item.error == error_code::not_enough_replicas || item.error == error_code::kafka_storage_error) {
+    if (found == by_producer_.end() && by_producer_.size() >= producers_max) evict_one();
+    by_producer_.insert_or_assign(key, rejection{item.error, sequence});
+  } else if (found != by_producer_.end()) {
+    found->second.latest = sequence;
+  }
+}
+
+// In rotation: otherwise, two active producers could evict each other while stale entries stay.
+void retriable_rejections::evict_one() {
+  auto next = by_producer_.upper_bound(last_evicted_);
+  if (next == by_producer_.end()) next = by_producer_.begin();
+  last_evicted_ = next->first;
+  by_producer_.erase(next);
+}
+
+// Producers retry in order, so a sequence that does not advance starts the retries.
+error_code retriable_rejections::error_unless_earliest(const append_item& item) const {
+  const auto sequence = batch_sequence::of(item.records);
+  const auto found = by_producer_.find(verification_queue::key_of(item));
+  if (found == by_producer_.end() || found->second.latest.epoch != sequence.epoch)
+    return sequence.base == 0 ? error_code::none : error_code::not_enough_replicas;
+  return sequence.follows(found->second.latest) ? found->second.code : error_code::none;
+}
+
+}  // namespace jackdaw::broker
