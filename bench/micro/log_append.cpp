@@ -36,7 +36,7 @@ struct log_on_disk {
     options.config = std::make_shared<const log::log_config>();
     options.now = {1'000'000};
     options.is_new = true;
-    log = std::move(log::partition_log::open(disk, options).value());
+    log = log::partition_log::open(disk, options).value();
   }
 
   std::string root;
