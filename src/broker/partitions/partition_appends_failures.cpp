@@ -36,6 +36,15 @@ bool is_failure(log::append_error e) noexcept {
          e != log::append_error::corrupt_message;
 }
 
+bool affects_later_batches(const hosted_partition& p, const append_item& item) {
+  if (item.error == error_code::kafka_storage_error) return true;
+  if (item.error == error_code::out_of_order_sequence_number || !batch_sequence::of(item.records).is_set())
+    return false;
+  // An unknown producer may split this batch and send it again, so its later batches must still wait.
+  const protocol::batch_view batch(item.records);
+  return p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+}
+
 }  // namespace
 
 bool partition_appends::reject_unless_earliest(const hosted_partition& p, append_item& item) {
@@ -52,11 +61,11 @@ void partition_appends::record_failure(hosted_partition& p, append_item& item, l
   if (item.error == error_code::out_of_order_sequence_number && item.may_follow_failure &&
       reject_unless_earliest(p, item))
     return;
+  if (affects_later_batches(p, item)) rejections_.note_rejected(item);
   is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();
   item.error_message = std::move(outcome.message);
   for (auto& e : outcome.record_errors) item.refusals.push_back({e.batch_index, std::move(e.message)});
   if (outcome.error == log::append_error::kafka_storage_error) {
-    rejections_.note_rejected(item);
     progress_.write_failed(p.key(), p.directory, outcome.storage);
     log_failed_write(p, item.error_message);
   }

@@ -9,12 +9,16 @@ void retriable_rejections::note_rejected(const append_item& item) {
   if (!sequence.is_set()) return;
   const auto key = verification_queue::key_of(item);
   const auto found = by_producer_.find(key);
-  if (item.error == error_code::not_enough_replicas || item.error == error_code::kafka_storage_error) {
-    if (found == by_producer_.end() && by_producer_.size() >= producers_max) evict_one();
-    by_producer_.insert_or_assign(key, rejection{item.error, sequence});
-  } else if (found != by_producer_.end()) {
-    found->second.latest = sequence;
+  auto code = item.error;
+  if (!protocol::is_retriable(code)) {
+    // No retry fills this gap, and librdkafka needs the sequence error to bump its epoch.
+    code = error_code::none;
+  } else if (code != error_code::not_enough_replicas && code != error_code::kafka_storage_error) {
+    if (found == by_producer_.end()) return;
+    code = error_code::not_enough_replicas;
   }
+  if (found == by_producer_.end() && by_producer_.size() >= producers_max) evict_one();
+  by_producer_.insert_or_assign(key, rejection{code, sequence});
 }
 
 // In rotation: otherwise, two active producers could evict each other while stale entries stay.

@@ -59,6 +59,13 @@ TEST_P(sequence_gaps, an_unknown_producer_continues_where_its_retries_start) {
   EXPECT_EQ(end_at(n3), offset{9});
 }
 
+TEST_P(sequence_gaps, a_permanent_rejection_gives_the_next_batch_the_sequence_error) {
+  const written_by next{producer_id{7}, producer_epoch{0}, 1};
+  EXPECT_EQ(write(n1, std::string(2 << 20, 'x'), -1, next).error_code, error_code::message_too_large);
+  EXPECT_EQ(write_sequence(2), error_code::out_of_order_sequence_number);
+  EXPECT_EQ(end_at(n1), offset{1});
+}
+
 TEST_P(sequence_gaps, a_wrapped_sequence_does_not_overtake_the_rejected_batch) {
   EXPECT_EQ(write_sequence(0, wrapping_producer), error_code::not_enough_replicas);
   EXPECT_EQ(write_sequence(last_sequence, wrapping_producer), error_code::none);
