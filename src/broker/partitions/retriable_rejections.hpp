@@ -21,15 +21,15 @@ class retriable_rejections {
   void note_appended(const append_item& item) {
     if (!by_producer_.empty()) by_producer_.erase(verification_queue::key_of(item));
   }
-  // No error if this is the producer's earliest pending batch: its first, or the start of its retries. A stale or
-  // evicted entry costs the producer one more retry.
+  // No error if the producer has no earlier batch to retry: this is its first, starts its retries, or follows a
+  // permanent rejection. A stale or evicted entry costs the producer one more retry.
   protocol::error_code error_unless_earliest(const append_item& item) const;
 
  private:
   static constexpr std::size_t producers_max = 10'000;
 
   struct rejection {
-    protocol::error_code code;
+    protocol::error_code code;  // for later batches; none after a permanent rejection
     batch_sequence latest;
   };
   void evict_one();
