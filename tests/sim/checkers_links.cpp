@@ -137,9 +137,16 @@ class group_offsets_are_mirrored final : public checker {
     std::set<offset> in_doubt;  // these may take effect after later commits
     bool has_local_commit = false;
   };
+  // Local commits are beyond the log end offset, so a failover rewinds them to it.
+  static std::string problem_of_rewind(const mirrored_offset_fetched& f) {
+    if (f.failover_at == no_offset) return "which rewound a local commit without a failover";
+    if (f.value >= f.failover_at) return {};
+    return fmt::format("but the mirror had reached {} before the failover", f.failover_at.value());
+  }
   static std::string problem_of(const mirrored_offset_fetched& f, const source_commits& c) {
-    if (c.has_local_commit) return "which replaced a local commit";
     if (f.value > f.mirror_end) return fmt::format("but the mirror ends at {}", f.mirror_end.value());
+    if (f.has_local_metadata) return problem_of_rewind(f);
+    if (c.has_local_commit) return "which replaced a local commit";
     if (f.value > c.sent) return fmt::format("but the source's is at most {}", c.sent.value());
     if (f.value >= std::min(c.acknowledged, f.promoted_at) || c.in_doubt.contains(f.value)) return {};
     return fmt::format("but the source had {} before the promotion", c.acknowledged.value());

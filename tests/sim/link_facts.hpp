@@ -24,6 +24,9 @@ struct mirrored_offset_fetched {
   offset mirror_end;  // the highest log end offset that any leader has had
   // After a promotion: a high watermark of the mirror before it. Otherwise -1.
   offset promoted_at = no_offset;
+  bool has_local_metadata = false;  // a rewind keeps the metadata of a commit, and a mirrored offset replaces it
+  // Once a failover has been requested: a high watermark of the mirror before that. Otherwise -1.
+  offset failover_at = no_offset;
 };
 // A partition in both clusters, after its mirror was promoted or failed over.
 struct mirror_compared {

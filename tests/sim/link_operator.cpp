@@ -90,6 +90,7 @@ bool link_operator::switch_topics(jackdaw::link::action action) {
                      : action == jackdaw::link::action::failover ? "link failover"
                      : action == jackdaw::link::action::recopy   ? "link recopy"
                                                                  : "link failback";
+  if (action == jackdaw::link::action::failover) world_.shared().mirrors->note_failover_requested();
   const bool is_done = repeat<protocol::alter_cluster_link_response>(what, 0, link_request(action), [&](const auto& r) {
     if (r.error_code == error_code::not_coordinator) next_ = r.coordinator_id;
     if (r.error_code != error_code::none) return problem_in(r);

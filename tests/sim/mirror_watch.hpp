@@ -1,6 +1,7 @@
 // Samples the mirror topics of a link's destination every few milliseconds, and checks their states and epochs.
 #pragma once
 
+#include <algorithm>
 #include <set>
 #include <vector>
 
@@ -23,6 +24,9 @@ class mirror_watch final : public checker {
   void forget_committed() {
     for (auto& log : logs_) log.committed = offset{0};
   }
+  void note_failover_requested() {
+    for (auto& log : logs_) log.failover_at = std::max(log.committed, offset{0});
+  }
   // From now on, the source's topics are not the ones that were mirrored.
   void ignore_source() noexcept { compares_epochs_ = false; }
 
@@ -35,6 +39,8 @@ class mirror_watch final : public checker {
   offset log_end(log_number log) const { return logs_[log].end; }
   // The first high watermark above 0. A first copy starts wherever the source does, which is not a skip.
   offset first_committed(log_number log) const { return logs_[log].first_committed; }
+  // committed() when a failover was requested, or -1.
+  offset failover_at(log_number log) const { return logs_[log].failover_at; }
   // The metadata keeps only the last range.
   const std::set<offset>& skipped(log_number log) const { return logs_[log].skipped; }
 
@@ -44,6 +50,7 @@ class mirror_watch final : public checker {
   struct progress {
     offset committed;
     offset first_committed;
+    offset failover_at = no_offset;
     std::set<offset> skipped;
     metadata::mirror_skips skips;
     offset start;

@@ -70,6 +70,7 @@ class mirrored_offsets final : public stepwise, checker {
   std::string what_is_left() const override { return "the offsets of a mirrored group cannot be fetched"; }
 
  private:
+  static constexpr std::string_view local_metadata = "local";
   using group_log = std::pair<std::uint32_t, log_number>;
 
   using checker::on;
@@ -92,7 +93,7 @@ class mirrored_offsets final : public stepwise, checker {
     auto& partition = topic.partitions.emplace_back();
     partition.partition_index = partition_id{world_.partition_of(chosen.second).second};
     partition.committed_offset = first_local_offset;
-    partition.committed_metadata = "";
+    partition.committed_metadata = local_metadata;
     ask<protocol::offset_commit_response>(8, request, [this, chosen](const auto* r) {
       if (r != nullptr && r->topics.at(0).partitions.at(0).error_code == error_code::none)
         world_.facts().add(local_commit{chosen.first, chosen.second});
@@ -108,18 +109,20 @@ class mirrored_offsets final : public stepwise, checker {
     const bool is_promoted = world_.shared().mirrors->is_promoted;
     ask<protocol::offset_fetch_response>(7, request, [this, chosen, is_promoted](const auto* r) {
       const auto value = committed_in(r);
-      if (value) report(chosen, *value, is_promoted);
+      if (value) report(chosen, *value, is_promoted, r->topics[0].partitions[0].metadata == local_metadata);
       if (value && is_last()) known_.pop_back();
       is_last() ? again([this] { next(); }) : done();
     });
   }
-  void report(group_log chosen, offset value, bool is_promoted) {
+  void report(group_log chosen, offset value, bool is_promoted, bool is_local) {
     const auto [group, log] = chosen;
     auto& mirrors = *world_.shared().mirrors;
     mirrors.sample();
-    if (value > offset{0} && value < first_local_offset) world_.struck("link: mirrored offset fetched");
+    if (value > offset{0} && value < first_local_offset)
+      world_.struck(is_local ? "link: rewound offset fetched" : "link: mirrored offset fetched");
     world_.facts().add(mirrored_offset_fetched{group, log, value, mirrors.log_end(log),
-                                               is_promoted ? mirrors.committed(log) : no_offset});
+                                               is_promoted ? mirrors.committed(log) : no_offset, is_local,
+                                               mirrors.failover_at(log)});
   }
 
   std::vector<group_log> known_;

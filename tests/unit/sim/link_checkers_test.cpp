@@ -19,8 +19,11 @@ class link_checkers : public checkers {
     facts.add(mirror_compared{0, source, mirror, leader_epoch{promoted}, offset{committed}});
     return std::exchange(rules, {});
   }
+  bool has_local_metadata = false;
+  offset failover_at = no_offset;
   only fetch(std::int64_t value, std::int64_t mirror_end, std::int64_t promoted_at = -1) {
-    facts.add(mirrored_offset_fetched{0, 0, offset{value}, offset{mirror_end}, offset{promoted_at}});
+    facts.add(mirrored_offset_fetched{0, 0, offset{value}, offset{mirror_end}, offset{promoted_at}, has_local_metadata,
+                                      failover_at});
     return std::exchange(rules, {});
   }
   // The source acknowledged two records, and the mirror has only the first.
@@ -116,6 +119,20 @@ TEST_F(link_checkers, group_offset_must_be_within_the_mirror_and_keep_local_comm
   facts.add(local_commit{0, 0});
   EXPECT_EQ(fetch(first_local_offset.value(), 9), only{});
   EXPECT_EQ(fetch(5, 9), wrong) << "replaced a local commit";
+}
+
+TEST_F(link_checkers, only_a_failover_rewinds_a_local_commit_and_only_to_the_log_end) {
+  const only wrong{"group offsets follow the source"};
+  facts.add(commit_sent{0, 0, offset{9}});
+  facts.add(local_commit{0, 0});
+  has_local_metadata = true;
+  EXPECT_EQ(fetch(9, 9), wrong) << "no failover";
+  failover_at = offset{9};
+  EXPECT_EQ(fetch(9, 9), only{});
+  EXPECT_EQ(fetch(8, 9), wrong) << "too far";
+  EXPECT_EQ(fetch(10, 9), wrong) << "not far enough";
+  has_local_metadata = false;
+  EXPECT_EQ(fetch(9, 9), wrong) << "replaced by the source's offset";
 }
 
 TEST_F(link_checkers, deletion_covers_only_earlier_offsets_of_a_late_acknowledgement) {
