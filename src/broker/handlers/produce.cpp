@@ -94,7 +94,7 @@ class produce_operation {
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
       const bool by_id = r_->version() >= 13;
-      const auto* known = find_produced_topic(*r_, topic);
+      const auto* known = topic_of(*r_->home().image, topic.topic_id, topic.name);
       const bool is_internal = is_internal_topic(known != nullptr ? std::string_view(known->name()) : topic.name) ||
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {

@@ -1,8 +1,9 @@
-// Looks up the topics of a Produce request, and checks whether the request must wait for one of them.
+// Checks whether a Produce request must wait for one of its topics.
 #pragma once
 
 #include <algorithm>
 
+#include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/unreplicated_writes.hpp"
 #include "handlers.hpp"
@@ -10,17 +11,11 @@
 
 namespace jackdaw::broker {
 
-inline const metadata::topic* find_produced_topic(request& r,
-                                                  const protocol::produce_request::topic_produce_data& topic) {
-  const auto& image = *r.home().image;
-  return r.version() >= 13 ? image.find_topic(topic.topic_id) : image.find_topic(topic.name);
-}
-
 inline bool has_lost_leader(request& r, const protocol::produce_request& message) {
   const auto& lost = r.home().forwarding->leaders();
   if (!lost.are_any()) return false;
   return std::any_of(message.topic_data.begin(), message.topic_data.end(), [&](const auto& topic) {
-    const auto* known = find_produced_topic(r, topic);
+    const auto* known = topic_of(*r.home().image, topic.topic_id, topic.name);
     return known != nullptr &&
            std::any_of(topic.partition_data.begin(), topic.partition_data.end(), [&](const auto& p) {
              if (!known->has(p.index)) return false;
@@ -35,7 +30,7 @@ inline bool awaits_admission(request& r, const protocol::produce_request& messag
   if ((message.acks != 0 && message.acks != 1) || !writes.is_enabled()) return false;
   bool waits = false;
   for (const auto& topic : message.topic_data) {
-    const auto* known = find_produced_topic(r, topic);
+    const auto* known = topic_of(*r.home().image, topic.topic_id, topic.name);
     const auto is_affected = [&](const auto& p) { return writes.needs_admission(*known, p.index); };
     if (known != nullptr && std::ranges::any_of(topic.partition_data, is_affected)) waits |= !writes.admit(known->id());
   }

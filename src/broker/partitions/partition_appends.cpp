@@ -19,12 +19,6 @@ bool must_be_checked(const append_item& item) noexcept {
   return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
 }
 
-// The log accepts any sequence from a producer that it does not know.
-bool is_new_producer(const hosted_partition& p, const append_item& item) {
-  const protocol::batch_view batch(item.records);
-  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
-}
-
 }  // namespace
 
 void partition_appends::count_failure(const hosted_partition& p) {

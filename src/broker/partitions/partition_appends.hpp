@@ -56,6 +56,9 @@ class partition_appends {
   };
 
   static void count_failure(const hosted_partition& p);
+  // The log accepts any sequence from a producer that it does not know.
+  static bool is_new_producer(const hosted_partition& p, const append_item& item);
+  static bool affects_later_batches(const hosted_partition& p, const append_item& item);
   static void refuse(append_item& item, protocol::error_code code, std::string why);
   void append_apart(append_job_ptr job, const std::vector<std::size_t>& places);
   void append_piece(append_job_ptr piece);

@@ -36,16 +36,20 @@ bool is_failure(log::append_error e) noexcept {
          e != log::append_error::corrupt_message;
 }
 
-bool affects_later_batches(const hosted_partition& p, const append_item& item) {
+}  // namespace
+
+bool partition_appends::is_new_producer(const hosted_partition& p, const append_item& item) {
+  const protocol::batch_view batch(item.records);
+  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+}
+
+bool partition_appends::affects_later_batches(const hosted_partition& p, const append_item& item) {
   if (item.error == error_code::kafka_storage_error) return true;
   if (item.error == error_code::out_of_order_sequence_number || !batch_sequence::of(item.records).is_set())
     return false;
   // An unknown producer may split this batch and send it again, so its later batches must still wait.
-  const protocol::batch_view batch(item.records);
-  return p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+  return !is_new_producer(p, item);
 }
-
-}  // namespace
 
 bool partition_appends::reject_unless_earliest(const hosted_partition& p, append_item& item) {
   const auto error = rejections_.error_unless_earliest(item);
