@@ -12,6 +12,7 @@
 #include "context/request_stamp.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "known_rights.hpp"
+#include "pending_retries.hpp"
 #include "produce_turns.hpp"
 
 namespace jackdaw::broker {
@@ -50,6 +51,7 @@ struct connection {
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   produce_turns produces{};
+  pending_retries retries{};
   time_point opened{};
 };
 

@@ -43,7 +43,6 @@ class produce_turns {
   // connection, because the broker cannot tell when the client has read the response.
   void note_failure() noexcept { has_failed_ = true; }
   bool may_relay() const noexcept { return !has_failed_; }
-  bool may_follow_failure(request_key r) const { return has_failed_ || !is_first(r); }
 
  private:
   struct turn {

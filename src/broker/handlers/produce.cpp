@@ -1,5 +1,6 @@
 // Produce: each partition's batch goes to the shard that owns the partition; the answer leaves when all are back.
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <map>
 
 #include "cluster_view.hpp"
@@ -89,7 +90,7 @@ class produce_operation {
 
   void sort_by_owner() {
     const auto* from = connection();
-    may_follow_failure_ = from == nullptr || from->produces.may_follow_failure(r_.get());
+    const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
@@ -99,7 +100,7 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        is_idempotent_ = is_idempotent_ || has_sequence(part);
+        const auto& batch = batches_.emplace_back(sequenced_batch_of(topic, part));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -109,7 +110,7 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(known->id(), part, at);
+          add_item(known->id(), part, at, is_pipelined || from->retries.contains(batch.key, r_->home().now.steady));
         }
         ++at;
       }
@@ -117,12 +118,13 @@ class produce_operation {
     JD_ASSERT(at == rows_.size(), at, rows_.size());
   }
 
-  void add_item(const uuid& topic_id, const produce_request::partition_produce_data& part, std::size_t at) {
+  void add_item(const uuid& topic_id, const produce_request::partition_produce_data& part, std::size_t at,
+                bool may_follow_failure) {
     append_item item;
     item.topic_id = topic_id;
     item.partition = part.index;
     item.answer_at = at;
-    item.may_follow_failure = may_follow_failure_;
+    item.may_follow_failure = may_follow_failure;
     if (is_transactional(part)) item.transaction = transaction_part::unverified;
     if (part.records) {
       // The request owns its frame and may write into it; decoding showed it as const.
@@ -282,12 +284,25 @@ class produce_operation {
     name_leader(answer_, row, *image_, item.topic_id, item.partition, from->info.listener);
   }
 
+  void note_results(broker::connection& from) const {
+    const auto& shard = r_->home();
+    for (std::size_t i = 0; i < batches_.size(); ++i) {
+      const auto& [key, sequence] = batches_[i];
+      if (!sequence.is_set()) continue;
+      if (rows_[i]->error_code == error_code::none) {
+        from.retries.note_acknowledged(key, sequence);
+      } else if (can_leave_gap(rows_[i]->error_code)) {
+        from.produces.note_failure();
+        from.retries.note_rejected(key, sequence, shard.now.steady,
+                                   std::chrono::milliseconds(shard.dynamic.producer_id_expiration_ms));
+      }
+    }
+  }
+
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
-    if (is_idempotent_ && std::ranges::any_of(rows_, can_leave_gap, &answer_row::error_code)) {
-      if (auto* from = connection()) from->produces.note_failure();
-    }
+    if (auto* from = connection()) note_results(*from);
     answer();
     end_turn();
   }
@@ -313,8 +328,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  bool is_idempotent_ = false;
-  bool may_follow_failure_ = false;
+  boost::container::small_vector<sequenced_batch, 4> batches_;  // in the order of rows_
   timer_queue::handle release_timer_{};
 };
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "batch_sequence.hpp"
+#include "context/batch_sequence.hpp"
 #include "context/shard_context.hpp"
 #include "fenced_transactions.hpp"
 #include "file_budget.hpp"

@@ -60,7 +60,7 @@ struct append_item {
   offset log_start_offset{-1};
   // Rejects invalid records even if the topic has a dead-letter queue, so that a console user sees the error.
   bool bypasses_dead_letter_queue = false;
-  // An earlier request of the connection has failed with a retriable error, or still can.
+  // The producer's earlier batch has had a retriable error, or an earlier request of the connection is in flight.
   bool may_follow_failure = false;
 };
 

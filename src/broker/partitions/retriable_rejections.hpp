@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <map>
 
-#include "batch_sequence.hpp"
+#include "context/batch_sequence.hpp"
 #include "partition_jobs.hpp"
 #include "verification_queue.hpp"
 

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "batch_sequence.hpp"
+#include "context/batch_sequence.hpp"
 #include "context/partition_key.hpp"
 #include "jackdaw/base/time.hpp"
 #include "partition_jobs.hpp"

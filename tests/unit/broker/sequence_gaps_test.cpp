@@ -35,6 +35,7 @@ class sequence_gaps : public replication_test {
 TEST_P(sequence_gaps, batches_in_flight_get_the_retriable_error) {
   EXPECT_EQ(write_sequence(2), error_code::not_enough_replicas);
   for (std::int32_t sequence = 0; sequence < 3; ++sequence) EXPECT_EQ(write_sequence(sequence), error_code::none);
+  EXPECT_EQ(write_sequence(4), error_code::out_of_order_sequence_number);
   EXPECT_EQ(end_at(n3), offset{3});
 }
 
@@ -142,6 +143,15 @@ TEST_P(batch_order, is_not_checked_on_a_connection_without_failures) {
   EXPECT_EQ(end_at(n3), offset{1});
 }
 
+// To the log, a producer whose state has expired is an unknown producer with a nonzero sequence.
+TEST_P(batch_order, is_not_checked_after_the_failure_of_another_producer) {
+  const written_by other{producer_id{8}, producer_epoch{0}, 0};
+  EXPECT_EQ(write(n1, "v", -1, other).error_code, error_code::unknown_topic_or_partition);
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{1});
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
 
 class storage_error_gaps : public broker_test {
@@ -150,9 +160,10 @@ class storage_error_gaps : public broker_test {
     ASSERT_EQ(create_topic(node, "t"), error_code::none);
     ASSERT_EQ(produce(node, "t", 0, {"before"}).error_code, error_code::none);
   }
-  error_code write_sequence(std::int32_t sequence) {
+  error_code write_sequence(std::int32_t sequence, const char* topic = "t") {
     const producer from{producer_id{7}, producer_epoch{0}, sequence};
-    const auto sent = send_produce(node, node.connection(), "t", 0, batch(node, {std::to_string(sequence)}, from), -1);
+    const auto sent =
+        send_produce(node, node.connection(), topic, 0, batch(node, {std::to_string(sequence)}, from), -1);
     const auto response = node.decode<protocol::produce_response>(sent, produce_version);
     return response.responses.at(0).partition_responses.at(0).error_code;
   }
@@ -175,6 +186,13 @@ TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
   EXPECT_EQ(write_sequence(0), error_code::none);
   EXPECT_EQ(write_sequence(1), error_code::none);
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
+}
+
+TEST_F(storage_error_gaps, other_partitions_accept_an_unknown_producer_immediately) {
+  ASSERT_EQ(create_topic(node, "idle"), error_code::none);
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(5, "idle"), error_code::none);
+  EXPECT_EQ(read_all(node, "idle", 0), std::vector<std::string>{"0:5"});
 }
 
 }  // namespace

@@ -1,0 +1,45 @@
+#include "pending_retries.hpp"
+
+#include <algorithm>
+
+namespace jackdaw::broker {
+namespace {
+
+// The retry may go to another broker. By this time, a client has read the response or closed the connection.
+constexpr duration pending_retry_timeout = std::chrono::minutes(10);
+
+bool is_later_batch(batch_sequence a, batch_sequence b) { return a.epoch > b.epoch || a.follows(b); }
+
+}  // namespace
+
+void pending_retries::note_rejected(const key& k, batch_sequence sequence, time_point now,
+                                    duration producer_expiration) {
+  // An entry that outlived the producer's state would make its next batch look like a gap.
+  const auto expires_at = now + std::min(pending_retry_timeout, producer_expiration);
+  if (const auto found = entries_.find(k); found != entries_.end()) {
+    auto& e = found->second;
+    if (e.expires_at <= now || is_later_batch(sequence, e.last)) e.last = sequence;
+    e.expires_at = expires_at;
+    return;
+  }
+  if (entries_.size() == entries_max && overflow_expires_at_ <= now)
+    std::erase_if(entries_, [now](const auto& e) { return e.second.expires_at <= now; });
+  if (entries_.size() == entries_max) {
+    overflow_expires_at_ = expires_at;
+  } else {
+    entries_.emplace(k, entry{sequence, expires_at});
+  }
+}
+
+// An earlier batch can complete after the rejection, because it waits for replication.
+void pending_retries::note_acknowledged(const key& k, batch_sequence sequence) {
+  const auto found = entries_.find(k);
+  if (found != entries_.end() && !is_later_batch(found->second.last, sequence)) entries_.erase(found);
+}
+
+bool pending_retries::contains(const key& k, time_point now) const {
+  const auto found = entries_.find(k);
+  return now < overflow_expires_at_ || (found != entries_.end() && now < found->second.expires_at);
+}
+
+}  // namespace jackdaw::broker
