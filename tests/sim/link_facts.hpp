@@ -21,7 +21,7 @@ struct mirrored_offset_fetched {
   std::uint32_t group = 0;
   log_number log = 0;
   offset value;       // -1: none
-  offset mirror_end;  // the highest log end offset that any leader has had
+  offset mirror_end;  // the highest log end offset that any leader has had; for a local commit, until the failover
   // After a promotion: a high watermark of the mirror before it. Otherwise -1.
   offset promoted_at = no_offset;
   bool has_local_metadata = false;  // a rewind keeps the metadata of a commit, and a mirrored offset replaces it

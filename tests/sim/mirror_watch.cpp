@@ -120,6 +120,7 @@ void mirror_watch::sample_replica(log_number log, sim_node& n, const uuid& topic
   seen.start = std::max(seen.start, hosted->log->log_start_offset());
   seen.end = std::max(seen.end, hosted->log->log_end_offset());
   if (mirror_of(log)->is_read_only()) seen.committed = std::max(seen.committed, hosted->high_watermark());
+  if (seen.was_writable && !seen.end_at_switch) seen.end_at_switch = seen.end;
   if (seen.first_committed <= offset{0}) seen.first_committed = seen.committed;
   const auto last = hosted->log->epochs().latest().value_or(leader_epoch{});
   if (last <= hosted->epoch) return;

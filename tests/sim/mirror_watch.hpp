@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -39,6 +40,8 @@ class mirror_watch final : public checker {
   offset log_end(log_number log) const { return logs_[log].end; }
   // The first high watermark above 0. A first copy starts wherever the source does, which is not a skip.
   offset first_committed(log_number log) const { return logs_[log].first_committed; }
+  // log_end() in the first sample of a writable leader, and until then its current value.
+  offset mirrored_end(log_number log) const { return logs_[log].end_at_switch.value_or(logs_[log].end); }
   // committed() when a failover was requested, or -1.
   offset failover_at(log_number log) const { return logs_[log].failover_at; }
   // The metadata keeps only the last range.
@@ -55,6 +58,7 @@ class mirror_watch final : public checker {
     metadata::mirror_skips skips;
     offset start;
     offset end;
+    std::optional<offset> end_at_switch;
     leader_epoch epoch;
     bool was_writable = false;
   };

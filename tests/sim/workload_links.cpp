@@ -120,9 +120,9 @@ class mirrored_offsets final : public stepwise, checker {
     mirrors.sample();
     if (value > offset{0} && value < first_local_offset)
       world_.struck(is_local ? "link: rewound offset fetched" : "link: mirrored offset fetched");
-    world_.facts().add(mirrored_offset_fetched{group, log, value, mirrors.log_end(log),
-                                               is_promoted ? mirrors.committed(log) : no_offset, is_local,
-                                               mirrors.failover_at(log)});
+    world_.facts().add(
+        mirrored_offset_fetched{group, log, value, is_local ? mirrors.mirrored_end(log) : mirrors.log_end(log),
+                                is_promoted ? mirrors.committed(log) : no_offset, is_local, mirrors.failover_at(log)});
   }
 
   std::vector<group_log> known_;

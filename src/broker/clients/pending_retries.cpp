@@ -14,11 +14,13 @@ bool is_later_batch(batch_sequence a, batch_sequence b) { return a.epoch > b.epo
 
 void pending_retries::note_rejected(const key& k, batch_sequence sequence, time_point now,
                                     duration producer_expiration) {
-  // An entry that outlived the producer's state would make its next batch look like a gap.
+  // If another leader accepts the retry and the producer's state then expires, its next batch looks like a gap.
   const auto expires_at = now + std::min(pending_retry_timeout, producer_expiration);
   if (const auto found = entries_.find(k); found != entries_.end()) {
     auto& e = found->second;
-    if (e.expires_at <= now || is_later_batch(sequence, e.last)) e.last = sequence;
+    if (e.expires_at <= now || sequence.epoch > e.last.epoch) e.first = e.last = sequence;
+    if (e.first.follows(sequence)) e.first = sequence;
+    if (sequence.follows(e.last)) e.last = sequence;
     e.expires_at = expires_at;
     return;
   }
@@ -27,7 +29,7 @@ void pending_retries::note_rejected(const key& k, batch_sequence sequence, time_
   if (entries_.size() == entries_max) {
     overflow_expires_at_ = expires_at;
   } else {
-    entries_.emplace(k, entry{sequence, expires_at});
+    entries_.emplace(k, entry{sequence, sequence, expires_at});
   }
 }
 
@@ -37,9 +39,10 @@ void pending_retries::note_acknowledged(const key& k, batch_sequence sequence) {
   if (found != entries_.end() && !is_later_batch(found->second.last, sequence)) entries_.erase(found);
 }
 
-bool pending_retries::contains(const key& k, time_point now) const {
+bool pending_retries::may_overtake(const key& k, batch_sequence sequence, time_point now) const {
+  if (has_pipelined_ && now < overflow_expires_at_) return true;
   const auto found = entries_.find(k);
-  return now < overflow_expires_at_ || (found != entries_.end() && now < found->second.expires_at);
+  return found != entries_.end() && now < found->second.expires_at && sequence != found->second.first;
 }
 
 }  // namespace jackdaw::broker

@@ -13,7 +13,7 @@ namespace jackdaw::broker {
 
 class pending_retries {
  public:
-  // Beyond this, all partitions are treated as pending until the timeout.
+  // Beyond this, all partitions are treated as pending until the timeout, if the client pipelines its requests.
   static constexpr std::size_t entries_max = 1024;
 
   struct key {
@@ -25,16 +25,20 @@ class pending_retries {
 
   void note_rejected(const key& k, batch_sequence sequence, time_point now, duration producer_expiration);
   void note_acknowledged(const key& k, batch_sequence sequence);
-  bool contains(const key& k, time_point now) const;
+  void note_pipelining() noexcept { has_pipelined_ = true; }
+  // False for the retry of the first rejected batch.
+  bool may_overtake(const key& k, batch_sequence sequence, time_point now) const;
 
  private:
   struct entry {
+    batch_sequence first;
     batch_sequence last;
     time_point expires_at;
   };
 
   std::map<key, entry> entries_;
   time_point overflow_expires_at_{};
+  bool has_pipelined_ = false;
 };
 
 }  // namespace jackdaw::broker

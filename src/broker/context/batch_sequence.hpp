@@ -19,6 +19,7 @@ struct batch_sequence {
     return {batch.producer_epoch(), batch.base_sequence()};
   }
 
+  bool operator==(const batch_sequence&) const = default;
   bool is_set() const noexcept { return base >= 0; }
 
   // Sequences wrap from 2147483647 to 0, so the shorter distance determines the order.

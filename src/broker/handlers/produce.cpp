@@ -89,8 +89,9 @@ class produce_operation {
   }
 
   void sort_by_owner() {
-    const auto* from = connection();
+    auto* from = connection();
     const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
+    if (from != nullptr && is_pipelined) from->retries.note_pipelining();
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
@@ -110,7 +111,8 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(known->id(), part, at, is_pipelined || from->retries.contains(batch.key, r_->home().now.steady));
+          add_item(known->id(), part, at,
+                   is_pipelined || from->retries.may_overtake(batch.key, batch.sequence, r_->home().now.steady));
         }
         ++at;
       }

@@ -18,36 +18,40 @@ class pending_retries_test : public ::testing::Test {
 TEST_F(pending_retries_test, entry_stays_until_the_last_rejected_batch_is_acknowledged) {
   retries.note_rejected(topic(1), sequence(6), minute(0), day);
   retries.note_rejected(topic(1), sequence(5), minute(0), day);
-  EXPECT_FALSE(retries.contains(topic(2), minute(0)));
+  EXPECT_FALSE(retries.may_overtake(topic(2), sequence(9), minute(0)));
+  EXPECT_FALSE(retries.may_overtake(topic(1), sequence(5), minute(0)));
+  EXPECT_TRUE(retries.may_overtake(topic(1), sequence(6), minute(0)));
   retries.note_acknowledged(topic(1), sequence(5));
-  EXPECT_TRUE(retries.contains(topic(1), minute(0)));
+  EXPECT_TRUE(retries.may_overtake(topic(1), sequence(9), minute(0)));
   retries.note_acknowledged(topic(1), sequence(6));
-  EXPECT_FALSE(retries.contains(topic(1), minute(0)));
+  EXPECT_FALSE(retries.may_overtake(topic(1), sequence(9), minute(0)));
 }
 
 TEST_F(pending_retries_test, epochs_take_precedence_over_sequences) {
   retries.note_rejected(topic(1), sequence(5, 1), minute(0), day);
   retries.note_acknowledged(topic(1), sequence(9, 0));
-  EXPECT_TRUE(retries.contains(topic(1), minute(0)));
+  EXPECT_TRUE(retries.may_overtake(topic(1), sequence(9), minute(0)));
   retries.note_acknowledged(topic(1), sequence(0, 2));
-  EXPECT_FALSE(retries.contains(topic(1), minute(0)));
+  EXPECT_FALSE(retries.may_overtake(topic(1), sequence(9), minute(0)));
 }
 
-TEST_F(pending_retries_test, entry_expires_no_later_than_the_producer_state) {
+TEST_F(pending_retries_test, timeout_is_at_most_the_producer_expiration) {
   retries.note_rejected(topic(1), sequence(5), minute(0), day);
   retries.note_rejected(topic(2), sequence(5), minute(0), std::chrono::minutes(1));
-  EXPECT_TRUE(retries.contains(topic(1), minute(9)));
-  EXPECT_FALSE(retries.contains(topic(1), minute(10)));
-  EXPECT_FALSE(retries.contains(topic(2), minute(1)));
+  EXPECT_TRUE(retries.may_overtake(topic(1), sequence(9), minute(9)));
+  EXPECT_FALSE(retries.may_overtake(topic(1), sequence(9), minute(10)));
+  EXPECT_FALSE(retries.may_overtake(topic(2), sequence(9), minute(1)));
 }
 
-TEST_F(pending_retries_test, overflow_covers_every_partition_until_the_timeout) {
+TEST_F(pending_retries_test, overflow_covers_every_partition_of_a_pipelining_client_until_the_timeout) {
   constexpr auto last = pending_retries::entries_max;
   for (std::size_t i = 0; i <= last; ++i) retries.note_rejected(topic(i), sequence(0), minute(0), day);
-  EXPECT_TRUE(retries.contains(topic(last), minute(9)));
+  EXPECT_FALSE(retries.may_overtake(topic(last + 1), sequence(9), minute(9)));
+  retries.note_pipelining();
+  EXPECT_TRUE(retries.may_overtake(topic(last), sequence(9), minute(9)));
   retries.note_rejected(topic(last + 1), sequence(0), minute(10), day);
-  EXPECT_TRUE(retries.contains(topic(last + 1), minute(10)));
-  EXPECT_FALSE(retries.contains(topic(last), minute(10)));
+  EXPECT_TRUE(retries.may_overtake(topic(last + 1), sequence(9), minute(10)));
+  EXPECT_FALSE(retries.may_overtake(topic(last), sequence(9), minute(10)));
 }
 
 }  // namespace

@@ -152,6 +152,14 @@ TEST_P(batch_order, is_not_checked_after_the_failure_of_another_producer) {
   EXPECT_EQ(end_at(n3), offset{1});
 }
 
+TEST_P(batch_order, is_not_checked_for_the_retry_of_the_rejected_batch) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n2, 5), error_code::not_leader_or_follower);
+  move_leader(n2);
+  EXPECT_EQ(write_sequence(n2, 5), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{1});
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
 
 class storage_error_gaps : public broker_test {
