@@ -40,7 +40,7 @@ class mirror_watch final : public checker {
   offset log_end(log_number log) const { return logs_[log].end; }
   // The first high watermark above 0. A first copy starts wherever the source does, which is not a skip.
   offset first_committed(log_number log) const { return logs_[log].first_committed; }
-  // log_end() in the first sample of a writable leader, and until then its current value.
+  // log_end() in the first sample after the topic became writable, and until then its current value.
   offset mirrored_end(log_number log) const { return logs_[log].end_at_switch.value_or(logs_[log].end); }
   // committed() when a failover was requested, or -1.
   offset failover_at(log_number log) const { return logs_[log].failover_at; }

@@ -40,7 +40,7 @@ void pending_retries::note_acknowledged(const key& k, batch_sequence sequence) {
 }
 
 bool pending_retries::may_overtake(const key& k, batch_sequence sequence, time_point now) const {
-  if (has_pipelined_ && now < overflow_expires_at_) return true;
+  if (now < overflow_expires_at_ && (has_pipelined_ || !has_combined_partitions_)) return true;
   const auto found = entries_.find(k);
   return found != entries_.end() && now < found->second.expires_at && sequence != found->second.first;
 }

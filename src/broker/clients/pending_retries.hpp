@@ -13,11 +13,12 @@ namespace jackdaw::broker {
 
 class pending_retries {
  public:
-  // Beyond this, all partitions are treated as pending until the timeout, if the client pipelines its requests.
+  // Beyond this, all partitions are treated as pending until the timeout, unless the client behaves like KafkaJS: it
+  // sends several partitions in a request, and one request at a time.
   static constexpr std::size_t entries_max = 1024;
 
   struct key {
-    std::size_t topic_hash = 0;  // of the name or ID in the request, since the topic may be unknown
+    std::size_t topic_hash = 0;  // of the ID, so that a recreated topic differs; of the name if the ID is unknown
     partition_id partition;
     producer_id producer;
     auto operator<=>(const key&) const = default;
@@ -25,7 +26,10 @@ class pending_retries {
 
   void note_rejected(const key& k, batch_sequence sequence, time_point now, duration producer_expiration);
   void note_acknowledged(const key& k, batch_sequence sequence);
-  void note_pipelining() noexcept { has_pipelined_ = true; }
+  void note_request(bool is_pipelined, std::size_t partitions) noexcept {
+    has_pipelined_ |= is_pipelined;
+    has_combined_partitions_ |= partitions > 1;
+  }
   // False for the retry of the first rejected batch.
   bool may_overtake(const key& k, batch_sequence sequence, time_point now) const;
 
@@ -39,6 +43,7 @@ class pending_retries {
   std::map<key, entry> entries_;
   time_point overflow_expires_at_{};
   bool has_pipelined_ = false;
+  bool has_combined_partitions_ = false;
 };
 
 }  // namespace jackdaw::broker

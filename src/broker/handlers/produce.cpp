@@ -91,7 +91,7 @@ class produce_operation {
   void sort_by_owner() {
     auto* from = connection();
     const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
-    if (from != nullptr && is_pipelined) from->retries.note_pipelining();
+    if (from != nullptr) from->retries.note_request(is_pipelined, rows_.size());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
@@ -101,7 +101,8 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        const auto& batch = batches_.emplace_back(sequenced_batch_of(topic, part));
+        const auto& batch =
+            batches_.emplace_back(sequenced_batch_of(topic, part, known ? known->id() : topic.topic_id));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -111,8 +112,7 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(known->id(), part, at,
-                   is_pipelined || from->retries.may_overtake(batch.key, batch.sequence, r_->home().now.steady));
+          add_item(known->id(), part, at, is_pipelined || batch.may_overtake(from->retries, r_->home().now.steady));
         }
         ++at;
       }
@@ -289,10 +289,11 @@ class produce_operation {
   void note_results(broker::connection& from) const {
     const auto& shard = r_->home();
     for (std::size_t i = 0; i < batches_.size(); ++i) {
-      const auto& [key, sequence] = batches_[i];
+      const auto& [key, name_key, sequence] = batches_[i];
       if (!sequence.is_set()) continue;
       if (rows_[i]->error_code == error_code::none) {
         from.retries.note_acknowledged(key, sequence);
+        from.retries.note_acknowledged(name_key, sequence);
       } else if (can_leave_gap(rows_[i]->error_code)) {
         from.produces.note_failure();
         from.retries.note_rejected(key, sequence, shard.now.steady,

@@ -43,11 +43,14 @@ TEST_F(pending_retries_test, timeout_is_at_most_the_producer_expiration) {
   EXPECT_FALSE(retries.may_overtake(topic(2), sequence(9), minute(1)));
 }
 
-TEST_F(pending_retries_test, overflow_covers_every_partition_of_a_pipelining_client_until_the_timeout) {
+TEST_F(pending_retries_test, overflow_covers_every_partition_unless_requests_are_serial_and_combine_partitions) {
   constexpr auto last = pending_retries::entries_max;
   for (std::size_t i = 0; i <= last; ++i) retries.note_rejected(topic(i), sequence(0), minute(0), day);
+  retries.note_request(false, 1);
+  EXPECT_TRUE(retries.may_overtake(topic(last), sequence(9), minute(9)));
+  retries.note_request(false, 2);
   EXPECT_FALSE(retries.may_overtake(topic(last + 1), sequence(9), minute(9)));
-  retries.note_pipelining();
+  retries.note_request(true, 2);
   EXPECT_TRUE(retries.may_overtake(topic(last), sequence(9), minute(9)));
   retries.note_rejected(topic(last + 1), sequence(0), minute(10), day);
   EXPECT_TRUE(retries.may_overtake(topic(last + 1), sequence(9), minute(10)));

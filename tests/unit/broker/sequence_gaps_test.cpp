@@ -196,6 +196,14 @@ TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
 }
 
+TEST_F(storage_error_gaps, a_recreated_topic_accepts_an_unknown_producer_immediately) {
+  fail_sequence(0);
+  ASSERT_EQ(delete_topic(node, "t"), error_code::none);
+  ASSERT_EQ(create_topic(node, "t"), error_code::none);
+  EXPECT_EQ(write_sequence(5), error_code::none);
+  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:5"});
+}
+
 TEST_F(storage_error_gaps, other_partitions_accept_an_unknown_producer_immediately) {
   ASSERT_EQ(create_topic(node, "idle"), error_code::none);
   fail_sequence(0);
