@@ -40,7 +40,9 @@ void pending_retries::note_acknowledged(const key& k, batch_sequence sequence) {
 }
 
 bool pending_retries::may_overtake(const key& k, batch_sequence sequence, time_point now) const {
-  if (now < overflow_expires_at_ && (has_pipelined_ || !has_combined_partitions_)) return true;
+  // An entry can be stale, and such a client has read every response. librdkafka sends one partition per request.
+  if (has_combined_partitions_ && !has_pipelined_) return false;
+  if (now < overflow_expires_at_) return true;
   const auto found = entries_.find(k);
   return found != entries_.end() && now < found->second.expires_at && sequence != found->second.first;
 }

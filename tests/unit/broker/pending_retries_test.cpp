@@ -43,6 +43,14 @@ TEST_F(pending_retries_test, timeout_is_at_most_the_producer_expiration) {
   EXPECT_FALSE(retries.may_overtake(topic(2), sequence(9), minute(1)));
 }
 
+TEST_F(pending_retries_test, serial_requests_with_several_partitions_never_overtake) {
+  retries.note_rejected(topic(1), sequence(5), minute(0), day);
+  retries.note_request(false, 2);
+  EXPECT_FALSE(retries.may_overtake(topic(1), sequence(9), minute(0)));
+  retries.note_request(true, 1);
+  EXPECT_TRUE(retries.may_overtake(topic(1), sequence(9), minute(0)));
+}
+
 TEST_F(pending_retries_test, overflow_covers_every_partition_unless_requests_are_serial_and_combine_partitions) {
   constexpr auto last = pending_retries::entries_max;
   for (std::size_t i = 0; i <= last; ++i) retries.note_rejected(topic(i), sequence(0), minute(0), day);
