@@ -8,6 +8,17 @@
 #include "handlers.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// A replica outside the ISR can lack committed records. Without a leader epoch in the request, the consumer may not
+// know that this broker is a follower.
+bool may_be_mistaken_for_leader(const shard_state& shard, const fetch_target& target) {
+  if (target.current_leader_epoch.value() >= 0) return false;
+  const auto* state = shard.image->find_partition(target.topic_id, target.partition);
+  return state != nullptr && std::count(state->isr.begin(), state->isr.end(), shard.node_id()) == 0;
+}
+
+}  // namespace
 
 void fetch_operation::next_pass() {
   auto& shard = r_->home();
@@ -66,7 +77,8 @@ void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
 // make it reset its position, and so repeat or skip records.
 void fetch_operation::adjust_out_of_range(read_item& item) const {
   const bool may_be_stale = was_metadata_stale_ || r_->home().forwarding->currency().may_be_stale();
-  if (may_be_stale && item.target.fetch_offset >= item.log_start_offset)
+  if ((may_be_stale || may_be_mistaken_for_leader(r_->home(), item.target)) &&
+      item.target.fetch_offset >= item.log_start_offset)
     item.error = protocol::error_code::not_leader_or_follower;
   item.log_start_offset = no_offset;  // as in Kafka
 }

@@ -183,6 +183,18 @@ TEST_P(vanished_node, a_replaced_leader_does_not_reset_a_consumer_before_its_met
   EXPECT_EQ(fetch_error(stale, offset{2}), error_code::offset_out_of_range);
 }
 
+// The consumer sends no leader epoch, and may still take this broker for the leader.
+TEST_P(vanished_node, an_out_of_sync_follower_does_not_reset_a_consumer_that_is_ahead_of_it) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  const auto leader = let_lead(false);
+  const auto lagging = *controller() == n3 ? n2 : n3;
+  cluster.cut_between(leader, lagging);
+  ASSERT_EQ(write(leader, "a", 1).error_code, error_code::none);
+  ASSERT_TRUE(cluster.run_until([&] { return state_at(lagging)->isr.size() == 2; }, seconds(60)));
+  EXPECT_EQ(fetch_error(lagging, offset{1}), error_code::not_leader_or_follower);
+  EXPECT_EQ(fetch_error(leader, offset{2}), error_code::offset_out_of_range);
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, vanished_node, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
 
 }  // namespace
