@@ -39,8 +39,8 @@ std::span<const tier::backup_chain> chains_in(const survey& bucket, const partit
 class checkpoint_cut {
  public:
   checkpoint_cut(tier::object_store& store, const metadata::image& image, survey& bucket, checkpoint_quality quality,
-                 const checkpoint_cut* exact)
-      : store_(store), image_(image), bucket_(bucket), quality_(quality), exact_(exact) {}
+                 std::shared_ptr<const checkpoint_cut> exact)
+      : store_(store), image_(image), bucket_(bucket), quality_(quality), exact_(std::move(exact)) {}
 
   // Fails with a tier::is_lost() error if the checkpoint is incomplete. Only finish() changes the survey.
   result<void> prepare(const stored_checkpoint& stored, const job_runner& runner) {
@@ -205,7 +205,7 @@ class checkpoint_cut {
   const metadata::image& image_;
   survey& bucket_;
   checkpoint_quality quality_;
-  const checkpoint_cut* exact_;  // the older checkpoint that a degraded one would replace, or null; only for prepare()
+  std::shared_ptr<const checkpoint_cut> exact_;  // the older checkpoint that a degraded one would replace, or null
   tier::checkpoint samples_;
   snapshot state_;
   std::vector<partition_cut> partitions_;
@@ -260,7 +260,7 @@ void checkpoint_cut::finish() {
 }
 
 struct checkpoint_search {
-  std::unique_ptr<checkpoint_cut> found;
+  std::shared_ptr<checkpoint_cut> found;
   std::vector<std::string> skipped;
 };
 
@@ -280,7 +280,7 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
     checkpoint_search search;
     for (const auto& stored : *checkpoints) {
       if (search.found || (best.found && stored.taken_at <= best.found->preferred_until(*checkpoints))) break;
-      auto cut = std::make_unique<checkpoint_cut>(store, image, bucket, quality, best.found.get());
+      auto cut = std::make_shared<checkpoint_cut>(store, image, bucket, quality, best.found);
       if (auto done = cut->prepare(stored, run); done) {
         search.found = std::move(cut);
       } else if (tier::is_lost(done.error())) {
