@@ -12,10 +12,17 @@ namespace {
 
 // A replica outside the ISR can lack committed records. Without a leader epoch in the request, the consumer may not
 // know that this broker is a follower.
-bool may_be_mistaken_for_leader(const shard_state& shard, const fetch_target& target) {
-  if (target.current_leader_epoch.value() >= 0) return false;
-  const auto* state = shard.image->find_partition(target.topic_id, target.partition);
-  return state != nullptr && std::count(state->isr.begin(), state->isr.end(), shard.node_id()) == 0;
+void redirect_to_leader(const shard_state& shard, read_item& item, bool has_rack) {
+  const auto* state = shard.image->find_partition(item.target.topic_id, item.target.partition);
+  if (state == nullptr || item.target.current_leader_epoch.value() >= 0) return;
+  if (std::count(state->isr.begin(), state->isr.end(), shard.node_id()) != 0) return;
+  if (!has_rack || !shard.config().replicas_serve_clients || state->leader.value() < 0) {
+    item.error = protocol::error_code::not_leader_or_follower;
+  } else {
+    // After NOT_LEADER_OR_FOLLOWER, librdkafka would stay with its preferred read replica.
+    item.error = protocol::error_code::none;
+    item.preferred_replica = state->leader;
+  }
 }
 
 }  // namespace
@@ -77,9 +84,10 @@ void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
 // make it reset its position, and so repeat or skip records.
 void fetch_operation::adjust_out_of_range(read_item& item) const {
   const bool may_be_stale = was_metadata_stale_ || r_->home().forwarding->currency().may_be_stale();
-  if ((may_be_stale || may_be_mistaken_for_leader(r_->home(), item.target)) &&
-      item.target.fetch_offset >= item.log_start_offset)
-    item.error = protocol::error_code::not_leader_or_follower;
+  if (item.target.fetch_offset >= item.log_start_offset) {
+    if (may_be_stale) item.error = protocol::error_code::not_leader_or_follower;
+    redirect_to_leader(r_->home(), item, !request_.rack_id.empty());
+  }
   item.log_start_offset = no_offset;  // as in Kafka
 }
 

@@ -96,6 +96,20 @@ TEST_P(closest_replica, a_follower_gives_what_is_committed_and_tells_of_more_as_
   EXPECT_EQ(row_of(waits).high_watermark, offset{2});
 }
 
+TEST_P(closest_replica, an_out_of_sync_follower_redirects_a_consumer_that_is_ahead_of_it) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  const auto leader = *controller() == n1 ? n2 : n1;
+  const auto lagging = *controller() == n3 ? n2 : n3;
+  elect(leader);
+  ASSERT_TRUE(cluster.run_until([&] { return leads(leader); }));
+  cluster.cut_between(leader, lagging);
+  ASSERT_EQ(write(leader, "b", 1).error_code, error_code::none);
+  ASSERT_TRUE(cluster.run_until([&] { return state_at(lagging)->isr.size() == 2; }, std::chrono::seconds(60)));
+  const auto response = fetch(lagging, 2, "rack3");
+  EXPECT_EQ(response.error_code, error_code::none);
+  EXPECT_EQ(response.preferred_read_replica, leader.value());
+}
+
 TEST_P(closest_replica, offsets_that_a_follower_does_not_have_are_out_of_range) {
   ASSERT_NO_FATAL_FAILURE(begin());
   EXPECT_EQ(fetch(n3, 1, "rack3").error_code, error_code::none);
