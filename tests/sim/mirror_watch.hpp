@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "jackdaw/metadata/link_records.hpp"
+#include "partitions/hosted_partition.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
