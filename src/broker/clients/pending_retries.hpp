@@ -1,6 +1,6 @@
 // The partitions in which an idempotent producer on one connection has had a retriable error, and may not have retried
 // yet. Its other partitions must stay unaffected: if one partition of a request fails, KafkaJS reuses the sequences of
-// those that succeeded, and loses records.
+// the partitions that succeeded, and loses records.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,7 @@ namespace jackdaw::broker {
 
 class pending_retries {
  public:
-  // Beyond this, all partitions are treated as pending until the timeout, unless the client behaves like KafkaJS: it
-  // sends several partitions in a request, and one request at a time.
+  // Beyond this, all partitions are treated as pending until the timeout.
   static constexpr std::size_t entries_max = 1024;
 
   struct key {
@@ -30,7 +29,8 @@ class pending_retries {
     has_pipelined_ |= is_pipelined;
     has_combined_partitions_ |= partitions > 1;
   }
-  // False for the retry of the first rejected batch.
+  // False for the retry of the first rejected batch. Always false if the client behaves like KafkaJS: it sends several
+  // partitions in a request, and one request at a time.
   bool may_overtake(const key& k, batch_sequence sequence, time_point now) const;
 
  private:

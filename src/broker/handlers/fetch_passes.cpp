@@ -15,7 +15,7 @@ namespace {
 void redirect_to_leader(const shard_state& shard, read_item& item, bool has_rack) {
   const auto* state = shard.image->find_partition(item.target.topic_id, item.target.partition);
   if (state == nullptr || item.target.current_leader_epoch.value() >= 0) return;
-  if (std::count(state->isr.begin(), state->isr.end(), shard.node_id()) != 0) return;
+  if (state->isr.contains(shard.node_id())) return;
   if (!has_rack || !shard.config().replicas_serve_clients || state->leader.value() < 0) {
     item.error = protocol::error_code::not_leader_or_follower;
   } else {
