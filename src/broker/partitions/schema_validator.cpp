@@ -36,7 +36,7 @@ class plain_fields {
     at_ += size;
     return {from, at_};
   }
-  std::optional<bytes_view> nullable() noexcept {
+  [[gnu::always_inline]] std::optional<bytes_view> nullable() noexcept {
     const std::int64_t size = number();
     return size < 0 ? std::nullopt : std::optional(take(size));
   }

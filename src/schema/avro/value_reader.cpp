@@ -32,7 +32,7 @@ class value_reader {
         parts_left_(parts_min + parts_per_byte * static_cast<std::int64_t>(value.size())) {}
 
   bool read_whole(const type& of) {
-    return read(of) && (rest_.empty() || fault_.note(fmt::format("{} trailing bytes after the value", rest_.size())));
+    return read(of) && (rest_.empty() || reject("{} trailing bytes after the value", rest_.size()));
   }
   const value_fault& fault() const noexcept { return fault_; }
   bool is_too_large() const noexcept { return makes_json && json_.size() > json_bytes_max_; }
@@ -48,19 +48,24 @@ class value_reader {
 
   // All that read return whether they could; if not, fault_ says why.
 
+  // Out of line, so that the callers stay small enough to inline.
+  template <class... Args>
+  [[gnu::cold, gnu::noinline]] bool reject(fmt::format_string<Args...> format, Args... args) {
+    return fault_.note(fmt::format(format, std::move(args)...));
+  }
+
   bool take(std::int64_t size, bytes_view& taken) {
     if (static_cast<std::uint64_t>(size) > rest_.size())  // or below 0
-      return fault_.note(fmt::format("expected {} bytes, but only {} remain", size, rest_.size()));
+      return reject("expected {} bytes, but only {} remain", size, rest_.size());
     taken = rest_.first(static_cast<std::size_t>(size));
     rest_ = rest_.subspan(static_cast<std::size_t>(size));
     return true;
   }
 
   bool read(const type& of) {
-    if (is_too_large()) return fault_.note("the decoded value is too large");
-    if (--parts_left_ < 0) return fault_.note("too many zero-length values");
-    if (depth_ >= value_depth_max)
-      return fault_.note(fmt::format("values are nested deeper than {} levels", value_depth_max));
+    if (is_too_large()) return reject("the decoded value is too large");
+    if (--parts_left_ < 0) return reject("too many zero-length values");
+    if (depth_ >= value_depth_max) return reject("values are nested deeper than {} levels", value_depth_max);
     ++depth_;
     const bool is_read = read_part(of);
     --depth_;
@@ -84,14 +89,14 @@ class value_reader {
       case type_kind::enum_type: return read_symbol(of);
       case type_kind::fixed_type: return read_bytes(of, of.size);
     }
-    return fault_.note("unknown type");
+    return reject("unknown type");
   }
 
   bool read_boolean() {
     bytes_view taken;
     if (!take(1, taken)) return false;
     const auto value = std::to_integer<unsigned>(taken[0]);
-    if (value > 1) return fault_.note(fmt::format("a boolean must be 0 or 1, not {}", value));
+    if (value > 1) return reject("a boolean must be 0 or 1, not {}", value);
     return write(value == 1 ? "true" : "false"), true;
   }
 
@@ -101,7 +106,7 @@ class value_reader {
     std::uint64_t bits = 0;
     std::size_t size = 0;
     for (int shift = 0; shift < bits_max; shift += 7) {
-      if (size == rest_.size()) return fault_.note("unexpected end of data");
+      if (size == rest_.size()) return reject("unexpected end of data");
       const auto next = std::to_integer<std::uint64_t>(rest_[size++]);
       bits |= (next & 0x7f) << shift;
       if ((next & 0x80) != 0) continue;
@@ -109,7 +114,7 @@ class value_reader {
       rest_ = rest_.subspan(size);
       return true;
     }
-    return fault_.note("a varint is longer than 10 bytes");
+    return reject("a varint is longer than 10 bytes");
   }
 
   bool read_whole_number(const type& of) {
@@ -117,8 +122,7 @@ class value_reader {
     if (!read_long(number)) return false;
     const bool is_int =
         number >= std::numeric_limits<std::int32_t>::min() && number <= std::numeric_limits<std::int32_t>::max();
-    if (!is_int && of.kind == type_kind::int_type)
-      return fault_.note(fmt::format("{} is out of range for a 32-bit int", number));
+    if (!is_int && of.kind == type_kind::int_type) return reject("{} is out of range for a 32-bit int", number);
     if constexpr (is_readable)
       if (const auto text = readable_integer(readable_type_of(of), number)) return write_quoted(*text), true;
     if constexpr (makes_json) json_ += std::to_string(number);
@@ -142,7 +146,7 @@ class value_reader {
     std::int64_t size = 0;
     bytes_view taken;
     if (!read_long(size) || !take(size, taken)) return false;
-    if (!is_utf8(as_text(taken))) return fault_.note("a string is not valid UTF-8");
+    if (!is_utf8(as_text(taken))) return reject("a string is not valid UTF-8");
     return write_quoted(as_text(taken)), true;
   }
 
@@ -171,8 +175,8 @@ class value_reader {
     if (!read_long(number)) return false;
     position = static_cast<std::size_t>(number);
     if (position < count) return true;
-    return fault_.note(fmt::format("{} index {} is out of range (count: {})",
-                                   of.kind == type_kind::union_type ? "branch" : "symbol", number, count));
+    return reject("{} index {} is out of range (count: {})", of.kind == type_kind::union_type ? "branch" : "symbol",
+                  number, count);
   }
 
   bool read_union(const type& of) {
@@ -209,7 +213,7 @@ class value_reader {
   bool read_block_size(std::int64_t& count) {
     if (!read_long(count)) return false;
     if (count >= 0) return true;
-    if (count == std::numeric_limits<std::int64_t>::min()) return fault_.note("invalid block count");
+    if (count == std::numeric_limits<std::int64_t>::min()) return reject("invalid block count");
     count = -count;
     std::int64_t bytes = 0;
     return read_long(bytes);
