@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct connection {
   connection_info info;
   std::string software_name = "unknown";  // until ApiVersions says it (KIP-511)
   std::string software_version = "unknown";
+  std::optional<std::int16_t> api_versions_version{};  // of the last successful ApiVersions request
   // Fetches that wait for data; they go when the connection goes.
   std::vector<std::uint64_t> parked_fetches{};
   std::vector<std::uint64_t> sessions{};  // fetch sessions that were begun on it and end with it, by number

@@ -1,7 +1,5 @@
 #include "pending_retries.hpp"
 
-#include <algorithm>
-
 namespace jackdaw::broker {
 namespace {
 
@@ -12,10 +10,8 @@ bool is_later_batch(batch_sequence a, batch_sequence b) { return a.epoch > b.epo
 
 }  // namespace
 
-void pending_retries::note_rejected(const key& k, batch_sequence sequence, time_point now,
-                                    duration producer_expiration) {
-  // If another leader accepts the retry and the producer's state then expires, its next batch looks like a gap.
-  const auto expires_at = now + std::min(pending_retry_timeout, producer_expiration);
+void pending_retries::note_rejected(const key& k, batch_sequence sequence, time_point now) {
+  const auto expires_at = now + pending_retry_timeout;
   if (const auto found = entries_.find(k); found != entries_.end()) {
     auto& e = found->second;
     if (e.expires_at <= now || sequence.epoch > e.last.epoch) e.first = e.last = sequence;

@@ -17,20 +17,20 @@ class pending_retries {
   static constexpr std::size_t entries_max = 1024;
 
   struct key {
-    std::size_t topic_hash = 0;  // of the ID, so that a recreated topic differs; of the name if the ID is unknown
+    std::size_t topic_hash = 0;  // of the name or ID in the request, because the broker's metadata can lag
     partition_id partition;
     producer_id producer;
     auto operator<=>(const key&) const = default;
   };
 
-  void note_rejected(const key& k, batch_sequence sequence, time_point now, duration producer_expiration);
+  void note_rejected(const key& k, batch_sequence sequence, time_point now);
   void note_acknowledged(const key& k, batch_sequence sequence);
   void note_request(bool is_pipelined, std::size_t partitions) noexcept {
     has_pipelined_ |= is_pipelined;
     has_combined_partitions_ |= partitions > 1;
   }
-  // False for the retry of the first rejected batch. Always false if the client behaves like KafkaJS: it sends several
-  // partitions in a request, and one request at a time.
+  // False for the retry of the first rejected batch. Always false if the client sends several partitions in a request,
+  // and one request at a time.
   bool may_overtake(const key& k, batch_sequence sequence, time_point now) const;
 
  private:

@@ -113,6 +113,7 @@ void handle_api_versions(request_ptr r) {
   }
   auto* c = r->client();
   if (c == nullptr) return;
+  c->api_versions_version = r->version();
   if (r->version() >= 3) {
     c->software_name = asked.client_software_name;
     c->software_version = asked.client_software_version;

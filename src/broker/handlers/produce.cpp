@@ -12,6 +12,7 @@
 #include "leader_hints.hpp"
 #include "partitions/partition_jobs.hpp"
 #include "produce_batches.hpp"
+#include "produce_gap_exemption.hpp"
 #include "produce_relay.hpp"
 #include "produce_topics.hpp"
 #include "transaction_verification.hpp"
@@ -91,7 +92,9 @@ class produce_operation {
   void sort_by_owner() {
     auto* from = connection();
     const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
+    is_gap_exempt_ = from != nullptr && may_be_kafkajs(*from, r_->version());
     if (from != nullptr) from->retries.note_request(is_pipelined, rows_.size());
+    batches_.reserve(rows_.size());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
@@ -101,8 +104,7 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        const auto& batch =
-            batches_.emplace_back(sequenced_batch_of(topic, part, known ? known->id() : topic.topic_id));
+        const auto& [key, sequence] = batches_.emplace_back(sequenced_batch_of(topic, part));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -112,7 +114,9 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(known->id(), part, at, is_pipelined || batch.may_overtake(from->retries, r_->home().now.steady));
+          add_item(
+              known->id(), part, at,
+              !is_gap_exempt_ && (is_pipelined || from->retries.may_overtake(key, sequence, r_->home().now.steady)));
         }
         ++at;
       }
@@ -248,7 +252,8 @@ class produce_operation {
     };
     if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.note_failure();
     if (is_released || (from != nullptr && !from->produces.may_relay())) return op->finish_produce();
-    auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
+    const auto version = relay_version(op->r_->version(), op->is_gap_exempt_);
+    auto relaying = relay_refused(shard, op->request_, version, op->answer_, op->relayed_);
     shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
     op->end_turn();
   }
@@ -287,17 +292,14 @@ class produce_operation {
   }
 
   void note_results(broker::connection& from) const {
-    const auto& shard = r_->home();
     for (std::size_t i = 0; i < batches_.size(); ++i) {
-      const auto& [key, name_key, sequence] = batches_[i];
+      const auto& [key, sequence] = batches_[i];
       if (!sequence.is_set()) continue;
       if (rows_[i]->error_code == error_code::none) {
         from.retries.note_acknowledged(key, sequence);
-        from.retries.note_acknowledged(name_key, sequence);
       } else if (can_leave_gap(rows_[i]->error_code)) {
         from.produces.note_failure();
-        from.retries.note_rejected(key, sequence, shard.now.steady,
-                                   std::chrono::milliseconds(shard.dynamic.producer_id_expiration_ms));
+        from.retries.note_rejected(key, sequence, r_->home().now.steady);
       }
     }
   }
@@ -331,6 +333,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
+  bool is_gap_exempt_ = false;
   boost::container::small_vector<sequenced_batch, 4> batches_;  // in the order of rows_
   timer_queue::handle release_timer_{};
 };

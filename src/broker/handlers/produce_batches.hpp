@@ -14,25 +14,17 @@ namespace jackdaw::broker {
 // Outlives the request's payload. The sequence is not set unless the producer is idempotent.
 struct sequenced_batch {
   pending_retries::key key;
-  pending_retries::key name_key;  // the key of batches that arrived before the broker knew the topic
   batch_sequence sequence;
-
-  bool may_overtake(const pending_retries& retries, time_point now) const {
-    return retries.may_overtake(key, sequence, now) || retries.may_overtake(name_key, sequence, now);
-  }
 };
 
 inline sequenced_batch sequenced_batch_of(const protocol::produce_request::topic_produce_data& topic,
-                                          const protocol::produce_request::partition_produce_data& part,
-                                          const uuid& topic_id) {
+                                          const protocol::produce_request::partition_produce_data& part) {
   const auto records = part.records ? bytes_view{part.records->data, part.records->size} : bytes_view{};
   const auto sequence = batch_sequence::of(records);
   if (!sequence.is_set()) return {};
-  const pending_retries::key name_key{std::hash<std::string_view>{}(topic.name), part.index,
-                                      protocol::batch_view(records).producer_id()};
-  auto key = name_key;
-  if (!topic_id.is_zero()) key.topic_hash = std::hash<uuid>{}(topic_id);
-  return {key, name_key, sequence};
+  const auto topic_hash =
+      topic.topic_id.is_zero() ? std::hash<std::string_view>{}(topic.name) : std::hash<uuid>{}(topic.topic_id);
+  return {{topic_hash, part.index, protocol::batch_view(records).producer_id()}, sequence};
 }
 
 // Whether the producer retries a batch with this error, and keeps the sequences of its later batches. librdkafka does

@@ -1,4 +1,5 @@
 // Produce requests that wait for replication when their leader starts a controlled shutdown.
+#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -27,6 +28,21 @@ class relayed_produce : public replication_test {
     EXPECT_TRUE(cluster.run_until([&] { return waiting->arrived && next->arrived; }));
     return {row_of(waiting).error_code, row_of(next).error_code};
   }
+
+  // The error of an unknown producer's Produce v7 request that overlaps another one at the leader.
+  error_code relay_gap_after_api_versions(std::int16_t version) {
+    start_all();
+    make_topic(1);
+    const auto leaving = controller() == n2 ? n3 : n2;
+    client.send<protocol::api_versions_response>(leaving, shard_of(0), version, protocol::api_versions_request{});
+    cluster.run_for(std::chrono::seconds(1));
+    cluster.hand_over(leaving, [] {});
+    cluster.run_for(std::chrono::milliseconds(150));
+    const auto earlier = send(leaving, "earlier");
+    const auto later = send(leaving, "later", -1, {producer_id{7}, producer_epoch{0}, 5}, 0, 7);
+    EXPECT_TRUE(cluster.run_until([&] { return earlier->arrived && later->arrived; }));
+    return row_of(later).error_code;
+  }
 };
 
 TEST_P(relayed_produce, retained_payloads_reach_the_new_leader_in_order) {
@@ -49,6 +65,16 @@ TEST_P(relayed_produce, later_request_does_not_overtake_a_rejected_first_batch) 
   EXPECT_EQ(write(leaving, "second", -1, sequence(1)).error_code, error_code::not_leader_or_follower);
   client.disconnect(leaving, shard_of(0));
   EXPECT_EQ(write(leaving, "first", -1, sequence(0)).error_code, error_code::none);
+  EXPECT_EQ(end_at(n1), offset{1});
+}
+
+TEST_P(relayed_produce, kafkajs_stays_exempt_from_the_sequence_gap_rule) {
+  EXPECT_EQ(relay_gap_after_api_versions(2), error_code::none);
+  EXPECT_EQ(end_at(n1), offset{2});
+}
+
+TEST_P(relayed_produce, librdkafka_stays_subject_to_the_sequence_gap_rule) {
+  EXPECT_EQ(relay_gap_after_api_versions(0), error_code::not_enough_replicas);
   EXPECT_EQ(end_at(n1), offset{1});
 }
 

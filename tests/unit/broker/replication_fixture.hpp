@@ -167,7 +167,7 @@ class replication_test : public ::testing::TestWithParam<std::uint64_t> {
     return {made->bytes().begin(), made->bytes().end()};
   }
   produced send(broker_id to, const std::string& value, std::int16_t acks = -1, const written_by& by = {},
-                std::int32_t partition = 0) {
+                std::int32_t partition = 0, std::int16_t version = 12) {
     const auto records = batch(to, value, by);
     protocol::produce_request asked;
     asked.acks = acks;
@@ -177,7 +177,7 @@ class replication_test : public ::testing::TestWithParam<std::uint64_t> {
     auto& p = t.partition_data.emplace_back();
     p.index = partition_id{partition};
     p.records = protocol::records_view::of(records);
-    return client.send<protocol::produce_response>(to, shard_of(partition), 12, asked);
+    return client.send<protocol::produce_response>(to, shard_of(partition), version, asked);
   }
   static auto row_of(const produced& answer) {
     EXPECT_TRUE(answer->arrived);

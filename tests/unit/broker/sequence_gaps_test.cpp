@@ -2,6 +2,7 @@
 #include <limits>
 
 #include "broker_fixture.hpp"
+#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -136,6 +137,16 @@ TEST_P(batch_order, is_checked_while_an_earlier_request_is_in_flight) {
   EXPECT_EQ(end_at(n3), offset{2});
 }
 
+// KafkaJS keeps its connection after a request timeout.
+TEST_P(batch_order, is_not_checked_for_overlapping_requests_of_kafkajs) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  const auto earlier = send(n1, "earlier", -1, {}, 0, 7);
+  const auto later = send(n1, "later", -1, {producer_id{7}, producer_epoch{0}, 5}, 0, 7);
+  ASSERT_TRUE(cluster.run_until([&] { return earlier->arrived && later->arrived; }));
+  EXPECT_EQ(row_of(later).error_code, error_code::none);
+  EXPECT_EQ(end_at(n3), offset{2});
+}
+
 TEST_P(batch_order, is_not_checked_on_a_connection_without_failures) {
   ASSERT_NO_FATAL_FAILURE(create_topic());
   EXPECT_EQ(write_sequence(n1, 5), error_code::none);
@@ -170,9 +181,16 @@ class storage_error_gaps : public broker_test {
   }
   error_code write_sequence(std::int32_t sequence, const char* topic = "t") {
     const producer from{producer_id{7}, producer_epoch{0}, sequence};
-    const auto sent =
-        send_produce(node, node.connection(), topic, 0, batch(node, {std::to_string(sequence)}, from), -1);
-    const auto response = node.decode<protocol::produce_response>(sent, produce_version);
+    const auto records = batch(node, {std::to_string(sequence)}, from);
+    protocol::produce_request request;
+    request.acks = -1;
+    request.timeout_ms = 1000;
+    auto& data = request.topic_data.emplace_back();
+    data.name = topic;
+    auto& part = data.partition_data.emplace_back();
+    part.index = partition_id{0};
+    part.records = protocol::records_view::of(records);
+    const auto response = node.call<protocol::produce_response>(version, request);
     return response.responses.at(0).partition_responses.at(0).error_code;
   }
   void fail_sequence(std::int32_t sequence) {
@@ -184,8 +202,13 @@ class storage_error_gaps : public broker_test {
     node.disk->set_fault_hook(nullptr);
     node.advance(1000);
   }
+  void recreate_topic() {
+    ASSERT_EQ(delete_topic(node, "t"), error_code::none);
+    ASSERT_EQ(create_topic(node, "t"), error_code::none);
+  }
 
   test_broker node{1};
+  std::int16_t version = produce_version;
 };
 
 TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
@@ -196,12 +219,51 @@ TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
 }
 
-TEST_F(storage_error_gaps, a_recreated_topic_accepts_an_unknown_producer_immediately) {
+// The broker may have rejected the batch before it learned of the new topic.
+TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_in_a_recreated_topic) {
   fail_sequence(0);
-  ASSERT_EQ(delete_topic(node, "t"), error_code::none);
-  ASSERT_EQ(create_topic(node, "t"), error_code::none);
+  ASSERT_NO_FATAL_FAILURE(recreate_topic());
+  EXPECT_EQ(write_sequence(1), error_code::not_enough_replicas);
+  EXPECT_EQ(write_sequence(0), error_code::none);
+  EXPECT_EQ(write_sequence(1), error_code::none);
+  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:0", "1:1"}));
+}
+
+TEST_F(storage_error_gaps, a_short_producer_expiration_does_not_let_a_batch_overtake) {
+  constexpr std::int8_t broker_resource = 4;
+  ASSERT_EQ(alter(node, broker_resource, "", "producer.id.expiration.ms", "300"), error_code::none);
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
+}
+
+TEST_F(storage_error_gaps, kafkajs_gets_no_extra_error_with_one_partition) {
+  node.call<protocol::api_versions_response>(2, protocol::api_versions_request{});
+  version = 7;
+  fail_sequence(0);
   EXPECT_EQ(write_sequence(5), error_code::none);
-  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:5"});
+  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:5"}));
+}
+
+TEST_F(storage_error_gaps, another_broker_relays_exempt_requests_as_version_7) {
+  protocol::api_versions_request request;
+  request.client_software_name = "jackdaw";
+  request.client_software_version = "node";
+  node.call<protocol::api_versions_response>(3, request);
+  version = 8;
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(4), error_code::kafka_storage_error);
+  version = 7;
+  EXPECT_EQ(write_sequence(5), error_code::none);
+  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:5"}));
+}
+
+TEST_F(storage_error_gaps, librdkafka_is_checked_with_the_same_produce_version) {
+  node.call<protocol::api_versions_response>(0, protocol::api_versions_request{});
+  version = 7;
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
 }
 
 TEST_F(storage_error_gaps, other_partitions_accept_an_unknown_producer_immediately) {
