@@ -87,8 +87,8 @@ std::vector<std::byte> broker_test::batch(const test_broker& b, const std::vecto
 
 std::shared_ptr<test_broker::answer> broker_test::send_produce(test_broker& b, broker::connection_id connection,
                                                                std::string_view topic, std::int32_t partition,
-                                                               const std::vector<std::byte>& records,
-                                                               std::int16_t acks) {
+                                                               const std::vector<std::byte>& records, std::int16_t acks,
+                                                               std::int16_t version) {
   protocol::produce_request asked;
   asked.acks = acks;
   asked.timeout_ms = 1000;
@@ -97,7 +97,7 @@ std::shared_ptr<test_broker::answer> broker_test::send_produce(test_broker& b, b
   auto& p = t.partition_data.emplace_back();
   p.index = partition_id{partition};
   p.records = protocol::records_view::of(records);
-  return b.send(connection, produce_version, asked);
+  return b.send(connection, version, asked);
 }
 
 broker_test::produced broker_test::produce(test_broker& b, std::string_view topic, std::int32_t partition,

@@ -54,7 +54,8 @@ class broker_test : public ::testing::Test {
   using produced = protocol::produce_response::partition_produce_response;
   std::shared_ptr<test_broker::answer> send_produce(test_broker& b, broker::connection_id connection,
                                                     std::string_view topic, std::int32_t partition,
-                                                    const std::vector<std::byte>& records, std::int16_t acks = -1);
+                                                    const std::vector<std::byte>& records, std::int16_t acks = -1,
+                                                    std::int16_t version = produce_version);
   produced produce(test_broker& b, std::string_view topic, std::int32_t partition,
                    const std::vector<std::string>& values, const producer& p = {});
 

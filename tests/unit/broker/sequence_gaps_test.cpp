@@ -182,15 +182,8 @@ class storage_error_gaps : public broker_test {
   error_code write_sequence(std::int32_t sequence, const char* topic = "t") {
     const producer from{producer_id{7}, producer_epoch{0}, sequence};
     const auto records = batch(node, {std::to_string(sequence)}, from);
-    protocol::produce_request request;
-    request.acks = -1;
-    request.timeout_ms = 1000;
-    auto& data = request.topic_data.emplace_back();
-    data.name = topic;
-    auto& part = data.partition_data.emplace_back();
-    part.index = partition_id{0};
-    part.records = protocol::records_view::of(records);
-    const auto response = node.call<protocol::produce_response>(version, request);
+    const auto sent = send_produce(node, node.connection(), topic, 0, records, -1, version);
+    const auto response = node.decode<protocol::produce_response>(sent, version);
     return response.responses.at(0).partition_responses.at(0).error_code;
   }
   void fail_sequence(std::int32_t sequence) {
