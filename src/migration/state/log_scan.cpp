@@ -158,18 +158,14 @@ log_end end_of_segments(const segment_paths& segments, const std::optional<log_e
   return end;
 }
 
-// The position in the last entry of the offset index, if the segment confirms it. Otherwise 0.
-std::uint64_t last_indexed_position(log::disk& disk, const std::string& path, offset base) {
+// The position in the last entry of the offset index, or 0.
+std::uint64_t last_indexed_position(log::disk& disk, const std::string& path) {
   const auto index = disk.open(path.substr(0, path.rfind('.')) + ".index", log::open_mode::read_existing);
   if (!index) return 0;
   std::array<std::byte, 8> entry{};
   const auto size = (*index)->size();
   if (!size || *size < entry.size() || !(*index)->read_at(entry, *size - entry.size())) return 0;
-  const auto position = load_be<std::uint32_t>(entry.data() + 4);
-  auto file = batch_file::open(disk, path);
-  if (!file) return 0;
-  const auto batch = file->batch_at(position);
-  return batch && batch->has_value() && (*batch)->base_offset() >= base ? position : 0;
+  return load_be<std::uint32_t>(entry.data() + 4);
 }
 
 }  // namespace
@@ -202,7 +198,9 @@ result<log_end> find_log_end(log::disk& disk, const std::string& directory) {
   for (auto at = segments->rbegin(); at != segments->rend() && !scanner.end(); ++at) {
     const auto& [base, path] = *at;
     const auto tail = tail_of_segment(disk, directory, *segments, base);
-    const auto scanned = scanner.scan(path, base, tail, last_indexed_position(disk, path, base));
+    const auto position = last_indexed_position(disk, path);
+    auto scanned = scanner.scan(path, base, tail, position);
+    if (position != 0 && !scanner.end()) scanned = scanner.scan(path, base, tail);  // the index may be wrong
     if (!scanned) return scanned.error();
   }
   return end_of_segments(*segments, scanner.end());
