@@ -92,8 +92,8 @@ class produce_operation {
   void sort_by_owner() {
     auto* from = connection();
     const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
-    is_gap_exempt_ = from != nullptr && may_be_kafkajs(*from, r_->version());
-    if (from != nullptr) from->retries.note_request(is_pipelined, rows_.size());
+    const auto scope = from == nullptr ? gap_scope::whole_connection : gap_scope_of(*from, r_->version(), rows_.size());
+    if (from != nullptr && !is_relay(*from)) from->retries.note_request(is_pipelined, rows_.size());
     batches_.reserve(rows_.size());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
@@ -104,7 +104,7 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        const auto& [key, sequence] = batches_.emplace_back(sequenced_batch_of(topic, part));
+        const auto& batch = batches_.emplace_back(sequenced_batch_of(topic, part));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -114,9 +114,8 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(
-              known->id(), part, at,
-              !is_gap_exempt_ && (is_pipelined || from->retries.may_overtake(key, sequence, r_->home().now.steady)));
+          add_item(known->id(), part, at,
+                   from == nullptr || track_gap(from->retries, scope, is_pipelined, batch, r_->home().now.steady));
         }
         ++at;
       }
@@ -251,11 +250,12 @@ class produce_operation {
       return row->error_code == error_code::not_leader_or_follower;
     };
     if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.note_failure();
-    if (is_released || (from != nullptr && !from->produces.may_relay())) return op->finish_produce();
-    const auto version = relay_version(op->r_->version(), op->is_gap_exempt_);
-    auto relaying = relay_refused(shard, op->request_, version, op->answer_, op->relayed_);
+    // An idempotent producer's next batch waits for the result: its leader may be another one, which sees no gap.
+    const bool is_ordered = std::ranges::any_of(op->batches_, [](const auto& b) { return b.sequence.is_set(); });
+    if (is_released || (from == nullptr ? is_ordered : !from->produces.may_relay())) return op->finish_produce();
+    auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
     shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
-    op->end_turn();
+    if (!is_ordered) op->end_turn();
   }
 
   broker::connection* connection() const { return r_->home().find_connection(r_->connection()); }
@@ -333,7 +333,6 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  bool is_gap_exempt_ = false;
   boost::container::small_vector<sequenced_batch, 4> batches_;  // in the order of rows_
   timer_queue::handle release_timer_{};
 };

@@ -1,5 +1,4 @@
 // Produce requests that wait for replication when their leader starts a controlled shutdown.
-#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -28,21 +27,6 @@ class relayed_produce : public replication_test {
     EXPECT_TRUE(cluster.run_until([&] { return waiting->arrived && next->arrived; }));
     return {row_of(waiting).error_code, row_of(next).error_code};
   }
-
-  // The error of an unknown producer's Produce v7 request that overlaps another one at the leader.
-  error_code relay_gap_after_api_versions(std::int16_t version) {
-    start_all();
-    make_topic(1);
-    const auto leaving = controller() == n2 ? n3 : n2;
-    client.send<protocol::api_versions_response>(leaving, shard_of(0), version, protocol::api_versions_request{});
-    cluster.run_for(std::chrono::seconds(1));
-    cluster.hand_over(leaving, [] {});
-    cluster.run_for(std::chrono::milliseconds(150));
-    const auto earlier = send(leaving, "earlier");
-    const auto later = send(leaving, "later", -1, {producer_id{7}, producer_epoch{0}, 5}, 0, 7);
-    EXPECT_TRUE(cluster.run_until([&] { return earlier->arrived && later->arrived; }));
-    return row_of(later).error_code;
-  }
 };
 
 TEST_P(relayed_produce, retained_payloads_reach_the_new_leader_in_order) {
@@ -69,13 +53,44 @@ TEST_P(relayed_produce, later_request_does_not_overtake_a_rejected_first_batch) 
 }
 
 TEST_P(relayed_produce, kafkajs_stays_exempt_from_the_sequence_gap_rule) {
-  EXPECT_EQ(relay_gap_after_api_versions(2), error_code::none);
+  start_all();
+  make_topic(1);
+  const auto leaving = controller() == n2 ? n3 : n2;
+  cluster.run_for(std::chrono::seconds(1));
+  cluster.hand_over(leaving, [] {});
+  cluster.run_for(std::chrono::milliseconds(150));
+  const auto earlier = send(leaving, "earlier");
+  const auto later = send(leaving, "later", -1, {producer_id{7}, producer_epoch{0}, 5}, 0, 7);
+  ASSERT_TRUE(cluster.run_until([&] { return earlier->arrived && later->arrived; }));
+  EXPECT_EQ(row_of(later).error_code, error_code::none);
   EXPECT_EQ(end_at(n1), offset{2});
 }
 
-TEST_P(relayed_produce, librdkafka_stays_subject_to_the_sequence_gap_rule) {
-  EXPECT_EQ(relay_gap_after_api_versions(0), error_code::not_enough_replicas);
-  EXPECT_EQ(end_at(n1), offset{1});
+// The second leader has seen no rejection, so only the relaying broker can keep the order.
+TEST_P(relayed_produce, later_batch_does_not_overtake_through_another_leader) {
+  const auto sequence = [](std::int32_t n) { return written_by{producer_id{7}, producer_epoch{0}, n}; };
+  start_all();
+  make_topic(1);
+  const auto successor = controller().value();
+  const auto stalled = successor == n1 ? n2 : n1;
+  const auto leaving = successor == n3 ? n2 : n3;
+  decide([=](auto& s) { s.replicas = s.isr = broker_list{stalled, successor, leaving}; });
+  elect(stalled);
+  cluster.run_for(std::chrono::seconds(1));
+  cluster.hand_over(leaving, [] {});
+  cluster.run_for(std::chrono::milliseconds(150));
+  cluster.pause(stalled);
+  const auto first = send(leaving, "first", -1, sequence(0));
+  cluster.run_for(std::chrono::milliseconds(20));
+  elect(successor);
+  ASSERT_TRUE(cluster.run_until([&] { return leads(successor) && state_at(leaving)->leader == successor; }));
+  const auto second = send(leaving, "second", -1, sequence(1));
+  cluster.run_for(std::chrono::milliseconds(20));
+  kill(stalled);
+  ASSERT_TRUE(cluster.run_until([&] { return first->arrived && second->arrived; }));
+  EXPECT_EQ(row_of(first).error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(row_of(second).error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(end_at(successor), offset{0});
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, relayed_produce, ::testing::Range<std::uint64_t>(1, 4));

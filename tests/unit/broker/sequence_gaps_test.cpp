@@ -195,6 +195,12 @@ class storage_error_gaps : public broker_test {
     node.disk->set_fault_hook(nullptr);
     node.advance(1000);
   }
+  void connect_as_broker() {
+    protocol::api_versions_request request;
+    request.client_software_name = "jackdaw";
+    request.client_software_version = "node";
+    node.call<protocol::api_versions_response>(3, request);
+  }
   void recreate_topic() {
     ASSERT_EQ(delete_topic(node, "t"), error_code::none);
     ASSERT_EQ(create_topic(node, "t"), error_code::none);
@@ -238,17 +244,25 @@ TEST_F(storage_error_gaps, kafkajs_gets_no_extra_error_with_one_partition) {
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:5"}));
 }
 
-TEST_F(storage_error_gaps, another_broker_relays_exempt_requests_as_version_7) {
-  protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
-  request.client_software_version = "node";
-  node.call<protocol::api_versions_response>(3, request);
-  version = 8;
-  fail_sequence(0);
-  EXPECT_EQ(write_sequence(4), error_code::kafka_storage_error);
+TEST_F(storage_error_gaps, a_relayed_version_7_batch_does_not_overtake_the_failed_batch) {
+  connect_as_broker();
   version = 7;
-  EXPECT_EQ(write_sequence(5), error_code::none);
-  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:5"}));
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(write_sequence(0), error_code::none);
+  EXPECT_EQ(write_sequence(1), error_code::none);
+  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
+}
+
+TEST_F(storage_error_gaps, a_relayed_request_with_several_partitions_does_not_exempt_other_clients) {
+  connect_as_broker();
+  protocol::produce_request combined;
+  combined.acks = -1;
+  combined.topic_data.emplace_back().partition_data.resize(2);
+  node.call<protocol::produce_response>(version, combined);
+  fail_sequence(0);
+  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
 }
 
 TEST_F(storage_error_gaps, librdkafka_is_checked_with_the_same_produce_version) {
