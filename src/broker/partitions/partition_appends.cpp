@@ -211,6 +211,10 @@ bool partition_appends::overtakes_retry(const hosted_partition& p, const append_
 // for which librdkafka aborts the transaction.
 bool partition_appends::reject_if_overtaking(const hosted_partition& p, append_item& item, const append_job& job) {
   if (!item.may_follow_failure || !batch_sequence::of(item.records).is_set() || !is_new_producer(p, item)) return false;
+  if (item.is_from_unordered_relay && batch_sequence::of(item.records).base != 0) {
+    refuse(item, error_code::not_leader_or_follower, {});  // as without a relay: the client retries here, in order
+    return true;
+  }
   const bool must_start_at_zero = item.transaction == transaction_part::unverified && job.has_epoch_per_transaction;
   if (must_start_at_zero || overtakes_retry(p, item)) return false;  // a gap is then a sequence error
   return reject_unless_earliest(p, item);

@@ -62,6 +62,7 @@ struct append_item {
   bool bypasses_dead_letter_queue = false;
   // The producer's earlier batch has had a retriable error, or an earlier request of the connection is in flight.
   bool may_follow_failure = false;
+  bool is_from_unordered_relay = false;  // an unknown producer must then start at sequence 0
 };
 
 struct append_job {

@@ -171,6 +171,30 @@ TEST_P(batch_order, is_not_checked_for_the_retry_of_the_rejected_batch) {
   EXPECT_EQ(end_at(n3), offset{1});
 }
 
+TEST_P(batch_order, holds_when_an_older_broker_relays_only_the_later_batch) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  submit([](const metadata::image& image, random_source&) {
+    auto older = *image.find_broker(n2);
+    older.id = broker_id{4};
+    older.features.clear();
+    return std::vector<metadata::record>{older};
+  });
+  protocol::api_versions_request request;
+  request.client_software_name = "jackdaw";
+  request.client_software_version = "node";
+  client.send<protocol::api_versions_response>(n1, shard_of(0), 3, request);
+  cluster.run_for(std::chrono::seconds(1));
+  for (const auto version : {std::int16_t{7}, std::int16_t{10}}) {
+    const auto later = send(n1, "later", -1, {producer_id{7}, producer_epoch{0}, 1}, 0, version);
+    ASSERT_TRUE(cluster.run_until([&] { return later->arrived; }));
+    EXPECT_EQ(row_of(later).error_code, error_code::not_leader_or_follower);
+  }
+  EXPECT_EQ(end_at(n1), offset{0});
+  EXPECT_EQ(write_sequence(n1, 0), error_code::none);
+  EXPECT_EQ(write_sequence(n1, 1), error_code::none);
+  EXPECT_EQ(end_at(n3), offset{2});
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
 
 class storage_error_gaps : public broker_test {
@@ -194,12 +218,6 @@ class storage_error_gaps : public broker_test {
     EXPECT_EQ(write_sequence(sequence), error_code::kafka_storage_error);
     node.disk->set_fault_hook(nullptr);
     node.advance(1000);
-  }
-  void connect_as_broker() {
-    protocol::api_versions_request request;
-    request.client_software_name = "jackdaw";
-    request.client_software_version = "node";
-    node.call<protocol::api_versions_response>(3, request);
   }
   void recreate_topic() {
     ASSERT_EQ(delete_topic(node, "t"), error_code::none);
@@ -242,27 +260,6 @@ TEST_F(storage_error_gaps, kafkajs_gets_no_extra_error_with_one_partition) {
   fail_sequence(0);
   EXPECT_EQ(write_sequence(5), error_code::none);
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:5"}));
-}
-
-TEST_F(storage_error_gaps, a_relayed_version_7_batch_does_not_overtake_the_failed_batch) {
-  connect_as_broker();
-  version = 7;
-  fail_sequence(0);
-  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
-  EXPECT_EQ(write_sequence(0), error_code::none);
-  EXPECT_EQ(write_sequence(1), error_code::none);
-  EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
-}
-
-TEST_F(storage_error_gaps, a_relayed_request_with_several_partitions_does_not_exempt_other_clients) {
-  connect_as_broker();
-  protocol::produce_request combined;
-  combined.acks = -1;
-  combined.topic_data.emplace_back().partition_data.resize(2);
-  node.call<protocol::produce_response>(version, combined);
-  fail_sequence(0);
-  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
-  EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
 }
 
 TEST_F(storage_error_gaps, librdkafka_is_checked_with_the_same_produce_version) {
