@@ -92,8 +92,8 @@ class produce_operation {
   void sort_by_owner() {
     auto* from = connection();
     const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
-    gap_check_ = gap_check_for(*r_->home().image, from, r_->version(), rows_.size());
-    if (from != nullptr) from->retries.note_request(is_pipelined, rows_.size());
+    if (from != nullptr) gap_check_ = gap_check_for(*r_->home().image, *from, r_->version(), rows_.size());
+    if (from != nullptr && !is_relay(*from)) from->retries.note_request(is_pipelined, rows_.size());
     batches_.reserve(rows_.size());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
@@ -104,7 +104,7 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        const auto& [key, sequence] = batches_.emplace_back(sequenced_batch_of(topic, part));
+        const auto& batch = batches_.emplace_back(sequenced_batch_of(topic, part));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -115,7 +115,7 @@ class produce_operation {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
           add_item(known->id(), part, at,
-                   is_pipelined || from->retries.may_overtake(key, sequence, r_->home().now.steady));
+                   from == nullptr || track_gap(from->retries, gap_check_, is_pipelined, batch, r_->home().now.steady));
         }
         ++at;
       }
@@ -130,7 +130,7 @@ class produce_operation {
     item.partition = part.index;
     item.answer_at = at;
     item.is_from_unordered_relay = gap_check_ == gap_check::unordered_relay;
-    item.may_follow_failure = item.is_from_unordered_relay || (may_follow_failure && gap_check_ != gap_check::none);
+    item.may_follow_failure = may_follow_failure;
     if (is_transactional(part)) item.transaction = transaction_part::unverified;
     if (part.records) {
       // The request owns its frame and may write into it; decoding showed it as const.
@@ -334,7 +334,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  gap_check gap_check_ = gap_check::none;
+  gap_check gap_check_ = gap_check::after_failure;
   boost::container::small_vector<sequenced_batch, 4> batches_;  // in the order of rows_
   timer_queue::handle release_timer_{};
 };

@@ -89,7 +89,9 @@ class batch_order : public replication_test {
     ASSERT_TRUE(cluster.run_until([&] { return leads(to) && !leads(to == n1 ? n2 : n1); }));
   }
   error_code write_sequence(broker_id to, std::int32_t sequence) {
-    return write(to, "v", -1, written_by{producer_id{7}, producer_epoch{0}, sequence}).error_code;
+    const auto response = send(to, "v", -1, {producer_id{7}, producer_epoch{0}, sequence}, 0, version);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    return row_of(response).error_code;
   }
   void expect_only_ordered_retries_succeed(broker_id to) {
     EXPECT_EQ(write_sequence(to, 1), error_code::not_enough_replicas);
@@ -98,6 +100,8 @@ class batch_order : public replication_test {
     EXPECT_EQ(write_sequence(to, 1), error_code::none);
     EXPECT_EQ(end_at(n3), offset{2});
   }
+
+  std::int16_t version = 12;
 };
 
 TEST_P(batch_order, holds_when_the_broker_becomes_the_leader_between_two_batches) {
@@ -171,31 +175,58 @@ TEST_P(batch_order, is_not_checked_for_the_retry_of_the_rejected_batch) {
   EXPECT_EQ(end_at(n3), offset{1});
 }
 
-TEST_P(batch_order, holds_when_an_older_broker_relays_only_the_later_batch) {
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  submit([](const metadata::image& image, random_source&) {
-    auto older = *image.find_broker(n2);
-    older.id = broker_id{4};
-    older.features.clear();
-    return std::vector<metadata::record>{older};
-  });
-  protocol::api_versions_request request;
-  request.client_software_name = "jackdaw";
-  request.client_software_version = "node";
-  client.send<protocol::api_versions_response>(n1, shard_of(0), 3, request);
-  cluster.run_for(std::chrono::seconds(1));
-  for (const auto version : {std::int16_t{7}, std::int16_t{10}}) {
-    const auto later = send(n1, "later", -1, {producer_id{7}, producer_epoch{0}, 1}, 0, version);
-    ASSERT_TRUE(cluster.run_until([&] { return later->arrived; }));
-    EXPECT_EQ(row_of(later).error_code, error_code::not_leader_or_follower);
+INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
+
+// The client acts as a 0.2.0 broker that relays requests to n1.
+class older_relay : public batch_order {
+ protected:
+  void SetUp() override {
+    ASSERT_NO_FATAL_FAILURE(start_all());
+    submit([](const metadata::image& image, random_source&) {
+      auto older = *image.find_broker(n2);
+      older.id = broker_id{4};
+      older.features.clear();
+      return std::vector<metadata::record>{older};
+    });
+    protocol::api_versions_request request;
+    request.client_software_name = "jackdaw";
+    request.client_software_version = "node";
+    client.send<protocol::api_versions_response>(n1, shard_of(0), 3, request);
+    cluster.run_for(std::chrono::seconds(1));
   }
-  EXPECT_EQ(end_at(n1), offset{0});
+};
+
+TEST_P(older_relay, a_later_batch_does_not_overtake_one_that_never_arrived) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  EXPECT_EQ(write_sequence(n1, 1), error_code::not_leader_or_follower);
+  EXPECT_EQ(write_sequence(n1, 1), error_code::not_leader_or_follower);
   EXPECT_EQ(write_sequence(n1, 0), error_code::none);
   EXPECT_EQ(write_sequence(n1, 1), error_code::none);
   EXPECT_EQ(end_at(n3), offset{2});
 }
 
-INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
+TEST_P(older_relay, a_version_7_batch_does_not_overtake_a_rejected_one) {
+  version = 7;
+  protocol::produce_request of_another_client;
+  of_another_client.acks = -1;
+  of_another_client.topic_data.emplace_back().partition_data.resize(2);
+  const auto response = client.send<protocol::produce_response>(n1, shard_of(0), version, of_another_client);
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  EXPECT_EQ(write_sequence(n1, 0), error_code::unknown_topic_or_partition);
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  expect_only_ordered_retries_succeed(n1);
+}
+
+TEST_P(older_relay, kafkajs_gets_no_error_after_its_state_has_expired) {
+  version = 7;
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  const auto earlier = send(n1, "of another client");
+  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
+  EXPECT_EQ(row_of(earlier).error_code, error_code::none);
+  EXPECT_EQ(end_at(n3), offset{2});
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, older_relay, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
 
 class storage_error_gaps : public broker_test {
  protected:
