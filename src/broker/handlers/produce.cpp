@@ -299,7 +299,7 @@ class produce_operation {
       if (rows_[i]->error_code == error_code::none) {
         from.retries.note_acknowledged(key, sequence);
       } else if (can_leave_gap(rows_[i]->error_code)) {
-        from.produces.note_failure();
+        if (gap_check_ != gap_check::none) from.produces.note_failure();
         from.retries.note_rejected(key, sequence, r_->home().now.steady);
       }
     }

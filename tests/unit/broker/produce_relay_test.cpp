@@ -66,6 +66,23 @@ TEST_P(relayed_produce, kafkajs_stays_exempt_from_the_sequence_gap_rule) {
   EXPECT_EQ(end_at(n1), offset{2});
 }
 
+TEST_P(relayed_produce, kafkajs_is_relayed_after_an_earlier_error) {
+  start_all();
+  make_topic(1);
+  const auto leaving = controller() == n2 ? n3 : n2;
+  cluster.run_for(std::chrono::seconds(1));
+  const auto write_first_batch = [&] {
+    const auto response = send(leaving, "first", -1, {producer_id{7}, producer_epoch{0}, 0}, 0, 7);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    return row_of(response).error_code;
+  };
+  EXPECT_EQ(write_first_batch(), error_code::not_leader_or_follower);
+  cluster.hand_over(leaving, [] {});
+  cluster.run_for(std::chrono::milliseconds(150));
+  EXPECT_EQ(write_first_batch(), error_code::none);
+  EXPECT_EQ(end_at(n1), offset{1});
+}
+
 // The second leader has seen no rejection, so only the relaying broker can keep the order.
 TEST_P(relayed_produce, later_batch_does_not_overtake_through_another_leader) {
   const auto sequence = [](std::int32_t n) { return written_by{producer_id{7}, producer_epoch{0}, n}; };
