@@ -185,6 +185,7 @@ class older_relay : public batch_order {
     submit([](const metadata::image& image, random_source&) {
       auto older = *image.find_broker(n2);
       older.id = broker_id{4};
+      older.fenced = true;
       older.features.clear();
       return std::vector<metadata::record>{older};
     });
