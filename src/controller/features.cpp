@@ -117,6 +117,10 @@ std::optional<broker_id> broker_without_schemas(const metadata::image& image) {
   return broker_without(image, schemas_feature, schemas_level);
 }
 
+std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image) {
+  return broker_without(image, metadata::format_feature, metadata::compact_offsets_level);
+}
+
 std::int16_t stored_level(const metadata::image& image, std::string_view feature) {
   return image.feature_level(feature);
 }

@@ -19,8 +19,7 @@ bool is_node_handshake(bytes_view frame) {
   if (key != protocol::api_key::api_versions) return false;
   protocol::api_versions_request request;
   request.decode(in, header->api_version);
-  return in.ok() && request.client_software_name == protocol::own_software_name &&
-         request.client_software_version == "node";
+  return in.ok() && protocol::is_node_software(request.client_software_name, request.client_software_version);
 }
 
 }  // namespace

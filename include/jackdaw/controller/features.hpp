@@ -79,6 +79,9 @@ inline constexpr std::string_view schemas_feature = "jackdaw.schemas";
 inline constexpr std::int16_t schemas_level = 1;
 std::optional<broker_id> broker_without_schemas(const metadata::image& image);
 
+// Before 0.3.0, a broker can relay a batch although the preceding one has failed.
+std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image);
+
 // Only features that Jackdaw really has: clients behave differently at these levels.
 std::span<const feature_range> supported_features() noexcept;
 // The features that a broker names when it registers.

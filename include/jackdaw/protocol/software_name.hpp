@@ -8,4 +8,8 @@ namespace jackdaw::protocol {
 // extensions but grants no permission.
 inline constexpr std::string_view own_software_name = "jackdaw";
 
+constexpr bool is_node_software(std::string_view name, std::string_view version) noexcept {
+  return name == own_software_name && version == "node";
+}
+
 }  // namespace jackdaw::protocol

@@ -141,8 +141,8 @@ bool auditor::is_from_node(const request& r, const audit_notes& notes, const api
   if (notes.about.is_follower || r.from().identity.type == node_principal_type) return true;
   const auto* c = r.came_directly() ? r.client() : nullptr;
   if (c == nullptr || !c->is_for_nodes) return false;
-  const bool claims_node = (c->software_name == protocol::own_software_name && c->software_version == "node") ||
-                           entry.callers == audience::nodes;
+  const bool claims_node =
+      protocol::is_node_software(c->software_name, c->software_version) || entry.callers == audience::nodes;
   return claims_node && why_no_node(shard_, *c, shard_.now.steady).empty();
 }
 

@@ -32,7 +32,7 @@ bool is_inter_node_request(const request& r, const connection& from) {
       r.client_id() == "node" && (key == protocol::api_key::api_versions || client_login::is_part_of(key));
   // The principal is still unknown. Kafka applies no request quota before authentication either.
   if (is_handshake && from.is_for_nodes && from.login && !from.login->is_in()) return true;
-  const bool claims_node = from.software_name == protocol::own_software_name && from.software_version == "node";
+  const bool claims_node = protocol::is_node_software(from.software_name, from.software_version);
   return (is_handshake || claims_node) && why_no_node(r.home(), from, r.home().now.steady).empty();
 }
 

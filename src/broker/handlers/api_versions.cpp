@@ -106,7 +106,7 @@ void handle_api_versions(request_ptr r) {
   if (is_misrouted(asked, r->home())) {
     answer.error_code = error_code::rebootstrap_required;
     // Only this side knows both identities, so its log explains a misconfigured node.
-    if (asked.client_software_name == protocol::own_software_name && asked.client_software_version == "node")
+    if (protocol::is_node_software(asked.client_software_name, asked.client_software_version))
       r->close_after_answer(identity_mismatch(r->home(), *asked.cluster_id, asked.node_id));
     r->respond(answer);
     return;

@@ -3,13 +3,11 @@
 // it.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "clients/connection.hpp"
 #include "jackdaw/controller/features.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "produce_batches.hpp"
 
@@ -22,15 +20,8 @@ enum class gap_check : std::uint8_t {
   unordered_relay,  // always, because the earlier batch may never have reached this broker
 };
 
-// Before 0.3.0, a broker can relay a batch although the preceding one has failed.
-inline bool all_brokers_relay_in_order(const metadata::image& image) {
-  return std::all_of(image.brokers().begin(), image.brokers().end(), [](const auto& registered) {
-    return controller::supports(*registered.value, metadata::format_feature, metadata::compact_offsets_level);
-  });
-}
-
 inline bool is_relay(const connection& from) {
-  return from.software_name == protocol::own_software_name && from.software_version == "node";
+  return protocol::is_node_software(from.software_name, from.software_version);
 }
 
 inline gap_check gap_check_for(const metadata::image& image, const connection& from, std::int16_t produce_version,
@@ -41,7 +32,7 @@ inline gap_check gap_check_for(const metadata::image& image, const connection& f
     const bool is_exempt = produce_version == kafkajs_produce_version && from.api_versions_version.value_or(2) == 2;
     return is_exempt ? gap_check::none : gap_check::after_failure;
   }
-  if (all_brokers_relay_in_order(image)) return gap_check::none;
+  if (!controller::broker_without_ordered_relay(image)) return gap_check::none;
   if (produce_version > kafkajs_produce_version) return gap_check::unordered_relay;
   // A relay hides the client, and splits its requests by leader. librdkafka sends one partition per request, and
   // KafkaJS sends no later batch before the earlier one is acknowledged.
