@@ -2,9 +2,9 @@
 // owners in that order, and relayed to new leaders in that order (docs/development/internals.md, "Produce ordering").
 #pragma once
 
-#include <algorithm>
+#include <boost/intrusive/list.hpp>
+#include <map>
 #include <utility>
-#include <vector>
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/unique_function.hpp"
@@ -18,8 +18,12 @@ class produce_turns {
 
   // The first call queues the request. False while it is blocked or an earlier request has not been dispatched.
   bool try_dispatch(request_key r, bool is_blocked) {
-    auto at = find(r);
-    if (at == in_flight_.end()) at = in_flight_.insert(at, turn{r});
+    const auto [entry, is_new] = turns_.try_emplace(r);
+    if (is_new) {
+      entry->second.key = r;
+      in_flight_.push_back(entry->second);
+    }
+    const auto at = in_flight_.iterator_to(entry->second);
     at->is_dispatched = !is_blocked && (at == in_flight_.begin() || std::prev(at)->is_dispatched);
     return at->is_dispatched;
   }
@@ -27,15 +31,13 @@ class produce_turns {
   bool is_first(request_key r) const { return !in_flight_.empty() && in_flight_.front().key == r; }
   // end() gives `then` back once this request is the first.
   void wait(request_key r, unique_function<void()> then) {
-    const auto found = find(r);
-    JD_ASSERT(found != in_flight_.end() && found != in_flight_.begin(), in_flight_.size());
-    found->then = std::move(then);
+    const auto found = turns_.find(r);
+    JD_ASSERT(found != turns_.end() && !is_first(r), turns_.size());
+    found->second.then = std::move(then);
   }
   // The request has been completed or relayed. Returns what the next request waits to do; null: nothing.
   [[nodiscard]] unique_function<void()> end(request_key r) {
-    const auto found = find(r);
-    if (found == in_flight_.end()) return nullptr;
-    in_flight_.erase(found);
+    if (turns_.erase(r) == 0) return nullptr;
     return in_flight_.empty() ? nullptr : std::exchange(in_flight_.front().then, nullptr);
   }
 
@@ -45,14 +47,15 @@ class produce_turns {
   bool may_relay() const noexcept { return !has_failed_; }
 
  private:
-  struct turn {
+  struct turn : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
     request_key key = nullptr;
     bool is_dispatched = false;
     unique_function<void()> then{};
   };
-  std::vector<turn>::iterator find(request_key r) { return std::ranges::find(in_flight_, r, &turn::key); }
 
-  std::vector<turn> in_flight_;
+  // Indexed, because the limit on requests in flight is configurable.
+  std::map<request_key, turn> turns_;
+  boost::intrusive::list<turn, boost::intrusive::constant_time_size<false>> in_flight_;
   bool has_failed_ = false;
 };
 

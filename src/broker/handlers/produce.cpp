@@ -263,8 +263,9 @@ class produce_operation {
 
   void end_turn() const {
     auto* from = connection();
-    if (from == nullptr) return;
-    if (auto next = from->produces.end(r_.get())) next();
+    auto next = from != nullptr ? from->produces.end(r_.get()) : nullptr;
+    // A direct call would recurse once for each queued request.
+    if (next) r_->home().env.post(r_->home().id(), [next = std::move(next)](broker::shard&) mutable { next(); });
   }
 
   void fill_row(answer_row& row, append_item& item) {

@@ -112,5 +112,31 @@ TEST_P(relayed_produce, later_batch_does_not_overtake_through_another_leader) {
 
 INSTANTIATE_TEST_SUITE_P(seeds, relayed_produce, ::testing::Range<std::uint64_t>(1, 4));
 
+class long_relay_queue : public replication_test {};
+
+// jackdaw.connection.requests.max has no upper limit.
+TEST_P(long_relay_queue, does_not_overflow_the_stack) {
+  start_all();
+  make_topic(1);
+  const auto stalled = controller() == n1 ? n2 : n1;
+  const auto leaving = controller() == n3 ? n2 : n3;
+  elect(stalled);
+  cluster.run_for(std::chrono::seconds(1));
+  cluster.hand_over(leaving, [] {});
+  cluster.run_for(std::chrono::milliseconds(150));
+  cluster.pause(stalled);
+  std::vector<produced> responses(60'000);
+  std::int32_t sequence = 0;
+  for (auto& response : responses) response = send(leaving, "v", -1, {producer_id{7}, producer_epoch{0}, sequence++});
+  cluster.run_for(std::chrono::milliseconds(100));
+  ASSERT_FALSE(responses.front()->arrived);
+  kill(stalled);
+  ASSERT_TRUE(cluster.run_until([&] { return responses.back()->arrived; }));
+  for (const auto& response : responses) ASSERT_EQ(row_of(response).error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(end_at(leaving), offset{0});
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, long_relay_queue, ::testing::Values(std::uint64_t{1}));
+
 }  // namespace
 }  // namespace jackdaw::testing
