@@ -71,8 +71,8 @@ class Release:
     def jackdaw(self, *arguments):
         return self.kubectl('exec', 'jackdaw-1', '--', 'jackdaw', *arguments)
 
-    def upgrade(self, options=('--wait',), **values):
-        self.helm('upgrade', '--install', 'jackdaw', CHART, '--values=-', *options, text=json.dumps(self.values | values))
+    def upgrade(self, options=('--wait',), chart=CHART, **values):
+        self.helm('upgrade', '--install', 'jackdaw', chart, '--values=-', *options, text=json.dumps(self.values | values))
 
     def rejected_upgrade(self):
         """The output of the hook that rejects it."""
