@@ -84,11 +84,11 @@ std::vector<metadata::record> fence_stale_broker(const metadata::image& image, c
                                                  broker_id id) {
   const cluster_rules rules(image, config);
   if (!rules.is_active(id)) return {};
-  const auto& broker = *image.find_broker(id);
   // A controller of an older release would never revert the shutdown.
-  const bool stays_unfenced = metadata::all_know_directories(image) && !has_unordered_relay(broker) &&
-                              has_irreplaceable_leadership(image, rules, id);
-  return {metadata::broker_changed{id, broker.epoch, !stays_unfenced, stays_unfenced}};
+  const bool stays_unfenced = metadata::all_know_directories(image) && has_irreplaceable_leadership(image, rules, id);
+  // Fencing it instead would take those partitions offline, or cause an unclean election.
+  if (stays_unfenced && has_unordered_relay(*image.find_broker(id))) return {};
+  return {metadata::broker_changed{id, image.find_broker(id)->epoch, !stays_unfenced, stays_unfenced}};
 }
 
 }  // namespace jackdaw::controller

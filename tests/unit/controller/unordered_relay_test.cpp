@@ -45,11 +45,11 @@ TEST_F(unordered_relay, unreachable_broker_does_not_relay) {
   EXPECT_FALSE(leave_out_broker(c_.image(), upgraded).empty());
 }
 
-TEST_F(unordered_relay, stale_broker_does_not_relay) {
+TEST_F(unordered_relay, stale_last_isr_member_keeps_leading_without_a_relay) {
   c_.apply(fence_stale_broker(c_.image(), c_.config_, old));
   c_.walk();
   EXPECT_FALSE(relays(old));
-  EXPECT_EQ(text(c_.state("replicated")), "leader 2 isr 2");
+  EXPECT_EQ(text(c_.state("single")), "leader 1 isr 1");
 }
 
 TEST_F(unordered_relay, upgraded_broker_still_relays) {
