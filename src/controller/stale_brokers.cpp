@@ -86,7 +86,7 @@ std::vector<metadata::record> fence_stale_broker(const metadata::image& image, c
   if (!rules.is_active(id)) return {};
   // A controller of an older release would never revert the shutdown.
   const bool stays_unfenced = metadata::all_know_directories(image) && has_irreplaceable_leadership(image, rules, id);
-  // Fencing it instead would take those partitions offline, or cause an unclean election.
+  // Fencing the last ISR member instead would take its partitions offline, or cause an unclean election.
   if (stays_unfenced && has_unordered_relay(*image.find_broker(id))) return {};
   return {metadata::broker_changed{id, image.find_broker(id)->epoch, !stays_unfenced, stays_unfenced}};
 }
