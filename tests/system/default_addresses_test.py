@@ -21,6 +21,7 @@ INSIDE = 'JACKDAW_TEST_OWN_NETWORK'
 REGISTRY = 'jackdaw.schema.registry.listeners='
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 FIRST, SECOND = '127.0.0.1:9092', '127.0.0.1:9192'
+REMOTE = '192.0.2.1'   # added to the loopback interface of the namespace
 OK, FAILED = 0, 1
 
 
@@ -62,6 +63,25 @@ class RegistryDiscovery(unittest.TestCase):
                               env=environment)
         self.assertEqual(done.returncode, status, f'{arguments}: {done.stdout}{done.stderr}')
         return done.stdout + done.stderr
+
+    def forward(self, address, destination, rewrite=bytes):
+        listener = self.enterContext(socket.create_server(address))
+        self.addCleanup(listener.shutdown, socket.SHUT_RDWR)
+
+        def copy(source, target):
+            with contextlib.suppress(OSError), source:
+                while data := source.recv(65536):
+                    target.sendall(rewrite(data))
+                target.shutdown(socket.SHUT_WR)
+
+        def accept():
+            with contextlib.suppress(OSError):
+                while True:
+                    ends = listener.accept()[0], socket.create_connection(destination)
+                    for pair in (ends, ends[::-1]):
+                        threading.Thread(target=copy, args=pair, daemon=True).start()
+
+        threading.Thread(target=accept, daemon=True).start()
 
     def test_commands_reject_the_registry_of_another_cluster(self):
         self.node(FIRST)
@@ -116,23 +136,7 @@ class RegistryDiscovery(unittest.TestCase):
     def test_a_port_that_is_published_as_the_default_one_is_found(self):
         # As in a container: the CLI can reach neither the advertised address nor the port that the broker reports.
         self.node(SECOND, 'advertised.listeners=PLAINTEXT://127.0.0.1:1', registry='http://127.0.0.2:8085')
-        listener = self.enterContext(socket.create_server(('127.0.0.1', 8081)))
-        self.addCleanup(listener.shutdown, socket.SHUT_RDWR)
-
-        def copy(source, target):
-            with contextlib.suppress(OSError), source:
-                while data := source.recv(65536):
-                    target.sendall(data)
-                target.shutdown(socket.SHUT_WR)
-
-        def forward():
-            with contextlib.suppress(OSError):
-                while True:
-                    ends = listener.accept()[0], socket.create_connection(('127.0.0.2', 8085))
-                    for pair in (ends, ends[::-1]):
-                        threading.Thread(target=copy, args=pair, daemon=True).start()
-
-        threading.Thread(target=forward, daemon=True).start()
+        self.forward(('127.0.0.1', 8081), ('127.0.0.2', 8085))
         self.jackdaw('-b', SECOND, 'schema', 'register', 'orders-value', self.schema)
         self.assertEqual(get('http://127.0.0.2:8085/subjects'), ['orders-value'])
 
@@ -169,6 +173,24 @@ class RegistryDiscovery(unittest.TestCase):
         self.assertIn('belongs to another cluster', self.jackdaw('-b', SECOND, 'schema', 'delete', 'orders-value', '--yes', status=FAILED))
         self.assertEqual(get('http://127.0.0.1:8081/subjects'), ['orders-value'])
 
+    def test_clusters_with_the_same_id_on_a_remote_host_are_told_apart(self):
+        subprocess.run(['ip', 'address', 'replace', f'{REMOTE}/32', 'dev', 'lo'], check=True)
+        same_id = 'jackdaw.cluster.id=5L6g3nShT-eMCtK--X86sw'
+        self.node(FIRST, same_id, 'listeners=PLAINTEXT://:9092', f'advertised.listeners=PLAINTEXT://{REMOTE}:9092',
+                  registry=f'http://{REMOTE}:8081')
+        self.node(SECOND, same_id, 'listeners=PLAINTEXT://:9192', f'advertised.listeners=PLAINTEXT://{REMOTE}:9192', registry='')
+        self.jackdaw('-b', f'{REMOTE}:9092', 'schema', 'register', 'orders-value', self.schema)
+        delete = ('schema', 'delete', 'orders-value', '--yes')
+        self.assertIn('belongs to another cluster', self.jackdaw('-b', f'{REMOTE}:9192', *delete, status=FAILED))
+        self.assertIn('orders-value', self.jackdaw('-b', f'{REMOTE}:9092', 'schema', 'list'))
+
+    def test_a_proxy_that_rewrites_broker_addresses_finds_its_registry(self):
+        self.node(SECOND)
+        self.forward(('127.0.0.1', 9392), ('127.0.0.1', 9192), lambda data: data.replace(b'.1\0\0' + (9192).to_bytes(2, 'big'),
+                                                                                        b'.1\0\0' + (9392).to_bytes(2, 'big')))
+        self.assertIn('127.0.0.1:9392', self.jackdaw('-b', '127.0.0.1:9392', 'cluster', 'describe'))
+        self.assertIn(':8081 has no schemas', self.jackdaw('-b', '127.0.0.1:9392', 'schema', 'list'))
+
 
 class DefaultListener(unittest.TestCase):
     def is_exposed(self, *arguments, **variables):
@@ -186,7 +208,7 @@ class DefaultListener(unittest.TestCase):
     def test_broker_variables_and_containers_listen_on_all_interfaces(self):
         self.assertTrue(self.is_exposed(KAFKA_NODE_ID='1'))
         self.assertTrue(self.is_exposed(KAFKA_ADVERTISED_LISTENERS='PLAINTEXT://localhost:9092'))
-        self.assertTrue(self.is_exposed('--override=advertised.listeners=PLAINTEXT://127.0.0.2:9092', CLUSTER_ID='5L6g3nShT-eMCtK--X86sw'))
+        self.assertTrue(self.is_exposed(KAFKA_MESSAGE_MAX_BYTES='2000000', CLUSTER_ID='5L6g3nShT-eMCtK--X86sw'))
         for name in 'KAFKA_CFG_MESSAGE_MAX_BYTES', 'KAFKA_ZOOKEEPER_CONNECT', 'KAFKA_ADVERTISED_HOST_NAME':
             self.assertTrue(self.is_exposed(**{name: '2000000'}), name)
         self.assertTrue(self.is_exposed(JACKDAW_CONTAINER='1', KAFKA_BOOTSTRAP_SERVERS='localhost:9092'))

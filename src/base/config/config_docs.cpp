@@ -47,9 +47,8 @@ lowercased, `_` becomes `.`, `__` becomes `_`, and `___` becomes `-`. The prefix
 without the last two rules.
 
 - `CLUSTER_ID` sets the cluster ID.
-- A variable for a broker-only setting, such as `KAFKA_NODE_ID`, makes `listeners` default to all interfaces, as a
-  configuration file does. Outside the image, variables that clients also use do not, such as `KAFKA_BOOTSTRAP_SERVERS`,
-  `KAFKA_SSL_*`, `KAFKA_SASL_*` and `CLUSTER_ID`.
+- Variables make `listeners` default to all interfaces, as a configuration file does. Outside the image, a client
+  application's variables do not: `KAFKA_BOOTSTRAP_SERVERS`, for example, with only settings that clients also have.
 - If `KAFKA_ADVERTISED_LISTENERS` is set and `listeners` is not, the node binds the advertised ports on all interfaces.
 - Variables for startup scripts and the JVM, such as `KAFKA_OPTS`, `KAFKA_HEAP_OPTS` and `KAFKA_JMX_PORT`, are not
   treated as settings. Neither are Kubernetes service variables, such as `KAFKA_SERVICE_HOST` and `KAFKA_PORT=tcp://…`.

@@ -130,10 +130,15 @@ void add_overrides(const config_input& input, given_settings& to) {
   }
 }
 
-bool is_bitnami_broker_variable(const config_setting& variable) {
-  if (find_key(config_scope::broker, variable.key) == nullptr) return false;
-  return variable.origin.find(" KAFKA_CFG_") != std::string::npos ||
-         variable.origin.find(" KAFKA_KRAFT_") != std::string::npos;
+// A shell can also have the variables of a client application. Some of those are broker settings too, but not all.
+bool are_broker_variables(const std::vector<config_setting>& variables) {
+  const auto is_known = [](const config_setting& s) { return find_key(config_scope::broker, s.key) != nullptr; };
+  const auto is_broker_only = [&is_known](const config_setting& s) {
+    const bool has_bitnami_prefix =
+        s.origin.find(" KAFKA_CFG_") != std::string::npos || s.origin.find(" KAFKA_KRAFT_") != std::string::npos;
+    return (has_bitnami_prefix && is_known(s)) || config_foreign::is_broker_only(s.key);
+  };
+  return std::ranges::all_of(variables, is_known) || std::ranges::any_of(variables, is_broker_only);
 }
 
 // With a listener's prefix, too.
@@ -195,17 +200,13 @@ result<given_settings> read_sources(const config_input& input) {
   const auto added = given.is_in_container ? add_image_sources(input, given) : add_host_sources(input, given);
   if (!added) return added.error();
   const bool has_variables = !given.settings.empty();
-  // A container's variables are all meant for the node. A shell also has those of client applications.
-  given.has_file_or_variables |= std::ranges::any_of(given.settings, [&given](const config_setting& s) {
-    return given.is_in_container || is_bitnami_broker_variable(s) || config_foreign::is_broker_only(s.key);
-  });
+  // All variables of a container are meant for the node.
+  given.has_file_or_variables |= has_variables && (given.is_in_container || are_broker_variables(given.settings));
   add_overrides(input, given);
-  given.has_file_or_variables |= has_variables && has_setting(given, "advertised.listeners");
   if (has_variables && !given.has_file_or_variables && !has_setting(given, "listeners")) {
     given.warnings.emplace_back(
-        "Listening only on localhost: the environment variables could be those of a client. To accept remote clients, "
-        "set "
-        "KAFKA_LISTENERS=PLAINTEXT://:9092");
+        "Listening only on localhost: the environment variables look like those of a client. "
+        "To accept remote clients, set KAFKA_LISTENERS=PLAINTEXT://:9092");
   }
   resolve_references(input, given);
   return given;

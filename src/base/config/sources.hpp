@@ -20,7 +20,7 @@ struct given_settings {
   bool file_overrides_variables = false;  // the file is in one of Bitnami's locations
   bool file_replaces_variables = false;   // and it is a complete configuration
   std::vector<config_setting> ignored_variables;
-  bool has_file_or_variables = false;  // variables that a client could have set do not count
+  bool has_file_or_variables = false;  // a client application's variables do not count
   bool is_in_container = false;
   std::vector<std::pair<std::string, std::string>> environment;  // in a container with the values of NAME_FILE
 };

@@ -75,7 +75,7 @@ void choose_cluster(const CLI::App& app, context& ctx) {
   const bool is_exported = !variable_named("JACKDAW_BOOTSTRAP").empty();
   if (!is_typed("--config")) ctx.config = variable_named("JACKDAW_CONFIG");
   ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
-  // The value that `jackdaw dev` exports must not apply to other bootstrap servers, so those determine the registry.
+  // The registry URL that `jackdaw dev` exports is wrong for other bootstrap servers, so discover the registry instead.
   if (!is_typed("--registry") && ctx.registry == variable_named("JACKDAW_DEV_REGISTRY")) ctx.registry.clear();
   if (!is_exported || ctx.is_bootstrap_given || ctx.registry.empty() || is_typed("--registry")) return;
   // Else records of one cluster would carry the schema ids of another.

@@ -1,7 +1,9 @@
 #include "registry_discovery.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/json/parse.hpp>
+#include <map>
 #include <optional>
 
 #include "jackdaw/admin/arguments.hpp"
@@ -13,6 +15,9 @@ namespace {
 
 constexpr const char* default_registry_port = "8081";  // also that of Confluent's registry
 constexpr std::string_view default_broker = "localhost:9092";
+constexpr std::string_view advertised_key = "advertised.listeners";
+constexpr std::string_view listeners_key = "listeners";
+constexpr std::string_view registry_key = "jackdaw.schema.registry.listeners";
 constexpr const char* specify_registry = "specify the cluster's registry with --registry URL or JACKDAW_REGISTRY";
 
 // Unlike a denied request, this check is not logged as an authorization failure.
@@ -22,36 +27,64 @@ bool can_describe_broker_configs(net::client& client) {
   });
 }
 
+struct broker_listeners {
+  net::endpoint in_metadata;
+  std::vector<std::string> advertised;  // NAME://HOST:PORT; empty if unknown
+  std::vector<net::web_address> registries;
+};
+
+std::vector<std::string> list_in(const protocol::describe_configs_response::describe_configs_result& described,
+                                 std::string_view key) {
+  const auto config = std::ranges::find_if(described.configs, [key](const auto& c) { return c.name == key; });
+  return split_list(config == described.configs.end() ? "" : std::string(config->value.value_or("")));
+}
+
 // Queries the open bootstrap connection, because advertised addresses may be unreachable. A broker describes only
 // itself, so the request lists every ID that this broker can have.
-std::vector<net::web_address> bootstrap_registry_listeners(net::client& client) {
-  if (!can_describe_broker_configs(client)) return {};
+std::optional<broker_listeners> describe_bootstrap_broker(net::client& client) {
+  if (!can_describe_broker_configs(client)) return std::nullopt;
   const auto is_bootstrap = [&client](const net::broker_metadata& broker) {
     return std::ranges::count(client.options().bootstrap, broker.at) != 0;
   };
   const bool is_advertised = std::ranges::any_of(client.metadata().brokers(), is_bootstrap);
-  std::vector<std::string> ids;
+  std::map<std::string, net::endpoint, std::less<>> brokers;
   for (const auto& broker : client.metadata().brokers()) {
-    if (!is_advertised || is_bootstrap(broker)) ids.push_back(std::to_string(broker.id.value()));
+    if (!is_advertised || is_bootstrap(broker)) brokers.emplace(std::to_string(broker.id.value()), broker.at);
   }
   protocol::describe_configs_request request;
-  for (const auto& id : ids) {
-    auto& described = request.resources.emplace_back();
-    described.resource_type = static_cast<std::int8_t>(admin::resource_type::broker);
-    described.resource_name = id;
-    described.configuration_keys.emplace().emplace_back("jackdaw.schema.registry.listeners");
+  for (const auto& [id, endpoint] : brokers) {
+    auto& resource = request.resources.emplace_back();
+    resource.resource_type = static_cast<std::int8_t>(admin::resource_type::broker);
+    resource.resource_name = id;
+    auto& keys = resource.configuration_keys.emplace();
+    for (const auto key : {advertised_key, listeners_key, registry_key}) keys.emplace_back(key);
   }
   const auto response = need(client.call<protocol::describe_configs_response>(request));
-  std::vector<net::web_address> listeners;
   for (const auto& described : response.body.results) {
-    if (described.configs.empty()) continue;
-    for (auto url : split_list(std::string(described.configs.front().value.value_or("")))) {
+    const auto broker = brokers.find(std::string_view(described.resource_name));
+    if (described.configs.empty() || broker == brokers.end()) continue;
+    broker_listeners found{broker->second, list_in(described, advertised_key), {}};
+    if (found.advertised.empty()) found.advertised = list_in(described, listeners_key);
+    for (auto url : list_in(described, registry_key)) {
       if (url.ends_with('/')) url.pop_back();
-      const bool is_https = url.find_first_of("sS") == std::string_view("http").size();
-      listeners.push_back({.is_secure = is_https, .host = {}, .port = url.substr(url.rfind(':') + 1)});
+      const bool is_https = boost::istarts_with(url, "https:");
+      found.registries.push_back({.is_secure = is_https, .host = {}, .port = url.substr(url.rfind(':') + 1)});
     }
+    return found;
   }
-  return listeners;
+  return std::nullopt;
+}
+
+// The HOST:PORT or :PORT under which the broker is registered. Empty if a proxy has rewritten its address in Metadata.
+std::string registered_address(const broker_listeners& broker) {
+  std::string port = ':' + std::to_string(broker.in_metadata.port);
+  std::string address = broker.in_metadata.host + port;
+  for (auto url : broker.advertised) {
+    std::erase_if(url, [](char c) { return c == '[' || c == ']'; });
+    if (url.ends_with('/' + address) || url.ends_with(":0")) return address;
+    if (url.ends_with('/' + port)) return port;
+  }
+  return broker.advertised.empty() ? address : "";
 }
 
 // Empty if the response to /v1/metadata/id has none.
@@ -60,10 +93,6 @@ std::string cluster_id_in(const registry_transport::response& response) {
   const auto body = boost::json::parse(response.body, ignored);
   const auto* clusters = body.find_pointer("/scope/clusters", ignored);
   return clusters == nullptr ? std::string() : text_at(*clusters, "kafka-cluster");
-}
-
-bool is_local(const net::endpoint& at) {
-  return at.host == "localhost" || at.host == "::1" || at.host.starts_with("127.");
 }
 
 class discovered_registry final : public registry_transport {
@@ -100,14 +129,14 @@ class discovered_registry final : public registry_transport {
     if (queried) {
       const auto& metadata = cluster_->client().metadata();
       cluster_id_ = metadata.cluster_id();
-      // A remote cluster can be behind a proxy that rewrites its addresses.
-      for (const auto& broker : metadata.brokers()) {
-        if (is_local(broker.at) || is_local(bootstrap.front())) require_broker(broker.at.host, broker.at.port);
-      }
-      if (auto reported = attempt([this] { return bootstrap_registry_listeners(cluster_->client()); }))
-        listeners = std::move(*reported);
+      broker_listeners broker;
+      if (!metadata.brokers().empty()) broker.in_metadata = metadata.brokers().front().at;
+      if (auto described = attempt([this] { return describe_bootstrap_broker(cluster_->client()); }))
+        broker = described->value_or(broker);
+      if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
+      listeners = std::move(broker.registries);
     } else if (is_cluster_specified_) {
-      require_broker("", bootstrap.front().port);
+      require_broker(':' + std::to_string(bootstrap.front().port));
     }
     accepts_unidentified_ =
         listeners.empty() || std::ranges::count(listeners, default_registry_port, &net::web_address::port) != 0;
@@ -120,8 +149,8 @@ class discovered_registry final : public registry_transport {
   }
 
   // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises this address.
-  void require_broker(const std::string& host, std::uint16_t port) {
-    probe_.query = {{"jackdaw_broker", host + ':' + std::to_string(port)}};
+  void require_broker(const std::string& address) {
+    if (!address.empty()) probe_.query = {{"jackdaw_broker", address}};
   }
 
   void add_candidate(net::web_address server, const std::string& host) {
