@@ -188,7 +188,7 @@ class RegistryDiscovery(unittest.TestCase):
         self.node(SECOND)
         self.forward(('127.0.0.1', 9392), ('127.0.0.1', 9192), lambda data: data.replace(b'.1\0\0' + (9192).to_bytes(2, 'big'),
                                                                                         b'.1\0\0' + (9392).to_bytes(2, 'big')))
-        self.assertIn('127.0.0.1:9392', self.jackdaw('-b', '127.0.0.1:9392', 'cluster', 'describe'))
+        self.assertIn(' 9392 ', self.jackdaw('-b', '127.0.0.1:9392', 'cluster', 'describe'))
         self.assertIn(':8081 has no schemas', self.jackdaw('-b', '127.0.0.1:9392', 'schema', 'list'))
 
 
