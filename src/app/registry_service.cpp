@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -43,13 +43,16 @@ http::response response_of(const http::request& asked, const call_schema_registr
 // Containers share a default cluster ID, so the CLI also sends a broker's advertised HOST:PORT, or only :PORT.
 bool is_for_another_cluster(const http::request& request, broker::shard& shard) {
   if (request.path != "/v1/metadata/id") return false;
-  const auto address = std::ranges::find(request.query, "jackdaw_broker", &std::pair<std::string, std::string>::first);
-  if (address == request.query.end()) return false;
+  std::set<std::string_view> addresses;
+  for (const auto& [name, value] : request.query) {
+    if (name == "jackdaw_broker") addresses.insert(value);
+  }
+  if (addresses.empty()) return false;
   const auto image = broker::metadata_image_of(shard);
   for (const auto& [id, registration] : image->brokers()) {
     for (const auto& endpoint : registration->endpoints) {
       const std::string port = ':' + std::to_string(endpoint.port);
-      if (address->second == port || address->second == endpoint.host + port) return false;
+      if (addresses.contains(port) || addresses.contains(endpoint.host + port)) return false;
     }
   }
   return true;

@@ -159,7 +159,7 @@ class RegistryDiscovery(unittest.TestCase):
         broker = Broker(settings, port=9192).launch()
         self.addCleanup(broker.__exit__)
         broker.said('Kafka Server started')
-        self.assertIn(':8081 has no schemas', self.jackdaw('-b', SECOND, 'schema', 'list'))
+        self.assertIn(':8081 has no schemas', self.jackdaw('-b', f'127.0.0.1:9292,{SECOND}', 'schema', 'list'))
 
     def test_a_wildcard_listener_finds_its_registry(self):
         self.node(FIRST, 'listeners=PLAINTEXT://:9092')
@@ -179,9 +179,11 @@ class RegistryDiscovery(unittest.TestCase):
         self.node(FIRST, same_id, 'listeners=PLAINTEXT://:9092', f'advertised.listeners=PLAINTEXT://{REMOTE}:9092',
                   registry=f'http://{REMOTE}:8081')
         self.node(SECOND, same_id, 'listeners=PLAINTEXT://:9192', f'advertised.listeners=PLAINTEXT://{REMOTE}:9192', registry='')
+        self.node('127.0.0.1:9292', same_id, 'listeners=PLAINTEXT://[::]:9292', registry='')
         self.jackdaw('-b', f'{REMOTE}:9092', 'schema', 'register', 'orders-value', self.schema)
         delete = ('schema', 'delete', 'orders-value', '--yes')
-        self.assertIn('belongs to another cluster', self.jackdaw('-b', f'{REMOTE}:9192', *delete, status=FAILED))
+        for port in 9192, 9292:
+            self.assertIn('belongs to another cluster', self.jackdaw('-b', f'{REMOTE}:{port}', *delete, status=FAILED))
         self.assertIn('orders-value', self.jackdaw('-b', f'{REMOTE}:9092', 'schema', 'list'))
 
     def test_a_proxy_that_rewrites_broker_addresses_finds_its_registry(self):
@@ -201,7 +203,7 @@ class DefaultListener(unittest.TestCase):
 
     def test_client_variables_keep_the_node_on_localhost(self):
         self.assertFalse(self.is_exposed(
-            KAFKA_BOOTSTRAP_SERVERS='localhost:9092', KAFKA_GROUP_ID='billing', KAFKA_TOPIC='orders', KAFKA_COMPRESSION_TYPE='lz4',
+            KAFKA_BOOTSTRAP_SERVERS='localhost:9092', KAFKA_GROUP_ID='billing', KAFKA_NUM_PARTITIONS='3', KAFKA_COMPRESSION_TYPE='lz4',
             KAFKA_SSL_TRUSTSTORE_TYPE='PEM', KAFKA_SASL_KERBEROS_SERVICE_NAME='kafka', KAFKA_REQUEST_TIMEOUT_MS='30000',
             KAFKA_SCHEMA_REGISTRY_URL='http://localhost:8081', CLUSTER_ID='5L6g3nShT-eMCtK--X86sw'))
 

@@ -196,7 +196,8 @@ constexpr prefix_rule prefixes[] = {
     {"value.converter.", "it is a Kafka Connect or Kafka Streams setting"},
 };
 
-// Prefixes of the broker settings that Java clients or librdkafka also have. Applications use CLUSTER_ID too.
+// Prefixes of the broker settings that Java clients or librdkafka also have. Applications use CLUSTER_ID and
+// KAFKA_NUM_PARTITIONS too.
 constexpr std::string_view shared_with_clients[] = {
     "compression.",
     "config.providers",
@@ -206,6 +207,7 @@ constexpr std::string_view shared_with_clients[] = {
     "message.max.bytes",
     "metric.",
     "metrics.",
+    "num.partitions",
     "request.timeout.ms",
     "sasl.",
     "security.providers",

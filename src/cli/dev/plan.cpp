@@ -202,6 +202,7 @@ environment command_environment(environment user, const cluster& c, const std::s
       {"JACKDAW_BOOTSTRAP", servers},
       {"JACKDAW_REGISTRY", registries},
       {"JACKDAW_DEV_REGISTRY", registries},  // tells the CLI that the user has not set JACKDAW_REGISTRY
+      {"JACKDAW_DEV_BOOTSTRAP", servers},
       {"JACKDAW_DEV_DIR", dir},
   };
   // JACKDAW_CONFIG has the credentials of another cluster.

@@ -76,7 +76,9 @@ void choose_cluster(const CLI::App& app, context& ctx) {
   if (!is_typed("--config")) ctx.config = variable_named("JACKDAW_CONFIG");
   ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
   // The registry URL that `jackdaw dev` exports is wrong for other bootstrap servers, so discover the registry instead.
-  if (!is_typed("--registry") && ctx.registry == variable_named("JACKDAW_DEV_REGISTRY")) ctx.registry.clear();
+  const bool is_dev_registry = !is_typed("--registry") && ctx.registry == variable_named("JACKDAW_DEV_REGISTRY");
+  if (is_dev_registry && (!ctx.config.empty() || ctx.bootstrap != variable_named("JACKDAW_DEV_BOOTSTRAP")))
+    ctx.registry.clear();
   if (!is_exported || ctx.is_bootstrap_given || ctx.registry.empty() || is_typed("--registry")) return;
   // Else records of one cluster would carry the schema ids of another.
   const auto in_file = attempt([&] { return read_registry_properties(ctx.config); });

@@ -82,7 +82,7 @@ std::string registered_address(const broker_listeners& broker) {
   for (auto url : broker.advertised) {
     std::erase_if(url, [](char c) { return c == '[' || c == ']'; });
     if (url.ends_with('/' + address) || url.ends_with(":0")) return address;
-    if (url.ends_with('/' + port)) return port;
+    if (url.ends_with(port)) return port;
   }
   return broker.advertised.empty() ? address : "";
 }
@@ -136,7 +136,8 @@ class discovered_registry final : public registry_transport {
       if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
       listeners = std::move(broker.registries);
     } else if (is_cluster_specified_) {
-      require_broker(':' + std::to_string(bootstrap.front().port));
+      broker_failure_ = queried.error().text;
+      for (const auto& server : bootstrap) require_broker(':' + std::to_string(server.port));
     }
     accepts_unidentified_ =
         listeners.empty() || std::ranges::count(listeners, default_registry_port, &net::web_address::port) != 0;
@@ -148,9 +149,9 @@ class discovered_registry final : public registry_transport {
     cluster_.reset();
   }
 
-  // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises this address.
+  // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises one of these addresses.
   void require_broker(const std::string& address) {
-    if (!address.empty()) probe_.query = {{"jackdaw_broker", address}};
+    if (!address.empty()) probe_.query.emplace_back("jackdaw_broker", address);
   }
 
   void add_candidate(net::web_address server, const std::string& host) {
@@ -189,7 +190,11 @@ class discovered_registry final : public registry_transport {
     const auto mismatch = [&](const std::string& problem) {
       return failure(exit_status::failed, "the schema registry at " + transport->url() + problem, specify_registry);
     };
-    if (received.status == 421 && !probe_.query.empty()) throw mismatch(" belongs to another cluster");
+    if (received.status == 421 && !probe_.query.empty()) {
+      throw mismatch(broker_failure_.empty() ? " belongs to another cluster"
+                                             : " may belong to another cluster, and the brokers cannot confirm it (" +
+                                                   broker_failure_ + ')');
+    }
     if (cluster_id_.empty()) return identity::unknown;
     if (reported == cluster_id_) return identity::verified;
     if (!reported.empty()) throw mismatch(" belongs to cluster " + reported + ", not to cluster " + cluster_id_);
@@ -204,6 +209,7 @@ class discovered_registry final : public registry_transport {
   registry_connector connector_;
   bool accepts_unidentified_ = false;  // some third-party registries report no cluster ID
   std::string cluster_id_;             // empty if no broker responded
+  std::string broker_failure_;
   registry_question probe_{.path = {"v1", "metadata", "id"}};
   std::vector<net::web_address> candidates_;
   std::unique_ptr<registry_transport> selected_;
