@@ -142,12 +142,13 @@ TEST(config_loader, an_unknown_override_is_an_error) {
             "--override: unknown key log.dir.s; did you mean log.dirs?\n--override nonsense: expected key=value");
 }
 
-TEST(config_loader, warns_if_shared_variables_leave_the_node_on_localhost) {
+TEST(config_loader, shared_variables_leave_the_node_on_localhost_only_beside_those_of_a_client) {
   config_input in;
   in.environment = {{"KAFKA_MESSAGE_MAX_BYTES", "2000000"}};
+  EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://:9092/PLAINTEXT ");
+  in.environment.emplace_back("KAFKA_BOOTSTRAP_SERVERS", "localhost:9092");
   EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://localhost:9092/PLAINTEXT ");
-  ASSERT_EQ(warnings(in).size(), 1U);
-  EXPECT_TRUE(warnings(in).front().starts_with("Listening only on localhost"));
+  EXPECT_TRUE(std::ranges::any_of(warnings(in), [](const auto& w) { return w.starts_with("Listening only on"); }));
 }
 
 TEST(config_loader, an_unknown_variable_is_only_a_warning) {
