@@ -224,8 +224,8 @@ class Dev(unittest.TestCase):
 
     def test_estimates_the_remaining_work(self):
         self.set_work(*[SERVER_UNIT] * 54)
-        self.assertEqual(self.dev('run').count('about 11 min with -j 2'), 1)
-        self.assertIn('about 3 min with -j 8', self.dev('run', JACKDAW_JOBS='8'))
+        self.assertEqual(self.dev('run').count('about 14 min with -j 2'), 1)
+        self.assertIn('about 4 min with -j 8', self.dev('run', JACKDAW_JOBS='8'))
         self.set_work(*[TEST_UNIT] * 95)
         self.assertRegex(self.dev('test'), 'about 10 min with -j 2.* the tests run')
 
