@@ -11,7 +11,7 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::int64_t may_differ_ms = 60'000;
+constexpr std::int64_t may_differ_ms = 60'000;  // transaction_requests::clock_skew_max_ms depends on it
 constexpr std::int64_t leap_ms = 3'600'000;
 constexpr duration suspect_for = std::chrono::hours(1);
 // Nodes say their time every few seconds. One that has been silent for so long may have been given another clock.

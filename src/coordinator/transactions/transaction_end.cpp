@@ -200,17 +200,23 @@ void transaction_requests::answer_ending(const std::string& transactional_id, er
 
 // ---- time
 
-// A transaction that began under another coordinator has the rest of its timeout.
-void transaction_requests::schedule(const stored_transaction& t, now_t now) {
-  const auto left_ms =
-      std::clamp<std::int64_t>(add_ms(t.started_at, t.timeout_ms).value - now.wall.value, 0, t.timeout_ms);
-  schedule_check(t.transactional_id, now.steady + duration_of_ms(left_ms));
+// The start time is from another node's clock, so the timeout restarts at the takeover. Repeated failovers must not
+// extend it forever: it also expires once the transaction is older than any clock skew can explain.
+void transaction_requests::schedule_inherited(const stored_transaction& t, now_t now) {
+  auto due = started_at_ + duration_of_ms(t.timeout_ms);
+  if (is_clock_known_) {
+    const auto limit = add_ms(t.started_at, t.timeout_ms + clock_skew_max_ms);
+    const auto left_ms = std::clamp<std::int64_t>(limit.value - now.wall.value, 0, t.timeout_ms);
+    due = std::min(due, now.steady + duration_of_ms(left_ms));
+  }
+  schedule_check(t.transactional_id, due);
+  timeouts_.at(t.transactional_id).is_inherited = true;
 }
 
 void transaction_requests::schedule_check(const std::string& transactional_id, time_point due) {
   const auto [at, is_new] = timeouts_.try_emplace(transactional_id, timeout{due, due});
   at->second.due = due;
-  at->second.is_whole_again = false;
+  at->second.is_inherited = false;
   if (!is_new && at->second.check_at <= due) return;
   at->second.check_at = due;
   deadlines_.insert({due, transactional_id});

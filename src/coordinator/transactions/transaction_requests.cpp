@@ -142,7 +142,7 @@ std::vector<metadata::record> transaction_requests::begin_or_extend(
   has_news |= insert(next.groups, groups);
   if (!has_news) return {};
   next.changed_at = change_time(next.changed_at, now.wall);
-  if (begins) schedule(next, now);
+  if (begins) schedule_check(next.transactional_id, now.steady + duration_of_ms(next.timeout_ms));
   return {std::move(next)};
 }
 

@@ -18,13 +18,7 @@ void transaction_requests::restore_timeouts(now_t now) {
     // The newest state may already be that of the transactional ID's next producer.
     if (const auto* newest = find(t.transactional_id); newest != nullptr && is_fenced(newest->producer_id))
       schedule_check(t.transactional_id, now.steady);
-    if (timeouts_.contains(t.transactional_id)) return true;
-    if (is_clock_known_) {
-      schedule(t, now);
-    } else {
-      schedule_check(t.transactional_id, started_at_ + duration_of_ms(t.timeout_ms));
-      timeouts_.at(t.transactional_id).is_whole_again = true;
-    }
+    if (!timeouts_.contains(t.transactional_id)) schedule_inherited(t, now);
     return true;
   };
   timeouts_from_ = sweep_step(runtime_.committed().transactions().all(), *timeouts_from_, visit);
@@ -39,8 +33,8 @@ void transaction_requests::fence_producers(producer_id below) {
 void transaction_requests::go_by_clock(now_t now) {
   is_clock_known_ = true;
   for (const auto& [id, at] : timeouts_) {
-    const auto* t = at.is_whole_again ? find(id) : nullptr;
-    if (t != nullptr && t->state == transaction_state::ongoing) schedule(*t, now);
+    const auto* t = at.is_inherited ? find(id) : nullptr;
+    if (t != nullptr && t->state == transaction_state::ongoing) schedule_inherited(*t, now);
   }
 }
 

@@ -64,6 +64,48 @@ TEST_F(transactions, the_time_of_one_does_not_count_for_the_next) {
   EXPECT_EQ(stored().state, transaction_state::prepare_abort);
 }
 
+TEST_F(transactions, clock_skew_at_a_failover_does_not_change_the_timeout) {
+  for (const std::int64_t skew_ms : {15'000, 119'000, -15'000, -86'400'000}) {
+    init(claim(-1, -1), 10'000);
+    ASSERT_EQ(add(claim(stored().producer_id.value(), stored().producer_epoch.value()), t0), ec::none);
+    advance(1'000);
+    now.wall.value += skew_ms;
+    lead();
+    advance(9'999);
+    store();
+    ASSERT_EQ(stored().state, transaction_state::ongoing) << skew_ms;
+    advance(1);
+    store();
+    write_markers();
+    store();
+    ASSERT_EQ(stored().state, transaction_state::complete_abort) << skew_ms;
+  }
+}
+
+TEST_F(transactions, an_abandoned_transaction_is_aborted_despite_repeated_failovers) {
+  init(claim(-1, -1), 10'000);
+  add(claim(100, 0), t0);
+  std::int64_t age_ms = 0;
+  for (; stored().state == transaction_state::ongoing && age_ms < 600'000; age_ms += 1'000) {
+    lead();
+    advance(1'000);
+    store();
+  }
+  EXPECT_EQ(stored().state, transaction_state::prepare_abort);
+  EXPECT_EQ(age_ms, 10'000 + transaction_requests::clock_skew_max_ms);
+}
+
+TEST_F(transactions, late_agreement_on_the_time_does_not_extend_the_timeout) {
+  init(claim(-1, -1), 10'000);
+  add(claim(100, 0), t0);
+  lead(false);
+  advance(4'000);
+  core->transactions.go_by_clock(now);
+  advance(6'000);
+  store();
+  EXPECT_EQ(stored().state, transaction_state::prepare_abort);
+}
+
 TEST_F(transactions, a_coordinator_that_may_have_a_wrong_clock_gives_them_their_whole_time) {
   const auto left_after_a_day = [this](bool is_time_known, bool gets_known) {
     init();

@@ -189,7 +189,7 @@ TEST_F(transactions, the_next_coordinator_goes_on_with_all_of_them) {
   add(claim(100, 0), t0);
   advance(2000);
   lead();
-  advance(2999);
+  advance(4999);
   EXPECT_TRUE(in_flight.empty());
   advance(1);
   store();

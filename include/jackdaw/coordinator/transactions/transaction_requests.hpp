@@ -29,12 +29,14 @@ marker_order order_for(const stored_transaction& t);
 class transaction_requests {
  public:
   static constexpr duration answer_after = std::chrono::seconds(1);
+  // Between the clocks of two coordinators. Each is within a minute of the cluster time (cluster_clock.hpp).
+  static constexpr std::int64_t clock_skew_max_ms = 120'000;
 
   // Goes on with the transactions that were ongoing when the coordinator before this one ended. resume() yields the
-  // markers of transactions whose end was decided. A wrong clock could end open transactions: they get their whole
-  // timeouts again until go_by_clock() says that the clock is right, and from then on the rest. With many
-  // transactional IDs, on_time() continues both the constructor's work and resume() in steps.
+  // markers of transactions whose end was decided. With many transactional IDs, on_time() continues both the
+  // constructor's work and resume() in steps.
   transaction_requests(group_runtime& runtime, now_t now);
+  // A majority of the nodes agrees on the wall time in `now`.
   void go_by_clock(now_t now);
   void resume(now_t now, coordinator_effects& out);
   // After a quorum recovery, the stored epochs and transactions of lower producer IDs may be outdated. Rejects their
@@ -82,7 +84,7 @@ class transaction_requests {
   struct timeout {
     time_point due;
     time_point check_at;
-    bool is_whole_again = false;  // until it is known what time it is
+    bool is_inherited = false;  // from an earlier coordinator
   };
   using timeout_map = std::map<std::string, timeout>;
 
@@ -108,7 +110,7 @@ class transaction_requests {
   void decide_end(const stored_transaction& t, const decision& how, now_t now, coordinator_effects& out);
   void restore_timeouts(now_t now);
   void restore_markers(now_t now, coordinator_effects& out);
-  void schedule(const stored_transaction& t, now_t now);
+  void schedule_inherited(const stored_transaction& t, now_t now);
   void complete_again(const std::string& transactional_id, now_t now, coordinator_effects& out);
   void schedule_check(const std::string& transactional_id, time_point due);
   void check_timeout(timeout_map::iterator known, now_t now, coordinator_effects& out);
