@@ -1,6 +1,7 @@
 #include "jackdaw/controller/silent_brokers.hpp"
 
 #include "broker_epochs.hpp"
+#include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "unordered_relay.hpp"
 
@@ -20,6 +21,15 @@ decision<verdict> take_back_broker(const metadata::image& image, broker_id id, b
   out.reply = check_epoch(broker, id, epoch);
   if (out.reply.ok() && broker->shutting_down)
     out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, false});
+  return out;
+}
+
+decision<verdict> expire_session(const metadata::image& image, broker_id id, broker_epoch epoch) {
+  auto out = fence_broker(image, id, epoch);
+  for (auto& r : out.records) {
+    // With both flags set, the shutdown would no longer count as a controlled one.
+    if (auto* change = std::get_if<metadata::broker_changed>(&r)) change->unreachable = !change->shutting_down;
+  }
   return out;
 }
 

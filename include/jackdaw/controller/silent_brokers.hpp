@@ -14,4 +14,7 @@ std::vector<metadata::record> leave_out_broker(const metadata::image& image, bro
 // The broker is there, and doesn't want to stop. Nothing if it isn't left out.
 decision<verdict> take_back_broker(const metadata::image& image, broker_id id, broker_epoch epoch);
 
+// As fence_broker, and records that the session expired, unless the broker is in a controlled shutdown.
+decision<verdict> expire_session(const metadata::image& image, broker_id id, broker_epoch epoch);
+
 }  // namespace jackdaw::controller

@@ -182,8 +182,9 @@ struct broker_registered {
   // The broker's data directories name this epoch. Directories that name an earlier epoch are older copies.
   bool is_noted = false;
   std::optional<fast_failover_policy> fast_failover = {};  // absent: disabled
-  bool unreachable = false;  // `shutting_down` is set because no node can reach the broker
+  bool unreachable = false;  // `shutting_down` or `fenced` is set because the broker does not respond
   bool is_new = false;       // automatic balancing has yet to give the broker its share of the replicas
+  bool has_expired_session() const noexcept { return fenced && unreachable; }
   bool operator==(const broker_registered&) const = default;
 };
 

@@ -142,19 +142,24 @@ void broker_watch::look() {
     if (id != shard_.node_id() && !b->fenced && shard_.now.steady - heard(id) > fencing_timeout(shard_.config(), *b))
       silent.push_back(id);
   }
-  for (const broker_id id : silent) fence_if_served(id, "no heartbeat within broker.session.timeout.ms");
+  for (const broker_id id : silent)
+    fence_if_served(id, controller::expire_session, "no heartbeat within broker.session.timeout.ms");
   sample_metadata_lag(since);
   fence_stale_brokers();
   look_later();
 }
 
-void broker_watch::fence_if_served(broker_id id, const char* why) {
+void broker_watch::peer_down(broker_id id) {
+  fence_if_served(id, controller::fence_broker, "connections reset and new connections refused");
+}
+
+void broker_watch::fence_if_served(broker_id id, fence_function fence, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
   bool is_new = false;  // a crash can be reported again before the fencing is committed
   decides_.submit(
-      [id, epoch = broker->epoch, &is_new](const metadata::image& image, random_source&) {
-        auto records = controller::fence_broker(image, id, epoch).records;
+      [id, fence, epoch = broker->epoch, &is_new](const metadata::image& image, random_source&) {
+        auto records = fence(image, id, epoch).records;
         is_new = !records.empty();
         return records;
       },

@@ -39,7 +39,7 @@ class broker_watch {
   ~broker_watch();
 
   // `down` has one more broker.
-  void peer_down(broker_id id) { fence_if_served(id, "connections reset and new connections refused"); }
+  void peer_down(broker_id id);
   // No node reaches the broker any more; or one that was left out is heard again.
   void leave_out(broker_id id);
   void take_back(broker_id id);
@@ -67,7 +67,8 @@ class broker_watch {
   void sample_metadata_lag(duration elapsed);
   void fence_stale_brokers();
   time_point heard(broker_id id) const;
-  void fence_if_served(broker_id id, const char* why);
+  using fence_function = controller::decision<controller::verdict> (*)(const metadata::image&, broker_id, broker_epoch);
+  void fence_if_served(broker_id id, fence_function fence, const char* why);
   void walk();
   void step();
   void walk_later(duration wait);

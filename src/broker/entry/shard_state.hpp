@@ -86,9 +86,8 @@ class shard_state final : public shard_context, private partition_events {
   void update_wake();
   // The wake-up that was asked for has come.
   void forget_wake() noexcept { requested_wake_ = time_point::max(); }
-  // Whether this broker is named to clients: it serves, or was lost so lately that it may be back at once. Kafka, too,
-  // names a dead broker until its session is over; and librdkafka waits for ever for a coordinator that was once left
-  // out.
+  // Whether Metadata lists this broker: as in Kafka, until its session expires. A broker that was fenced earlier, as
+  // after a crash, stays listed for a session timeout, because librdkafka can hang if its coordinator is omitted.
   bool is_named(const metadata::broker_registered& b) const;
   // Applies the changes that this shard has not yet read from the metadata feed.
   void catch_up();
@@ -161,7 +160,7 @@ class shard_state final : public shard_context, private partition_events {
   // has_authorizer() of these registrations.
   mutable metadata::image::broker_map checked_brokers_;
   mutable bool has_authorizer_ = false;
-  std::map<broker_id, time_point> lost_since_;  // fenced brokers, as far as this shard saw it happen
+  std::map<broker_id, time_point> lost_since_;  // when this shard saw a broker fenced before its session expired
   bool is_catching_up_ = false;
   bool has_subscriptions_ = false;
   bool has_settings_ = false;  // `dynamic` is of the image, not of the file

@@ -105,6 +105,27 @@ TEST_P(failover, who_has_died_is_named_to_clients_until_its_session_is_over) {
   EXPECT_TRUE(is_named());
 }
 
+TEST_P(failover, frozen_broker_is_omitted_from_metadata_when_its_session_expires) {
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  const auto lead = *controller();
+  const auto frozen = other_than(lead);
+  const auto is_listed = [&](broker_id at) { return cluster.state(at).is_named(*image(at).find_broker(frozen)); };
+  const auto is_fenced = [&] { return image(lead).find_broker(frozen)->fenced; };
+  cluster.pause(frozen);
+  cluster.run_for(seconds(2));
+  EXPECT_TRUE(is_listed(lead));
+  ASSERT_TRUE(cluster.run_until(is_fenced, seconds(5)));
+  cluster.run_for(milliseconds(500));
+  for (const auto id : cluster.ids()) {
+    if (id == frozen) continue;
+    EXPECT_FALSE(is_listed(id)) << id.value();
+  }
+  cluster.go_on(frozen);
+  ASSERT_TRUE(cluster.run_until([&] { return !is_fenced(); }, seconds(10)));
+  EXPECT_TRUE(is_listed(lead));
+  EXPECT_FALSE(image(lead).find_broker(frozen)->unreachable);
+}
+
 TEST_P(failover, partitions_are_looked_at_once_for_one_broker_that_dies) {
   ASSERT_NO_FATAL_FAILURE(start_all());
   ASSERT_NO_FATAL_FAILURE(create("t", 12));
