@@ -3,6 +3,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/raft/partial_copies.hpp"
 #include "jackdaw/security/session.hpp"
 #include "peer_liveness.hpp"
@@ -30,19 +31,23 @@ broker_answer to_answer(const controller::verdict& verdict, const result<void>& 
   return a;
 }
 
+// Release 0.3.0 is the first that supports this level.
+bool has_supported_release(const controller::registration& registration) {
+  metadata::broker_registered broker;
+  broker.features = registration.features;
+  return controller::supports(broker, metadata::format_feature, metadata::compact_offsets_level);
+}
+
+broker_answer unsupported_release_response() {
+  return {protocol::error_code::unsupported_version,
+          "Unsupported release: this broker runs " + std::string(unsupported_release_reason)};
+}
+
 }  // namespace
 
 void broker_registrar::submit(decide_function decide, unique_function<void(result<void>)> done) {
   if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
   roles_->submit(std::move(decide), std::move(done));
-}
-
-// Whether that broker can read the schema registry's records, or there are none.
-bool broker_registrar::reads_schemas(const controller::registration& registration) {
-  metadata::broker_registered asked;
-  asked.features = registration.features;
-  return state_.schemas().bytes() == 0 ||
-         controller::supports(asked, controller::schemas_feature, controller::schemas_level);
 }
 
 // Creates the session key, or repeats it for nodes that have just been upgraded: 0.1.0 drops it from its snapshots.
@@ -61,12 +66,8 @@ void broker_registrar::write_session_key(const metadata::image& image, std::vect
 }
 
 void broker_registrar::on(const registration_request& request, answer_function done) {
+  if (!has_supported_release(request.registration)) return done(unsupported_release_response());
   liveness_.mark_alive(request.registration.id);
-  if (!reads_schemas(request.registration)) {
-    return done(
-        {protocol::error_code::unsupported_version,
-         "Unable to register because the broker does not support schema registry records. Upgrade the broker."});
-  }
   auto decided = std::make_shared<controller::registered>();
   submit(
       [this, request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
@@ -107,6 +108,10 @@ void broker_registrar::on(const registration_request& request, answer_function d
 }
 
 void broker_registrar::on(const heartbeat_request& request, answer_function done) {
+  // A broker that registered with an earlier controller must not be unfenced.
+  if (const auto* b = state_.committed()->find_broker(request.id);
+      b != nullptr && quorum_.releases().is_rejected(b->id, b->incarnation))
+    return done(unsupported_release_response());
   liveness_.mark_alive(request.id);
   if (request.wants_shutdown) return shut_down(request, std::move(done));
   if (!roles_->has_written_session_key) {

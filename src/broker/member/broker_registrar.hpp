@@ -34,7 +34,6 @@ class broker_registrar {
   void on(const registration_request& request, answer_function done);
   void on(const heartbeat_request& request, answer_function done);
   void shut_down(const heartbeat_request& request, answer_function done);
-  bool reads_schemas(const controller::registration& registration);
   void write_session_key(const metadata::image& image, std::vector<metadata::record>& records);
 
   shard_context& shard_;

@@ -157,6 +157,7 @@ void quorum::on_message(const peer_address& from, const peer_origin& origin, byt
     if (unreadable_messages_.should_say(what)) shard_.log(log_level::warning, what);
     return;
   }
+  if (!accepts_release(from, *m)) return;
   const auto sender = judge_sender(from, origin, raft::disk_of(*m));
   const bool asks_for_log = std::holds_alternative<raft::observe_request>(m->body);
   const bool is_doubtful = sender == node_claims::verdict::is_double || sender == node_claims::verdict::left_to_leader;

@@ -23,6 +23,7 @@
 #include "quorum_activity.hpp"
 #include "raft_log.hpp"
 #include "raft_snapshot.hpp"
+#include "release_check.hpp"
 #include "snapshot_transfer.hpp"
 
 namespace jackdaw::broker {
@@ -90,6 +91,7 @@ class quorum {
   void did_not_listen(duration time) { claims_.did_not_listen(time); }
   // Whether a second process with this id is being turned away.
   bool has_double(broker_id id) const { return claims_.has_double(id, shard_.now.steady); }
+  const release_check& releases() const noexcept { return releases_; }
 
   // As in raft_node; only while the log is open.
   time_point mark_time() noexcept { return raft_->mark_time(shard_.now.steady); }
@@ -151,6 +153,7 @@ class quorum {
   void pass_on(const peer_address& from, const peer_origin& origin, raft::message m);
   void look_for_voters();
   node_claims::verdict judge_sender(const peer_address& from, const peer_origin& origin, const uuid& disk);
+  bool accepts_release(const peer_address& from, const raft::message& m);
   void tell_double(const peer_address& from, const peer_origin& origin);
   void tell_of_stranger(broker_id leader);
   void ask_everybody(raft::message m);
@@ -197,6 +200,7 @@ class quorum {
   say_once strangers_;  // nodes that lead another log
   say_once unreadable_messages_;
   node_claims claims_;
+  release_check releases_;
   bool knows_id_is_taken_ = false;
   missing_votes missing_;
   std::size_t next_server_ = 0;  // of controller.quorum.bootstrap.servers

@@ -4,6 +4,7 @@
 
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
+#include "jackdaw/raft/wire.hpp"
 
 namespace jackdaw::testing {
 
@@ -99,6 +100,18 @@ std::vector<std::byte> as_later_version(bytes_view frame) {
   return protocol::encode_sized(*m, 0);
 }
 
+// `frame` and the result have no size.
+std::shared_ptr<buffer> as_old_release(std::shared_ptr<buffer> frame) {
+  auto outer = protocol::decode_message<protocol::peer_message>(frame->view(), 0);
+  if (!outer || outer->payload.empty()) return frame;
+  auto message = raft::decode_message(outer->payload);
+  message->leader_time.reset();
+  if (auto* response = std::get_if<raft::append_response>(&message->body)) response->copy = raft::copy_state::unknown;
+  const auto payload = raft::encode(*message);
+  outer->payload = payload;
+  return test_cluster::copy_of(protocol::encode_message(*outer, 0));
+}
+
 }  // namespace
 
 void test_cluster::send_request(endpoint_of_peer from, broker::peer_address to, broker::peer_lane lane,
@@ -122,6 +135,10 @@ void test_cluster::send_request(endpoint_of_peer from, broker::peer_address to, 
 
 void test_cluster::send(packet p) {
   if (is_cut(p.from.node, p.to)) return;
+  const auto& sender = node_of(p.is_answer ? p.to : p.from.node);
+  const auto& receiver = node_of(p.is_answer ? p.from.node : p.to);
+  if (sender.is_old_release && !receiver.is_old_release && p.lane == broker::peer_lane::quorum && p.call == 0)
+    p.bytes = as_old_release(std::move(p.bytes));
   const auto delay = std::chrono::microseconds(100 + random_.below(random_.one_in(20) ? 20'000 : 1'000));
   // In order within a lane, as over one connection.
   auto& last = last_due_[{p.from.node, p.from.shard, p.to, p.lane, p.is_answer}];

@@ -1,0 +1,102 @@
+// Nodes of releases before 0.3.0 are rejected, and cannot stop an upgraded cluster.
+#include "forwarding_fixture.hpp"
+#include "jackdaw/controller/features.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
+#include "quorum/release_check.hpp"
+
+namespace jackdaw::testing {
+namespace {
+
+class unsupported_release : public forwarding {
+ protected:
+  static bool names_the_fix(const std::string& text) {
+    return text.find("Upgrade every node to 0.3.0 first") != std::string::npos;
+  }
+  auto logged_rejections(broker_id id) { return std::ranges::count_if(cluster.said(id), names_the_fix); }
+  bool is_fenced(broker_id id) {
+    return leader() && cluster.state(*leader()).metadata->committed()->find_broker(id)->fenced;
+  }
+};
+
+TEST_F(unsupported_release, follower_is_fenced_until_it_is_upgraded) {
+  const auto controller_id = *leader();
+  cluster.set_old_release(far, true);
+  ASSERT_TRUE(cluster.run_until([this] { return is_fenced(far); }));
+  EXPECT_FALSE(cluster.run_until([this] { return !is_fenced(far); }, std::chrono::seconds(5)));
+  EXPECT_EQ(logged_rejections(controller_id), 1);
+
+  cluster.kill(far, crash_kind::process);
+  cluster.set_old_release(far, false);
+  cluster.start(far);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
+  EXPECT_FALSE(is_fenced(far));
+}
+
+TEST_F(unsupported_release, leader_is_replaced_and_stops_no_running_node) {
+  const auto old_leader = *leader();
+  cluster.set_old_release(old_leader, true);
+  ASSERT_TRUE(cluster.run_until([&] { return leader() && leader() != old_leader; }));
+  for (const auto id : {far, near}) {
+    EXPECT_EQ(logged_rejections(id), 1);
+    EXPECT_TRUE(cluster.take_failures(id).empty());
+  }
+}
+
+TEST_F(unsupported_release, node_exits_in_an_old_cluster_and_can_be_rolled_back) {
+  cluster.kill(far, crash_kind::process);
+  for (const auto id : cluster.ids()) cluster.set_old_release(id, id != far);
+  cluster.run_for(std::chrono::seconds(1));
+  cluster.start(far);
+  std::vector<std::string> failures;
+  ASSERT_TRUE(cluster.run_until([&] {
+    failures = cluster.take_failures(far);
+    return !failures.empty();
+  }));
+  EXPECT_TRUE(names_the_fix(failures.front())) << failures.front();
+  EXPECT_FALSE(cluster.is_ready(far));
+
+  cluster.kill(far, crash_kind::process);
+  cluster.set_old_release(far, true);
+  cluster.run_for(std::chrono::seconds(1));
+  cluster.start(far);
+  EXPECT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
+}
+
+TEST_F(unsupported_release, registration_is_rejected_with_the_fix) {
+  auto& state = cluster.state(*leader());
+  broker::registration_request request;
+  request.cluster_id = state.server().cluster_id;
+  request.registration.id = broker_id{4};
+  request.registration.incarnation = uuid{77, 78};
+  request.registration.features = controller::features_of_registration();
+  for (auto& feature : request.registration.features) {
+    if (feature.name == metadata::format_feature) feature.max = 3;
+  }
+  broker::broker_answer response;
+  state.metadata->registrar().on_request(request, [&response](const broker::broker_answer& r) { response = r; });
+  cluster.run_for(std::chrono::seconds(1));
+  EXPECT_EQ(response.error, error_code::unsupported_version);
+  EXPECT_TRUE(names_the_fix(response.why)) << response.why;
+  EXPECT_EQ(state.metadata->committed()->find_broker(broker_id{4}), nullptr);
+}
+
+TEST(release_check, old_leader_stops_a_starting_node_only_after_a_commit_in_its_term) {
+  using enum broker::release_check::verdict;
+  broker::release_check releases;
+  const uuid old_process{1, 1};
+  const auto check = [&](const uuid& process, raft::message_body body, raft_term own_term) {
+    return releases.check(process, {broker_id{1}, broker_id{2}, raft_term{5}, std::move(body)}, own_term);
+  };
+  const auto append = [](int commit, int last) {
+    return raft::append_request{{}, raft_index{commit}, {}, {}, raft_index{last}};
+  };
+  EXPECT_EQ(check(old_process, raft::vote_request{}, raft_term{4}), accept);
+  EXPECT_EQ(check(old_process, append(9, 10), raft_term{5}), reject);
+  EXPECT_EQ(check(old_process, raft::vote_request{}, raft_term{5}), reject);
+  EXPECT_EQ(check(uuid{2, 2}, raft::vote_request{}, raft_term{5}), accept) << "the node was restarted";
+  EXPECT_EQ(check(old_process, append(10, 12), raft_term{6}), reject) << "the leader was replaced";
+  EXPECT_EQ(check(old_process, append(10, 12), raft_term{5}), unsupported_cluster);
+}
+
+}  // namespace
+}  // namespace jackdaw::testing
