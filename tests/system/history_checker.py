@@ -94,6 +94,15 @@ def check_atomicity(operations: list[Operation], visible: set[str]) -> Iterator[
             yield Violation('lost transaction', f'no record of {operation} is visible', operation.started_at)
 
 
+def check_idempotent_writes(operations: list[Operation], log: list[Record]) -> list[Violation]:
+    """Each operation is one producer without transactions. COMMITTED means that all its records were acknowledged."""
+    visible = {record.value for record in log}
+    return [*check_visible(operations, log),
+            *(Violation('lost record', f'{value} was acknowledged, but is not in partition {partition}', operation.started_at)
+              for operation in operations if operation.outcome is Outcome.COMMITTED
+              for value, partition in operation.records.items() if value not in visible)]
+
+
 def check_consumer(consumed: list[Record], log: list[Record]) -> Iterator[Violation]:
     for kind, records in ('consumed record is not in the log', {*consumed} - {*log}), ('consumer missed a record', {*log} - {*consumed}):
         for record in sorted(records):

@@ -79,6 +79,17 @@ class Checker(unittest.TestCase):
         self.expect(['no progress'], [transaction(1, UNKNOWN), transaction(2, ABORTED)], '', [read(NO_OFFSET)])
         self.expect(['no progress'], [commit(1, COMMITTED)], '', [read(NO_OFFSET, 5)])
 
+    def test_acknowledged_idempotent_writes_are_in_the_log_once_and_in_order(self):
+        def kinds(outcome, values):
+            producer = Operation('app', 1, 0, dict.fromkeys('abc', 0), outcome=outcome)
+            log = [Record(0, offset, value) for offset, value in enumerate(values)]
+            return [violation.kind for violation in history_checker.check_idempotent_writes([producer], log)]
+        self.assertEqual(kinds(COMMITTED, 'abc'), [])
+        self.assertEqual(kinds(COMMITTED, 'c'), ['lost record', 'lost record'])
+        self.assertEqual(kinds(COMMITTED, 'abcb'), ['duplicate'])
+        self.assertEqual(kinds(COMMITTED, 'bac'), ['reordered record'])
+        self.assertEqual(kinds(UNKNOWN, 'a'), [])
+
     def test_reports_client_failures(self):
         failure = Violation('fatal client error', 'app: fenced', 3)
         self.assertEqual(history_checker.check(History(failures=[failure]), [], [], 0), [failure])

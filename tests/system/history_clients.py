@@ -23,6 +23,8 @@ LIBRDKAFKA_SETTINGS = {'socket.timeout.ms': 2000, 'socket.connection.setup.timeo
 JAVA_SETTINGS = {'request.timeout.ms': 2000, 'socket.connection.setup.timeout.ms': 1000, 'socket.connection.setup.timeout.max.ms': 2000,
                  'enable.metrics.push': 'false'}
 PRODUCER_SETTINGS = {'transaction.timeout.ms': LONG_TIMEOUT_MS, 'linger.ms': 0}
+IDEMPOTENT_SETTINGS = {'enable.idempotence': 'true', 'max.in.flight.requests.per.connection': 5, 'linger.ms': 0,
+                       'delivery.timeout.ms': LONG_TIMEOUT_MS}
 
 Settings = dict[str, int | str]
 
@@ -86,6 +88,32 @@ class LibrdkafkaProducer:
         self.producer.close()
 
 
+class LibrdkafkaIdempotentProducer:
+    """Sends each record in its own batch."""
+
+    def __init__(self, servers: str, name: str, topic: str, common: Settings) -> None:
+        self.errors: list[str] = []
+        settings = {**common, **IDEMPOTENT_SETTINGS, 'request.timeout.ms': 1500, 'client.id': name, 'batch.num.messages': 1}
+        self.producer = rdkafka.Producer(servers, topic, settings, self.on_delivery)
+
+    def on_delivery(self, _number: int, error: str | None, _offset: int) -> None:
+        if error:
+            self.errors.append(error)
+
+    @librdkafka_errors()
+    def send(self, partition: int, value: str) -> None:
+        if not self.producer.produce(partition, 0, value.encode()):
+            raise ClientError('produce: the queue is full')
+
+    def flush(self) -> None:
+        is_complete = self.producer.flush(LONG_TIMEOUT_MS)
+        if error := self.producer.fatal_words() or next(iter(self.errors), '' if is_complete else 'timed out'):
+            raise ClientError(f'flush: {error}')
+
+    def close(self) -> None:
+        self.producer.close()
+
+
 class LibrdkafkaCommitter:
     def __init__(self, servers: str, name: str, common: Settings) -> None:
         settings = {**common, 'group.id': name, 'enable.auto.commit': 'false'}
@@ -108,6 +136,9 @@ class Librdkafka:
     def producer(self, servers: str, name: str) -> LibrdkafkaProducer:
         return LibrdkafkaProducer(servers, name, self.settings)
 
+    def idempotent_producer(self, servers: str, name: str, topic: str) -> LibrdkafkaIdempotentProducer:
+        return LibrdkafkaIdempotentProducer(servers, name, topic, self.settings)
+
     def committer(self, servers: str, name: str) -> LibrdkafkaCommitter:
         return LibrdkafkaCommitter(servers, name, self.settings)
 
@@ -115,8 +146,8 @@ class Librdkafka:
 class JavaClient:
     """A producer or a consumer in HistoryClients.java."""
 
-    def __init__(self, port: int, kind: str, name: str, settings: dict[str, int | str]) -> None:
-        self.name = name
+    def __init__(self, port: int, kind: str, name: str, settings: dict[str, int | str], topic: str = TOPIC) -> None:
+        self.name, self.topic = name, topic
         with socket.create_connection(('127.0.0.1', port)) as connection:
             self.stream = connection.makefile('rw')
         self.call(kind, *(f'{key}={value}' for key, value in {**JAVA_SETTINGS, 'client.id': name, **settings}.items()))
@@ -135,10 +166,16 @@ class JavaClient:
     def begin(self) -> None:
         self.call('begin')
 
+    def send(self, partition: int, value: str) -> None:
+        self.call('send', self.topic, partition, value)
+
+    def flush(self) -> None:
+        self.call('flush')
+
     def write(self, records: dict[str, int]) -> None:
         for value, partition in records.items():
-            self.call('send', TOPIC, partition, value)
-        self.call('flush')
+            self.send(partition, value)
+        self.flush()
 
     def send_offset(self, partition: int, offset: int) -> None:
         self.call('send_offset', TOPIC, partition, offset, self.name)
@@ -183,6 +220,11 @@ class Java:
     def producer(self, servers: str, name: str) -> JavaClient:
         return JavaClient(self.port, 'producer', name, {**PRODUCER_SETTINGS, 'bootstrap.servers': servers, 'transactional.id': name,
                                                         'max.block.ms': LONG_TIMEOUT_MS})
+
+    def idempotent_producer(self, servers: str, name: str, topic: str) -> JavaClient:
+        """Sends each record in its own batch."""
+        return JavaClient(self.port, 'producer', name, {**IDEMPOTENT_SETTINGS, 'bootstrap.servers': servers, 'batch.size': 0,
+                                                        'max.block.ms': LONG_TIMEOUT_MS}, topic)
 
     def committer(self, servers: str, name: str) -> JavaClient:
         return JavaClient(self.port, 'consumer', name, {'bootstrap.servers': servers, 'group.id': name, 'enable.auto.commit': 'false'})

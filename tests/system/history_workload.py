@@ -254,11 +254,11 @@ class Workload:
             self.fail('no progress', f'the final records or offsets were not readable within {RECOVERY_TIMEOUT_S} s')
         return log
 
-    def read_partition(self, partition: int) -> list[Record]:
+    def read_partition(self, partition: int, topic: str = TOPIC) -> list[Record]:
         def read() -> inventory.Partition:
-            leader = self.cluster.leaders(TOPIC)[partition]
+            leader = self.cluster.leaders(topic)[partition]
             with self.cluster.connect(leader) as connection:
-                return inventory.read_partition(connection, TOPIC, partition)
+                return inventory.read_partition(connection, topic, partition)
         deadline = now() + RECOVERY_TIMEOUT_S
         while (log := api.patiently(read)).stable < log.end and now() < deadline:
             time.sleep(1)
