@@ -23,7 +23,7 @@ SETTINGS = ('listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SASL_SSL,CO
             audit_records.ENABLE, 'jackdaw.audit.interval.ms=5000', f'jackdaw.audit.max.bytes={16 << 20}',
             f'metadata.log.segment.bytes={8 << 20}', f'metadata.log.max.record.bytes.between.snapshots={1 << 20}',
             f'jackdaw.remote.storage.cache.bytes={16 << 20}', 'auto.create.topics.enable=false',
-            # After a restart, librdkafka can hang until one of its connections closes: docs/operations/troubleshooting.md.
+            # After a restart, librdkafka can hang until one of its connections closes: docs/clients.md.
             'connections.max.idle.ms=30000')
 
 

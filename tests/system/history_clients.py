@@ -15,7 +15,7 @@ import dependencies
 TOPIC = 'ledger'
 JAVA_RELEASES = {'3.9.1': 1, '4.4.0': 2}   # and the transaction protocol that each uses
 
-# The request timeouts of docs/operations/failover.md. They are shorter than most cuts, so clients retry through another broker. No
+# The request timeouts of docs/clients.md. They are shorter than most cuts, so clients retry through another broker. No
 # other timeout expires during a cut.
 LONG_TIMEOUT_MS = 180_000
 LIBRDKAFKA_SETTINGS = {'socket.timeout.ms': 2000, 'socket.connection.setup.timeout.ms': 2000, 'reconnect.backoff.max.ms': 1000,
