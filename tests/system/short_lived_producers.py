@@ -67,11 +67,12 @@ class ShortLivedProducers:
     def finish(self) -> list[Violation]:
         """Stops the producers and compares their acknowledgements with the log."""
         self.stop()
-        if not wait_until(lambda: not any(series.is_alive() for series in self.series)):
-            return [Violation('no progress', f'{series.name} is blocked', now()) for series in self.series if series.is_alive()]
+        wait_until(lambda: not any(series.is_alive() for series in self.series))
+        blocked = [Violation('no progress', f'producer {series.operations[-1].number} of {series.name} is blocked',
+                             series.operations[-1].started_at) for series in self.series if series.is_alive()]
         self.workload.cluster.wait_for_all()
         log = [record for partition in range(PARTITIONS) for record in self.workload.read_partition(partition, TOPIC)]
         operations = [operation for series in self.series for operation in series.operations]
         print(f'Short-lived producers: {", ".join(f"{len(series.operations)} {series.library.name}" for series in self.series)}. '
               f'Read: {len(log)} records.')
-        return history_checker.check_idempotent_writes(operations, log)
+        return [*blocked, *history_checker.check_idempotent_writes(operations, log)]
