@@ -3,7 +3,6 @@
 #include <set>
 #include <string>
 
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
 
 namespace jackdaw::controller {
@@ -90,16 +89,9 @@ std::vector<acl> find_acls(const metadata::image& image, const acl_filter& filte
 
 decision<std::vector<created_acl>> create_acls(const metadata::image& image,
                                                const protocol::create_acls_request& asked) {
-  const auto older = broker_without_acls(image);
   decision<std::vector<created_acl>> out;
   std::set<acl> made;
   for (const auto& c : asked.creations) {
-    if (older) {
-      out.reply.push_back({refuse(error_code::unsupported_version,
-                                  "broker " + std::to_string(older->value()) +
-                                      " runs an older version that does not support ACLs: upgrade it first")});
-      continue;
-    }
     out.reply.push_back({check(c)});
     if (!out.reply.back().outcome.ok()) continue;
     auto entry = entry_of(c);

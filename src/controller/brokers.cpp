@@ -74,21 +74,6 @@ verdict check_epoch(const metadata::broker_registered* broker, broker_id id, bro
   return {};
 }
 
-namespace {
-
-// State without a feature level that the broker's program can't read. Null: there is none.
-const char* what_it_cannot_read(const metadata::image& image, const metadata::broker_registered& broker) {
-  const bool has_rights = !image.acls().empty() || !image.tokens().empty();
-  if (has_rights && !supports(broker, credentials_feature, acls_level))
-    return "the cluster's ACLs and delegation tokens";
-  const bool has_credentials = !image.credentials().empty();
-  return has_credentials && !supports(broker, credentials_feature, credentials_level)
-             ? "the cluster's SCRAM credentials"
-             : nullptr;
-}
-
-}  // namespace
-
 bool update_registration(metadata::broker_registered& known, const registration& request) {
   const auto before = known;
   if (!request.features.empty()) known.features = request.features;
@@ -145,12 +130,6 @@ decision<registered> register_broker(const metadata::image& image, const registr
     out.reply.outcome = refuse(error_code::unsupported_version,
                                "Unable to register because the broker does not support finalized version " +
                                    std::to_string(level) + " of " + feature + ". Upgrade the broker.");
-    return out;
-  }
-  if (const char* unread = what_it_cannot_read(image, record); unread != nullptr) {
-    out.reply.outcome =
-        refuse(error_code::unsupported_version,
-               std::string("Unable to register because the broker can't read ") + unread + ". Upgrade the broker.");
     return out;
   }
   out.reply.outcome = check_store_of(image, record);

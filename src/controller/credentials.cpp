@@ -3,8 +3,6 @@
 
 #include <map>
 
-#include "jackdaw/controller/features.hpp"
-
 namespace jackdaw::controller {
 namespace {
 
@@ -44,21 +42,14 @@ decision<std::vector<altered_user>> alter_scram_credentials(const metadata::imag
   std::map<std::string, std::vector<wish>> wishes;
   for (const auto& d : asked.deletions) wishes[std::string(d.name)].push_back({d.mechanism, nullptr});
   for (const auto& u : asked.upsertions) wishes[std::string(u.name)].push_back({u.mechanism, &u});
-  const auto older = broker_without_credentials(image);
   decision<std::vector<altered_user>> out;
   for (const auto& [user, all] : wishes) {
     auto& row = out.reply.emplace_back();
     row.user = user;
-    if (older) {
-      row.outcome = refuse(error_code::unsupported_version,
-                           "broker " + std::to_string(older->value()) +
-                               " runs an older version that does not support SCRAM credentials: upgrade it first");
-    } else {
-      row.outcome = check(image, user, all.front());
-      if (row.outcome.ok() && all.size() > 1) {
-        row.outcome =
-            refuse(error_code::duplicate_resource, "A user credential cannot be altered twice in the same request");
-      }
+    row.outcome = check(image, user, all.front());
+    if (row.outcome.ok() && all.size() > 1) {
+      row.outcome =
+          refuse(error_code::duplicate_resource, "A user credential cannot be altered twice in the same request");
     }
     if (!row.outcome.ok()) continue;
     const auto mechanism = static_cast<scram_mechanism>(all.front().mechanism);

@@ -105,18 +105,6 @@ void settle_min_insync_replicas(const metadata::image& image, const broker_confi
 
 }  // namespace
 
-std::optional<broker_id> broker_without_credentials(const metadata::image& image) {
-  return broker_without(image, credentials_feature, credentials_level);
-}
-
-std::optional<broker_id> broker_without_acls(const metadata::image& image) {
-  return broker_without(image, credentials_feature, acls_level);
-}
-
-std::optional<broker_id> broker_without_schemas(const metadata::image& image) {
-  return broker_without(image, schemas_feature, schemas_level);
-}
-
 std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image) {
   return broker_without(image, metadata::format_feature, metadata::compact_offsets_level);
 }

@@ -49,9 +49,8 @@ bool is_renewer(const delegation_token& token, std::string_view who) noexcept {
 decision<made_token> create_token(const metadata::image& image, delegation_token wish, std::int64_t longest_ms,
                                   const token_times& times, timestamp_ms now, random_source& random) {
   decision<made_token> out;
-  if (broker_without_acls(image) || image.tokens().size() >= tokens_max) {
-    out.reply.outcome =
-        refuse_code(broker_without_acls(image) ? error_code::unsupported_version : error_code::policy_violation);
+  if (image.tokens().size() >= tokens_max) {
+    out.reply.outcome = refuse_code(error_code::policy_violation);
     return out;
   }
   const auto longest = longest_ms <= 0 ? times.longest_ms : std::min(longest_ms, times.longest_ms);

@@ -169,7 +169,6 @@ void raft_node::on(const message& m, const append_response& response) {
   p.copy = response.copy;
   if (m.leader_time) p.echoed = std::max(p.echoed, *m.leader_time);
   if (response.accepted) {
-    p.lacks_echo = !m.leader_time;
     on_accepted(p, response.match, response.received);
   } else if (step_back(p, response, log_)) {
     sends_due_ = true;

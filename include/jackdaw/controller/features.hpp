@@ -66,18 +66,13 @@ inline constexpr std::string_view groups_feature = "group.version";
 inline constexpr std::int16_t groups_level = 1;
 
 // This feature has no level in the cluster, and clients don't see it. With it a broker's program says that it can read
-// the records of users' credentials (level 1) and ACLs (level 2).
+// the records of users' credentials (level 1) and ACLs (level 2). A 0.3.0 controller requires it.
 inline constexpr std::string_view credentials_feature = "jackdaw.credentials";
-inline constexpr std::int16_t credentials_level = 1;
 inline constexpr std::int16_t acls_level = 2;
-// A registered broker whose program can't read them, if there is one.
-std::optional<broker_id> broker_without_credentials(const metadata::image& image);
-std::optional<broker_id> broker_without_acls(const metadata::image& image);
 
 // The same for the schema registry's records.
 inline constexpr std::string_view schemas_feature = "jackdaw.schemas";
 inline constexpr std::int16_t schemas_level = 1;
-std::optional<broker_id> broker_without_schemas(const metadata::image& image);
 
 // Before 0.3.0, a broker can relay a batch although the preceding one has failed.
 std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image);

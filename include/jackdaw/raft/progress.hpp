@@ -34,7 +34,6 @@ struct progress {
   time_point caught_up{};
   time_point found_dead{};                // when the transport last said so
   time_point echoed = time_point::min();  // the latest message::leader_time in its responses
-  bool lacks_echo = false;                // it runs a release that does not return that time
 
   copy_state copy = copy_state::unknown;  // from its latest response
   bool is_surplus = false;                // enough other observers have a full copy

@@ -1,6 +1,5 @@
 #include "leadership_checks.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace jackdaw::broker {
@@ -28,13 +27,6 @@ void leadership_checks::wait(const leadership_ticket& ticket, unique_function<vo
 void leadership_checks::complete_confirmed() {
   while (!waiting_.empty() && is_confirmed(waiting_.begin()->second.ticket))
     waiting_.extract(waiting_.begin()).mapped().done({});
-  if (waiting_.empty() || !quorum_.takes_proposals() || quorum_.disk_trouble()) return;
-  // Voters of an older release confirm the leadership only by accepting a new entry.
-  const auto& raft = *quorum_.raft();
-  const auto is_older_voter = [](const auto& f) { return f.second.voter && f.second.lacks_echo; };
-  if (raft.last_index() == waiting_.rbegin()->second.ticket.last &&
-      std::ranges::any_of(raft.followers(), is_older_voter))
-    static_cast<void>(outbox_.propose({}, {}));
 }
 
 void leadership_checks::abandon(const error& why) {

@@ -4,7 +4,6 @@
 
 #include <map>
 
-#include "event_outbox.hpp"
 #include "quorum/quorum.hpp"
 
 namespace jackdaw::broker {
@@ -19,8 +18,8 @@ struct leadership_ticket {
 // Shard 0's thread only. Exists while this node is the active controller.
 class leadership_checks {
  public:
-  // Both outlive this.
-  leadership_checks(quorum& q, event_outbox& outbox) : quorum_(q), outbox_(outbox) {}
+  // `q` outlives this.
+  explicit leadership_checks(quorum& q) : quorum_(q) {}
 
   // Sends nothing: the entries of a request that writes confirm its ticket when they are committed.
   leadership_ticket begin();
@@ -38,7 +37,6 @@ class leadership_checks {
   };
 
   quorum& quorum_;
-  event_outbox& outbox_;
   std::multimap<time_point, waiter> waiting_;  // by mark, the order in which tickets are confirmed
 };
 

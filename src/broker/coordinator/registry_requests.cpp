@@ -7,7 +7,6 @@
 
 #include "events/derive.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/link/settings.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/registry/mirroring.hpp"
@@ -137,12 +136,6 @@ void registry_requests::decided(const std::shared_ptr<round>& r) {
   // Another node may have been elected, and have changed the schemas that these answers tell. If this node still leads
   // afterwards, it tells the newest.
   if (r->changes.empty()) return log_->confirm(std::move(ended));
-  if (const auto older = controller::broker_without_schemas(*state_.committed())) {
-    return end(r,
-               fail(errc::unsupported, fmt::format("broker {} runs an older version without schema registry support: "
-                                                   "upgrade it, or unregister it if it is permanently offline",
-                                                   older->value())));
-  }
   auto records = std::make_shared<const std::vector<metadata::record>>(std::move(r->changes));
   log_->append(std::move(records), std::move(r->derived), std::move(ended));
 }

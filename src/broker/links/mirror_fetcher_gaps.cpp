@@ -153,7 +153,7 @@ task<> mirror_fetcher::store_checkpoints() {
     last_sent = updates.size() == checkpointed_topics_max ? updates.back().topic_id : uuid{};
     if (updates.empty()) continue;
     const auto verdicts = co_await update_link(shard_, asker(), std::move(request));
-    // A 0.2.0 controller rejects every checkpoint.
+    // Back off while the controller rejects every checkpoint.
     if (!std::ranges::any_of(verdicts.mirrors, &controller::verdict::ok))
       co_await pause(shard_, std::chrono::seconds(30));
   }

@@ -180,13 +180,6 @@ void offset_sync::update_omissions(const link_session& session, const source_gro
     if (c.local < c.source || !omitted_.contains(c.group))
       omitted_[c.group] = {link::skip_reason(c, link_name), c.topic};
   }
-  if (!synced.has_all_conflicts) {
-    for (const auto& name : synced.active_here)
-      omitted_.emplace(
-          name,
-          omitted_group{
-              "the group has members or commits in this cluster. Upgrade the controllers to compare its offsets."});
-  }
   for (auto& [name, entry] : earlier) {
     const bool is_unselected = promotion != nullptr && !entry.topic.empty() && !promotion->selects(entry.topic);
     if ((!synced.error.empty() && omitted_.size() < kept_omissions_max) || is_unselected)
@@ -236,8 +229,6 @@ task<> offset_sync::send(const link_session* session, protocol::mirror_offsets_r
   if (!session->is_dry_run) request.coordinator_id = session->shard.node_id();
   const auto response = co_await call(session->shard, to_this_node(), request);
   const auto code = response ? response->body.error_code : protocol::error_code::not_controller;
-  // A controller of release 0.2.0 rejects a dry run.
-  if (session->is_dry_run && code == protocol::error_code::resource_not_found) co_return;
   if (code != protocol::error_code::none) {
     out->error = fmt::format("{} group offsets failed with {}", session->is_dry_run ? "comparing" : "storing",
                              protocol::name_of(code));
@@ -246,7 +237,6 @@ task<> offset_sync::send(const link_session* session, protocol::mirror_offsets_r
   for (const auto group : response->body.skipped_groups) {
     if (out->active_here.empty() || out->active_here.back() != group) out->active_here.emplace_back(group);
   }
-  out->has_all_conflicts = out->has_all_conflicts && response->body.reports_conflicts;
   for (const auto& c : response->body.conflicts) {
     const auto* topic = session->shard.image->find_topic(c.topic_id);
     if (topic == nullptr && !session->is_dry_run) continue;

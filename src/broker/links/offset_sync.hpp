@@ -18,8 +18,6 @@ struct synced_offsets {
   std::string error;  // if not empty, some offsets may be out of date
   std::vector<std::string> active_at_source{};
   std::vector<std::string> active_here{};  // or with commits of their own
-  // False if the controller runs release 0.2.0, which does not compare the offsets.
-  bool has_all_conflicts = true;
   std::vector<link::skipped_offset> conflicts{};
   std::vector<std::string> unchecked{};  // groups whose first transactional commit for a partition may be pending
   // (group, topic): the group became active here before its last offsets were copied.

@@ -10,8 +10,6 @@
 #include "jackdaw/link/batch_fetch.hpp"
 #include "jackdaw/link/common_prefix.hpp"
 #include "jackdaw/link/legacy_messages.hpp"
-#include "jackdaw/protocol/messages/describe_share_group_offsets.hpp"
-#include "jackdaw/protocol/messages/list_groups.hpp"
 #include "link_progress.hpp"
 #include "source_offsets.hpp"
 
@@ -143,10 +141,8 @@ link::topic_verdict rewind_verdict(const protocol::mirror_offsets_response& resp
   return before;
 }
 
-// Returns nullopt if the active controller runs release 0.2.0, which ignores the rewinds.
-task<std::optional<link::topic_verdict>> send_rewinds(const link_session* session,
-                                                      protocol::mirror_offsets_request request, bool validate_only,
-                                                      link::topic_verdict before) {
+task<link::topic_verdict> send_rewinds(const link_session* session, protocol::mirror_offsets_request request,
+                                       bool validate_only, link::topic_verdict before) {
   using protocol::error_code;
   request.name = session->link.name;
   request.link_id = validate_only ? uuid() : session->link.id;
@@ -154,70 +150,9 @@ task<std::optional<link::topic_verdict>> send_rewinds(const link_session* sessio
   request.validate_only = validate_only;
   const auto response = co_await call(session->shard, to_this_node(), request);
   const auto code = response ? response->body.error_code : error_code::not_controller;
-  const bool is_handled = code == error_code::none || code == error_code::resource_not_found;
-  if (is_handled && !response->body.reports_conflicts) co_return std::nullopt;
   if (code == error_code::none) co_return rewind_verdict(response->body, std::move(before));
   co_return link::topic_verdict{topic_outcome::waiting,
                                 fmt::format("rewinding group offsets failed with {}", protocol::name_of(code))};
-}
-
-task<link::topic_verdict> send_recopy_rewinds(const link_session* session, protocol::mirror_offsets_request request,
-                                              bool validate_only, link::topic_verdict before) {
-  const auto verdict = co_await send_rewinds(session, std::move(request), validate_only, std::move(before));
-  if (verdict) co_return *verdict;
-  co_return link::topic_verdict{topic_outcome::waiting, "the active controller cannot rewind group offsets"};
-}
-
-// Each broker lists only the groups that it coordinates.
-task<std::optional<std::vector<std::string>>> list_local_share_groups(shard_state& shard) {
-  const auto image = shard.image;
-  protocol::list_groups_request request;
-  request.types_filter.emplace_back("share");
-  std::vector<std::string> names;
-  for (const auto& [id, broker] : image->brokers()) {
-    if (broker->fenced) continue;
-    const auto response = co_await call(shard, to_broker(id), with_version(5, request));
-    if (!response || response->body.error_code != protocol::error_code::none) co_return std::nullopt;
-    for (const auto& group : response->body.groups) names.emplace_back(group.group_id);
-  }
-  co_return names;
-}
-
-// A controller of release 0.2.0 cannot rewind share groups, so the operator must reset the groups that would skip
-// records.
-task<link::topic_verdict> check_share_start_offsets(shard_state& shard, const protocol::mirror_offsets_request* forks) {
-  using protocol::error_code;
-  const link::topic_verdict unknown{topic_outcome::waiting, "cannot read the start offsets of the share groups"};
-  const auto names = co_await list_local_share_groups(shard);
-  if (!names) co_return unknown;
-  if (names->empty()) co_return link::topic_verdict{topic_outcome::ready, ""};
-  protocol::describe_share_group_offsets_request request;
-  for (const auto& name : *names) request.groups.push_back({name, std::nullopt, {}});
-  const auto response = co_await call(shard, to_this_node(), with_version(0, request));
-  if (!response) co_return unknown;
-  std::map<std::pair<uuid, std::int32_t>, offset> limits;
-  for (const auto& limit : forks->rewinds) limits[{limit.topic_id, limit.index}] = limit.end_offset;
-  std::vector<std::string> beyond;
-  for (const auto& group : response->body.groups) {
-    if (group.error_code != error_code::none && group.error_code != error_code::group_id_not_found) co_return unknown;
-    for (const auto& topic : group.topics) {
-      for (const auto& p : topic.partitions) {
-        const auto limit = limits.find({topic.topic_id, p.partition_index.value()});
-        if (limit == limits.end() || p.start_offset <= limit->second) continue;
-        beyond.push_back(fmt::format("{} ({}-{}: {} to {})", group.group_id, topic.topic_name,
-                                     p.partition_index.value(), p.start_offset.value(), limit->second.value()));
-      }
-    }
-  }
-  if (beyond.empty()) {
-    co_return link::topic_verdict{topic_outcome::ready,
-                                  "the active controller runs release 0.2.0, so only their start offsets were checked, "
-                                  "not their acknowledgments of later records. Upgrade the controllers first."};
-  }
-  co_return link::topic_verdict{topic_outcome::rejected,
-                                "these share groups would skip records, and the active controller (release 0.2.0) "
-                                "cannot rewind them. Upgrade the controllers, or run `jackdaw group reset` for: " +
-                                    some_names(beyond)};
 }
 
 protocol::mirror_offsets_request failover_limits(const metadata::image& image, const link::mirror_progress& progress,
@@ -291,7 +226,7 @@ task<> plan_group_rewinds(const link_session* session, const offset_rewinds* rew
   for (auto& topic : recopy->topics) {
     const auto found = rewinds->find(topic.name);
     if (found == rewinds->end() || topic.verdict.outcome != topic_outcome::ready) continue;
-    topic.verdict = co_await send_recopy_rewinds(session, found->second, true, topic.verdict);
+    topic.verdict = co_await send_rewinds(session, found->second, true, topic.verdict);
   }
 }
 
@@ -301,7 +236,7 @@ task<std::optional<std::string>> rewind_to_divergences(const link_session* sessi
   protocol::mirror_offsets_request request;
   for (const auto& d : mirror->divergences) request.rewinds.push_back({topic, d.partition.value(), d.end, {}});
   const link::topic_verdict unchanged{topic_outcome::ready, ""};
-  const auto verdict = co_await send_recopy_rewinds(session, std::move(request), false, unchanged);
+  const auto verdict = co_await send_rewinds(session, std::move(request), false, unchanged);
   if (verdict.outcome == topic_outcome::ready) co_return std::nullopt;
   co_return "the recopy waits: " + verdict.message;
 }
@@ -310,12 +245,11 @@ task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets
                            link_result* failback) {
   if (forks.rewinds.empty()) co_return;
   const link::topic_verdict unchanged{topic_outcome::ready, ""};
-  auto verdict = co_await send_rewinds(session, forks, validate_only, unchanged);
-  if (!verdict) verdict = co_await check_share_start_offsets(session->shard, &forks);
-  if (verdict->outcome != topic_outcome::ready) {
-    failback->hold_ready_topics(*verdict);
-  } else if (validate_only && !verdict->message.empty()) {
-    failback->warnings.push_back("Share groups: " + verdict->message);
+  const auto verdict = co_await send_rewinds(session, std::move(forks), validate_only, unchanged);
+  if (verdict.outcome != topic_outcome::ready) {
+    failback->hold_ready_topics(verdict);
+  } else if (validate_only && !verdict.message.empty()) {
+    failback->warnings.push_back("Share groups: " + verdict.message);
   }
 }
 

@@ -16,7 +16,7 @@ fast_failover::fast_failover(shard_context& control_shard, unique_function<void(
       can_commit_(std::move(can_commit)),
       exclusions_(control_shard.config().fast_failover != "never") {}
 
-bool fast_failover::protects_writes() const { return !is_ignored_ && shard_.config().fast_failover != "always"; }
+bool fast_failover::protects_writes() const { return shard_.config().fast_failover != "always"; }
 
 task<> fast_failover::exclude(uuid topic) {
   constexpr duration poll_interval = std::chrono::milliseconds(100);  // of can_commit_
@@ -58,16 +58,9 @@ void fast_failover::controller_changed(broker_id controller) {
     if (!stalled_since_) stalled_since_ = shard_.now.steady;
     return;
   }
-  is_ignored_ = false;
   stalled_since_.reset();
   // The first version is part of the initial registration.
   if (std::exchange(sent_version_, 0) != 0) policy_changed();
-}
-
-void fast_failover::registration_accepted(broker_id controller, bool supports_policy) {
-  if (controller != controller_ || std::exchange(is_ignored_, !supports_policy) == !supports_policy) return;
-  stalled_since_.reset();
-  progress_.wake_all();
 }
 
 void fast_failover::image_published(const metadata::image& image) {

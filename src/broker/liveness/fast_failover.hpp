@@ -30,12 +30,10 @@ class fast_failover {
 
   // -1: no active controller is known.
   void controller_changed(broker_id controller);
-  // Controllers of release 0.1.0 accept the registration but ignore the policy.
-  void registration_accepted(broker_id controller, bool supports_policy);
   void image_published(const metadata::image& image);
 
  private:
-  bool is_pending(std::int64_t version) const noexcept { return committed_version_ < version && !is_ignored_; }
+  bool is_pending(std::int64_t version) const noexcept { return committed_version_ < version; }
   void policy_changed();
   task<> send_until_committed();
 
@@ -46,7 +44,6 @@ class fast_failover {
   std::int64_t committed_version_ = 0;
   std::int64_t sent_version_ = 0;
   broker_id controller_;
-  bool is_ignored_ = false;                  // by `controller_`
   std::optional<time_point> stalled_since_;  // no controller is known, or it has not responded
   wait_list progress_;
   task_scope sending_{shard_.quorum_scope};

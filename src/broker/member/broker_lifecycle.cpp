@@ -130,12 +130,8 @@ task<> broker_lifecycle::send(broker_request request) {
   if (registering != nullptr) registering->voter_directory = quorum_.directory_id();
   if (controller_ == shard_.node_id())
     co_return registrar_.on_request(request, [this](const broker_answer& answer) { answered(answer); });
-  const broker_id recipient = quorum_.raft()->leader();
   const auto response = co_await send_broker_request(shard_, request);
-  if (!response) co_return;
-  if (registering != nullptr && response->error == protocol::error_code::none)
-    failover_.registration_accepted(recipient, response->supports_fast_failover);
-  answered(*response);
+  if (response) answered(*response);
 }
 
 void broker_lifecycle::image_published(const metadata::image& image) {

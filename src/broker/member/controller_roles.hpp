@@ -23,7 +23,7 @@ struct controller_roles {
                    active_coordinator::marker_function& markers)
       : term(in_term),
         outbox(control_shard, q),
-        checks(q, outbox),
+        checks(q),
         fence(in_term, q.activity().last_data),
         controller(control_shard, q, state, outbox, stopping),
         watch(control_shard, q, state, controller, down),

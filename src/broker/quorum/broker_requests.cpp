@@ -74,9 +74,7 @@ task<result<broker_answer>> send_registration(shard_context& shard, registration
     why += ": " + std::string(as_text(reason_tag->value));
   if (body.error_code == protocol::error_code::cluster_authorization_failed)
     why += ": the broker's principal lacks the CLUSTER_ACTION permission. Add it to super.users on every node";
-  broker_answer response{body.error_code, std::move(why), body.broker_epoch};
-  response.supports_fast_failover = body.unknown_tags.find(fast_failover_tag) != nullptr;
-  co_return response;
+  co_return broker_answer{body.error_code, std::move(why), body.broker_epoch};
 }
 
 task<result<broker_answer>> send_heartbeat(shard_context& shard, heartbeat_request r) {

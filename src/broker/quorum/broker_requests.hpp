@@ -41,12 +41,11 @@ struct broker_answer {
   broker_epoch epoch{};  // of a registration; -1: none
   bool is_fenced = true;
   bool may_shut_down = false;
-  bool supports_fast_failover = true;  // false in the registration response of a 0.1.0 controller
 };
 
 // The field of a registration's answer that says in words why it was refused. Kafka's has only the error's code.
 inline constexpr std::uint32_t refusal_tag = 10000;
-// An empty field of a successful registration response: the controller stores and applies fast failover policies.
+// An empty field of a successful registration response. Without it, a 0.3.0 broker disregards its fast failover policy.
 inline constexpr std::uint32_t fast_failover_tag = 10001;
 
 // Sends the request to the active controller on another node. Errors are those of call().

@@ -11,7 +11,7 @@
 namespace jackdaw::broker {
 
 inline constexpr std::string_view unsupported_release_reason =
-    "a release before 0.3.0, which cannot run in one cluster with later releases than 0.3.0. Upgrade every node to "
+    "a release before 0.3.0, and a rolling upgrade cannot skip 0.3.0. Upgrade every node to "
     "0.3.0 first, or stop all nodes and then upgrade them";
 
 class release_check {

@@ -1,6 +1,5 @@
 // The schema registry of three nodes: any of them registers and finds schemas, whoever leads, and whoever was away.
 #include "forwarding_fixture.hpp"
-#include "jackdaw/controller/features.hpp"
 #include "registry_calls.hpp"
 
 namespace jackdaw::testing {
@@ -168,37 +167,6 @@ TEST_F(schemas_elsewhere, come_with_a_snapshot_to_who_was_away) {
   ASSERT_TRUE(cluster.run_until([&] { return all->has_value(); }));
   EXPECT_FALSE((*all)->is_newest) << "it answers by what it knows";
   EXPECT_EQ(std::count((*all)->body.begin(), (*all)->body.end(), ','), 98);
-}
-
-TEST_F(schemas_elsewhere, wait_until_every_broker_can_read_them) {
-  ASSERT_NO_FATAL_FAILURE(start_and_wait());
-  const auto through = others().front();
-  const auto older = others().back();
-  ASSERT_EQ(call(through, registration("a", "string")).status, 200);
-  const auto register_as = [&](bool is_older) {
-    bool is_done = false;
-    cluster.state(*leader()).metadata->submit(
-        [&](const metadata::image& image, random_source&) {
-          auto broker = *image.find_broker(older);
-          broker.features = controller::features_of_registration();
-          if (is_older)
-            std::erase_if(broker.features, [](const auto& f) { return f.name == controller::schemas_feature; });
-          return std::vector<metadata::record>{std::move(broker)};
-        },
-        [&](const result<void>& outcome) { is_done = outcome.has_value(); });
-    ASSERT_TRUE(cluster.run_until([&] { return is_done; }));
-  };
-  // A broker repeats its registration just after startup, which would restore its features.
-  cluster.run_for(std::chrono::seconds(1));
-  register_as(true);
-  const auto refused = call(through, registration("a", "bytes"));
-  EXPECT_EQ(refused.error, error_code::unsupported_version);
-  EXPECT_NE(refused.why.find("broker " + std::to_string(older.value()) + " runs an older version"), std::string::npos)
-      << refused.why;
-  EXPECT_EQ(call(through, look({"subjects", "a", "versions"})).body, "[1]");
-  EXPECT_EQ(call(through, registration("a", "string")).body, R"({"id":1})") << "it is there already";
-  register_as(false);
-  EXPECT_EQ(call(through, registration("b", "bytes")).body, R"({"id":2})");
 }
 
 }  // namespace

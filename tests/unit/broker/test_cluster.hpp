@@ -327,9 +327,7 @@ class test_cluster {
 
   void send_request(endpoint_of_peer from, broker::peer_address to, broker::peer_lane lane,
                     std::vector<std::byte> frame, std::uint64_t call);
-
   void send(packet p);
-
   void end_calls_to(broker_id id);
 
   // Lets one shard, one worker or one message go on. False: nobody has anything to do at this time.
@@ -348,7 +346,6 @@ class test_cluster {
   }
 
   void deliver_answer(packet p);
-
   void deliver_request(packet p);
 
   void pass_time(duration at_most);

@@ -56,17 +56,6 @@ TEST(create_acls, what_is_there_isnt_made_again) {
   EXPECT_EQ(c.image().acls().size(), 2U);
 }
 
-TEST(create_acls, refused_while_a_broker_would_let_everybody_in) {
-  cluster c;
-  metadata::broker_registered older;
-  older.id = broker_id{3};
-  older.features = {{std::string(credentials_feature), 0, credentials_level}};
-  c.apply({older});
-  const auto refused = create(c, {reads_topic()});
-  EXPECT_TRUE(refused.records.empty());
-  EXPECT_EQ(refused.reply.at(0).outcome.code, protocol::error_code::unsupported_version);
-}
-
 std::size_t found(const cluster& c, const acl_filter& f) { return find_acls(c.image(), f).size(); }
 
 TEST(acl_filters, names_by_their_patterns) {

@@ -1,5 +1,4 @@
 // A rolling upgrade: what the controller writes is read by the programs of older releases that are still there.
-#include "jackdaw/controller/credentials.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
@@ -46,23 +45,7 @@ class older_programs : public ::testing::Test {
     c_.apply(decided.records);
     return decided.records.size();
   }
-  // Credentials have no level to be raised: it is looked at each time.
-  error_code store_credential() {
-    protocol::alter_user_scram_credentials_request asked;
-    auto& row = asked.upsertions.emplace_back();
-    row.name = "ann";
-    row.mechanism = 1;
-    row.iterations = 4096;
-    row.salt = row.salted_password = as_bytes("x");
-    const auto decided =
-        alter_scram_credentials(c_.image(), asked, [](auto, const auto&) { return metadata::scram_credential(); });
-    return decided.reply.at(0).outcome.code;
-  }
   error_code raise(std::string_view feature, std::int16_t level) {
-    if (feature == credentials_feature)
-      return store_credential() == error_code::none ? error_code::none : error_code::invalid_update_version;
-    if (feature == schemas_feature)
-      return broker_without_schemas(c_.image()) ? error_code::invalid_update_version : error_code::none;
     protocol::update_features_request asked;
     auto& f = asked.feature_updates.emplace_back();
     f.feature = feature;
@@ -132,6 +115,9 @@ const std::map<std::string, std::string_view> needs{
     {"sessions_revoked", metadata::format_feature},
 };
 
+// Every supported release can read the records of the other features.
+bool has_level(std::string_view feature) { return feature != credentials_feature && feature != schemas_feature; }
+
 TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {
   constexpr auto kinds = std::variant_size_v<metadata::record_kinds>;
   for (auto& r : one_of_each(std::make_index_sequence<kinds>())) {
@@ -144,14 +130,15 @@ TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {
     const auto why = why_first_stops(metadata::encode({&r, 1}));
     const auto feature = needs.find(name);
     EXPECT_EQ(why.empty(), feature == needs.end()) << name << ": " << why;
-    if (feature == needs.end()) continue;
+    if (feature == needs.end() || !has_level(feature->second)) continue;
     EXPECT_EQ(raise(feature->second, 1), error_code::invalid_update_version) << name;
   }
   // Their groups are changed by the same kind of record.
   for (const auto feature : {share_groups_feature, streams_feature})
     EXPECT_EQ(raise(feature, 1), error_code::invalid_update_version) << feature;
   upgrade(3);
-  for (const auto& [name, feature] : needs) EXPECT_EQ(raise(feature, 1), error_code::none) << feature;
+  for (const auto& [name, feature] : needs)
+    EXPECT_EQ(raise(feature, 1) == error_code::none, has_level(feature)) << feature;
 }
 
 TEST_F(older_programs, are_refused_by_a_cluster_that_has_what_they_dont_know) {
@@ -161,19 +148,6 @@ TEST_F(older_programs, are_refused_by_a_cluster_that_has_what_they_dont_know) {
   r.incarnation = uuid{5, 5};
   EXPECT_EQ(register_broker(c_.image(), r, broker_epoch(500), false).reply.outcome.code,
             error_code::unsupported_version);
-}
-
-TEST_F(older_programs, are_refused_by_a_cluster_whose_users_have_credentials) {
-  const auto registered = [this] {
-    registration r;
-    r.id = broker_id(4);
-    r.incarnation = uuid{5, 5};
-    return register_broker(c_.image(), r, broker_epoch(500), false).reply.outcome.code;
-  };
-  EXPECT_EQ(registered(), error_code::none);
-  c_.apply(
-      {metadata::scram_credential_changed{{"ann", metadata::scram_mechanism::sha_256}, metadata::scram_credential()}});
-  EXPECT_EQ(registered(), error_code::unsupported_version);
 }
 
 }  // namespace
