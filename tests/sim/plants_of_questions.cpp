@@ -11,7 +11,6 @@
 
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "jackdaw/protocol/record_reader.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
 #include "plants.hpp"
 #include "wrapped_symbols.hpp"
@@ -19,7 +18,7 @@
 namespace jackdaw::sim {
 namespace {
 
-enum class misunderstanding { none, refusals, timestamps, full_disks, moves };
+enum class misunderstanding { none, refusals, full_disks, moves };
 misunderstanding is_mistaken = misunderstanding::none;  // in the one run that there is at a time in a process
 
 using assigned = controller::decision<protocol::assign_replicas_to_dirs_response>;
@@ -33,10 +32,6 @@ std::optional<replica::isr_proposal> true_propose(replica::partition_leader* lea
 std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* leader, time_point now,
                                                   bool in_any_case) asm("__wrap_" JACKDAW_PROPOSE_ISR);
 bool refuse(replica::partition_leader* leader, std::uint64_t number, time_point now) asm(JACKDAW_ISR_REFUSED);
-void true_restore(protocol::mutable_batch& batch,
-                  protocol::record_reader& reader) asm("__real_" JACKDAW_RESTORE_CLIENT_BATCH);
-void seen_restore(protocol::mutable_batch& batch,
-                  protocol::record_reader& reader) asm("__wrap_" JACKDAW_RESTORE_CLIENT_BATCH);
 assigned true_assign(const metadata::image& image, const protocol::assign_replicas_to_dirs_request& request,
                      const broker_config& config) asm("__real_" JACKDAW_ASSIGN_REPLICAS);
 assigned seen_assign(const metadata::image& image, const protocol::assign_replicas_to_dirs_request& request,
@@ -51,10 +46,6 @@ std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* lea
   auto out = true_propose(leader, now, in_any_case);
   if (out && out->number > 1 && is_mistaken == misunderstanding::refusals) (void)refuse(leader, out->number, now);
   return out;
-}
-
-void seen_restore(protocol::mutable_batch& batch, protocol::record_reader& reader) {
-  if (is_mistaken != misunderstanding::timestamps) true_restore(batch, reader);
 }
 
 // Whoever comes next leads, dead or alive, and nobody remembers who had everything.
@@ -116,8 +107,6 @@ std::unique_ptr<mistake> made_mistaken() {
 constexpr plant question_plants[] = {
     {"late-refusal", "the refusal of one proposal of in-sync replicas counts for later ones, too", "moves",
      made_mistaken<misunderstanding::refusals>},
-    {"pass-on-stamped", "a batch is passed on to the next leader with this one's timestamps", "timestamps",
-     made_mistaken<misunderstanding::timestamps>},
     {"give-way-to-anybody", "a leader that can't write gives way to any other replica, even a dead one", "full-disks",
      made_mistaken<misunderstanding::full_disks>},
     {"take-any-move-back", "a move is taken back though only its new replicas have everything", "moves-taken-back",

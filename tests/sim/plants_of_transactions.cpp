@@ -84,18 +84,6 @@ class hasty_offsets final : public mistake {
   }
 };
 
-// What one broker passes on to another is made anew, and lacks a field.
-class forgotten_transactional_id final : public mistake {
- public:
-  frame_ptr request(sim_node&, const link_ptr& l, frame_ptr frame) override {
-    protocol::request_header header;
-    auto asked = l->from < first_client ? as<protocol::produce_request>(frame, header) : std::nullopt;
-    if (!asked || !asked->transactional_id) return frame;
-    asked->transactional_id.reset();
-    return frame_of(header, *asked);
-  }
-};
-
 // A batch that isn't taken now is told as one that can't be.
 class final_refusal final : public mistake {
  public:
@@ -178,8 +166,6 @@ constexpr plant transaction_plants[] = {
      transaction_mistake<wrong_marker>},
     {"hasty-offsets", "a transaction's offsets are committed before its end", "transactions",
      transaction_mistake<hasty_offsets>},
-    {"forget-transactional-id", "a write that is passed on to the next leader lacks its transactional id",
-     "transactions", transaction_mistake<forgotten_transactional_id>},
     {"refuse-for-good", "producers hear of a batch that isn't taken now that it never will be", "transactions",
      transaction_mistake<final_refusal>},
     {"refuse-next-id", "a producer's new id counts for nothing until the markers of its last transaction are written",

@@ -8,11 +8,9 @@
 #include <set>
 
 #include "cluster_view.hpp"
-#include "entry/shard_state.hpp"
 #include "final_look.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
-#include "member/cluster_member.hpp"
 #include "numbered_records.hpp"
 #include "overtaken_batches.hpp"
 #include "world.hpp"
@@ -182,20 +180,9 @@ class producer {
         // By the time the response arrives, the broker may have truncated its log or fetched from a new leader.
         [=, this, &l](const protocol::produce_response* r) {
           if (!is_next || !has_sequence_error(r)) return;
-          const auto stored = sequences_in(stored_batches(world_, rejecting_leader(leader, l.log), l.log), id_, epoch_);
+          const auto stored = sequences_in(stored_batches(world_, world_.node(leader), l.log), id_, epoch_);
           *was_overtaken = is_overtaken(sent, {l.acknowledged_sequences, stored});
         });
-  }
-
-  // A former leader relays a batch to its successor, and returns that broker's error.
-  sim_node& rejecting_leader(broker_id responder, log_number log) const {
-    auto& node = world_.node(responder);
-    const auto [topic, partition] = world_.partition_of(log);
-    const auto& id = world_.topics().at(topic).id;
-    const auto* hosted = node.find_log(id, partition_id{partition});
-    if (hosted != nullptr && hosted->as_leading() != nullptr) return node;
-    const auto* state = node.state(0).metadata->committed()->find_partition(id, partition_id{partition});
-    return state != nullptr && state->leader != broker_id{} ? world_.node(state->leader) : node;
   }
 
   void answered(lane& l, std::uint64_t first, error_code code, offset base) {
