@@ -9,6 +9,7 @@
 #include "facts.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "link_facts.hpp"
+#include "retry_facts.hpp"
 
 namespace jackdaw::sim {
 
@@ -20,6 +21,8 @@ class checker {
   virtual void on(const log_compacted&) {}
   virtual void on(const records_sent&) {}
   virtual void on(const records_acknowledged&) {}
+  virtual void on(const sequence_released&) {}
+  virtual void on(const sequence_kept&) {}
   virtual void on(const records_deleted&) {}
   virtual void on(const records_gone&) {}
   virtual void on(const log_deleted&) {}

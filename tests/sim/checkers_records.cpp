@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <set>
 #include <unordered_map>
@@ -120,22 +121,56 @@ class acknowledged_records_are_everywhere final : public checker {
   deleted_prefixes deleted_;
 };
 
+// A broker cannot deduplicate or order the records of a batch that has lost its sequence.
+class unsequenced_records {
+ public:
+  void on(const sequence_released& f) {
+    for (std::uint32_t i = 0; i < f.count; ++i) records_.insert(f.first + i);
+  }
+  bool contains(std::uint64_t record) const { return records_.contains(record); }
+
+ private:
+  std::set<std::uint64_t> records_;
+};
+
 // No record is there twice, or read at two offsets: the simulator's producers repeat only what is idempotent.
 class records_are_there_once final : public checker {
  public:
   using checker::on;
   std::string_view rule() const override { return "records are there once"; }
+  void on(const sequence_released& f) override { unsequenced_.on(f); }
   void on(const record_read& f) override { look(f.log, f.offset, f.record); }
   void on(const record_kept& f) override { look(f.log, f.offset, f.record); }
 
  private:
   void look(log_number log, offset at, std::uint64_t record) {
     const auto [found, is_new] = places_.try_emplace(record, log, at.value());
-    if (is_new || found->second == place(log, at.value())) return;
+    if (is_new || found->second == place(log, at.value()) || unsequenced_.contains(record)) return;
     violated(fmt::format("record {} is at offset {} of log {} and at offset {} of log {}", record, found->second.second,
                          found->second.first, at.value(), log));
   }
   std::unordered_map<std::uint64_t, place> places_;
+  unsequenced_records unsequenced_;
+};
+
+// Also covers unsequenced records: their retry can get the same sequence again.
+class retries_are_appended_once final : public checker {
+ public:
+  using checker::on;
+  std::string_view rule() const override { return "a retry is appended once"; }
+  void on(const sequence_kept& f) override {
+    auto& remembered = remembered_[{f.log, f.producer}];
+    for (const auto& earlier : remembered) {
+      if (earlier.sequence != f.sequence || earlier.first_record != f.first_record) continue;
+      violated(fmt::format("record {} of producer {} has sequence {} at offsets {} and {} of log {}", f.first_record,
+                           f.producer.value(), f.sequence, earlier.base.value(), f.base.value(), f.log));
+    }
+    remembered.push_back(f);
+    if (std::ssize(remembered) > batches_remembered) remembered.pop_front();
+  }
+
+ private:
+  std::map<std::pair<log_number, producer_id>, std::deque<sequence_kept>> remembered_;
 };
 
 // What is read was sent, and to that partition.
@@ -163,7 +198,9 @@ class records_are_in_order final : public checker {
  public:
   using checker::on;
   std::string_view rule() const override { return "records are in order"; }
+  void on(const sequence_released& f) override { unsequenced_.on(f); }
   void on(const record_kept& f) override {
+    if (unsequenced_.contains(f.record)) return;
     auto& last = last_[{f.log, f.record >> 32}];
     if (f.record < last) {
       violated(fmt::format("record {} at offset {} of log {} comes after record {} of the same producer", f.record,
@@ -174,6 +211,7 @@ class records_are_in_order final : public checker {
 
  private:
   std::map<std::pair<log_number, std::uint64_t>, std::uint64_t> last_;
+  unsequenced_records unsequenced_;
 };
 
 }  // namespace
@@ -182,6 +220,7 @@ void add_record_checkers(checker_list& to) {
   to.push_back(std::make_unique<acknowledged_records_are_kept>());
   to.push_back(std::make_unique<acknowledged_records_are_everywhere>());
   to.push_back(std::make_unique<records_are_there_once>());
+  to.push_back(std::make_unique<retries_are_appended_once>());
   to.push_back(std::make_unique<no_record_is_invented>());
   to.push_back(std::make_unique<records_are_in_order>());
 }

@@ -26,6 +26,7 @@ class fact_relay final : public checker {
 
   void on(const log_compacted& f) override { pass(f); }
   void on(const records_sent& f) override { pass(f); }
+  void on(const sequence_released& f) override { pass(f); }
   void on(const records_deleted& f) override { pass(f); }
   void on(const records_in_transaction& f) override;
   void on(const transaction_ended& f) override;

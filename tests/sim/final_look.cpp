@@ -119,13 +119,13 @@ std::vector<std::byte> whole_log_on(world& w, sim_node& n, const led_log& l) {
   return with_tiered_batches(w, l.topic, l.partition, bytes_on(n, l));
 }
 
-// Calls `f(offset, record)` for what readers may see.
+// Calls `f(batch, offset, record)` for what readers may see.
 template <class F>
 void for_each_record(world& w, const led_log& l, bytes_view bytes, F f) {
   protocol::record_reader reader;
   const bool is_sound =
-      for_each_number(bytes, reader, [&](const auto&, offset at, std::optional<std::uint64_t> record) {
-        if (record && at >= l.begin && at < l.end) f(at, *record);
+      for_each_number(bytes, reader, [&](const auto& batch, offset at, std::optional<std::uint64_t> record) {
+        if (record && at >= l.begin && at < l.end) f(batch, at, *record);
       });
   if (!is_sound)
     w.violated("no record is invented", "log " + std::to_string(l.number) + " holds bytes that nobody sent");
@@ -172,7 +172,7 @@ void look_at_replica(world& w, sim_node& n, const led_log& l) {
   if (n.find_log(l.topic, partition_id{l.partition}) == nullptr) return;
   log_read found{n.id().value(), l.number, {}};
   for_each_record(w, l, whole_log_on(w, n, l),
-                  [&](offset at, std::uint64_t record) { found.records.emplace_back(at, record); });
+                  [&](const auto&, offset at, std::uint64_t record) { found.records.emplace_back(at, record); });
   w.facts().add(found);
   look_at_transactions(w, n, l);
 }
@@ -210,8 +210,10 @@ void look_at_disks(world& w) {
       add_batches(w, w.node(replica), l.number, bytes_on(w.node(replica), l), l.begin, l.end);
     if (auto* audit = w.audit())
       add_batches(w, l.leader, l.number, audit->batches_before(l.topic, partition_id{l.partition}, {}), l.begin, l.end);
-    for_each_record(w, l, whole_log_on(w, l.leader, l), [&](offset at, std::uint64_t record) {
+    for_each_record(w, l, whole_log_on(w, l.leader, l), [&](const auto& batch, offset at, std::uint64_t record) {
       w.facts().add(record_kept{l.number, at, record});
+      if (batch.has_producer_id() && at == batch.base_offset())
+        w.facts().add(sequence_kept{l.number, at, batch.producer_id(), batch.base_sequence(), record});
     });
   });
   if (w.scenario().must_be_in_sync) look_at_replicas(w);

@@ -1,4 +1,4 @@
-// The cases in which Kafka returns OUT_OF_ORDER_SEQUENCE_NUMBER although no earlier batch is missing.
+// The case in which a leader returns OUT_OF_ORDER_SEQUENCE_NUMBER although no earlier batch is missing.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <set>
 
 #include "jackdaw/protocol/record_batch.hpp"
+#include "retry_facts.hpp"
 
 namespace jackdaw::sim {
 
@@ -22,16 +23,13 @@ struct accepted_batches {
 
 // Only the leader's own log justifies the error. Batches that other leaders accepted are not in its producer state.
 inline bool is_overtaken(const batch_attempt& batch, const accepted_batches& accepted) {
-  constexpr int batches_remembered = 5;
   if (accepted.at_leader.empty()) return false;
   // Compaction and retention may have removed acknowledged batches before the leader's last one.
   auto known = accepted.at_leader;
   known.insert(accepted.acknowledged.begin(), accepted.acknowledged.upper_bound(*accepted.at_leader.rbegin()));
   const auto later = std::distance(known.upper_bound(batch.sequence), known.end());
   // The leader no longer recognizes the retry as a duplicate.
-  if (batch.is_retry && later >= batches_remembered) return true;
-  // A leader accepts any sequence from a producer that it does not know, and then rejects the earlier ones.
-  return batch.sequence == 0 && later > 0 && !accepted.at_leader.contains(0);
+  return batch.is_retry && later >= batches_remembered;
 }
 
 inline std::set<std::int32_t> sequences_in(bytes_view log, producer_id producer, producer_epoch epoch) {

@@ -217,7 +217,7 @@ std::span<const plant> all_plants() {
          {plants_of_replicas(), plants_of_controllers(), plants_of_transactions(), plants_of_answers(),
           plants_of_starts(), plants_of_shares(), plants_of_comparisons(), plants_of_groups(), plants_of_coordinators(),
           plants_of_rights(), plants_of_schemas(), plants_of_disks(), plants_of_questions(), plants_of_networks(),
-          plants_of_tiering(), plants_of_links(), plants_of_fencing()})
+          plants_of_tiering(), plants_of_links(), plants_of_fencing(), plants_of_producers()})
       out.insert(out.end(), part.begin(), part.end());
     return out;
   }();

@@ -52,6 +52,7 @@ std::span<const plant> plants_of_answers();
 std::span<const plant> plants_of_comparisons();
 std::span<const plant> plants_of_starts();
 std::span<const plant> plants_of_disks();
+std::span<const plant> plants_of_producers();
 std::span<const plant> plants_of_questions();
 std::span<const plant> plants_of_replicas();
 std::span<const plant> plants_of_controllers();

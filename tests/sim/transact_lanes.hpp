@@ -42,6 +42,15 @@ class transact_lanes {
   bool are_empty() const {
     return std::all_of(lanes_.begin(), lanes_.end(), [](const auto& l) { return l.second.batches.empty(); });
   }
+  bool has_batch_in_flight() const {
+    return std::ranges::any_of(
+        lanes_, [](const auto& l) { return std::ranges::any_of(l.second.batches, &sent_batch::is_in_flight); });
+  }
+  std::int32_t unacknowledged_records(log_number log) {
+    std::uint32_t count = 0;
+    for (const auto& b : lanes_[log].batches) count += b.count;
+    return static_cast<std::int32_t>(count);
+  }
   bool has_room(log_number log) { return !lanes_[log].is_stalled && lanes_[log].batches.size() < in_flight_max; }
   sent_batch& add(log_number log, sent_batch b) { return lanes_[log].batches.emplace_back(std::move(b)); }
 

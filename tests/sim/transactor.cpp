@@ -18,6 +18,10 @@ void transactor::init() {
   protocol::init_producer_id_request asked;
   asked.transactional_id = who_.id;
   asked.transaction_timeout_ms = static_cast<std::int32_t>(options_.range("timeout").low / 1'000'000);
+  if (bumps_epoch_) {
+    asked.producer_id = who_.producer_id;
+    asked.producer_epoch = who_.epoch;
+  }
   ask_coordinator<protocol::init_producer_id_response>(4, asked, [this](const auto* r) {
     const auto code = r == nullptr ? error_code::network_exception : r->error_code;
     tell("init", code);
@@ -25,6 +29,7 @@ void transactor::init() {
       world_.violated("no error ends a client",
                       fmt::format("{} got {} for InitProducerId", who_.id, protocol::name_of(code)));
     if (code != error_code::none) return later(&transactor::init);
+    bumps_epoch_ = false;
     world_.facts().add(producer_id_given{r->producer_id.value(), who_.id});
     is_now(r->producer_id, r->producer_epoch);
     if (who_.epoch >= worn_epoch || ++times_worn_ > 5) return begin_later();
@@ -37,23 +42,24 @@ void transactor::send(const std::map<log_number, sent_batch*>& together) {
   struct sent_records {
     log_number log;
     numbered_batch records;
+    std::int32_t sequence;
   };
   std::vector<sent_records> sent;
   protocol::produce_request asked;
   for (const auto& [log, b] : together) {
     b->is_in_flight = true;
-    sent.push_back({log, {b->first, b->count}});
+    sent.push_back({log, {b->first, b->count}, protocol::batch_view(b->bytes).base_sequence()});
     add_to(asked, to_request(log, b->bytes));
   }
   const auto answered = [this, sent, t = transaction_](const std::vector<produce_result>& results) {
     for (std::size_t i = 0; i < sent.size() && t == transaction_ && !is_ending_; ++i) {
-      const auto& [log, records] = sent[i];
+      const auto& [log, records, sequence] = sent[i];
       const auto& [code, base] = results.at(i);
       if (code == error_code::none) {
         auto& last = last_acknowledged_[log];
         last = std::max(last, base + (records.count - 1));
       }
-      take_answer(log, records.first, code);
+      take_answer(log, records.first, sequence, code);
     }
   };
   const auto& at = view_.of(sent[0].log);
@@ -68,7 +74,7 @@ void transactor::send(const std::map<log_number, sent_batch*>& together) {
       [answered, count = sent.size()](const protocol::produce_response* r) { answered(results_in(r, count)); });
 }
 
-void transactor::take_answer(log_number log, std::uint64_t first, error_code code) {
+void transactor::take_answer(log_number log, std::uint64_t first, std::int32_t sequence, error_code code) {
   const auto effect = lanes_.take(log, first, code);
   if (effect == transact_lanes::effect::none) return;
   tell(fmt::format("write to log {}", log), code);
@@ -76,9 +82,36 @@ void transactor::take_answer(log_number log, std::uint64_t first, error_code cod
     const auto last = last_acknowledged_.find(log);
     world_.facts().add(sequence_rejected{log, last == last_acknowledged_.end() ? no_offset : last->second, true});
   }
+  if (code == error_code::unknown_producer_id && sequence < purged_until_[log]) {
+    world_.struck("transact: reused sequence rejected");
+    is_ending_ = true;
+    return abort();
+  }
   if (effect == transact_lanes::effect::ends) return failed(code, nullptr);
-  if (effect == transact_lanes::effect::sends_again) send_again(log);
+  if (effect == transact_lanes::effect::sends_again) {
+    if (should_purge()) return purge_and_abort();
+    send_again(log);
+  }
   go_on();
+}
+
+// Before it aborts, librdkafka waits for its requests in flight. Without `purges`, no random number is drawn, because
+// tests depend on the outcomes of fixed seeds.
+bool transactor::should_purge() {
+  return options_.count("purges") > 0 && !is_last_ && batches_left_ == 0 && !lanes_.has_batch_in_flight() &&
+         options_.happens("purges", random_);
+}
+
+// Like librdkafka, discards the batches that wait for a retry and keeps the epoch, although the log may have them.
+void transactor::purge_and_abort() {
+  world_.struck("transact: purge");
+  for (auto& [log, next] : sequences_) {
+    purged_until_[log] = std::max(purged_until_[log], next);
+    next -= lanes_.unacknowledged_records(log);
+  }
+  is_ending_ = true;
+  commits_ = false;
+  end();
 }
 
 void transactor::check_reason(error_code code) {
@@ -138,8 +171,10 @@ void transactor::end_known(const protocol::end_txn_response& r) {
   ended(commits_ ? transaction_fate::committed : transaction_fate::aborted);
   if (is_last_ && commits_) is_shown_ = true;
   if (r.producer_id.value() >= 0) is_now(r.producer_id, r.producer_epoch);
-  // Where the epoch stays nobody knows which sequence comes next.
-  has_given_up_&& how_.tells_partitions ? begin_anew() : begin_later();
+  if (!has_given_up_ || !how_.tells_partitions) return begin_later();
+  // The next sequence of this epoch is unknown.
+  bumps_epoch_ = options_.count("purges") > 0;
+  begin_anew();
 }
 
 void transactor::fetch_offset() {

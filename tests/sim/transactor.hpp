@@ -89,6 +89,7 @@ class transactor {
   void is_now(producer_id id, producer_epoch epoch) {
     if (id != who_.producer_id || epoch != who_.epoch) {
       sequences_.clear();
+      purged_until_.clear();
       last_acknowledged_.clear();
     }
     who_.producer_id = id;
@@ -220,7 +221,9 @@ class transactor {
   }
   // In one request, as they are of one leader.
   void send(const std::map<log_number, sent_batch*>& together);
-  void take_answer(log_number log, std::uint64_t first, error_code code);
+  void take_answer(log_number log, std::uint64_t first, std::int32_t sequence, error_code code);
+  bool should_purge();
+  void purge_and_abort();
   void send_again(log_number log) {
     world_.time().after(std::chrono::microseconds(500 + random_.below(20'000)),
                         [this, log, t = transaction_, round = round_] {
@@ -281,6 +284,8 @@ class transactor {
   std::uint64_t round_ = 0;  // counts those that this one has been
   int times_worn_ = 0;       // in this round
   std::map<log_number, std::int32_t> sequences_;
+  std::map<log_number, std::int32_t> purged_until_;  // an aborted transaction may have used the sequences below
+  bool bumps_epoch_ = false;                         // InitProducerId continues from the current ID and epoch
   std::map<log_number, offset> last_acknowledged_;
   // The transaction that is under way.
   std::uint32_t transaction_ = 0;

@@ -43,6 +43,7 @@ inline duration draw_request_timeout(const option_values& options, random_source
 const workload_kind* find_workload(std::string_view name);
 
 extern const workload_kind produce_workload;
+extern const workload_kind kafkajs_workload;
 extern const workload_kind consume_workload;
 extern const workload_kind commit_workload;
 extern const workload_kind transact_workload;

@@ -32,6 +32,8 @@ constexpr option_rule produce_options[] = {{"clients", option_type::count, "2"},
                                            {"records", option_type::count, "1-5"},
                                            {"bytes", option_type::count, "20"},
                                            {"skew", option_type::percent, "0%"},
+                                           {"lives", option_type::wait, "0ms"},  // under one producer ID; 0: forever
+                                           {"refreshes", option_type::percent, "0%"},
                                            {"keys", option_type::count, "0"}};  // of records in compacted topics
 
 struct batch {
@@ -101,13 +103,19 @@ class producer {
   }
   void is_ready() {
     has_id_ = true;
+    if (options_.range("lives").high > 0) closes_at_ = world_.time().now() + options_.wait("lives", random_);
     if (!std::exchange(is_ticking_, true)) tick();
     if (is_finishing_) finish();
   }
   void tick() {
     if (is_finishing_) return;
-    if (has_id_) send_new(pick_lane());
+    if (has_id_) world_.time().now() < closes_at_ ? send_new(pick_lane()) : restart_when_flushed();
+    if (options_.count("refreshes") > 0 && options_.happens("refreshes", random_)) view_.refresh([] {});
     world_.time().after(options_.wait("every", random_), [this] { tick(); });
+  }
+
+  void restart_when_flushed() {
+    if (std::ranges::all_of(lanes_, [](const lane& l) { return l.unacknowledged.empty(); })) begin_anew();
   }
 
   lane& pick_lane() {
@@ -258,6 +266,7 @@ class producer {
   producer_epoch epoch_;
   std::uint64_t next_record_ = 0;
   std::uint64_t round_ = 0;  // counts ids
+  duration closes_at_ = duration::max();
   bool has_id_ = false;
   bool is_ticking_ = false;
   bool is_finishing_ = false;

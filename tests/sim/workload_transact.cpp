@@ -22,6 +22,7 @@ constexpr option_rule transact_options[] = {
     {"holds", option_type::wait, "0ms"},         // before EndTxn
     {"switches", option_type::percent, "100%"},  // to a random coordinator after a successful request
     {"gives_up", option_type::percent, "5%"},
+    {"purges", option_type::percent, "0%"},         // aborts instead of a retry, and reuses the sequences
     {"keyed", option_type::word, "no", "no yes"}};  // yes: each record has a key of its own, for compacted topics
 
 class transact final : public workload {

@@ -7,7 +7,7 @@
 namespace jackdaw::sim {
 namespace {
 
-std::array<const workload_kind*, 25> workloads() {
+std::array<const workload_kind*, 26> workloads() {
   return {&produce_workload,   &transact_workload,       &consume_workload,
           &commit_workload,    &admin_workload,          &group_workload,
           &reassign_workload,  &elect_workload,          &configure_workload,
@@ -16,7 +16,7 @@ std::array<const workload_kind*, 25> workloads() {
           &rights_workload,    &schemas_workload,        &move_workload,
           &limits_workload,    &delete_records_workload, &mirrored_offsets_workload,
           &destroy_workload,   &move_root_workload,      &admin_order_workload,
-          &healing_workload};
+          &healing_workload,   &kafkajs_workload};
 }
 
 }  // namespace

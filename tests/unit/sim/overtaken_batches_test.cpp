@@ -12,11 +12,11 @@ TEST(overtaken_batches, a_retry_needs_five_later_accepted_batches) {
   EXPECT_FALSE(is_overtaken({1, false}, accepted)) << "not a retry";
 }
 
-TEST(overtaken_batches, a_first_batch_needs_one_later_accepted_batch) {
-  EXPECT_TRUE(is_overtaken({0, false}, {{3}, {3}}));
+TEST(overtaken_batches, a_later_batch_must_not_overtake_the_first) {
+  EXPECT_FALSE(is_overtaken({0, false}, {{3}, {3}}));
+  EXPECT_FALSE(is_overtaken({0, true}, {{3}, {3}}));
   EXPECT_FALSE(is_overtaken({0, true}, {})) << "later batches were at most sent";
   EXPECT_FALSE(is_overtaken({0, true}, {{0, 3}, {0, 3}})) << "a duplicate that the leader remembers";
-  EXPECT_FALSE(is_overtaken({3, true}, {{0, 6}, {0, 6}})) << "not the first batch";
 }
 
 TEST(overtaken_batches, batches_that_only_another_leader_accepted_do_not_count) {
