@@ -138,20 +138,23 @@ class split final : public fault {
   option_values options_;
 };
 
-constexpr option_rule break_options[] = {fault_every, fault_odds};
+constexpr option_rule break_options[] = {fault_every, fault_odds, {"from", option_type::word, "any", "any clients"}};
 
 // Between two nodes, or between a node and its clients.
 class break_connections final : public fault {
  public:
-  explicit break_connections(const option_values&) {}
+  explicit break_connections(const option_values& o) : breaks_nodes_(o.word("from") == "any") {}
   bool strike(world& w, random_source& random) override {
     const auto a = 1 + static_cast<host_id>(random.below(w.nodes().size()));
-    const auto b = random.one_in(2) ? 1 + static_cast<host_id>(random.below(w.nodes().size()))
-                                    : first_client + static_cast<host_id>(random.below(20));
+    const auto b = breaks_nodes_ && random.one_in(2) ? 1 + static_cast<host_id>(random.below(w.nodes().size()))
+                                                     : first_client + static_cast<host_id>(random.below(20));
     if (w.net().break_between(a, b) == 0) return false;
     w.struck("broken connection");
     return true;
   }
+
+ private:
+  bool breaks_nodes_;
 };
 
 constexpr option_rule slow_options[] = {
