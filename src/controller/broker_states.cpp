@@ -5,7 +5,6 @@
 #include "jackdaw/metadata/compact_records.hpp"
 #include "partition_change.hpp"
 #include "partition_visits.hpp"
-#include "unordered_relay.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -100,7 +99,6 @@ decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, bro
   decision<verdict> out;
   const auto* broker = image.find_broker(id);
   out.reply = check_epoch(broker, id, epoch);
-  if (out.reply.ok() && has_unordered_relay(*broker)) return fence_broker(image, id, epoch);
   if (out.reply.ok() && (!broker->shutting_down || broker->unreachable))
     out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true, false,
                                                    has_full_copy && metadata::has_compact_offsets(image)});

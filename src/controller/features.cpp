@@ -105,10 +105,6 @@ void settle_min_insync_replicas(const metadata::image& image, const broker_confi
 
 }  // namespace
 
-std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image) {
-  return broker_without(image, metadata::format_feature, metadata::compact_offsets_level);
-}
-
 std::int16_t stored_level(const metadata::image& image, std::string_view feature) {
   return image.feature_level(feature);
 }
@@ -139,6 +135,7 @@ std::vector<metadata::feature_support> features_of_registration() {
   all.push_back({std::string(credentials_feature), 0, acls_level});
   all.push_back({std::string(schemas_feature), 0, schemas_level});
   all.push_back({std::string(metadata::directories_feature), 0, 1});
+  all.push_back({std::string(handover_feature), 0, 1});
   return all;
 }
 

@@ -6,7 +6,6 @@
 #include "cluster_rules.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
-#include "unordered_relay.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -86,8 +85,6 @@ std::vector<metadata::record> fence_stale_broker(const metadata::image& image, c
   if (!rules.is_active(id)) return {};
   // A controller of an older release would never revert the shutdown.
   const bool stays_unfenced = metadata::all_know_directories(image) && has_irreplaceable_leadership(image, rules, id);
-  // Fencing the last ISR member instead would take its partitions offline, or cause an unclean election.
-  if (stays_unfenced && has_unordered_relay(*image.find_broker(id))) return {};
   return {metadata::broker_changed{id, image.find_broker(id)->epoch, !stays_unfenced, stays_unfenced}};
 }
 

@@ -126,7 +126,7 @@ bool partition_log::admit(mutable_bytes bytes, const append_options& options, ap
     if (!out.ok() || !batch.has_producer_id()) return;
     producer_table::verdict verdict;
     if (!batch.is_control()) {
-      verdict = state_->producers.check_data(batch);
+      verdict = state_->producers.check_data(batch, options.original);
     } else if (auto marker = parse_marker(batch, scratch.reader); marker && *marker) {
       verdict = state_->producers.check_marker(**marker, options.marker_epoch_rises);
       if (verdict.error == append_error::none && options.marker_epoch_rises &&

@@ -18,6 +18,7 @@ const char* name_of(append_error e) noexcept {
     case append_error::unsupported_for_message_format: return "UNSUPPORTED_FOR_MESSAGE_FORMAT";
     case append_error::unsupported_compression_type: return "UNSUPPORTED_COMPRESSION_TYPE";
     case append_error::out_of_order_sequence_number: return "OUT_OF_ORDER_SEQUENCE_NUMBER";
+    case append_error::unknown_producer_id: return "UNKNOWN_PRODUCER_ID";
     case append_error::invalid_producer_epoch: return "INVALID_PRODUCER_EPOCH";
     case append_error::invalid_txn_state: return "INVALID_TXN_STATE";
     case append_error::transaction_coordinator_fenced: return "TRANSACTION_COORDINATOR_FENCED";

@@ -10,11 +10,37 @@ namespace {
 // Sequences wrap from 2147483647 to 0.
 constexpr std::uint32_t sequence_mask = 0x7fffffff;
 
-bool follows(std::int32_t last, std::int32_t next) noexcept {
-  return next == static_cast<std::int32_t>((static_cast<std::uint32_t>(last) + 1) & sequence_mask);
+std::int32_t sequence_after(std::int32_t last) noexcept {
+  return static_cast<std::int32_t>((static_cast<std::uint32_t>(last) + 1) & sequence_mask);
 }
 
 std::string number(std::int64_t value) { return std::to_string(value); }
+
+// For a producer that reuses sequences, and a batch whose records differ from the remembered ones. A duplicate can have
+// taken the producer past the last appended batch again. An overlapping range stays an error, because a retry of sarama
+// can look like that.
+bool continues_reuse(const producer_entry& entry, const protocol::batch_view& batch) {
+  const auto base = batch.base_sequence();
+  const bool is_ahead = protocol::is_later_sequence(base, entry.last_sequence());
+  return batch.producer_epoch() == entry.epoch && std::ranges::any_of(entry.batches(), [&](const batch_memory& b) {
+           return b.has_sequences_of(batch) || (is_ahead && base == sequence_after(b.last_sequence));
+         });
+}
+
+producer_table::verdict sequence_error(const producer_entry& entry, const protocol::batch_view& batch) {
+  const auto sent = "producer " + number(batch.producer_id().value()) + " with epoch " +
+                    number(batch.producer_epoch().value()) + " sent sequence " + number(batch.base_sequence());
+  if (batch.producer_epoch() != entry.epoch)
+    return {append_error::out_of_order_sequence_number, sent + ", but a new epoch must start at sequence 0", nullptr};
+  // After an abort, librdkafka reuses the sequences of batches that it had no response for. A sequence error would be
+  // fatal for it, but with this one it aborts again and bumps its epoch.
+  const auto completed = entry.batches().first(entry.batches().size() - entry.retriable_by(batch).size());
+  if (!completed.empty() &&
+      protocol::is_later_sequence(sequence_after(completed.back().last_sequence), batch.base_sequence()))
+    return {append_error::unknown_producer_id, sent + ", which a completed transaction has used", nullptr};
+  return {append_error::out_of_order_sequence_number,
+          sent + ", but the last sequence was " + number(entry.last_sequence()), nullptr};
+}
 
 }  // namespace
 
@@ -39,49 +65,58 @@ void producer_entry::recall(const batch_memory& batch) noexcept {
   remember(last);
 }
 
-const batch_memory* producer_entry::find(std::int32_t first_sequence, std::int32_t last_sequence) const noexcept {
-  for (std::uint32_t i = 0; i < count_; ++i) {
-    const batch_memory& b = batches_[i];
-    if (b.last_sequence == last_sequence && b.first_sequence() == first_sequence) return &b;
-  }
-  return nullptr;
+std::span<const batch_memory> producer_entry::retriable_by(const protocol::batch_view& batch) const noexcept {
+  if (batch.producer_epoch() != epoch || (batch.is_transactional() && transaction_start == no_offset)) return {};
+  auto recent = batches();
+  while (batch.is_transactional() && !recent.empty() && recent.front().last_offset < transaction_start)
+    recent = recent.subspan(1);
+  return recent;
 }
 
-producer_table::verdict producer_table::check_data(const protocol::batch_view& batch) const {
+std::int32_t producer_entry::next_sequence(producer_epoch in) const noexcept {
+  if (in != epoch) return in < epoch ? -1 : 0;
+  return sequence_after(last_sequence());
+}
+
+producer_table::verdict producer_table::check_data(const protocol::batch_view& batch,
+                                                   std::optional<offset> original) const {
   const auto found = entries_.find(batch.producer_id());
   // A producer that isn't known, or not any more, may begin with any sequence: its earlier records may have been
   // deleted.
   if (found == entries_.end()) return {};
   const producer_entry& entry = found->second;
   const producer_epoch epoch = batch.producer_epoch();
-  const std::string producer = "producer " + number(batch.producer_id().value());
   if (epoch < entry.epoch) {
-    return {
-        append_error::invalid_producer_epoch,
-        producer + " has epoch " + number(epoch.value()) + ", but the current epoch is " + number(entry.epoch.value()),
-        nullptr};
-  }
-  if (epoch == entry.epoch) {
-    if (const auto* known = entry.find(batch.base_sequence(), batch.last_sequence())) {
-      return {append_error::none, {}, known};
-    }
-  }
-  const bool new_epoch = epoch != entry.epoch;
-  const bool in_order = new_epoch              ? batch.base_sequence() == 0 || entry.epoch.value() < 0
-                        : !entry.has_batches() ? batch.base_sequence() == 0
-                                               : follows(entry.last_sequence(), batch.base_sequence());
-  if (!in_order) {
-    return {append_error::out_of_order_sequence_number,
-            producer + " with epoch " + number(epoch.value()) + " sent sequence " + number(batch.base_sequence()) +
-                (new_epoch ? ", but a new epoch must start at sequence 0"
-                           : ", but the last sequence was " + number(entry.last_sequence())),
+    return {append_error::invalid_producer_epoch,
+            "producer " + number(batch.producer_id().value()) + " has epoch " + number(epoch.value()) +
+                ", but the current epoch is " + number(entry.epoch.value()),
             nullptr};
   }
+  for (const auto& known : entry.retriable_by(batch)) {
+    if (known.has_sequences_of(batch) && original.value_or(known.last_offset) == known.last_offset)
+      return {append_error::none, {}, &known};
+  }
+  const bool is_foreign = epoch != entry.epoch && entry.epoch.value() < 0;
+  const bool in_order = batch.base_sequence() == entry.next_sequence(epoch) || is_foreign ||
+                        (original == no_offset && continues_reuse(entry, batch));
+  if (!in_order) return sequence_error(entry, batch);
   if (entry.transaction_start != no_offset && !batch.is_transactional()) {
-    return {append_error::invalid_txn_state, producer + " sent a non-transactional batch during an open transaction",
+    return {append_error::invalid_txn_state,
+            "producer " + number(batch.producer_id().value()) +
+                " sent a non-transactional batch during an open transaction",
             nullptr};
   }
   return {};
+}
+
+std::vector<offset> producer_table::batches_with_sequences_of(const protocol::batch_view& batch) const {
+  std::vector<offset> last_offsets;
+  const auto found = entries_.find(batch.producer_id());
+  if (found == entries_.end() || found->second.epoch != batch.producer_epoch()) return last_offsets;
+  for (const auto& known : found->second.batches()) {
+    if (known.has_sequences_of(batch)) last_offsets.push_back(known.last_offset);
+  }
+  return last_offsets;
 }
 
 producer_table::verdict producer_table::check_marker(const transaction_marker& marker, bool must_rise) const {
@@ -119,7 +154,9 @@ transaction_progress producer_table::progress_of(producer_id id, producer_epoch 
   const auto found = entries_.find(id);
   if (found == entries_.end()) return {};
   const producer_entry& entry = found->second;
-  return {true, epoch == entry.epoch && entry.transaction_start != no_offset};
+  const bool follows_abort = epoch == entry.epoch && entry.has_batches() && entry.is_aborted;
+  return {true, epoch == entry.epoch && entry.transaction_start != no_offset, entry.next_sequence(epoch),
+          follows_abort ? std::optional(entry.last_batch().last_offset) : std::nullopt};
 }
 
 producer_entry& producer_table::entry_of(producer_id id, producer_epoch epoch) {
@@ -150,6 +187,7 @@ void producer_table::apply_data(const protocol::batch_view& batch, timestamp_ms 
   if (is_foreign && !batch.is_transactional()) return forget_all_but_transaction(batch.producer_id());
   producer_entry& entry = entry_of(batch.producer_id(), batch.producer_epoch());
   entry.remember({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
+  entry.is_aborted = false;
   entry.last_timestamp = batch.max_timestamp();
   entry.last_seen = now;
   if (batch.is_transactional()) transactions_end_ = batch.last_offset() + 1;
@@ -186,6 +224,7 @@ std::optional<aborted_transaction> producer_table::apply_marker(const transactio
   entry.last_timestamp = marker.timestamp;
   entry.last_seen = now;
   const offset start = std::exchange(entry.transaction_start, no_offset);
+  if (start != no_offset) entry.is_aborted = !marker.commit;
   // A marker without a producer epoch aborts a foreign transaction after a promotion.
   if (marker.epoch.value() < 0 || foreign.contains(marker.written_in, marker.id)) entries_.erase(marker.id);
   if (start == no_offset) return std::nullopt;

@@ -33,6 +33,9 @@ struct batch_memory {
 
   offset first_offset() const noexcept { return last_offset - offset_delta; }
   std::int32_t first_sequence() const noexcept;
+  bool has_sequences_of(const protocol::batch_view& batch) const noexcept {
+    return last_sequence == batch.last_sequence() && first_sequence() == batch.base_sequence();
+  }
 };
 
 class producer_entry {
@@ -40,6 +43,7 @@ class producer_entry {
   static constexpr std::size_t batches_kept = 5;
 
   producer_epoch epoch;
+  bool is_aborted = false;  // the last batch; snapshots do not store this
   std::int32_t coordinator_epoch = -1;
   timestamp_ms last_timestamp{-1};
   timestamp_ms last_seen{-1};  // when it last appended here, by the broker's clock: what expiry counts from
@@ -54,7 +58,12 @@ class producer_entry {
   void forget_batches() noexcept { count_ = 0; }
   // A batch from before the last one that is known, found again after a restart; in the order of offsets.
   void recall(const batch_memory& batch) noexcept;
-  const batch_memory* find(std::int32_t first_sequence, std::int32_t last_sequence) const noexcept;
+  std::span<const batch_memory> batches() const noexcept { return {batches_.data(), count_}; }
+  // Those that `batch` can be a retry of: they have its epoch, and belong to the open transaction if it is
+  // transactional.
+  std::span<const batch_memory> retriable_by(const protocol::batch_view& batch) const noexcept;
+  // -1 if the epoch is fenced.
+  std::int32_t next_sequence(producer_epoch in) const noexcept;
 
  private:
   std::array<batch_memory, batches_kept> batches_;  // oldest first
@@ -90,8 +99,9 @@ class producer_table {
   bool empty() const noexcept { return entries_.empty(); }
   std::size_t size() const noexcept { return entries_.size(); }
 
-  // May a client's batch with a producer id be appended? Changes nothing.
-  verdict check_data(const protocol::batch_view& batch) const;
+  // May a client's batch with a producer id be appended? Changes nothing. `original`: see append_options.
+  verdict check_data(const protocol::batch_view& batch, std::optional<offset> original) const;
+  std::vector<offset> batches_with_sequences_of(const protocol::batch_view& batch) const;
   // `must_rise`: the marker's epoch is above that of the records that it ends.
   verdict check_marker(const transaction_marker& marker, bool must_rise) const;
   transaction_progress progress_of(producer_id id, producer_epoch epoch) const noexcept;

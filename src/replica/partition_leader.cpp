@@ -198,6 +198,11 @@ acks_all partition_leader::check(offset end) const noexcept {
   return has_enough_replicas() ? acks_all::done : acks_all::not_enough_replicas;
 }
 
+bool partition_leader::is_replicated(offset end) const noexcept {
+  const auto lacks_records = [end](const follower_state& f) { return (f.in_isr || f.proposed) && f.end < end; };
+  return high_watermark_ >= end || (log_end_ >= end && std::ranges::none_of(followers_, lacks_records));
+}
+
 bool partition_leader::asks_again(broker_id follower, offset fetch_offset, time_point now) const noexcept {
   const follower_state* f = find(follower);
   return f != nullptr && f->end == fetch_offset && f->leader_end_then > fetch_offset && now - f->fetched_at >= soon;

@@ -61,7 +61,7 @@ enum class peer_lane : std::uint8_t {
   quorum,         // raft, between shards 0
   forward,        // requests that the active controller answers
   replication,    // fetches of followers, which wait for records
-  relay,          // what a client waits for: writes that are passed on, whether a leader is alive
+  relay,          // what a client waits for: markers, handovers, whether a leader is alive
   console,        // delegated requests (delegated_request.hpp)
   console_fetch,  // those with large responses
 };

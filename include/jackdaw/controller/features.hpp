@@ -74,8 +74,8 @@ inline constexpr std::int16_t acls_level = 2;
 inline constexpr std::string_view schemas_feature = "jackdaw.schemas";
 inline constexpr std::int16_t schemas_level = 1;
 
-// Before 0.3.0, a broker can relay a batch although the preceding one has failed.
-std::optional<broker_id> broker_without_ordered_relay(const metadata::image& image);
+// Also only in registrations: the broker supports PrepareHandover. 0.3.0 does not.
+inline constexpr std::string_view handover_feature = "jackdaw.handover";
 
 // Only features that Jackdaw really has: clients behave differently at these levels.
 std::span<const feature_range> supported_features() noexcept;

@@ -48,6 +48,9 @@ struct append_options {
   // written before is answered as a duplicate, or refused if the next transaction has begun: it must not end that one.
   bool marker_epoch_rises = false;
   batch_guard* guard = nullptr;  // for client batches that come as bytes; outlives the call
+  // Set if the producer can give a sequence number to other records: the result of a retry_check. The batch is then a
+  // duplicate only of that one. If there is none, it can repeat the sequences of a remembered batch.
+  std::optional<offset> original{};
 };
 
 // Named as Kafka's error codes, which the broker maps them to one by one.
@@ -61,6 +64,7 @@ enum class append_error : std::uint8_t {
   unsupported_for_message_format,
   unsupported_compression_type,
   out_of_order_sequence_number,
+  unknown_producer_id,
   invalid_producer_epoch,
   invalid_txn_state,
   transaction_coordinator_fenced,

@@ -210,6 +210,7 @@ class partition_log {
  private:
   struct state;
   friend struct log_opener;
+  friend class retry_check;
   friend class truncation_job;
   friend struct log_tiering;
   friend struct log_upkeep;  // compaction.hpp

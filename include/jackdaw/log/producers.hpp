@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "jackdaw/base/bytes.hpp"
@@ -26,8 +27,10 @@ result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot)
 
 // How far a producer is with its transactions in a partition.
 struct transaction_progress {
-  bool is_known = false;  // the producer has written to the partition, and hasn't expired
-  bool is_open = false;   // a transaction is open in that epoch: the coordinator needn't verify it
+  bool is_known = false;               // the producer has written to the partition, and hasn't expired
+  bool is_open = false;                // a transaction is open in that epoch: the coordinator needn't verify it
+  std::int32_t next_sequence = 0;      // of a known producer in that epoch; -1 if the epoch is fenced
+  std::optional<offset> aborted_at{};  // of its last batch in that epoch, if that was aborted
 };
 
 // A transaction that was aborted, as a read_committed reader must know it and as .txnindex stores it.

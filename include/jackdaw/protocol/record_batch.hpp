@@ -191,4 +191,11 @@ class batch_iterator {
   std::size_t position_ = 0;
 };
 
+// Sequences wrap from 2147483647 to 0, so the shorter distance determines their order. False if either is negative.
+constexpr bool is_later_sequence(std::int32_t sequence, std::int32_t other) noexcept {
+  constexpr std::int32_t half_range = 1 << 30;
+  if (sequence < 0 || other < 0) return false;
+  return sequence > other ? sequence - other < half_range : other - sequence > half_range;
+}
+
 }  // namespace jackdaw::protocol

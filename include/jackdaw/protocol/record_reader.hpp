@@ -165,10 +165,6 @@ result<void> check_client_header(const batch_view& batch);
 // The largest timestamp and where it is, for any batch: control, compacted and empty ones, too.
 result<batch_summary> summarize(const batch_view& batch, record_reader& reader);
 
-// Makes a client's batch again what it was before a leader appended it: another leader may get it. Its records are
-// sound.
-void restore_client_batch(mutable_batch& batch, record_reader& reader);
-
 // Keys of control records.
 struct control_key {
   std::int16_t version = 0;

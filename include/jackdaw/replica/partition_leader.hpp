@@ -95,6 +95,8 @@ class partition_leader {
   bool has_enough_replicas() const noexcept;
   // For a request whose last record is before `end`.
   acks_all check(offset end) const noexcept;
+  // Whether every replica that could be elected has the records before `end`, even below min.insync.replicas.
+  bool is_replicated(offset end) const noexcept;
   // The end of a follower's log, nullopt before its first fetch of this epoch.
   std::optional<offset> follower_end(broker_id follower) const noexcept;
   // The log start offset that its last fetch reported, or no_offset.

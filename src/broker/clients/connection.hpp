@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,8 +14,6 @@
 #include "context/request_stamp.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "known_rights.hpp"
-#include "pending_retries.hpp"
-#include "produce_turns.hpp"
 
 namespace jackdaw::broker {
 
@@ -52,8 +51,7 @@ struct connection {
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
-  produce_turns produces{};
-  pending_retries retries{};
+  std::list<const request*> waiting_produces{};  // in arrival order; the first waits for a leader or for admission
   time_point opened{};
 };
 

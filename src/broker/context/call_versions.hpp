@@ -37,6 +37,7 @@ constexpr std::int16_t inter_node_version(protocol::api_key key) noexcept {
     case api_key::fetch_group_state:
     case api_key::get_replica_log_info:
     case api_key::mirror_offsets:
+    case api_key::prepare_handover:
     case api_key::read_share_group_state:
     case api_key::revoke_sessions:
     case api_key::sample_logs:

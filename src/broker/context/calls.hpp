@@ -72,6 +72,12 @@ class to_other_broker {
   broker_id id_;
 };
 
+// to_broker (entry/broker_calls.hpp), for lower layers.
+struct to_any_broker {
+  broker_id id;
+  void send(shard_context& shard, outgoing_call out) const { shard.send_to_broker(id, out); }
+};
+
 // The active controller, for requests that it accepts from nodes without an Envelope. Nothing is sent if the controller
 // is unknown or is this node.
 struct to_controller {

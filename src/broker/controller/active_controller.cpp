@@ -82,6 +82,7 @@ void active_controller::abandon(const error& why) {
   is_abandoned_ = true;
   newest_.reset();
   for (auto& s : std::exchange(in_flight_, {})) s.done(why);
+  abandon_handovers(why);
 }
 
 }  // namespace jackdaw::broker

@@ -11,6 +11,7 @@
 
 #include <deque>
 #include <memory>
+#include <vector>
 
 #include "context/shard_context.hpp"
 #include "decide_function.hpp"
@@ -31,6 +32,10 @@ class active_controller {
   // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io, errc::no_space or
   // errc::too_large if the decision failed.
   void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
+  // The same for a decision that can replace healthy leaders. If it does, its records are discarded, these leaders hand
+  // over, and `decide` runs again. It must therefore be repeatable, and it and `from` must be valid until `done` runs.
+  void submit_planned(decide_function decide, unique_function<void(result<void>)> done,
+                      const events::origin& from = {});
   // Waits for an entry that was proposed otherwise: `done` as in submit().
   void wait_for(raft_index index, unique_function<void(result<void>)> done);
   // The epoch for a new registration: above all epochs that were given out.
@@ -50,7 +55,11 @@ class active_controller {
   void abandon(const error& why);
 
  private:
+  struct planned_decision;
+
   void drop_newest_if_idle();
+  void try_planned(const std::shared_ptr<planned_decision>& decision);
+  void abandon_handovers(const error& why);
 
   shard_context& shard_;
   quorum& quorum_;
@@ -61,7 +70,9 @@ class active_controller {
   std::unique_ptr<metadata::image_builder> newest_;
   raft_index last_proposed_;
   std::deque<submission> in_flight_;
+  std::vector<std::shared_ptr<planned_decision>> handing_over_;
   bool is_abandoned_ = false;
+  task_scope tasks_{shard_.quorum_scope};
 };
 
 }  // namespace jackdaw::broker

@@ -118,8 +118,9 @@ task<> auto_balancer::balance(const controller::disk_samples* samples, progress*
     has_records = !records.empty();
     return records;
   };
-  const auto outcome = co_await wait_for<result<void>>(
-      [&](resumer<result<void>> done) { decides_.submit(decide, std::move(done), {.reason = "automatic balancing"}); });
+  const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) {
+    decides_.submit_planned(decide, std::move(done), {.reason = "automatic balancing"});
+  });
   if (outcome && has_records) made->intervals.reset();
 }
 

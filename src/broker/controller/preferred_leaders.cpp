@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
+
+#include "context/waits.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -14,46 +17,51 @@ constexpr duration return_pass_interval = std::chrono::seconds(3);
 preferred_leaders::preferred_leaders(shard_context& control_shard, const cluster_state& state,
                                      active_controller& controller)
     : shard_(control_shard), state_(state), controller_(controller) {
-  schedule_periodic();
-  schedule_return();
+  periodic_.spawn(elect_periodically());
+  brokers_changed();
 }
 
-void preferred_leaders::schedule_periodic() {
+task<> preferred_leaders::submit(decide_function decide) {
+  co_await wait_for<result<void>>(
+      [&](resumer<result<void>> done) { controller_.submit_planned(std::move(decide), std::move(done)); });
+}
+
+task<> preferred_leaders::elect_periodically() {
   constexpr std::int64_t longest_seconds = 1'000'000'000;
   const auto seconds = std::min(shard_.config().leader_imbalance_check_interval_seconds, longest_seconds);
-  periodic_timer_.set(shard_.now.steady + duration_of_ms(seconds * 1000), [this] { periodic_step({}); });
-}
-
-void preferred_leaders::periodic_step(controller::partition_cursor from) {
   std::optional<controller::partition_cursor> next;
-  controller_.submit(
-      [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::balance_leaders(image, shard_.config(), from, controller::walk_limits_for(image));
-        next = decided.reply.next;
-        return std::move(decided.records);
-      },
-      [](const result<void>&) {});
-  if (!next) return schedule_periodic();
-  periodic_timer_.set(shard_.now.steady, [this, at = *next] { periodic_step(at); });
+  for (;;) {
+    const duration delay = next ? duration::zero() : duration_of_ms(seconds * 1000);
+    co_await pause(shard_, delay);
+    const auto from = std::exchange(next, std::nullopt).value_or(controller::partition_cursor{});
+    const auto decide = [&](const metadata::image& image, random_source&) {
+      auto decided = controller::balance_leaders(image, shard_.config(), from, controller::walk_limits_for(image));
+      next = decided.reply.next;
+      return std::move(decided.records);
+    };
+    co_await submit(decide);
+  }
 }
 
-void preferred_leaders::schedule_return() {
-  if (return_timer_.is_set() || !return_.is_needed(*state_.committed(), shard_.config())) return;
-  return_timer_.set(shard_.now.steady + return_pass_interval, [this] { return_step(); });
+void preferred_leaders::brokers_changed() {
+  if (returning_.is_idle()) returning_.spawn(return_leaderships());
 }
 
 // If the records are not committed, the next controller or the periodic election makes up for them.
-void preferred_leaders::return_step() {
+task<> preferred_leaders::return_leaderships() {
   bool continues = false;
-  controller_.submit(
-      [&, this](const metadata::image& image, random_source&) {
-        auto records = return_.step(image, shard_.config(), controller::walk_limits_for(image));
-        continues = return_.is_in_pass();
-        return records;
-      },
-      [](const result<void>&) {});
-  if (!continues) return schedule_return();
-  return_timer_.set(shard_.now.steady, [this] { return_step(); });
+  while (continues || return_.is_needed(*state_.committed(), shard_.config())) {
+    const duration delay = std::exchange(continues, false) ? duration::zero() : return_pass_interval;
+    co_await pause(shard_, delay);
+    const auto before = return_;
+    const auto decide = [&](const metadata::image& image, random_source&) {
+      return_ = before;
+      auto records = return_.step(image, shard_.config(), controller::walk_limits_for(image));
+      continues = return_.is_in_pass();
+      return records;
+    };
+    co_await submit(decide);
+  }
 }
 
 }  // namespace jackdaw::broker

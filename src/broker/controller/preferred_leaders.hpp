@@ -15,20 +15,19 @@ class preferred_leaders {
   // All arguments outlive this object.
   preferred_leaders(shard_context& control_shard, const cluster_state& state, active_controller& controller);
 
-  void brokers_changed() { schedule_return(); }
+  void brokers_changed();
 
  private:
-  void schedule_periodic();
-  void periodic_step(controller::partition_cursor from);
-  void schedule_return();
-  void return_step();
+  task<> submit(decide_function decide);
+  task<> elect_periodically();
+  task<> return_leaderships();
 
   shard_context& shard_;
   const cluster_state& state_;
   active_controller& controller_;
   controller::leadership_return return_;
-  timer periodic_timer_{shard_.timers, shard_.quorum_scope};
-  timer return_timer_{shard_.timers, shard_.quorum_scope};
+  task_scope periodic_{shard_.quorum_scope};
+  task_scope returning_{shard_.quorum_scope};
 };
 
 }  // namespace jackdaw::broker

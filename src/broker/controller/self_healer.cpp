@@ -12,11 +12,6 @@ namespace {
 
 constexpr duration log_dirs_timeout = std::chrono::seconds(10);
 
-struct to_any_broker {
-  broker_id id;
-  void send(shard_context& shard, outgoing_call out) const { shard.send_to_broker(id, out); }
-};
-
 task<> collect_broker_sample(shard_context& shard, broker_id id, controller::disk_samples* into) {
   protocol::describe_log_dirs_request request;
   request.topics = std::nullopt;
@@ -111,8 +106,9 @@ task<bool> self_healer::execute(const controller::healing_step* next) {
     applied = std::move(valid.actions);
     return std::move(valid.records);
   };
-  const auto outcome = co_await wait_for<result<void>>(
-      [&](resumer<result<void>> done) { decides_.submit(decide, std::move(done), {.reason = "self-healing"}); });
+  const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) {
+    decides_.submit_planned(decide, std::move(done), {.reason = "self-healing"});
+  });
   if (!outcome) co_return false;
   bool has_acted = false;
   for (const auto& action : applied) {

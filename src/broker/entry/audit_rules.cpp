@@ -24,7 +24,7 @@ constexpr protocol::api_key updates[] = {
 // Nodes send these routinely, but so can any principal with CLUSTER_ACTION. SampleLogs sets which backups are kept.
 constexpr protocol::api_key updates_by_nodes[] = {
     alter_partition, broker_registration, broker_heartbeat, allocate_producer_ids, assign_replicas_to_dirs,
-    update_raft_voter, write_share_group_state, alter_remote_logs, sample_logs};
+    update_raft_voter, write_share_group_state, alter_remote_logs, sample_logs, prepare_handover};
 constexpr protocol::api_key deletions[] = {
     delete_topics, delete_records, delete_acls, expire_delegation_token, delete_groups, offset_delete,
     unregister_broker, remove_raft_voter, delete_share_group_offsets, unregister_controller, revoke_delegation_tokens};

@@ -44,7 +44,7 @@ bool is_sent_by_controllers(const api_entry& api, std::int16_t version) {
   using protocol::api_key;
   return version >= api.version_min && version <= api.version_max &&
          (api.key == api_key::write_txn_markers || api.key == api_key::get_replica_log_info ||
-          api.key == api_key::list_offsets || api.key == api_key::sample_logs ||
+          api.key == api_key::list_offsets || api.key == api_key::sample_logs || api.key == api_key::prepare_handover ||
           api.key == api_key::describe_log_dirs || api.key == api_key::alter_replica_log_dirs);
 }
 

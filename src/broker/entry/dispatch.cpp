@@ -20,7 +20,8 @@ bool is_from_relay_lane(const request& r, const connection& from) {
     return r.peek(comparison) && (comparison.max_wait_ms <= 0 || comparison.min_bytes <= 0);
   }
   return key == api_key::produce || key == api_key::list_offsets || key == api_key::write_txn_markers ||
-         key == api_key::get_replica_log_info || key == api_key::describe_producers || key == api_key::sample_logs;
+         key == api_key::get_replica_log_info || key == api_key::describe_producers || key == api_key::sample_logs ||
+         key == api_key::prepare_handover;
 }
 
 // Throttling mutes the whole connection, so one throttled request of a node would delay replication or transaction

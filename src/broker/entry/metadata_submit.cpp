@@ -11,18 +11,31 @@
 namespace jackdaw::broker {
 namespace {
 
+using prepare_function = unique_function<bool(shard_state& control_shard)>;
+
+error outdated() { return fail(errc::not_leader, "the request is outdated"); }
+
 // A decision without records, such as a rejection, commits nothing that would confirm the leadership.
-void submit_confirmed(shard_state& control_shard, decide_function decide, unique_function<void(result<void>)> done,
-                      const events::origin& from) {
-  const auto has_records = std::make_shared<bool>(false);
-  control_shard.metadata->submit(
-      [has_records, decide = std::move(decide)](const metadata::image& image, random_source& random) mutable {
+void submit_confirmed(shard_state& control_shard, prepare_function prepare, decide_function decide,
+                      unique_function<void(result<void>)> done, const events::origin& from) {
+  if (!prepare(control_shard)) return done(outdated());
+  enum class progress : std::uint8_t { prepared, is_outdated, has_records, has_no_records };
+  const auto state = std::make_shared<progress>(progress::prepared);
+  control_shard.metadata->submit_planned(
+      [&control_shard, state, prepare = std::move(prepare), decide = std::move(decide)](const metadata::image& image,
+                                                                                        random_source& random) mutable {
+        // After a handover, the client may have sent a later request.
+        if (*state != progress::prepared && !prepare(control_shard)) {
+          *state = progress::is_outdated;
+          return std::vector<metadata::record>{};
+        }
         auto records = decide(image, random);
-        *has_records = !records.empty();
+        *state = records.empty() ? progress::has_no_records : progress::has_records;
         return records;
       },
-      [&control_shard, has_records, done = std::move(done)](result<void> outcome) mutable {
-        if (!outcome || *has_records) return done(std::move(outcome));
+      [&control_shard, state, done = std::move(done)](result<void> outcome) mutable {
+        if (*state == progress::is_outdated) return done(outdated());
+        if (!outcome || *state == progress::has_records) return done(std::move(outcome));
         confirm_leadership(control_shard, std::move(done));
       },
       from);
@@ -47,8 +60,7 @@ void submit_metadata(shard_state& shard, const events::origin& from,
         done(std::move(outcome));
       });
     };
-    if (!prepare(control_shard)) return finish(fail(errc::not_leader, "the request is outdated"));
-    submit_confirmed(control_shard, std::move(decide), std::move(finish), from);
+    submit_confirmed(control_shard, std::move(prepare), std::move(decide), std::move(finish), from);
   });
 }
 

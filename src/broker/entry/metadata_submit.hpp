@@ -14,7 +14,8 @@ class shard_state;
 // them (at once when there are none), or with an error when they can't be: errc::not_leader, errc::closed, errc::io.
 void submit_metadata(shard_state& shard, decide_function decide, unique_function<void(result<void>)> done);
 // The same; `prepare` runs on shard 0's thread before anything is decided. If it returns false, `done` gets
-// errc::not_leader without waiting for the log. `from` must be valid until `done` runs.
+// errc::not_leader without waiting for the log. `from` must be valid until `done` runs. `prepare` and `decide`
+// run again after a leader handover (active_controller::submit_planned).
 void submit_metadata(shard_state& shard, const events::origin& from,
                      unique_function<bool(shard_state& control_shard)> prepare, decide_function decide,
                      unique_function<void(result<void>)> done);

@@ -240,6 +240,7 @@ constexpr api_entry api_rows[] = {
              idempotent(by_controller(node_row(api_key::revoke_sessions, 0, 0, handle_revoke_sessions)))),
     only_for(audience::tools, idempotent(by_controller(row(api_key::revoke_delegation_tokens, 0, 0,
                                                            handle_revoke_delegation_tokens, {{alter, cluster}})))),
+    node_row(api_key::prepare_handover, 0, 0, spawned<handle_prepare_handover>),
 };
 
 }  // namespace rows

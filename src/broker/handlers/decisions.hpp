@@ -127,6 +127,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   submit_metadata(
       shard, is_from_node ? events::origin{} : origin_of(*raw->r),
       [raw](shard_state& control_shard) {
+        raw->has_records = false;
         if (!passes_fence(control_shard, *raw->r)) return false;
         raw->prepare(control_shard);
         return true;

@@ -135,6 +135,7 @@ void handle_assign_replicas_to_dirs(request_ptr r);
 void handle_alter_remote_logs(request_ptr r);
 task<> handle_fetch_group_state(request_ptr r);
 task<> handle_sample_logs(request_ptr r);
+task<> handle_prepare_handover(request_ptr r);
 task<> handle_import_metadata(request_ptr r);
 void handle_allocate_producer_ids(request_ptr r);
 

@@ -1,19 +1,16 @@
 // Produce: each partition's batch goes to the shard that owns the partition; the answer leaves when all are back.
 #include <algorithm>
-#include <boost/container/small_vector.hpp>
 #include <map>
 
 #include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
-#include "entry/group_coordinators.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 #include "leader_hints.hpp"
 #include "partitions/partition_jobs.hpp"
 #include "produce_batches.hpp"
-#include "produce_gap_exemption.hpp"
-#include "produce_relay.hpp"
 #include "produce_topics.hpp"
 #include "transaction_verification.hpp"
 
@@ -31,10 +28,16 @@ using protocol::produce_request;
 using protocol::produce_response;
 using answer_row = produce_response::partition_produce_response;
 
-// A request that waits for replication keeps its payload this long, so that a controlled shutdown can relay it. The
-// relay saves the client its retry backoff, which matters little after a wait of the same length.
-constexpr duration payload_retention = std::chrono::milliseconds(100);
-constexpr std::size_t min_released_bytes = 8192;  // smaller payloads aren't worth a timer
+constexpr std::size_t min_released_bytes = 8192;  // releasing a smaller payload early is not worth a message
+
+// KafkaJS reports no software name, so only its API versions identify it: it sends ApiVersions v2, and only on its
+// first connection. librdkafka starts each connection with v0 or v3. A 0.3.0 broker's relay hides the client.
+bool may_be_kafkajs(const request& r) {
+  const auto* from = r.client();
+  return r.version() == 7 && from != nullptr &&
+         (from->api_versions_version.value_or(2) == 2 ||
+          protocol::is_node_software(from->software_name, from->software_version));
+}
 
 class produce_operation {
  public:
@@ -42,9 +45,30 @@ class produce_operation {
 
   using ptr = std::shared_ptr<produce_operation>;
 
+  // A partition's leader has died: this broker may lead it next, and the client may have heard of that sooner. Later
+  // requests of the same connection wait behind this one.
+  static void start_in_order(request_ptr r, bool has_waited) {
+    auto* from = r->home().find_connection(r->connection());
+    auto* queue = from != nullptr ? &from->waiting_produces : nullptr;
+    if (queue != nullptr && !queue->empty() && queue->front() != r.get()) {
+      if (!has_waited) queue->push_back(r.get());
+      return wait(std::move(r));
+    }
+    if (queue != nullptr && has_waited) queue->pop_front();
+    const auto op = std::make_shared<produce_operation>(std::move(r));
+    if (!op->r_->decode(op->request_)) return;  // it may have lost its permission while it waited
+    if (!awaits_admission(*op->r_, op->request_) && !has_lost_leader(*op->r_, op->request_)) return start(op);
+    if (queue != nullptr) queue->push_front(op->r_.get());
+    wait(std::move(op->r_));
+  }
+
+ private:
+  static void wait(request_ptr r) {
+    auto& leaders = r->home().forwarding->leaders();
+    leaders.wait(std::move(r), [](request_ptr again) { start_in_order(std::move(again), true); });
+  }
+
   static void start(const ptr& op) {
-    if (!op->r_->decode(op->request_)) return op->end_turn();  // it may have lost its permission while it waited
-    if (op->must_wait()) return op->r_->home().forwarding->leaders().wait(std::move(op->r_), handle_produce);
     op->make_rows();
     const auto acks = op->request_.acks;
     if (!op->request_.transactional_id && has_transactional_records(op->request_)) {
@@ -56,17 +80,7 @@ class produce_operation {
       op->sort_by_owner();
     }
     if (op->jobs_.empty()) return op->finish_produce();
-    if (op->r_->frame_bytes() >= min_released_bytes && acks == -1) schedule_release(op);
     send_jobs(op);
-  }
-
- private:
-  // A partition's leader has died: this broker may lead it next, and the client may have heard of that sooner. Later
-  // requests of the same connection wait behind this one.
-  bool must_wait() const {
-    auto* from = connection();
-    const bool is_blocked = awaits_admission(*r_, request_) || has_lost_leader(*r_, request_);
-    return from == nullptr ? is_blocked : !from->produces.try_dispatch(r_.get(), is_blocked);
   }
 
   // A row of the answer for each partition, in the order asked.
@@ -90,11 +104,6 @@ class produce_operation {
   }
 
   void sort_by_owner() {
-    auto* from = connection();
-    const bool is_pipelined = from == nullptr || !from->produces.is_first(r_.get());
-    if (from != nullptr) gap_check_ = gap_check_for(*r_->home().image, *from, r_->version(), rows_.size());
-    if (from != nullptr && !is_relay(*from)) from->retries.note_request(is_pipelined, rows_.size());
-    batches_.reserve(rows_.size());
     std::size_t at = 0;
     const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
@@ -104,7 +113,6 @@ class produce_operation {
                                (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
-        const auto& batch = batches_.emplace_back(sequenced_batch_of(topic, part));
         if (is_internal) {
           row.error_code = error_code::invalid_topic_exception;
         } else if (known == nullptr) {
@@ -114,8 +122,7 @@ class produce_operation {
         } else if (are_mixed && is_transactional(part)) {
           row.error_code = error_code::invalid_producer_id_mapping;
         } else {
-          add_item(known->id(), part, at,
-                   from == nullptr || track_gap(from->retries, gap_check_, is_pipelined, batch, r_->home().now.steady));
+          add_item(known->id(), part, at);
         }
         ++at;
       }
@@ -123,14 +130,11 @@ class produce_operation {
     JD_ASSERT(at == rows_.size(), at, rows_.size());
   }
 
-  void add_item(const uuid& topic_id, const produce_request::partition_produce_data& part, std::size_t at,
-                bool may_follow_failure) {
+  void add_item(const uuid& topic_id, const produce_request::partition_produce_data& part, std::size_t at) {
     append_item item;
     item.topic_id = topic_id;
     item.partition = part.index;
     item.answer_at = at;
-    item.is_from_unordered_relay = gap_check_ == gap_check::unordered_relay;
-    item.may_follow_failure = may_follow_failure;
     if (is_transactional(part)) item.transaction = transaction_part::unverified;
     if (part.records) {
       // The request owns its frame and may write into it; decoding showed it as const.
@@ -148,9 +152,17 @@ class produce_operation {
       job->timeout_ms = request_.timeout_ms;
       job->zstd_allowed = r_->version() >= 7;
       job->has_epoch_per_transaction = r_->version() >= 12;
+      job->is_produce = true;
+      job->sequences = sequence_policy_of(*job);
     }
     item.bypasses_dead_letter_queue = r_->is_delegated();
     job->items.push_back(std::move(item));
+  }
+
+  sequence_policy sequence_policy_of(const append_job& job) const {
+    if (may_be_kafkajs(*r_)) return sequence_policy::reused;
+    const bool starts_at_zero = job.has_epoch_per_transaction && request_.transactional_id;
+    return request_.acks == 0 || starts_at_zero ? sequence_policy::log_only : sequence_policy::ordered;
   }
 
   // The jobs in flight own `op`, and take it home with them, so that it is never destroyed on another thread.
@@ -158,6 +170,7 @@ class produce_operation {
     auto& shard = op->r_->home();
     op->jobs_left_ = op->jobs_.size();
     for (auto& [owner, job] : std::exchange(op->jobs_, {})) {
+      if (op->releases_payload()) job->frame_dropped = payload_releaser(op);
       if (owner == shard.id()) {
         job->done = [op](append_job_ptr filled) { on_appended(op, std::move(filled)); };
         shard.partitions.append(std::move(job));
@@ -187,8 +200,8 @@ class produce_operation {
   static void on_appended(const ptr& op, append_job_ptr filled) {
     JD_ASSERT(op->jobs_left_ != 0, filled->items.size());
     for (auto& item : filled->items) op->on_appended(item);
-    if (--op->jobs_left_ != 0) return;
-    op->unverified_.empty() ? conclude(op) : verify(op);
+    if (--op->jobs_left_ != 0) return op->release_payload();
+    op->unverified_.empty() ? op->finish_produce() : verify(op);
   }
 
   void on_appended(append_item& item) {
@@ -199,73 +212,42 @@ class produce_operation {
   }
 
   // A batch that begins a transaction in its partition is appended once the coordinator knows that the partition takes
-  // part.
+  // part. In the old protocol, a client that has given up on the batch may have aborted, and the coordinator then
+  // confirms its next transaction.
   static void verify(const ptr& op) {
     verify_transaction(op->r_->home(), *op->request_.transactional_id, op->r_->version(), op->unverified_,
                        [op](const std::vector<error_code>& verdicts) {
                          JD_ASSERT(verdicts.size() == op->unverified_.size(), verdicts.size(), op->unverified_.size());
                          auto items = std::exchange(op->unverified_, {});
+                         const bool is_abandoned = op->r_->version() < 12 && op->r_->client() == nullptr;
                          // Refused batches go back to their partitions, too: later batches wait behind them.
                          for (std::size_t i = 0; i < items.size(); ++i) {
-                           items[i].verdict = verdicts[i];
+                           items[i].verdict = is_abandoned ? error_code::not_enough_replicas : verdicts[i];
                            op->add_item(std::move(items[i]));
                          }
                          send_jobs(op);
                        });
   }
 
-  static void schedule_release(const ptr& op) {
-    auto& shard = op->r_->home();
-    op->release_timer_ = shard.timers.schedule(shard.now.steady + payload_retention, [weak = std::weak_ptr(op)] {
-      const auto waiting = weak.lock();
-      if (!waiting) return;
-      waiting->release_timer_ = {};
-      // Each job holds the frame until its batches are appended.
-      const bool is_appended = waiting->unverified_.empty() && waiting->r_->frame().use_count() == 1;
-      is_appended ? waiting->release_payload() : schedule_release(waiting);
-    });
+  // A slow follower must not keep the node's request memory from other producers.
+  static std::function<void(environment&)> payload_releaser(const ptr& op) {
+    return [weak = std::weak_ptr(op), home = op->r_->home().id()](environment& owner) {
+      owner.post(home, [weak](broker::shard&) {
+        if (const auto waiting = weak.lock()) waiting->release_payload();
+      });
+    };
   }
 
+  bool releases_payload() const { return request_.acks == -1 && r_->frame_bytes() >= min_released_bytes; }
+
   void release_payload() {
-    if (!r_->can_release_frame()) return;
+    if (!releases_payload()) return;
+    // Each job holds the frame until its batches are appended.
+    if (jobs_left_ == 0 || !unverified_.empty() || r_->frame().use_count() != 1 || !r_->can_release_frame()) return;
     for (auto& topic : answer_.responses) topic.name = r_->keep(std::string(topic.name));
     request_.topic_data.clear();
     request_.transactional_id.reset();
     r_->release_frame();
-  }
-
-  static void conclude(const ptr& op) {
-    auto& shard = op->r_->home();
-    shard.timers.cancel(std::exchange(op->release_timer_, {}));
-    if (op->request_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
-    auto* from = op->connection();
-    if (from == nullptr || from->produces.is_first(op->r_.get())) return pass_on(op);
-    from->produces.wait(op->r_.get(), [op] { pass_on(op); });
-  }
-
-  static void pass_on(const ptr& op) {
-    auto& shard = op->r_->home();
-    auto* from = op->connection();
-    const bool is_released = !op->r_->frame();
-    const auto is_rejected = [](const answer_row* row) {
-      return row->error_code == error_code::not_leader_or_follower;
-    };
-    if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.note_failure();
-    // An idempotent producer's next batch waits for the result: its leader may be another one, which sees no gap.
-    const bool is_ordered = std::ranges::any_of(op->batches_, [](const auto& b) { return b.sequence.is_set(); });
-    if (is_released || (from == nullptr ? is_ordered : !from->produces.may_relay())) return op->finish_produce();
-    auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
-    shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
-    if (!is_ordered) op->end_turn();
-  }
-
-  broker::connection* connection() const { return r_->home().find_connection(r_->connection()); }
-
-  void end_turn() const {
-    auto* from = connection();
-    auto next = from != nullptr ? from->produces.end(r_.get()) : nullptr;
-    // A direct call would recurse once for each queued request.
-    if (next) r_->home().env.post(r_->home().id(), [next = std::move(next)](broker::shard&) mutable { next(); });
   }
 
   void fill_row(answer_row& row, append_item& item) {
@@ -293,28 +275,9 @@ class produce_operation {
     name_leader(answer_, row, *image_, item.topic_id, item.partition, from->info.listener);
   }
 
-  void note_results(broker::connection& from) const {
-    for (std::size_t i = 0; i < batches_.size(); ++i) {
-      const auto& [key, sequence] = batches_[i];
-      if (!sequence.is_set()) continue;
-      if (rows_[i]->error_code == error_code::none) {
-        from.retries.note_acknowledged(key, sequence);
-      } else if (can_leave_gap(rows_[i]->error_code)) {
-        if (gap_check_ != gap_check::none) from.produces.note_failure();
-        from.retries.note_rejected(key, sequence, r_->home().now.steady);
-      }
-    }
-  }
-
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
-    if (auto* from = connection()) note_results(*from);
-    answer();
-    end_turn();
-  }
-
-  void answer() {
     if (request_.acks != 0) return r_->respond(answer_);
     if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
     for (const auto* row : rows_) {
@@ -329,19 +292,15 @@ class produce_operation {
   request_ptr r_;
   produce_request request_;
   produce_response answer_;
-  metadata::image_ptr image_;                     // the answer has views of it
-  std::vector<std::shared_ptr<buffer>> relayed_;  // and of these frames
-  std::vector<answer_row*> rows_;                 // of all topics, in order
+  metadata::image_ptr image_;      // the answer has views of it
+  std::vector<answer_row*> rows_;  // of all topics, in order
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  gap_check gap_check_ = gap_check::after_failure;
-  boost::container::small_vector<sequenced_batch, 4> batches_;  // in the order of rows_
-  timer_queue::handle release_timer_{};
 };
 
 }  // namespace
 
-void handle_produce(request_ptr r) { produce_operation::start(std::make_shared<produce_operation>(std::move(r))); }
+void handle_produce(request_ptr r) { produce_operation::start_in_order(std::move(r), false); }
 
 }  // namespace jackdaw::broker

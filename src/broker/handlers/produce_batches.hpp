@@ -1,37 +1,13 @@
-// What the batch headers of a Produce request say about sequences and transactions.
+// What the batch headers of a Produce request say about transactions.
 #pragma once
 
 #include <optional>
 #include <utility>
 
-#include "clients/pending_retries.hpp"
-#include "context/batch_sequence.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
-
-// Outlives the request's payload. The sequence is not set unless the producer is idempotent.
-struct sequenced_batch {
-  pending_retries::key key;
-  batch_sequence sequence;
-};
-
-inline sequenced_batch sequenced_batch_of(const protocol::produce_request::topic_produce_data& topic,
-                                          const protocol::produce_request::partition_produce_data& part) {
-  const auto records = part.records ? bytes_view{part.records->data, part.records->size} : bytes_view{};
-  const auto sequence = batch_sequence::of(records);
-  if (!sequence.is_set()) return {};
-  const auto topic_hash =
-      topic.topic_id.is_zero() ? std::hash<std::string_view>{}(topic.name) : std::hash<uuid>{}(topic.topic_id);
-  return {{topic_hash, part.index, protocol::batch_view(records).producer_id()}, sequence};
-}
-
-// Whether the producer retries a batch with this error, and keeps the sequences of its later batches. librdkafka does
-// not retry CORRUPT_MESSAGE.
-inline bool can_leave_gap(protocol::error_code code) {
-  return protocol::is_retriable(code) && code != protocol::error_code::corrupt_message;
-}
 
 // Looks at the first batch only: whether it is valid, and the only one, is checked where it is appended.
 inline bool is_transactional(const protocol::produce_request::partition_produce_data& part) {

@@ -108,9 +108,10 @@ void broker_registrar::on(const registration_request& request, answer_function d
 }
 
 void broker_registrar::on(const heartbeat_request& request, answer_function done) {
-  // A broker that registered with an earlier controller must not be unfenced.
+  // A broker that registered with an earlier controller must not be unfenced. A heartbeat without an epoch only asks
+  // whether the broker is fenced, and it must learn that to stop serving.
   if (const auto* b = state_.committed()->find_broker(request.id);
-      b != nullptr && quorum_.releases().is_rejected(b->id, b->incarnation))
+      b != nullptr && request.epoch != broker_epoch{} && quorum_.releases().is_rejected(b->id, b->incarnation))
     return done(unsupported_release_response());
   liveness_.mark_alive(request.id);
   if (request.wants_shutdown) return shut_down(request, std::move(done));
@@ -151,22 +152,27 @@ void broker_registrar::shut_down(const heartbeat_request& request, answer_functi
   // Its announcement uses another connection, and brokers of release 0.1.0 send none.
   if (const auto* b = state_.committed()->find_broker(request.id); b != nullptr && b->epoch == request.epoch)
     liveness_.peer_stopping(b->id, b->incarnation);
-  auto answer = std::make_shared<broker_answer>();
-  bool is_repeated = false;
+  auto decided = std::make_shared<std::pair<controller::verdict, bool>>();
   const bool has_full_copy = raft::keeps_full_copy(quorum_.raft()->followers(), request.id);
-  submit(
-      [request, answer, has_full_copy, &is_repeated](const metadata::image& image, random_source&) {
-        auto decided = controller::begin_shutdown(image, request.id, request.epoch, has_full_copy);
-        answer->error = decided.reply.code;
-        answer->why = decided.reply.message.value_or("");
-        is_repeated = decided.records.empty();
-        return std::move(decided.records);
+  roles_->submit_planned(
+      [request, decided, has_full_copy](const metadata::image& image, random_source&) {
+        auto begun = controller::begin_shutdown(image, request.id, request.epoch, has_full_copy);
+        *decided = {std::move(begun.reply), begun.records.empty()};
+        return std::move(begun.records);
       },
-      [](const result<void>&) {});
-  // With many partitions, a walk takes longer than the heartbeat interval, and would never end if each one restarted
-  // it.
-  if (is_repeated && roles_->watch.is_walking()) return done(*answer);
-  roles_->watch.when_in_line([this, answer, id = request.id, done = std::move(done)]() mutable {
+      [this, decided, id = request.id, done = std::move(done)](const result<void>& outcome) mutable {
+        const auto& [verdict, is_repeated] = *decided;
+        // With many partitions, a walk takes longer than the heartbeat interval, and would never end if each one
+        // restarted it.
+        if (!outcome || !roles_ || (is_repeated && roles_->watch.is_walking()))
+          return done(to_answer(verdict, outcome));
+        respond_when_moved(id, to_answer(verdict, outcome), std::move(done));
+      });
+}
+
+void broker_registrar::respond_when_moved(broker_id id, const broker_answer& begun, answer_function done) {
+  auto answer = std::make_shared<broker_answer>(begun);
+  roles_->watch.when_in_line([this, answer, id, done = std::move(done)]() mutable {
     if (!roles_) return done({protocol::error_code::not_controller, "this node is not the active controller"});
     submit(
         [answer, id](const metadata::image& image, random_source&) {

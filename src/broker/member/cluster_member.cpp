@@ -82,6 +82,12 @@ void cluster_member::submit(decide_function decide, unique_function<void(result<
   roles_->submit(std::move(decide), std::move(done), from);
 }
 
+void cluster_member::submit_planned(decide_function decide, unique_function<void(result<void>)> done,
+                                    const events::origin& from) {
+  if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
+  roles_->submit_planned(std::move(decide), std::move(done), from);
+}
+
 void cluster_member::change_voters(const voter_change& change, unique_function<void(result<void>)> done,
                                    const events::origin& from) {
   if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));

@@ -52,8 +52,9 @@ class cluster_member final : quorum::listener {
   // As voter_registration::when_settled.
   void when_vote_is_settled(unique_function<void()> done) { voter_registration_.when_settled(std::move(done)); }
 
-  // errc::not_leader unless this node is the active controller; else as active_controller::submit.
+  // errc::not_leader unless this node is the active controller; else as active_controller::submit and submit_planned.
   void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
+  void submit_planned(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from);
   // Another set of voters. Errors as quorum::change_voters; errc::not_leader: nothing was changed; errc::timed_out:
   // another node became the active controller, and may commit the change.
   void change_voters(const voter_change& change, unique_function<void(result<void>)> done,

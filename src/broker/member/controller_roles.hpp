@@ -41,6 +41,11 @@ struct controller_roles {
     appends.end_gathering();
     controller.submit(std::move(decide), std::move(done), from);
   }
+  void submit_planned(decide_function decide, unique_function<void(result<void>)> done,
+                      const events::origin& from = {}) {
+    appends.end_gathering();
+    controller.submit_planned(std::move(decide), std::move(done), from);
+  }
 
   raft_term term;
   bool has_written_session_key = false;

@@ -30,6 +30,7 @@
 #include "partition_activity.hpp"
 #include "partition_jobs.hpp"
 #include "pending_bytes.hpp"
+#include "sequence_gaps.hpp"
 
 namespace jackdaw::broker {
 
@@ -51,6 +52,7 @@ struct leading {
   replica::partition_leader core;
   ack_queue for_all{};   // appends with acks=all, until the high watermark reaches their end
   ack_queue for_sync{};  // other appends, until this broker holds them, synced where the topic asks for that
+  sequence_gaps gaps{};
   timer_queue::handle isr_timer{};
   bool is_recovering = false;  // elected unclean: the controller waits for this leader's word that it serves (KIP-704)
 };
@@ -148,8 +150,8 @@ struct hosted_partition {
   offset odd_from = no_offset;       // where it is only another one than most replicas have: see log::truncation_job
   // Appends wait: the log is about to switch to another data directory, or an earlier batch is being checked.
   bool is_held = false;
-  std::shared_ptr<log::batch_check> check;  // of the earlier batch
-  std::vector<unique_function<void()>> held;
+  std::shared_ptr<const void> check;          // of the earlier batch
+  std::vector<unique_function<void()>> held;  // also by a handover
   std::vector<partition_watcher> watchers;
 
   flush_notes flushing;
@@ -187,7 +189,7 @@ struct hosted_partition {
   const leading* as_leading() const noexcept { return std::get_if<leading>(&role); }
   following* as_following() noexcept { return std::get_if<following>(&role); }
   bool is_following() const noexcept { return std::holds_alternative<following>(role); }
-  void hold_for(std::shared_ptr<log::batch_check> first) {
+  void hold_for(std::shared_ptr<const void> first) {
     is_held = true;
     check = std::move(first);
   }

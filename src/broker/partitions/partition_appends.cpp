@@ -19,6 +19,11 @@ bool must_be_checked(const append_item& item) noexcept {
   return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
 }
 
+bool must_be_compared(const hosted_partition& p, const append_item& item, const append_job& job) {
+  return job.sequences == sequence_policy::reused && !item.retry && batch_sequence::of(item.records) &&
+         log::retry_check::is_needed(*p.log, item.records);
+}
+
 }  // namespace
 
 void partition_appends::count_failure(const hosted_partition& p) {
@@ -36,21 +41,22 @@ void partition_appends::refuse(append_item& item, error_code code, std::string w
 
 void partition_appends::append(append_job_ptr job) {
   std::vector<std::size_t> apart;
-  std::vector<verified_batch> verified;
+  std::vector<verification_queue::producer_key> verified;
   for (std::size_t i = 0; i < job->items.size(); ++i) {
     auto& item = job->items[i];
     auto* p = table_.find({item.topic_id, item.partition});
     const bool leads = p != nullptr && p->as_leading() != nullptr && !is_stale_replica(shard_, p->key(), p);
-    if (leads && !p->is_held && !verifications_.must_wait(item)) {
+    if (leads && !is_held(*p, job->is_produce) && !verifications_.must_wait(item) &&
+        !must_be_compared(*p, item, *job)) {
       append_one(*p, item, *job);
       if (item.check) apart.push_back(i);
-      if (const auto first = as_verified(item)) verified.push_back(*first);
+      if (const auto producer = conclude(item)) verified.push_back(*producer);
     } else {
       apart.push_back(i);
     }
   }
   apart.empty() ? finish_job(std::move(job)) : append_apart(std::move(job), apart);
-  for (const auto& first : verified) go_on_behind(first);
+  for (const auto& producer : verified) resume_verified(producer);
 }
 
 // Cuts the job: appended items go on, the others follow one by one, as their logs are opened and their transactions
@@ -62,19 +68,17 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
   };
   auto d = std::make_shared<divided>();
   d->whole = std::move(job);
-  const auto cut = [&d](std::vector<std::size_t> of) {
+  const auto cut = [this, &d](std::vector<std::size_t> of) {
     auto piece = std::make_unique<append_job>();
-    piece->frame = d->whole->frame;
-    piece->wait_for_all = d->whole->wait_for_all;
-    piece->timeout_ms = d->whole->timeout_ms;
-    piece->zstd_allowed = d->whole->zstd_allowed;
-    piece->has_epoch_per_transaction = d->whole->has_epoch_per_transaction;
-    piece->marker_from = d->whole->marker_from;
+    static_cast<append_terms&>(*piece) = static_cast<const append_terms&>(*d->whole);
     for (const auto i : of) piece->items.push_back(std::move(d->whole->items[i]));
-    piece->done = [d, of = std::move(of)](append_job_ptr back) {
+    piece->done = [this, d, of = std::move(of)](append_job_ptr back) {
       for (std::size_t i = 0; i < of.size(); ++i) d->whole->items[of[i]] = std::move(back->items[i]);
       if (back->frame) d->whole->frame = std::move(back->frame);
-      if (--d->left != 0) return;
+      if (--d->left != 0) {
+        if (d->whole->frame_dropped) d->whole->frame_dropped(shard_.env);
+        return;
+      }
       auto done = std::move(d->whole->done);
       done(std::move(d->whole));
     };
@@ -96,23 +100,22 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
 void partition_appends::append_piece(append_job_ptr piece) {
   if (must_be_checked(piece->items[0])) return check_apart(std::move(piece));
   const partition_key key{piece->items[0].topic_id, piece->items[0].partition};
-  with_writable(key, [this, piece = std::move(piece)](open_outcome found) mutable {
+  const bool is_produce = piece->is_produce;
+  with_writable(key, is_produce, [this, piece = std::move(piece)](open_outcome found) mutable {
     auto& item = piece->items[0];
     // Also if this broker doesn't lead any more: the producer sends a refused batch to the new leader, where it must
     // not overtake the batch that the coordinator is asked about.
     if (verifications_.must_wait(item)) return verifications_.wait(std::move(piece));
+    if (found && must_be_compared(**found, item, *piece)) return compare_apart(**found, std::move(piece));
     if (found) {
       append_one(**found, item, *piece);
     } else {
       refuse(item, found.error().code, std::move(found.error().detail));
-      rejections_.note_rejected(item);
-      // The allocation timed out. A new log accepts any sequence, so a later batch could overtake the retry.
-      if (item.error == error_code::request_timed_out) verifications_.refused(item, shard_.now.steady);
     }
     if (item.check) return check_apart(std::move(piece));
-    const auto first = as_verified(item);
+    const auto producer = conclude(item);
     finish_job(std::move(piece));
-    if (first) go_on_behind(*first);
+    if (producer) resume_verified(*producer);
   });
 }
 
@@ -121,46 +124,50 @@ void partition_appends::check_apart(append_job_ptr piece) {
   auto check = piece->items[0].check;
   auto schemas = piece->items[0].schemas;
   unique_function<void()> done = [this, check, piece = std::move(piece)]() mutable {
-    auto* p = table_.find({piece->items[0].topic_id, piece->items[0].partition});
-    // If the partition was closed meanwhile, and opened anew, it isn't held for this batch.
-    const bool is_mine = p != nullptr && p->check == check;
-    auto behind = is_mine ? p->resume_appends() : std::vector<unique_function<void()>>{};
-    append_piece(std::move(piece));
-    for (auto& go_on : behind) go_on();
+    resume(std::move(piece), check.get());
   };
   if (schemas) return schemas_.finish_check(std::move(schemas), std::move(done));
   shard_.env.run_on_worker(
       work_class::checks, [check] { check->run(); }, std::move(done));
 }
 
-std::optional<partition_appends::verified_batch> partition_appends::as_verified(const append_item& item) {
-  if (!item.verdict || item.must_be_verified || item.check) return std::nullopt;
-  if (item.error != error_code::none) verifications_.refused(item, shard_.now.steady);
-  return verified_batch{verification_queue::key_of(item), batch_sequence::of(item.records), item.error};
+void partition_appends::compare_apart(hosted_partition& p, append_job_ptr piece) {
+  files_.use(p);
+  const auto retry = piece->items[0].retry = std::make_shared<log::retry_check>(*p.log, piece->items[0].records);
+  p.hold_for(retry);
+  shard_.env.run_on_worker(
+      work_class::checks, [retry] { retry->run(); },
+      [this, retry, piece = std::move(piece)]() mutable { resume(std::move(piece), retry.get()); });
 }
 
-// The batches go on in the order in which they came. If the first was refused, batches with later sequences would be,
-// too; but one with an earlier sequence may have been overtaken on its way from another leader.
-void partition_appends::go_on_behind(const verified_batch& first) {
-  for (auto& piece : verifications_.end(first.key)) {
-    auto& item = piece->items[0];
-    if (first.refusal == error_code::none || !batch_sequence::of(item.records).follows(first.sequence)) {
-      append_piece(std::move(piece));
-      continue;
-    }
-    refuse(item, first.refusal, "the preceding batch was rejected");
-    finish_job(std::move(piece));
-  }
+void partition_appends::resume(append_job_ptr piece, const void* check) {
+  auto* p = table_.find({piece->items[0].topic_id, piece->items[0].partition});
+  // If the partition was closed and opened again meanwhile, it is not held for this batch, and its log may differ.
+  const bool is_mine = p != nullptr && p->check.get() == check;
+  if (!is_mine) piece->items[0].retry.reset();
+  auto behind = is_mine ? p->resume_appends() : std::vector<unique_function<void()>>{};
+  append_piece(std::move(piece));
+  for (auto& go_on : behind) go_on();
 }
 
-void partition_appends::with_writable(const partition_key& key, opened_function then) {
-  if (auto* p = table_.find(key); p != nullptr && p->is_held) {
-    p->held.push_back([this, key, then = std::move(then)]() mutable { with_writable(key, std::move(then)); });
+void partition_appends::resume_verified(const verification_queue::producer_key& key) {
+  for (auto& piece : verifications_.end(key)) append_piece(std::move(piece));
+}
+
+bool partition_appends::is_held(const hosted_partition& p, bool is_produce) const {
+  return p.is_held || (is_produce && handovers_.holds(p));
+}
+
+void partition_appends::with_writable(const partition_key& key, bool is_produce, opened_function then) {
+  if (auto* p = table_.find(key); p != nullptr && is_held(*p, is_produce)) {
+    if (!p->is_held) handovers_.note_waiting(*p);
+    p->held.push_back(
+        [this, key, is_produce, then = std::move(then)]() mutable { with_writable(key, is_produce, std::move(then)); });
     return;
   }
-  // While the log was being opened, a move that waited for that, too, may have begun.
-  opener_.with_led(key, [this, key, then = std::move(then)](open_outcome found) mutable {
-    found && (*found)->is_held ? with_writable(key, std::move(then)) : then(std::move(found));
+  // The partition may be held by the time that its log is open.
+  opener_.with_led(key, [this, key, is_produce, then = std::move(then)](open_outcome found) mutable {
+    found&& is_held(**found, is_produce) ? with_writable(key, is_produce, std::move(then)) : then(std::move(found));
   });
 }
 
@@ -168,6 +175,7 @@ void partition_appends::finish_job(append_job_ptr job) {
   const bool waits = std::any_of(job->items.begin(), job->items.end(),
                                  [](const append_item& item) { return item.waits_for.value() >= 0; });
   if (std::ranges::none_of(job->items, &append_item::must_be_verified)) job->frame.reset();
+  if (waits && !job->frame && job->frame_dropped) job->frame_dropped(shard_.env);
   if (waits) return progress_.wait(std::move(job));
   auto done = std::move(job->done);
   done(std::move(job));
@@ -186,7 +194,7 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
   // The log knows the next sequence of a producer that has written to it. Of another producer no batch may be missing
   // before this one.
   const bool begins_late = job.has_epoch_per_transaction && batch.base_sequence() != 0;
-  if ((!now.is_known && begins_late) || overtakes_retry(p, item)) {
+  if (!now.is_known && begins_late) {
     refuse(item, error_code::out_of_order_sequence_number,
            fmt::format("out-of-order sequence: producer {} sent sequence {} before its first batch for this partition",
                        batch.producer_id().value(), batch.base_sequence()));
@@ -199,29 +207,8 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
   return false;
 }
 
-bool partition_appends::overtakes_retry(const hosted_partition& p, const append_item& item) const {
-  if (!verifications_.follows_refused(item)) return false;
-  // If another leader has written to the log, it may have accepted the retry.
-  if (item.transaction == transaction_part::none && !p.is_promoted() && p.log->epochs().epoch_at(offset{0}) != p.epoch)
-    return false;
-  return is_new_producer(p, item);
-}
-
-// Runs before the verification of a transaction: a rejection after it would give the next batches a sequence error,
-// for which librdkafka aborts the transaction.
-bool partition_appends::reject_if_overtaking(const hosted_partition& p, append_item& item, const append_job& job) {
-  if (!item.may_follow_failure || !batch_sequence::of(item.records).is_set() || !is_new_producer(p, item)) return false;
-  if (item.is_from_unordered_relay && batch_sequence::of(item.records).base != 0) {
-    refuse(item, error_code::not_leader_or_follower, {});  // as without a relay: the client retries here, in order
-    return true;
-  }
-  const bool must_start_at_zero = item.transaction == transaction_part::unverified && job.has_epoch_per_transaction;
-  if (must_start_at_zero || overtakes_retry(p, item)) return false;  // a gap is then a sequence error
-  return reject_unless_earliest(p, item);
-}
-
 void partition_appends::append_one(hosted_partition& p, append_item& item, const append_job& job) {
-  const auto& l = *p.as_leading();
+  auto& l = *p.as_leading();
   JD_ASSERT(item.waits_for.value() < 0 && item.error == error_code::none, item.waits_for.value());
   item.must_be_verified = false;
   const bool is_marker =
@@ -229,15 +216,11 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if ((p.is_mirror() || p.must_abort_mirrored) && is_stopped_by_mirror(p, item, is_marker)) return;
   if (job.marker_from) item.error = marker_fence_.admit(*job.marker_from, p.epoch);
   if (item.error != error_code::none || (is_marker && fenced_.intercepts(p, item, job.marker_from))) return;
-  if (reject_if_overtaking(p, item, job)) return;
+  if (is_rejected_for_sequence(p, item, job)) return;
   if (item.transaction == transaction_part::unverified && !may_be_appended(p, item, job)) return;
-  if (overtakes_retry(p, item))
-    return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
   if (job.wait_for_all && !l.core.has_enough_replicas()) {
     count_failure(p);
-    refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
-    rejections_.note_rejected(item);
-    return;
+    return refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
   }
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);
@@ -247,6 +230,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   how.epoch = p.epoch;
   how.now = shard_.now.wall;
   how.zstd_allowed = job.zstd_allowed;
+  if (job.sequences == sequence_policy::reused) how.original = item.retry ? *item.retry->original() : no_offset;
   const auto size = static_cast<std::int64_t>(item.records.size());
   const auto check = std::exchange(item.check, nullptr);
   const auto schemas = std::exchange(item.schemas, nullptr);  // `check` is a part of it
@@ -257,8 +241,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
   if (!outcome.ok()) return record_failure(p, item, std::move(outcome));
   if (is_marker) verifications_.marker_appended(item);
-  verifications_.forget_refused(item);
-  if (!outcome.duplicate) rejections_.note_appended(item);
+  if (!is_marker) l.gaps.note_accepted(protocol::batch_view(item.records).producer_id());
   record_outcome(p, item, job, outcome, size);
 }
 
@@ -281,7 +264,6 @@ bool partition_appends::is_refused_for_schemas(hosted_partition& p, append_item&
   const auto check = std::exchange(item.schemas, nullptr);
   count_failure(p);
   refuse(item, check->refused_for()->code, check->refused_for()->why);
-  rejections_.note_rejected(item);
   for (const auto& r : check->refused()) item.refusals.push_back({r.batch_index, r.message});
   return true;
 }

@@ -5,17 +5,16 @@
 #include <string>
 #include <vector>
 
-#include "context/batch_sequence.hpp"
 #include "context/shard_context.hpp"
 #include "fenced_transactions.hpp"
 #include "file_budget.hpp"
 #include "flush_rounds.hpp"
+#include "leader_handovers.hpp"
 #include "partition_jobs.hpp"
 #include "partition_opener.hpp"
 #include "partition_progress.hpp"
 #include "partition_roles.hpp"
 #include "partition_table.hpp"
-#include "retriable_rejections.hpp"
 #include "schema_checks.hpp"
 #include "verification_queue.hpp"
 
@@ -36,6 +35,7 @@ class partition_appends {
         progress_(progress),
         opener_(opener),
         mirrors_(mirrors),
+        handovers_(shard, table),
         schemas_(shard, configs),
         fenced_(shard, table, [this](append_job_ptr job) { append(std::move(job)); }) {
     roles.when_leading([this](const hosted_partition& p) { fenced_.check(p); });
@@ -46,30 +46,28 @@ class partition_appends {
   void append(append_job_ptr job);
   void set_schema_sources(std::unique_ptr<schema_sources> sources) { schemas_.set_sources(std::move(sources)); }
   fenced_transactions& fenced() noexcept { return fenced_; }
+  leader_handovers& handovers() noexcept { return handovers_; }
+  // Call it after the partitions have their new roles.
+  void apply(const metadata::delta& change) {
+    fenced_.apply(change);
+    handovers_.resume_appends();
+  }
 
  private:
-  // A batch that was appended, or refused, after the coordinator's answer: the batches behind it can go on.
-  struct verified_batch {
-    verification_queue::producer_key key;
-    batch_sequence sequence;
-    protocol::error_code refusal;
-  };
-
   static void count_failure(const hosted_partition& p);
-  // The log accepts any sequence from a producer that it does not know.
-  static bool is_new_producer(const hosted_partition& p, const append_item& item);
-  static bool affects_later_batches(const hosted_partition& p, const append_item& item);
   static void refuse(append_item& item, protocol::error_code code, std::string why);
+  bool is_held(const hosted_partition& p, bool is_produce) const;
   void append_apart(append_job_ptr job, const std::vector<std::size_t>& places);
   void append_piece(append_job_ptr piece);
   void check_apart(append_job_ptr piece);
-  std::optional<verified_batch> as_verified(const append_item& item);
-  void go_on_behind(const verified_batch& first);
+  void compare_apart(hosted_partition& p, append_job_ptr piece);
+  void resume(append_job_ptr piece, const void* check);
+  // Ends an attempt to append the item. Returns a producer whose queued batches can now continue.
+  std::optional<verification_queue::producer_key> conclude(const append_item& item);
+  void resume_verified(const verification_queue::producer_key& key);
   // False: the item is refused, or the coordinator must be asked first.
   bool may_be_appended(hosted_partition& p, append_item& item, const append_job& job);
-  bool overtakes_retry(const hosted_partition& p, const append_item& item) const;
-  bool reject_if_overtaking(const hosted_partition& p, append_item& item, const append_job& job);
-  bool reject_unless_earliest(const hosted_partition& p, append_item& item);
+  static bool is_rejected_for_sequence(hosted_partition& p, append_item& item, const append_job& job);
   // True if the item is not to be appended: it has been rejected, or is a marker that a mirror ignores.
   bool is_stopped_by_mirror(hosted_partition& p, append_item& item, bool is_marker);
   std::optional<partition_problem> mirror_problem(hosted_partition& p);
@@ -80,7 +78,7 @@ class partition_appends {
   void record_outcome(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,
                       std::int64_t size);
   void record_failure(hosted_partition& p, append_item& item, log::append_outcome outcome);
-  void with_writable(const partition_key& key, opened_function then);
+  void with_writable(const partition_key& key, bool is_produce, opened_function then);
   void finish_job(append_job_ptr job);
 
   shard_context& shard_;
@@ -92,7 +90,7 @@ class partition_appends {
   partition_opener& opener_;
   mirror_appends& mirrors_;
   verification_queue verifications_;
-  retriable_rejections rejections_;
+  leader_handovers handovers_;
   marker_fence marker_fence_;
   schema_checks schemas_;
   fenced_transactions fenced_;

@@ -1,4 +1,4 @@
-// Converts a failed append into the client's error, metrics and a log line.
+// Rejects batches for their sequence, and converts a failed append into the client's error, metrics and a log line.
 #include <fmt/format.h>
 
 #include "partition_appends.hpp"
@@ -21,6 +21,7 @@ error_code to_error_code(log::append_error e) {
     case log::append_error::unsupported_for_message_format: return error_code::unsupported_for_message_format;
     case log::append_error::unsupported_compression_type: return error_code::unsupported_compression_type;
     case log::append_error::out_of_order_sequence_number: return error_code::out_of_order_sequence_number;
+    case log::append_error::unknown_producer_id: return error_code::unknown_producer_id;
     case log::append_error::invalid_producer_epoch: return error_code::invalid_producer_epoch;
     case log::append_error::invalid_txn_state: return error_code::invalid_txn_state;
     case log::append_error::transaction_coordinator_fenced: return error_code::transaction_coordinator_fenced;
@@ -38,34 +39,46 @@ bool is_failure(log::append_error e) noexcept {
 
 }  // namespace
 
-bool partition_appends::is_new_producer(const hosted_partition& p, const append_item& item) {
-  const protocol::batch_view batch(item.records);
-  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
-}
-
-bool partition_appends::affects_later_batches(const hosted_partition& p, const append_item& item) {
-  if (item.error == error_code::kafka_storage_error) return true;
-  if (item.error == error_code::out_of_order_sequence_number || !batch_sequence::of(item.records).is_set())
-    return false;
-  // An unknown producer may split this batch and send it again, so its later batches must still wait.
-  return !is_new_producer(p, item);
-}
-
-bool partition_appends::reject_unless_earliest(const hosted_partition& p, append_item& item) {
-  const auto error = rejections_.error_unless_earliest(item);
-  if (error == error_code::none) return false;
+// Runs before the verification of a transaction, which a batch that must be retried does not need.
+bool partition_appends::is_rejected_for_sequence(hosted_partition& p, append_item& item, const append_job& job) {
+  if (item.retry && !item.retry->original()) {
+    count_failure(p);
+    refuse(item, error_code::kafka_storage_error,
+           "failed to read the batch that this one may repeat: " + item.retry->original().error().detail);
+    return true;
+  }
+  const auto batch = batch_sequence::of(item.records);
+  if (!batch || job.sequences != sequence_policy::ordered) return false;
+  const auto producer = p.log->progress_of(batch->producer, batch->epoch);
+  // After an abort, librdkafka can reuse sequences, in batches that it may have sent to the previous leader.
+  const bool is_in_doubt = producer.aborted_at && *producer.aborted_at < p.as_leading()->core.epoch_start();
+  const auto expected = producer.is_known && !is_in_doubt ? std::optional(producer.next_sequence) : std::nullopt;
+  if (!p.as_leading()->gaps.must_retry(*batch, expected)) return false;
   count_failure(p);
-  refuse(item, error, "an earlier batch of this producer may have been rejected; retry the batches in order");
-  rejections_.note_rejected(item);
+  // Every client retries this error without resetting its sequences.
+  refuse(item, error_code::not_enough_replicas,
+         "an earlier batch of this producer may be outstanding; retry the batches in order");
   return true;
+}
+
+std::optional<verification_queue::producer_key> partition_appends::conclude(const append_item& item) {
+  const auto batch = item.error != error_code::none ? batch_sequence::of(item.records) : std::nullopt;
+  auto* p = batch ? table_.find({item.topic_id, item.partition}) : nullptr;
+  if (auto* l = p != nullptr ? p->as_leading() : nullptr) {
+    // librdkafka does not retry CORRUPT_MESSAGE. An unknown producer's later batches must wait after any error, because
+    // the log would accept them, and the producer may split this batch and send it again.
+    const bool is_retriable = (protocol::is_retriable(item.error) && item.error != error_code::corrupt_message) ||
+                              !p->log->progress_of(batch->producer, batch->epoch).is_known;
+    l->gaps.note_rejected(*batch, is_retriable, shard_.now.steady);
+  }
+  if (!item.verdict || item.must_be_verified || item.check) return std::nullopt;
+  return verification_queue::key_of(item);
 }
 
 void partition_appends::record_failure(hosted_partition& p, append_item& item, log::append_outcome outcome) {
   item.error = to_error_code(outcome.error);
-  if (item.error == error_code::out_of_order_sequence_number && item.may_follow_failure &&
-      reject_unless_earliest(p, item))
-    return;
-  if (affects_later_batches(p, item)) rejections_.note_rejected(item);
+  // Without it, the Java client retries forever.
+  if (item.error == error_code::unknown_producer_id) item.log_start_offset = outcome.log_start_offset;
   is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();
   item.error_message = std::move(outcome.message);
   for (auto& e : outcome.record_errors) item.refusals.push_back({e.batch_index, std::move(e.message)});

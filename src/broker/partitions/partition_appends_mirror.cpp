@@ -27,9 +27,6 @@ bool partition_appends::is_stopped_by_mirror(hosted_partition& p, append_item& i
   if (!problem) return false;
   count_failure(p);
   refuse(item, problem->code, std::move(problem->detail));
-  // The log may accept any sequence from this producer, so after a promotion a later batch could overtake the retry.
-  verifications_.refused(item, shard_.now.steady);
-  rejections_.note_rejected(item);
   return true;
 }
 

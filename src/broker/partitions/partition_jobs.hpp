@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,12 +17,14 @@
 #include "jackdaw/broker/reply.hpp"
 #include "jackdaw/log/batch_check.hpp"
 #include "jackdaw/log/producers.hpp"
+#include "jackdaw/log/retry_check.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "jackdaw/protocol/removal_mark.hpp"
 #include "marker_fence.hpp"
 
 namespace jackdaw::broker {
 
+class environment;
 class schema_check;
 
 // A record of a refused batch, by its place in the batch (KIP-467).
@@ -50,6 +53,7 @@ struct append_item {
   std::size_t answer_at = 0;                      // for the home shard: the item's place in the response
   std::shared_ptr<log::batch_check> check{};      // of a batch that unpacks to much, or
   std::shared_ptr<schema_check> schemas{};        // whose schemas are looked at; `check` is a part of it
+  std::shared_ptr<log::retry_check> retry{};      // of a batch that may reuse a sequence
   offset waits_for{-1};  // for the owner: the offset to reach before the item is acknowledged; -1: none
 
   protocol::error_code error = protocol::error_code::none;
@@ -60,14 +64,21 @@ struct append_item {
   offset log_start_offset{-1};
   // Rejects invalid records even if the topic has a dead-letter queue, so that a console user sees the error.
   bool bypasses_dead_letter_queue = false;
-  // The producer's earlier batch has had a retriable error, or an earlier request of the connection is in flight.
-  bool may_follow_failure = false;
-  bool is_from_unordered_relay = false;  // an unknown producer must then start at sequence 0
 };
 
-struct append_job {
+// How a producer's sequence numbers are checked, besides the rules of the log.
+enum class sequence_policy : std::uint8_t {
+  log_only,  // the producer cannot retry, or must start each transaction at sequence 0
+  ordered,   // see sequence_gaps.hpp
+  reused,    // KafkaJS: a duplicate must have the same records, and gaps get no extra error
+};
+
+// What the pieces of a split job share.
+struct append_terms {
   std::shared_ptr<buffer> frame;  // the owner drops it when the items wait only for their acknowledgement
-  std::vector<append_item> items;
+  std::function<void(environment& owner)> frame_dropped;  // optional
+  bool is_produce = false;                                // a handover holds it
+  sequence_policy sequences = sequence_policy::log_only;
   bool wait_for_all = false;  // acks=all
   // Of Produce: how long acks=all waits for other replicas, once the records are in the log. Negative is 0.
   std::int32_t timeout_ms = 0;
@@ -75,6 +86,10 @@ struct append_job {
   // Each transaction has an epoch of its own (transactions v2, KIP-890): Produce since version 12.
   bool has_epoch_per_transaction = false;
   std::optional<marker_origin> marker_from{};  // if the only item is a coordinator's marker
+};
+
+struct append_job : append_terms {
+  std::vector<append_item> items;
   // On the owner's thread, once every item is refused or as durable and replicated as asked.
   unique_function<void(std::unique_ptr<append_job>)> done;
 };

@@ -135,6 +135,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   replica::partition_leader core(start, configs_.of_leaders(topic), shard_.now.steady);
   if (auto* l = p.as_leading()) {
     l->core = std::move(core);
+    l->gaps = {};
   } else {
     p.role.emplace<leading>(leading{std::move(core)});
   }

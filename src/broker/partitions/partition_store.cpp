@@ -91,7 +91,10 @@ void partition_store::housekeeping() {
 }
 
 void partition_store::expire_producers() {
-  table_.for_each([this](hosted_partition& p) { p.log->expire_producers(shard_.now.wall); });
+  table_.for_each([this](hosted_partition& p) {
+    p.log->expire_producers(shard_.now.wall);
+    if (auto* l = p.as_leading()) l->gaps.expire(shard_.now.steady);
+  });
 }
 
 protocol::error_code partition_store::move(hosted_partition& p, std::size_t directory, std::string resumed) {

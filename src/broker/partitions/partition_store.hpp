@@ -11,6 +11,7 @@
 //   partition_opener   how a log comes to be open             by need, in the background, or new
 //   partition_allocations  the first appends to unallocated partitions, which wait for the controller
 //   partition_appends  Produce                                validates, appends, asks for syncs
+//   leader_handovers   hold appends before a planned move
 //   mirror_appends     what cluster links append              and the aborts after a failover
 //   fenced_transactions  completes them after a quorum recovery or a restore
 //   flush_rounds       syncs, several of a disk beside each other; repairs
@@ -61,6 +62,7 @@ class partition_store {
   // ---- requests
   void append(append_job_ptr job) { appends_.append(std::move(job)); }
   void read(read_job_ptr job) { reads_.read(std::move(job)); }
+  leader_handovers& handovers() noexcept { return appends_.handovers(); }
   partition_reads& reads() noexcept { return reads_; }
   mirror_appends& mirrors() noexcept { return mirrors_; }
   void wake_remote_watchers(const partition_key& key) { progress_.wake_remote_watchers(key); }
@@ -115,7 +117,7 @@ class partition_store {
     changes_.apply(change);
     housekeeping_.apply(change);
     deletions_.look_at_all();
-    appends_.fenced().apply(change);
+    appends_.apply(change);
   }
   bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
   // Requests wait for unallocated partitions, whose changes don't otherwise wake a shard.

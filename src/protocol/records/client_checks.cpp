@@ -106,14 +106,4 @@ result<std::int32_t> parse_marker_coordinator_epoch(const record_view& record) {
   return load_be<std::int32_t>(record.value->data() + 2);
 }
 
-void restore_client_batch(mutable_batch& batch, record_reader& reader) {
-  batch.set_base_offset(offset{0});
-  batch.set_leader_epoch(leader_epoch{-1});
-  if (batch.timestamp_type() == timestamp_type::create_time) return;
-  // With the topic's own time in the header the records' times can't be read.
-  batch.set_timestamp(timestamp_type::create_time, batch.max_timestamp());
-  if (const auto summary = summarize(batch, reader))
-    batch.set_timestamp(timestamp_type::create_time, summary->max_timestamp);
-}
-
 }  // namespace jackdaw::protocol

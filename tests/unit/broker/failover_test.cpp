@@ -156,15 +156,19 @@ TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
   const auto lead = *controller();
   const auto stopping = other_than(lead);
   auto& member = *cluster.state(lead).metadata;
-  const auto before = member.watch()->walks();
   const broker::heartbeat_request request{stopping, image(lead).find_broker(stopping)->epoch, raft_index{}, false,
                                           true};
-  const auto may_shut_down = std::make_shared<bool>(false);
-  for (int i = 0; i < 3; ++i)
-    member.registrar().on_request(request, [may_shut_down](const auto& a) { *may_shut_down |= a.may_shut_down; });
-  EXPECT_EQ(member.watch()->walks(), before + 1);
-  ASSERT_TRUE(cluster.run_until([&] { return *may_shut_down; }, seconds(5)));
-  EXPECT_TRUE(all_led_without(lead, {stopping}));
+  const auto before = member.watch()->walks();
+  member.submit(
+      [&](const metadata::image& newest, random_source&) {
+        return controller::begin_shutdown(newest, request.id, request.epoch).records;
+      },
+      [](const result<void>&) {});
+  int responses = 0;
+  for (int i = 0; i < 5; ++i) member.registrar().on_request(request, [&responses](const auto&) { ++responses; });
+  ASSERT_TRUE(cluster.run_until([&] { return responses == 5; }, seconds(5)));
+  EXPECT_LE(member.watch()->walks(), before + 2) << "one for the record, and one for the first heartbeat";
+  EXPECT_TRUE(cluster.run_until([&] { return all_led_without(lead, {stopping}); }, seconds(5)));
 }
 
 TEST_P(failover, a_broker_that_is_silent_is_fenced_after_its_session_and_comes_back_by_itself) {

@@ -153,7 +153,7 @@ TEST_F(log_moves, idempotent_producers_go_on) {
   EXPECT_EQ(produce(b, "t", 0, {"b"}, of(1)).error_code, error_code::none);
   ASSERT_EQ(move(b, other(where(b, "t").now.directory), "t"), error_code::none);
   EXPECT_EQ(produce(b, "t", 0, {"b"}, of(1)).base_offset, offset{1}) << "a duplicate is known as such";
-  EXPECT_EQ(produce(b, "t", 0, {"d"}, of(3)).error_code, error_code::out_of_order_sequence_number);
+  EXPECT_EQ(produce(b, "t", 0, {"d"}, of(3)).error_code, error_code::not_enough_replicas);
   EXPECT_EQ(produce(b, "t", 0, {"c"}, of(2)).base_offset, offset{2});
 }
 

@@ -168,7 +168,7 @@ TEST_P(mirror_partitions, reject_writes_until_the_promotion_and_keep_their_order
   EXPECT_EQ(write(n1, "b", -1, first).error_code, error_code::not_enough_replicas);
   promote();
   EXPECT_FALSE(copy(n1, source_batch(1, 3, "late")).position);
-  EXPECT_EQ(write(n1, "c", -1, second).error_code, error_code::out_of_order_sequence_number);
+  EXPECT_EQ(write(n1, "c", -1, second).error_code, error_code::not_enough_replicas);
   EXPECT_EQ(write(n1, "b", -1, first).error_code, error_code::none);
   EXPECT_EQ(write(n1, "c", -1, second).error_code, error_code::none);
   expect_everywhere({"0/3:a", "1/11000:b", "2/11000:c"});
@@ -180,7 +180,8 @@ TEST_P(mirror_partitions, accept_the_retry_of_a_continued_sequence_after_the_pro
   const written_by continued{producer_id{7}, producer_epoch{0}, 100};
   EXPECT_EQ(write(n1, "b", -1, continued).error_code, error_code::not_enough_replicas);
   promote();
-  EXPECT_EQ(write(n1, "b", -1, continued).error_code, error_code::none);
+  for (const auto error : {error_code::not_enough_replicas, error_code::none})
+    EXPECT_EQ(write(n1, "b", -1, continued).error_code, error);
   expect_everywhere({"0/3:a", "1/11000:b"});
 }
 

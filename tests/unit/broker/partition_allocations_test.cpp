@@ -67,7 +67,7 @@ TEST_P(first_writes, a_later_batch_cannot_overtake_one_that_timed_out) {
   cluster.start(n2);
   cluster.start(n3);
   cluster.run_for(std::chrono::seconds(10));
-  EXPECT_EQ(write(n1, "b", -1, sequence(1)).error_code, error_code::out_of_order_sequence_number);
+  EXPECT_EQ(write(n1, "b", -1, sequence(1)).error_code, error_code::not_enough_replicas);
   EXPECT_EQ(write(n1, "a", -1, sequence(0)).error_code, error_code::none);
   EXPECT_EQ(write(n1, "b", -1, sequence(1)).base_offset, offset{1});
 }

@@ -7,6 +7,7 @@
 #include "entry/shard_state.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
+#include "member/cluster_member.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -20,11 +21,10 @@ class partition_roles : public broker_test {
 
   using answer_ptr = std::shared_ptr<test_broker::answer>;
 
-  // What the controller would decide for t-0.
+  // What the controller would decide for t-0, without a handover.
   void decide(test_broker& b, std::function<void(metadata::partition_state&)> change) {
     bool is_decided = false;
-    broker::submit_metadata(
-        b.state(0),
+    b.state(0).metadata->submit(
         [change](const metadata::image& image, random_source&) {
           const auto* topic = image.find_topic("t");
           auto state = topic->partition(partition_id{0});

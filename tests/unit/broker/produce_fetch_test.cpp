@@ -81,7 +81,8 @@ TEST_F(produce_fetch, a_retried_batch_is_answered_with_its_first_offset_and_stor
   const auto again = produce(b, "t", 0, {"x"}, p);
   EXPECT_EQ(again.error_code, error_code::none);
   EXPECT_EQ(again.base_offset, offset{0});
-  EXPECT_EQ(produce(b, "t", 0, {"z"}, {p.id, p.epoch, 5}).error_code, error_code::out_of_order_sequence_number);
+  for (const auto error : {error_code::not_enough_replicas, error_code::out_of_order_sequence_number})
+    EXPECT_EQ(produce(b, "t", 0, {"z"}, {p.id, p.epoch, 5}).error_code, error);
   EXPECT_EQ(read_all(b, "t", 0), (values{"0:x"}));
 }
 

@@ -82,7 +82,8 @@ TEST_P(replication, the_next_leader_knows_the_batches_of_idempotent_producers) {
   const auto again = write(n3, "b", -1, by(1));
   EXPECT_EQ(again.error_code, error_code::none);
   EXPECT_EQ(again.base_offset, offset{1});
-  EXPECT_EQ(write(n3, "d", -1, by(3)).error_code, error_code::out_of_order_sequence_number);
+  for (const auto error : {error_code::not_enough_replicas, error_code::out_of_order_sequence_number})
+    EXPECT_EQ(write(n3, "d", -1, by(3)).error_code, error);
   EXPECT_EQ(write(n3, "c", -1, by(2)).base_offset, offset{2});
   ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{3}); }));
   expect_equal({"0/0:a", "1/0:b", "2/1:c"});

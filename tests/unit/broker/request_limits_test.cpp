@@ -171,8 +171,6 @@ TEST_F(request_limits, produce_releases_its_payload_while_it_waits_for_replicati
   add_follower();
   const std::string value(50'000, 'x');
   const auto response = send_produce(node, node.connection(), "t", 0, batch(node, {value}, {}));
-  EXPECT_EQ(response->released_bytes, 0U) << "it can still be relayed";
-  node.advance(100);
   EXPECT_GT(response->released_bytes, value.size());
   EXPECT_FALSE(response->arrived);
   auto acknowledgement = fetch_request("t", 0, 1);

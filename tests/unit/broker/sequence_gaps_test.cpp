@@ -1,4 +1,4 @@
-// The errors for batches that follow a batch which was rejected with a retriable error.
+// The errors for batches that follow a gap in their producer's sequence.
 #include <limits>
 
 #include "broker_fixture.hpp"
@@ -36,6 +36,7 @@ class sequence_gaps : public replication_test {
 TEST_P(sequence_gaps, batches_in_flight_get_the_retriable_error) {
   EXPECT_EQ(write_sequence(2), error_code::not_enough_replicas);
   for (std::int32_t sequence = 0; sequence < 3; ++sequence) EXPECT_EQ(write_sequence(sequence), error_code::none);
+  EXPECT_EQ(write_sequence(4), error_code::not_enough_replicas);
   EXPECT_EQ(write_sequence(4), error_code::out_of_order_sequence_number);
   EXPECT_EQ(end_at(n3), offset{3});
 }
@@ -132,13 +133,24 @@ TEST_P(batch_order, gives_no_sequence_error_when_the_leader_returns_between_two_
   EXPECT_EQ(end_at(n3), offset{3});
 }
 
-TEST_P(batch_order, is_checked_while_an_earlier_request_is_in_flight) {
+// The first batches can be in flight to the previous leader.
+TEST_P(batch_order, holds_on_a_connection_without_earlier_requests) {
   ASSERT_NO_FATAL_FAILURE(create_topic());
-  const auto earlier = send(n1, "earlier");
+  expect_only_ordered_retries_succeed(n1);
+}
+
+// To the log, a producer whose state has expired is an unknown producer with a nonzero sequence.
+TEST_P(batch_order, costs_an_expired_producer_one_retry) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
   EXPECT_EQ(write_sequence(n1, 5), error_code::not_enough_replicas);
   EXPECT_EQ(write_sequence(n1, 5), error_code::none);
-  EXPECT_EQ(row_of(earlier).error_code, error_code::none);
-  EXPECT_EQ(end_at(n3), offset{2});
+  EXPECT_EQ(end_at(n3), offset{1});
+}
+
+TEST_P(batch_order, is_not_checked_without_acknowledgements) {
+  ASSERT_NO_FATAL_FAILURE(create_topic());
+  send(n1, "v", 0, {producer_id{7}, producer_epoch{0}, 5});
+  EXPECT_TRUE(cluster.run_until([this] { return end_at(n3) == offset{1}; }));
 }
 
 // KafkaJS keeps its connection after a request timeout.
@@ -151,83 +163,19 @@ TEST_P(batch_order, is_not_checked_for_overlapping_requests_of_kafkajs) {
   EXPECT_EQ(end_at(n3), offset{2});
 }
 
-TEST_P(batch_order, is_not_checked_on_a_connection_without_failures) {
+TEST_P(batch_order, is_not_checked_for_kafkajs_behind_the_relay_of_release_0_3_0) {
   ASSERT_NO_FATAL_FAILURE(create_topic());
+  protocol::api_versions_request request;
+  request.client_software_name = "jackdaw";
+  request.client_software_version = "node";
+  const auto response = client.send<protocol::api_versions_response>(n1, shard_of(0), 3, request);
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  version = 7;
   EXPECT_EQ(write_sequence(n1, 5), error_code::none);
-  EXPECT_EQ(write_sequence(n1, 7), error_code::out_of_order_sequence_number);
-  EXPECT_EQ(end_at(n3), offset{1});
-}
-
-// To the log, a producer whose state has expired is an unknown producer with a nonzero sequence.
-TEST_P(batch_order, is_not_checked_after_the_failure_of_another_producer) {
-  const written_by other{producer_id{8}, producer_epoch{0}, 0};
-  EXPECT_EQ(write(n1, "v", -1, other).error_code, error_code::unknown_topic_or_partition);
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
-  EXPECT_EQ(end_at(n3), offset{1});
-}
-
-TEST_P(batch_order, is_not_checked_for_the_retry_of_the_rejected_batch) {
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  EXPECT_EQ(write_sequence(n2, 5), error_code::not_leader_or_follower);
-  move_leader(n2);
-  EXPECT_EQ(write_sequence(n2, 5), error_code::none);
   EXPECT_EQ(end_at(n3), offset{1});
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, batch_order, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
-
-// The client acts as a 0.2.0 broker that relays requests to n1.
-class older_relay : public batch_order {
- protected:
-  void SetUp() override {
-    ASSERT_NO_FATAL_FAILURE(start_all());
-    submit([](const metadata::image& image, random_source&) {
-      auto older = *image.find_broker(n2);
-      older.id = broker_id{4};
-      older.fenced = true;
-      older.features.clear();
-      return std::vector<metadata::record>{older};
-    });
-    protocol::api_versions_request request;
-    request.client_software_name = "jackdaw";
-    request.client_software_version = "node";
-    client.send<protocol::api_versions_response>(n1, shard_of(0), 3, request);
-    cluster.run_for(std::chrono::seconds(1));
-  }
-};
-
-TEST_P(older_relay, a_later_batch_does_not_overtake_one_that_never_arrived) {
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  EXPECT_EQ(write_sequence(n1, 1), error_code::not_leader_or_follower);
-  EXPECT_EQ(write_sequence(n1, 1), error_code::not_leader_or_follower);
-  EXPECT_EQ(write_sequence(n1, 0), error_code::none);
-  EXPECT_EQ(write_sequence(n1, 1), error_code::none);
-  EXPECT_EQ(end_at(n3), offset{2});
-}
-
-TEST_P(older_relay, a_version_7_batch_does_not_overtake_a_rejected_one) {
-  version = 7;
-  protocol::produce_request of_another_client;
-  of_another_client.acks = -1;
-  of_another_client.topic_data.emplace_back().partition_data.resize(2);
-  const auto response = client.send<protocol::produce_response>(n1, shard_of(0), version, of_another_client);
-  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
-  EXPECT_EQ(write_sequence(n1, 0), error_code::unknown_topic_or_partition);
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  expect_only_ordered_retries_succeed(n1);
-}
-
-TEST_P(older_relay, kafkajs_gets_no_error_after_its_state_has_expired) {
-  version = 7;
-  ASSERT_NO_FATAL_FAILURE(create_topic());
-  const auto earlier = send(n1, "of another client");
-  EXPECT_EQ(write_sequence(n1, 5), error_code::none);
-  EXPECT_EQ(row_of(earlier).error_code, error_code::none);
-  EXPECT_EQ(end_at(n3), offset{2});
-}
-
-INSTANTIATE_TEST_SUITE_P(seeds, older_relay, ::testing::Range(std::uint64_t{1}, std::uint64_t{3}));
 
 class storage_error_gaps : public broker_test {
  protected:
@@ -235,10 +183,10 @@ class storage_error_gaps : public broker_test {
     ASSERT_EQ(create_topic(node, "t"), error_code::none);
     ASSERT_EQ(produce(node, "t", 0, {"before"}).error_code, error_code::none);
   }
-  error_code write_sequence(std::int32_t sequence, const char* topic = "t") {
+  error_code write_sequence(std::int32_t sequence) {
     const producer from{producer_id{7}, producer_epoch{0}, sequence};
     const auto records = batch(node, {std::to_string(sequence)}, from);
-    const auto sent = send_produce(node, node.connection(), topic, 0, records, -1, version);
+    const auto sent = send_produce(node, node.connection(), "t", 0, records, -1, version);
     const auto response = node.decode<protocol::produce_response>(sent, version);
     return response.responses.at(0).partition_responses.at(0).error_code;
   }
@@ -262,7 +210,7 @@ class storage_error_gaps : public broker_test {
 
 TEST_F(storage_error_gaps, a_later_batch_does_not_overtake_the_failed_batch) {
   fail_sequence(0);
-  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(write_sequence(1), error_code::not_enough_replicas);
   EXPECT_EQ(write_sequence(0), error_code::none);
   EXPECT_EQ(write_sequence(1), error_code::none);
   EXPECT_EQ(read_all(node, "t", 0), (std::vector<std::string>{"0:before", "1:0", "2:1"}));
@@ -282,7 +230,7 @@ TEST_F(storage_error_gaps, a_short_producer_expiration_does_not_let_a_batch_over
   constexpr std::int8_t broker_resource = 4;
   ASSERT_EQ(alter(node, broker_resource, "", "producer.id.expiration.ms", "300"), error_code::none);
   fail_sequence(0);
-  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(write_sequence(1), error_code::not_enough_replicas);
   EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
 }
 
@@ -298,15 +246,8 @@ TEST_F(storage_error_gaps, librdkafka_is_checked_with_the_same_produce_version) 
   node.call<protocol::api_versions_response>(0, protocol::api_versions_request{});
   version = 7;
   fail_sequence(0);
-  EXPECT_EQ(write_sequence(1), error_code::kafka_storage_error);
+  EXPECT_EQ(write_sequence(1), error_code::not_enough_replicas);
   EXPECT_EQ(read_all(node, "t", 0), std::vector<std::string>{"0:before"});
-}
-
-TEST_F(storage_error_gaps, other_partitions_accept_an_unknown_producer_immediately) {
-  ASSERT_EQ(create_topic(node, "idle"), error_code::none);
-  fail_sequence(0);
-  EXPECT_EQ(write_sequence(5, "idle"), error_code::none);
-  EXPECT_EQ(read_all(node, "idle", 0), std::vector<std::string>{"0:5"});
 }
 
 }  // namespace

@@ -85,11 +85,7 @@ TEST_P(vanished_node, who_was_cut_off_answers_nobody_before_it_knows_its_success
     EXPECT_FALSE(answer->arrived);
     cluster.cut_off(gone, false);
     EXPECT_TRUE(cluster.run_until([&] { return answer->arrived; }));
-    if (row_of(answer).error_code == error_code::none) {
-      EXPECT_EQ(end_at(*leader_beside(gone)), row_of(answer).base_offset + 1) << "relayed to the new leader";
-    } else {
-      EXPECT_EQ(row_of(answer).error_code, error_code::not_leader_or_follower);
-    }
+    EXPECT_EQ(row_of(answer).error_code, error_code::not_leader_or_follower);
     cluster.run_for(std::chrono::minutes(6));  // until the acks=1 write no longer prevents fast failover
     EXPECT_TRUE(cluster.run_until([&] { return has_isr(*controller(), {n1, n2, n3}); }));
   }

@@ -25,15 +25,15 @@ class verification : public transactions {
 
   sent_ptr send(std::int32_t sequence, bool has_epoch_per_transaction = false, std::int16_t epoch = 0) {
     auto s = std::make_shared<sent>();
-    s->records = make_batch(1, std::to_string(sequence), 1000, from_producer(7, epoch, sequence, true));
+    s->records = make_batch(1, std::to_string(sequence), 1000, from_producer(id, epoch, sequence, true));
     auto job = std::make_unique<broker::append_job>();
     job->has_epoch_per_transaction = has_epoch_per_transaction;
+    if (!has_epoch_per_transaction) job->sequences = broker::sequence_policy::ordered;
     auto& item = job->items.emplace_back();
     item.topic_id = topic_id_of(b, "t");
     item.partition = partition_id{0};
     item.records = s->records;
     item.transaction = broker::transaction_part::unverified;
-    item.may_follow_failure = is_pipelined;
     return append(s, std::move(job));
   }
   // The coordinator has answered.
@@ -43,7 +43,7 @@ class verification : public transactions {
     return append(s, std::move(job));
   }
 
-  bool is_pipelined = false;
+  std::int64_t id = 7;
 
  private:
   sent_ptr append(const sent_ptr& s, broker::append_job_ptr job) {
@@ -73,14 +73,26 @@ TEST_F(verification, that_fails_refuses_what_follows_until_the_first_batch_comes
   tell(first, error_code::not_enough_replicas);
   EXPECT_EQ(first->refusal(), error_code::not_enough_replicas);
   EXPECT_EQ(second->refusal(), error_code::not_enough_replicas);
-  EXPECT_EQ(send(2)->refusal(), error_code::out_of_order_sequence_number) << "it was on its way";
+  EXPECT_EQ(send(2)->refusal(), error_code::not_enough_replicas) << "it was on its way";
   EXPECT_TRUE(tell(send(0), error_code::none)->is_stored());
   EXPECT_TRUE(send(1)->is_stored());
   EXPECT_TRUE(send(2)->is_stored());
 }
 
+// The producer has reused sequence 0 after an abort. If sequence 1 succeeded, librdkafka would report both as
+// delivered.
+TEST_F(verification, that_fails_refuses_the_next_batch_even_if_the_log_expects_it) {
+  const auto p = init();
+  id = p.id.value();
+  ASSERT_EQ(add(p, 0), error_code::none);
+  ASSERT_EQ(write(p, 0, "aborted", old_produce), error_code::none);
+  ASSERT_EQ(end(p, false, old_end).error_code, error_code::none);
+  EXPECT_EQ(tell(send(0), error_code::not_enough_replicas)->refusal(), error_code::not_enough_replicas);
+  EXPECT_EQ(send(1)->refusal(), error_code::not_enough_replicas);
+  EXPECT_EQ(tell(send(0), error_code::none)->refusal(), error_code::unknown_producer_id);
+}
+
 TEST_F(verification, gives_no_sequence_error_to_a_producer_whose_state_has_expired) {
-  is_pipelined = true;
   EXPECT_EQ(send(5)->refusal(), error_code::not_enough_replicas);
   EXPECT_EQ(send(6)->refusal(), error_code::not_enough_replicas);
   EXPECT_TRUE(tell(send(5), error_code::none)->is_stored());

@@ -116,25 +116,6 @@ TEST_F(append_test, log_append_time_replaces_the_records_own) {
   EXPECT_THAT(read_all(), ElementsAre(read_record{0, "v0", 10'000}, read_record{1, "v1", 10'000}));
 }
 
-TEST_F(append_test, a_batch_becomes_again_what_the_client_sent) {
-  for (const auto codec : {protocol::codec::none, protocol::codec::zstd}) {
-    for (const auto type : {timestamp_type::create_time, timestamp_type::log_append_time}) {
-      config.message_timestamp_log_append_time = type == timestamp_type::log_append_time;
-      reconfigure();
-      protocol::batch_options options;
-      options.compression.type = codec;
-      const auto sent = make_batch({{"a", 9'000}, {"b", 9'500}, {"c", 9'100}}, options);
-      auto frame = sent;
-      ASSERT_TRUE(log->append(frame, {leader_epoch{3}, now}, scratch).ok());
-      EXPECT_NE(frame, sent);
-      protocol::mutable_batch batch(frame);
-      protocol::record_reader reader;
-      protocol::restore_client_batch(batch, reader);
-      EXPECT_EQ(frame, sent);
-    }
-  }
-}
-
 TEST_F(append_test, create_time_answers_no_append_time) { EXPECT_EQ(append(make_batch(1)).log_append_time.value, -1); }
 
 TEST_F(append_test, a_client_may_not_claim_log_append_time) {

@@ -21,10 +21,10 @@ class retry_checkers : public checkers {
 };
 
 TEST_F(retry_checkers, accept_a_late_copy_under_another_sequence) {
+  acknowledged(10, 2);
   appended(10, 0);
   appended(11, 0);
   appended(10, 1);
-  acknowledged(10, 2);
   EXPECT_EQ(broken(), only{});
 }
 
