@@ -98,5 +98,9 @@ add_test(NAME sim_partial_commits COMMAND jackdaw-sim --once --as-found --seed 3
 add_test(NAME sim_slow_reconnect COMMAND jackdaw-sim --once --as-found --seed 9102173 --scenario steady-hours --shape combined)
 # A new replica moves between directories before its first directory is assigned, on a broker with a replaced disk.
 add_test(NAME sim_early_directory_move COMMAND jackdaw-sim --once --as-found --seed 4 --scenario healing-disks --shape apart)
+# A standby controller becomes active after it has seen two brokers restart.
+add_test(NAME sim_restarted_brokers COMMAND jackdaw-sim --once --as-found --seed 81012 --scenario handovers --shape apart)
+# A batch waits for its verification until its transaction is aborted and the next one has begun.
+add_test(NAME sim_abandoned_batch COMMAND jackdaw-sim --once --as-found --seed 81020 --scenario reused-sequences --shape combined)
 
 jackdaw_reserve_core_per_test()

@@ -12,6 +12,18 @@
 #include "quorum_recovery.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// A restarted broker contacts only the active controller. Any other one would fence it after a controller failover.
+void note_restarts(peer_liveness& liveness, const metadata::image& before, const metadata::image& after) {
+  for (const broker_id id : std::set(liveness.down())) {
+    const auto* was = before.find_broker(id);
+    const auto* is = after.find_broker(id);
+    if (is != nullptr && (was == nullptr || was->epoch != is->epoch)) liveness.mark_alive(id);
+  }
+}
+
+}  // namespace
 
 cluster_member::cluster_member(shard_context& control_shard, cluster_state::publish_function publish,
                                moved_function moved, active_coordinator::marker_function markers,
@@ -199,8 +211,10 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (e.kind == raft::entry_kind::data) recorder_.on_committed(c.position, e.bytes(), quorum_.raft()->is_leader());
     if (e.kind == raft::entry_kind::voters) voter_registration_.voters_changed();
   }
+  const auto before = liveness_.down().empty() ? nullptr : state_.committed();
   const auto topics = state_.apply(committed);
   if (!topics) return topics.error();
+  if (before) note_restarts(liveness_, *before, *state_.committed());
   report_broken_records();
   const auto& last = entries.back();
   JD_ASSERT(state_.committed()->position().index == last.index, last.index.value());
@@ -229,7 +243,9 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
     shard_.log(log_level::info, "Keeping a full copy of the metadata log");
   sessions_.forget();
   snapshots_.found(snapshot.size_bytes);
+  const auto before = state_.committed();
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
+  note_restarts(liveness_, *before, *state_.committed());
   report_broken_records();
   drop_omitted_state();
   enable_compact_offsets();
