@@ -159,11 +159,9 @@ TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
   const broker::heartbeat_request request{stopping, image(lead).find_broker(stopping)->epoch, raft_index{}, false,
                                           true};
   const auto before = member.watch()->walks();
-  member.submit(
-      [&](const metadata::image& newest, random_source&) {
-        return controller::begin_shutdown(newest, request.id, request.epoch).records;
-      },
-      [](const result<void>&) {});
+  member.submit([&](const metadata::image& newest,
+                    random_source&) { return controller::begin_shutdown(newest, request.id, request.epoch).records; },
+                [](const result<void>&) {});
   int responses = 0;
   for (int i = 0; i < 5; ++i) member.registrar().on_request(request, [&responses](const auto&) { ++responses; });
   ASSERT_TRUE(cluster.run_until([&] { return responses == 5; }, seconds(5)));
