@@ -91,7 +91,7 @@ class basic_result {
  private:
   void take(basic_result& other) {
     if (other.has_value_) {
-      ::new (&value_) stored(std::move(other.value_));
+      ::new (&value_) stored(std::move(other.value_));  // NOLINT(bugprone-multi-level-implicit-pointer-conversion)
     } else {
       ::new (&error_) E(std::move(other.error_));
     }

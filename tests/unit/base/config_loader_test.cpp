@@ -148,7 +148,7 @@ TEST(config_loader, shared_variables_leave_the_node_on_localhost_only_beside_tho
   EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://:9092/PLAINTEXT ");
   in.environment.emplace_back("KAFKA_BOOTSTRAP_SERVERS", "localhost:9092");
   EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://localhost:9092/PLAINTEXT ");
-  EXPECT_TRUE(std::ranges::any_of(warnings(in), [](const auto& w) { return w.starts_with("Listening only on"); }));
+  EXPECT_NE(::testing::PrintToString(warnings(in)).find("Listening only on localhost"), std::string::npos);
 }
 
 TEST(config_loader, an_unknown_variable_is_only_a_warning) {
