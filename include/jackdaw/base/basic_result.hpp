@@ -37,7 +37,7 @@ class basic_result {
 
   basic_result(const basic_result& other) : has_value_(other.has_value_) {
     if (has_value_) {
-      ::new (&value_) stored(other.value_);
+      ::new (static_cast<void*>(&value_)) stored(other.value_);
     } else {
       ::new (&error_) E(other.error_);
     }
@@ -91,7 +91,7 @@ class basic_result {
  private:
   void take(basic_result& other) {
     if (other.has_value_) {
-      ::new (&value_) stored(std::move(other.value_));  // NOLINT(bugprone-multi-level-implicit-pointer-conversion)
+      ::new (static_cast<void*>(&value_)) stored(std::move(other.value_));
     } else {
       ::new (&error_) E(std::move(other.error_));
     }
