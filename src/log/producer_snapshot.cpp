@@ -76,6 +76,7 @@ result<void> producer_table::decode_snapshot(bytes_view file, timestamp_ms now, 
     entry.transaction_start = offset{r.fixed<std::int64_t>()};
     if (last.last_sequence >= 0) entry.remember(last);
     entry.last_seen = entry.last_timestamp;
+    entry.may_be_aborted = entry.is_transactional() && entry.transaction_start == no_offset;
     if (entry.transaction_start != no_offset) open_.emplace(entry.transaction_start, id);
     if (entry.is_transactional()) transactions_end_ = offset{INT64_MAX};
     entries_.insert_or_assign(id, entry);

@@ -8,10 +8,8 @@ namespace jackdaw::log {
 namespace {
 
 // Sequences wrap from 2147483647 to 0.
-constexpr std::uint32_t sequence_mask = 0x7fffffff;
-
-std::int32_t sequence_after(std::int32_t last) noexcept {
-  return static_cast<std::int32_t>((static_cast<std::uint32_t>(last) + 1) & sequence_mask);
+std::int32_t add_to_sequence(std::int32_t sequence, std::int64_t distance) noexcept {
+  return static_cast<std::int32_t>((sequence + distance) & INT32_MAX);
 }
 
 std::string number(std::int64_t value) { return std::to_string(value); }
@@ -23,7 +21,7 @@ bool continues_reuse(const producer_entry& entry, const protocol::batch_view& ba
   const auto base = batch.base_sequence();
   const bool is_ahead = protocol::is_later_sequence(base, entry.last_sequence());
   return batch.producer_epoch() == entry.epoch && std::ranges::any_of(entry.batches(), [&](const batch_memory& b) {
-           return b.has_sequences_of(batch) || (is_ahead && base == sequence_after(b.last_sequence));
+           return b.has_sequences_of(batch) || (is_ahead && base == add_to_sequence(b.last_sequence, 1));
          });
 }
 
@@ -36,7 +34,7 @@ producer_table::verdict sequence_error(const producer_entry& entry, const protoc
   // fatal for it, but with this one it aborts again and bumps its epoch.
   const auto completed = entry.batches().first(entry.batches().size() - entry.retriable_by(batch).size());
   if (!completed.empty() &&
-      protocol::is_later_sequence(sequence_after(completed.back().last_sequence), batch.base_sequence()))
+      protocol::is_later_sequence(add_to_sequence(completed.back().last_sequence, 1), batch.base_sequence()))
     return {append_error::unknown_producer_id, sent + ", which a completed transaction has used", nullptr};
   return {append_error::out_of_order_sequence_number,
           sent + ", but the last sequence was " + number(entry.last_sequence()), nullptr};
@@ -45,8 +43,7 @@ producer_table::verdict sequence_error(const producer_entry& entry, const protoc
 }  // namespace
 
 std::int32_t batch_memory::first_sequence() const noexcept {
-  return static_cast<std::int32_t>(
-      (static_cast<std::uint32_t>(last_sequence) - static_cast<std::uint32_t>(offset_delta)) & sequence_mask);
+  return add_to_sequence(last_sequence, -std::int64_t{offset_delta});
 }
 
 void producer_entry::remember(const batch_memory& batch) noexcept {
@@ -75,7 +72,7 @@ std::span<const batch_memory> producer_entry::retriable_by(const protocol::batch
 
 std::int32_t producer_entry::next_sequence(producer_epoch in) const noexcept {
   if (in != epoch) return in < epoch ? -1 : 0;
-  return sequence_after(last_sequence());
+  return add_to_sequence(last_sequence(), 1);
 }
 
 producer_table::verdict producer_table::check_data(const protocol::batch_view& batch,
@@ -154,7 +151,7 @@ transaction_progress producer_table::progress_of(producer_id id, producer_epoch 
   const auto found = entries_.find(id);
   if (found == entries_.end()) return {};
   const producer_entry& entry = found->second;
-  const bool follows_abort = epoch == entry.epoch && entry.has_batches() && entry.is_aborted;
+  const bool follows_abort = epoch == entry.epoch && entry.has_batches() && entry.may_be_aborted;
   return {true, epoch == entry.epoch && entry.transaction_start != no_offset, entry.next_sequence(epoch),
           follows_abort ? std::optional(entry.last_batch().last_offset) : std::nullopt};
 }
@@ -187,7 +184,7 @@ void producer_table::apply_data(const protocol::batch_view& batch, timestamp_ms 
   if (is_foreign && !batch.is_transactional()) return forget_all_but_transaction(batch.producer_id());
   producer_entry& entry = entry_of(batch.producer_id(), batch.producer_epoch());
   entry.remember({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
-  entry.is_aborted = false;
+  entry.may_be_aborted = false;
   entry.last_timestamp = batch.max_timestamp();
   entry.last_seen = now;
   if (batch.is_transactional()) transactions_end_ = batch.last_offset() + 1;
@@ -203,6 +200,17 @@ void producer_table::recall(const protocol::batch_view& batch, const foreign_pro
   const auto found = entries_.find(batch.producer_id());
   if (found == entries_.end() || found->second.epoch != batch.producer_epoch()) return;
   found->second.recall({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
+}
+
+void producer_table::recall_outcomes(offset from, std::span<const aborted_transaction> aborted) {
+  for (auto& [id, entry] : entries_) {
+    if (entry.has_batches() && entry.last_batch().last_offset >= from) entry.may_be_aborted = false;
+  }
+  for (const auto& transaction : aborted) {
+    const auto found = entries_.find(transaction.id);
+    if (found == entries_.end() || !found->second.has_batches()) continue;
+    if (found->second.last_batch().last_offset < transaction.last_offset) found->second.may_be_aborted = true;
+  }
 }
 
 // The start of a committed transaction is lost, but its records become visible in any case.
@@ -224,7 +232,7 @@ std::optional<aborted_transaction> producer_table::apply_marker(const transactio
   entry.last_timestamp = marker.timestamp;
   entry.last_seen = now;
   const offset start = std::exchange(entry.transaction_start, no_offset);
-  if (start != no_offset) entry.is_aborted = !marker.commit;
+  if (start != no_offset) entry.may_be_aborted = !marker.commit;
   // A marker without a producer epoch aborts a foreign transaction after a promotion.
   if (marker.epoch.value() < 0 || foreign.contains(marker.written_in, marker.id)) entries_.erase(marker.id);
   if (start == no_offset) return std::nullopt;

@@ -43,7 +43,7 @@ class producer_entry {
   static constexpr std::size_t batches_kept = 5;
 
   producer_epoch epoch;
-  bool is_aborted = false;  // the last batch; snapshots do not store this
+  bool may_be_aborted = false;  // its last batch
   std::int32_t coordinator_epoch = -1;
   timestamp_ms last_timestamp{-1};
   timestamp_ms last_seen{-1};  // when it last appended here, by the broker's clock: what expiry counts from
@@ -113,6 +113,9 @@ class producer_table {
   void apply_data(const protocol::batch_view& batch, timestamp_ms now, const foreign_producers& foreign);
   // Snapshots have only the last batch of each producer: brings back an earlier one.
   void recall(const protocol::batch_view& batch, const foreign_producers& foreign);
+  // Snapshots do not store how a transaction ended, so it counts as possibly aborted. This corrects that for the
+  // batches from offset `from` on. `aborted` has all abort markers in that range.
+  void recall_outcomes(offset from, std::span<const aborted_transaction> aborted);
   // Reverts a batch, for a snapshot at offset `to`. Call it for all batches from there on, newest first; afterward,
   // only encode_snapshot() is valid. `aborted_from` is the first offset of the transaction that the batch aborts, if
   // any.

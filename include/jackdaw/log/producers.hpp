@@ -30,7 +30,7 @@ struct transaction_progress {
   bool is_known = false;               // the producer has written to the partition, and hasn't expired
   bool is_open = false;                // a transaction is open in that epoch: the coordinator needn't verify it
   std::int32_t next_sequence = 0;      // of a known producer in that epoch; -1 if the epoch is fenced
-  std::optional<offset> aborted_at{};  // of its last batch in that epoch, if that was aborted
+  std::optional<offset> aborted_at{};  // of its last batch in that epoch, if that may have been aborted
 };
 
 // A transaction that was aborted, as a read_committed reader must know it and as .txnindex stores it.

@@ -17,7 +17,7 @@ class retry_check {
   // Only if is_needed(). `records` must outlive run().
   retry_check(partition_log& log, bytes_view records);
 
-  // Reads those batches. Call it once, on a worker.
+  // Reads the stored batches with these sequence numbers. Call it once, on a worker.
   void run();
   // The last offset of a batch with the same keys, values and headers; no_offset if there is none. A stored record that
   // has been removed counts as equal, because a retry must never be appended twice.

@@ -41,6 +41,22 @@ TEST_F(reuse_after_abort, is_no_duplicate_in_the_next_open_transaction) {
   EXPECT_EQ(write(p, 0, "other", old_produce), error_code::unknown_producer_id);
 }
 
+// The first of two new batches reuses sequence 0, and is in flight to the previous leader.
+TEST_F(reuse_after_abort, lets_no_later_batch_overtake_after_a_restart) {
+  const auto p = init();
+  for (const std::int32_t partition : {0, 1}) {
+    ASSERT_EQ(add(p, partition), error_code::none);
+    ASSERT_EQ(write(p, partition, "before", old_produce), error_code::none);
+    ASSERT_EQ(end(p, partition == 1, old_end).error_code, error_code::none);
+  }
+  b.stop();
+  b.start();
+  for (const std::int32_t partition : {0, 1}) ASSERT_EQ(add(p, partition), error_code::none);
+  EXPECT_EQ(write(at_sequence(p, 1), 0, "second", old_produce), error_code::not_enough_replicas);
+  EXPECT_EQ(write(p, 0, "first", old_produce), error_code::unknown_producer_id);
+  EXPECT_EQ(write(at_sequence(p, 1), 1, "after a commit", old_produce), error_code::none);
+}
+
 TEST_F(reuse_after_abort, by_kafkajs_is_appended_unless_it_could_be_a_late_retry) {
   const auto p = init();
   ASSERT_EQ(add(p, 0), error_code::none);
