@@ -1,5 +1,5 @@
-// Finds the healthy leaders that a decision would replace. They need a handover first, or the records that only they
-// have are lost.
+// Finds the healthy leaders that a decision would replace. These leaders need a handover first, or their
+// unreplicated records are lost.
 #pragma once
 
 #include <span>
@@ -21,7 +21,7 @@ struct planned_move {
 // Sorted. Includes the moves that follow when `records` start a controlled shutdown. Omits failed leaders and replicas,
 // and brokers that do not support handovers.
 std::vector<planned_move> planned_moves(const metadata::image& image, std::span<const metadata::record> records);
-// Those of `prepared` that are neither in `wanted` nor under way in `image`. All lists are sorted.
+// The moves in `prepared` that are neither in `wanted` nor in progress in `image`. All lists are sorted.
 std::vector<planned_move> abandoned_moves(const metadata::image& image, std::span<const planned_move> prepared,
                                           std::span<const planned_move> wanted);
 

@@ -59,6 +59,7 @@ class active_controller {
 
   void drop_newest_if_idle();
   void try_planned(const std::shared_ptr<planned_decision>& decision);
+  void hand_over(const std::shared_ptr<planned_decision>& decision);
   void abandon_handovers(const error& why);
 
   shard_context& shard_;

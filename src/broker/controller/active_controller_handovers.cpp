@@ -53,7 +53,7 @@ struct active_controller::planned_decision {
   unique_function<void(result<void>)> done;
   events::origin from;
   std::vector<controller::planned_move> prepared{};
-  int rounds = 0;
+  int rounds_left = handover_rounds_max;
 };
 
 void active_controller::submit_planned(decide_function decide, unique_function<void(result<void>)> done,
@@ -62,27 +62,29 @@ void active_controller::submit_planned(decide_function decide, unique_function<v
 }
 
 void active_controller::try_planned(const std::shared_ptr<planned_decision>& decision) {
-  const int round = decision->rounds;
+  const auto needs_handover = std::make_shared<bool>(false);
   std::vector<controller::planned_move> abandoned;
-  submit(
-      [&](const metadata::image& image, random_source& random) {
-        auto records = decision->decide(image, random);
-        auto moves = controller::planned_moves(image, records);
-        abandoned = controller::abandoned_moves(image, decision->prepared, moves);
-        // Another decision may rely on the same holds.
-        for (const auto& other : handing_over_)
-          abandoned = controller::abandoned_moves(image, abandoned, other->prepared);
-        if (std::ranges::includes(decision->prepared, moves) || decision->rounds == handover_rounds_max) return records;
-        decision->prepared = std::move(moves);
-        ++decision->rounds;
-        return std::vector<metadata::record>{};
-      },
-      [decision, round](result<void> outcome) {
-        if (decision->rounds == round) std::exchange(decision->done, nullptr)(std::move(outcome));
-      },
-      decision->from);
+  const auto decide = [&](const metadata::image& image, random_source& random) {
+    auto records = decision->decide(image, random);
+    auto moves = controller::planned_moves(image, records);
+    abandoned = controller::abandoned_moves(image, decision->prepared, moves);
+    // Another decision may rely on the same holds.
+    for (const auto& other : handing_over_) abandoned = controller::abandoned_moves(image, abandoned, other->prepared);
+    *needs_handover = decision->rounds_left > 0 && !std::ranges::includes(decision->prepared, moves);
+    decision->prepared = std::move(moves);
+    if (*needs_handover) records.clear();
+    return records;
+  };
+  const auto done = [decision, needs_handover](result<void> outcome) {
+    if (!*needs_handover) std::exchange(decision->done, nullptr)(std::move(outcome));
+  };
+  submit(decide, done, decision->from);
   if (!abandoned.empty()) tasks_.spawn(call_leaders(shard_, abandoned, true));
-  if (decision->rounds == round) return;
+  if (*needs_handover) hand_over(decision);
+}
+
+void active_controller::hand_over(const std::shared_ptr<planned_decision>& decision) {
+  --decision->rounds_left;
   handing_over_.push_back(decision);
   tasks_.spawn(then_call(call_leaders(shard_, decision->prepared, false), [this, decision] {
     if (std::erase(handing_over_, decision) != 0) try_planned(decision);

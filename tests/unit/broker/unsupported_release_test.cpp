@@ -25,6 +25,16 @@ TEST_F(unsupported_release, follower_is_fenced_until_it_is_upgraded) {
   EXPECT_FALSE(cluster.run_until([this] { return !is_fenced(far); }, std::chrono::seconds(5)));
   EXPECT_EQ(logged_rejections(controller_id), 1);
 
+  // The old broker must learn that it is fenced, or it would keep serving clients.
+  std::optional<broker::broker_answer> response;
+  cluster.state(controller_id)
+      .metadata->registrar()
+      .on_request(broker::heartbeat_request{far, broker_epoch{}, raft_index{}},
+                  [&response](const broker::broker_answer& r) { response = r; });
+  ASSERT_TRUE(cluster.run_until([&] { return response.has_value(); }));
+  EXPECT_NE(response->error, error_code::unsupported_version);
+  EXPECT_TRUE(response->is_fenced);
+
   cluster.kill(far, crash_kind::process);
   cluster.set_old_release(far, false);
   cluster.start(far);
