@@ -4,6 +4,7 @@
 
 #include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
+#include "entry/group_coordinators.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
@@ -11,6 +12,7 @@
 #include "leader_hints.hpp"
 #include "partitions/partition_jobs.hpp"
 #include "produce_batches.hpp"
+#include "produce_relay.hpp"
 #include "produce_topics.hpp"
 #include "transaction_verification.hpp"
 
@@ -31,7 +33,7 @@ using answer_row = produce_response::partition_produce_response;
 constexpr std::size_t min_released_bytes = 8192;  // releasing a smaller payload early is not worth a message
 
 // KafkaJS reports no software name, so only its API versions identify it: it sends ApiVersions v2, and only on its
-// first connection. librdkafka starts each connection with v0 or v3. A 0.3.0 broker's relay hides the client.
+// first connection. librdkafka starts each connection with v0 or v3. A relay hides the client.
 bool may_be_kafkajs(const request& r) {
   const auto* from = r.client();
   return r.version() == 7 && from != nullptr &&
@@ -201,7 +203,15 @@ class produce_operation {
     JD_ASSERT(op->jobs_left_ != 0, filled->items.size());
     for (auto& item : filled->items) op->on_appended(item);
     if (--op->jobs_left_ != 0) return op->release_payload();
-    op->unverified_.empty() ? op->finish_produce() : verify(op);
+    if (!op->unverified_.empty()) return verify(op);
+    if (!op->may_relay()) return op->finish_produce();
+    auto& shard = op->r_->home();
+    shard.tasks.spawn(
+        then_call(relay_rejected(shard, op->request_, op->r_->version(), op->answer_), [op] { op->finish_produce(); }));
+  }
+
+  bool may_relay() const {
+    return may_be_kafkajs(*r_) && request_.acks != 0 && is_leaving(*r_->home().image, r_->home().node_id());
   }
 
   void on_appended(append_item& item) {
@@ -241,7 +251,7 @@ class produce_operation {
   bool releases_payload() const { return request_.acks == -1 && r_->frame_bytes() >= min_released_bytes; }
 
   void release_payload() {
-    if (!releases_payload()) return;
+    if (!releases_payload() || may_relay()) return;
     // Each job holds the frame until its batches are appended.
     if (jobs_left_ == 0 || !unverified_.empty() || r_->frame().use_count() != 1 || !r_->can_release_frame()) return;
     for (auto& topic : answer_.responses) topic.name = r_->keep(std::string(topic.name));

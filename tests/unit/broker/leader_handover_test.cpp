@@ -81,6 +81,18 @@ TEST_P(leader_handover, a_graceful_shutdown_keeps_records) {
   write_until_moved(1);
 }
 
+TEST_P(leader_handover, a_stopping_broker_relays_only_for_kafkajs) {
+  cluster.hand_over(n1, [] {});
+  for (int i = 0; i < 200; ++i) {
+    const auto response = send(n1, std::string(10'000, 'x'), -1, {}, 0, 7);
+    ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    ASSERT_EQ(row_of(response).error_code, error_code::none);
+  }
+  ASSERT_TRUE(leads(n2));
+  EXPECT_EQ(write(n1, "other client").error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(content_at(n2).size(), 201U);
+}
+
 TEST_P(leader_handover, a_stalled_follower_delays_the_move_for_a_bounded_time) {
   const auto stalled = controller() == n3 ? n2 : n3;
   const auto successor = stalled == n3 ? n2 : n3;

@@ -163,7 +163,7 @@ TEST_P(batch_order, is_not_checked_for_overlapping_requests_of_kafkajs) {
   EXPECT_EQ(end_at(n3), offset{2});
 }
 
-TEST_P(batch_order, is_not_checked_for_kafkajs_behind_the_relay_of_release_0_3_0) {
+TEST_P(batch_order, is_not_checked_for_kafkajs_behind_a_relay) {
   ASSERT_NO_FATAL_FAILURE(create_topic());
   protocol::api_versions_request request;
   request.client_software_name = "jackdaw";

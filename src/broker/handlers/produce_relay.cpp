@@ -1,0 +1,62 @@
+#include "produce_relay.hpp"
+
+#include <map>
+
+#include "context/calls.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using protocol::produce_request;
+using protocol::produce_response;
+
+struct relayed_batches {
+  produce_request request;
+  std::vector<produce_response::partition_produce_response*> results;  // in the order of `request`
+};
+
+task<> relay_to(shard_state& shard, broker_id leader, std::int16_t version, relayed_batches batches) {
+  const auto response = co_await call(shard, to_other_broker(leader), with_version(version, batches.request));
+  if (!response) co_return;
+  auto result = batches.results.begin();
+  for (const auto& topic : response->body.responses) {
+    for (const auto& partition : topic.partition_responses) {
+      if (result == batches.results.end() || (*result)->index != partition.index) co_return;
+      **result++ = partition;  // KafkaJS's version has no strings here, which would point into the response
+    }
+  }
+}
+
+}  // namespace
+
+task<> relay_rejected(shard_state& shard, const produce_request& request, std::int16_t version,
+                      produce_response& response) {
+  std::map<broker_id, relayed_batches> by_leader;
+  for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
+    const auto& topic = request.topic_data[t];
+    const auto* known = shard.image->find_topic(topic.name);
+    for (std::size_t p = 0; known != nullptr && p < topic.partition_data.size(); ++p) {
+      auto& result = response.responses[t].partition_responses[p];
+      const bool is_rejected = result.error_code == protocol::error_code::not_leader_or_follower;
+      if (!is_rejected || result.base_offset != no_offset || !known->has(result.index)) continue;
+      const broker_id leader = known->partition(result.index).leader;
+      if (leader == broker_id{} || leader == shard.node_id()) continue;
+      auto& batches = by_leader[leader];
+      auto& topics = batches.request.topic_data;
+      if (topics.empty() || topics.back().name != topic.name) topics.emplace_back().name = topic.name;
+      topics.back().partition_data.push_back(topic.partition_data[p]);
+      batches.results.push_back(&result);
+    }
+  }
+  std::vector<task<>> relays;
+  relays.reserve(by_leader.size());
+  for (auto& [leader, batches] : by_leader) {
+    batches.request.transactional_id = request.transactional_id;
+    batches.request.acks = request.acks;
+    batches.request.timeout_ms = request.timeout_ms;
+    relays.push_back(relay_to(shard, leader, version, std::move(batches)));
+  }
+  return when_all(std::move(relays));
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,18 @@
+// Relays KafkaJS's last Produce requests during a graceful shutdown. Other clients retry safely, but KafkaJS drops a
+// rejected batch if its new leader has already responded to the same `send`.
+//
+// The relay keeps no order: an idempotent KafkaJS producer has one request in flight per broker, and any retry reorders
+// the requests of other KafkaJS producers.
+#pragma once
+
+#include "entry/shard_state.hpp"
+#include "jackdaw/protocol/messages/produce.hpp"
+
+namespace jackdaw::broker {
+
+// Sends the batches that this broker did not append, because it is no longer their leader, to the new leaders. Their
+// results replace those in `response`, whose entries are in the order of `request`. The arguments outlive the task.
+task<> relay_rejected(shard_state& shard, const protocol::produce_request& request, std::int16_t version,
+                      protocol::produce_response& response);
+
+}  // namespace jackdaw::broker
