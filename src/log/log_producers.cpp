@@ -53,8 +53,8 @@ result<void> partition_log::replay_producers(offset from, timestamp_ms now, offs
 result<void> partition_log::recall_batches(offset before) {
   if (state_->producers.empty() || before <= state_->segments.front().base()) return {};
   const std::size_t last = state_->segment_of(before - 1);
-  // An unknown outcome costs its producer only one retry, so older segments are not read and errors are ignored.
-  const offset from = state_->segments[last].base();
+  // An unknown outcome costs its producer only one retry, so only two segments are read, and errors are ignored.
+  const offset from = state_->segments[last == 0 ? 0 : last - 1].base();
   if (const auto aborted = find_aborted(from).run(before)) state_->producers.recall_outcomes(from, *aborted);
   const auto tail = read_tail_headers([this](std::size_t i) { return state_->segments[i].view(disk_, directory_); },
                                       last, state_->producers.size());
