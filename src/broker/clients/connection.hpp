@@ -51,7 +51,8 @@ struct connection {
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
-  std::list<const request*> waiting_produces{};  // in arrival order; the first waits for a leader or for admission
+  std::list<const request*> waiting_produces{};    // in arrival order; the first waits for a leader or for admission
+  std::weak_ptr<const void> relayable_produces{};  // shared by those in flight
   time_point opened{};
 };
 

@@ -161,16 +161,19 @@ distinct_questions<offset_question> offset_questions(const request& r, const lis
 // Questions for one broker that leads their partitions by now.
 struct relayed_questions {
   list_offsets_request request;
-  std::vector<offset_question*> questions;  // in the request's order
+  std::vector<offset_question*> questions;
 };
 
 void copy_offsets(const list_offsets_response& response, const std::vector<offset_question*>& questions) {
-  std::size_t at = 0;
+  // By name, because the leader puts the topics that this node may not describe last.
+  std::map<std::pair<std::string_view, partition_id>, offset_question*> by_name;
+  for (auto* q : questions) by_name.emplace(std::pair<std::string_view, partition_id>(q->topic, q->partition), q);
   for (const auto& topic : response.topics) {
     for (const auto& row : topic.partitions) {
-      if (at == questions.size() || questions[at]->partition != row.partition_index) return;
-      auto& q = *questions[at++];
-      if (row.error_code != error_code::none && row.error_code != error_code::offset_not_available) continue;
+      const auto found = by_name.find({topic.name, row.partition_index});
+      const bool is_usable = row.error_code == error_code::none || row.error_code == error_code::offset_not_available;
+      if (found == by_name.end() || !is_usable) continue;
+      auto& q = *found->second;
       q.error = row.error_code;
       q.timestamp = row.timestamp;
       q.at = row.offset;

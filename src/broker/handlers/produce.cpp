@@ -72,6 +72,7 @@ class produce_operation {
 
   static void start(const ptr& op) {
     op->make_rows();
+    op->note_relayable();
     const auto acks = op->request_.acks;
     if (!op->request_.transactional_id && has_transactional_records(op->request_)) {
       // A producer without a transactional id may not write to a transaction.
@@ -210,9 +211,15 @@ class produce_operation {
         then_call(relay_rejected(shard, op->request_, op->r_->version(), op->answer_), [op] { op->finish_produce(); }));
   }
 
-  bool may_relay() const {
-    return may_be_kafkajs(*r_) && request_.acks != 0 && is_leaving(*r_->home().image, r_->home().node_id());
+  // Other old clients can look like KafkaJS, and rely on the order of their requests.
+  void note_relayable() {
+    if (!may_be_kafkajs(*r_)) return;
+    auto& others = r_->client()->relayable_produces;
+    is_relayable_ = others.expired() && request_.acks != 0;
+    others = in_flight_ = others.expired() ? std::make_shared<const bool>() : others.lock();
   }
+
+  bool may_relay() const { return is_relayable_ && is_leaving(*r_->home().image, r_->home().node_id()); }
 
   void on_appended(append_item& item) {
     JD_ASSERT(item.answer_at < rows_.size(), item.answer_at, rows_.size());
@@ -287,6 +294,7 @@ class produce_operation {
 
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
+    in_flight_.reset();
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
     if (request_.acks != 0) return r_->respond(answer_);
     if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
@@ -307,6 +315,8 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
+  std::shared_ptr<const void> in_flight_;  // see connection::relayable_produces
+  bool is_relayable_ = false;
 };
 
 }  // namespace

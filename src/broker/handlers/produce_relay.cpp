@@ -12,17 +12,26 @@ using protocol::produce_response;
 
 struct relayed_batches {
   produce_request request;
-  std::vector<produce_response::partition_produce_response*> results;  // in the order of `request`
+  // By name, because the leader can respond in another order.
+  std::multimap<std::pair<std::string_view, partition_id>, produce_response::partition_produce_response*> results;
 };
+
+// This node lacks the permission, and the client has it.
+bool is_denied(protocol::error_code code) {
+  return code == protocol::error_code::topic_authorization_failed ||
+         code == protocol::error_code::transactional_id_authorization_failed;
+}
 
 task<> relay_to(shard_state& shard, broker_id leader, std::int16_t version, relayed_batches batches) {
   const auto response = co_await call(shard, to_other_broker(leader), with_version(version, batches.request));
   if (!response) co_return;
-  auto result = batches.results.begin();
   for (const auto& topic : response->body.responses) {
     for (const auto& partition : topic.partition_responses) {
-      if (result == batches.results.end() || (*result)->index != partition.index) co_return;
-      **result++ = partition;  // KafkaJS's version has no strings here, which would point into the response
+      const auto [first, end] = batches.results.equal_range({topic.name, partition.index});
+      if (first == end) continue;
+      // KafkaJS's version has no strings here, which would point into the response.
+      if (!is_denied(partition.error_code)) *first->second = partition;
+      batches.results.erase(first);
     }
   }
 }
@@ -45,7 +54,7 @@ task<> relay_rejected(shard_state& shard, const produce_request& request, std::i
       auto& topics = batches.request.topic_data;
       if (topics.empty() || topics.back().name != topic.name) topics.emplace_back().name = topic.name;
       topics.back().partition_data.push_back(topic.partition_data[p]);
-      batches.results.push_back(&result);
+      batches.results.emplace(std::pair(topic.name, result.index), &result);
     }
   }
   std::vector<task<>> relays;

@@ -1,8 +1,7 @@
 // Relays KafkaJS's last Produce requests during a graceful shutdown. Other clients retry safely, but KafkaJS drops a
 // rejected batch if its new leader has already responded to the same `send`.
 //
-// The relay keeps no order: an idempotent KafkaJS producer has one request in flight per broker, and any retry reorders
-// the requests of other KafkaJS producers.
+// The relay keeps no order, so it must get no request that overlaps an earlier one of its connection.
 #pragma once
 
 #include "entry/shard_state.hpp"

@@ -1,5 +1,6 @@
 // Planned leader moves while a producer writes.
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
+#include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/prepare_handover.hpp"
 #include "replication_fixture.hpp"
@@ -93,6 +94,17 @@ TEST_P(leader_handover, a_stopping_broker_relays_only_for_kafkajs) {
   EXPECT_EQ(content_at(n2).size(), 201U);
 }
 
+TEST_P(leader_handover, a_stopping_broker_relays_no_request_that_could_overtake) {
+  cluster.hand_over(n1, [] {});
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n2) && !leads(n1); }));
+  const auto first = send(n1, "a", -1, {}, 0, 7);
+  const auto second = send(n1, "b", -1, {}, 0, 7);
+  ASSERT_TRUE(cluster.run_until([&] { return first->arrived && second->arrived; }));
+  EXPECT_EQ(row_of(first).error_code, error_code::none);
+  EXPECT_EQ(row_of(second).error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(content_at(n2), (std::vector<std::string>{"0/0:first", "1/1:a"}));
+}
+
 TEST_P(leader_handover, a_stalled_follower_delays_the_move_for_a_bounded_time) {
   const auto stalled = controller() == n3 ? n2 : n3;
   const auto successor = stalled == n3 ? n2 : n3;
@@ -147,6 +159,48 @@ TEST_P(leader_handover, does_not_delay_the_failover_if_the_leader_crashes) {
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, leader_handover, ::testing::Range<std::uint64_t>(1, 5));
+
+class relay_with_acls : public replication_test {
+ protected:
+  relay_with_acls()
+      : replication_test({"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                          "allow.everyone.if.no.acl.found=true"}) {}
+};
+
+// The new leader puts the topic that it denies last in its response.
+TEST_P(relay_with_acls, acknowledges_only_the_topic_that_the_node_may_write) {
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_NO_FATAL_FAILURE(make_topic(1));
+  submit([this](const metadata::image& image, random_source&) {
+    const uuid other{33, 44};
+    return std::vector<metadata::record>{
+        metadata::topic_created{"other", other},
+        metadata::partition_created{other, partition_id{0}, *image.find_partition(topic, partition_id{0})}};
+  });
+  constexpr std::int8_t on_topic = 2, literal = 3, all = 2, allow = 3;
+  protocol::create_acls_request grant;
+  grant.creations.push_back({on_topic, "t", literal, "User:ANONYMOUS", "client", all, allow, {}});
+  const auto granted = client.send<protocol::create_acls_response>(n1, 0, 3, grant);
+  ASSERT_TRUE(cluster.run_until([&] { return granted->arrived; }));
+  cluster.hand_over(n1, [] {});
+  cluster.run_for(seconds(2));
+
+  const auto records = batch(n1, "v");
+  protocol::produce_request request;
+  request.acks = 1;
+  for (const char* name : {"t", "other"}) {
+    auto& data = request.topic_data.emplace_back();
+    data.name = name;
+    data.partition_data.emplace_back().records = protocol::records_view::of(records);
+  }
+  const auto response = client.send<protocol::produce_response>(n1, 0, 7, request);
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  EXPECT_EQ(response->body.responses.at(0).partition_responses.at(0).error_code, error_code::not_leader_or_follower);
+  EXPECT_EQ(response->body.responses.at(1).partition_responses.at(0).error_code, error_code::none);
+  EXPECT_EQ(end_at(n2), offset{0});
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, relay_with_acls, ::testing::Values(1));
 
 }  // namespace
 }  // namespace jackdaw::testing
