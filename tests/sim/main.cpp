@@ -31,6 +31,7 @@ struct arguments {
   bool is_short = false;
   bool is_aloud = false;
   bool keeps_going = false;
+  bool prints_hashes = false;
 };
 
 struct totals {
@@ -56,6 +57,11 @@ struct totals {
     for (const auto& [name, count] : faults) fmt::print("  {:8} {}\n", count, name);
   }
 };
+
+void print_hash(const run_plan& plan, const run_outcome& o) {
+  fmt::print("hash {:016x} scenario={} shape={} seed={} steps={}\n", o.hash, plan.scenario.name,
+             name_of(plan.scenario.shape), plan.seed, o.steps);
+}
 
 void print_failure(const run_plan& plan, const std::string& name, const run_outcome& o) {
   fmt::print("\nseed {} of scenario {}, {}, found something:\n", plan.seed, name, name_of(plan.scenario.shape));
@@ -125,6 +131,7 @@ int run_seeds(const arguments& a, const std::vector<scenario>& scenarios, std::o
   run_all(a.seeds, a.jobs, a.is_once || a.is_aloud || planted != nullptr ? repeat::once : repeat::twice, plan_of,
           [&](std::size_t i, const run_outcome& o) {
             sum.add(plan_of(i), o);
+            if (a.prints_hashes) print_hash(plan_of(i), o);
             if (o.violations.empty()) return true;
             if (failed) print_failure(plan_of(*failed), plan_of(*failed).scenario.name, found);
             failed = i;
@@ -176,6 +183,7 @@ int main(int argc, char** argv) {
   app.add_flag("--as-found", a.is_short, "don't look for a shorter run that shows the same");
   app.add_flag("--keep-going", a.keeps_going, "report every failing seed instead of stopping at the first");
   app.add_flag("--aloud", a.is_aloud, "print what nodes, clients and faults say, as it happens");
+  app.add_flag("--hashes", a.prints_hashes, "print each run's trace hash, to compare two builds");
   app.add_flag("--list-plants", a.wants_plants, "the mistakes that can be planted");
   app.add_flag("--list-scenarios", a.wants_scenarios, "the scenarios that there are");
   CLI11_PARSE(app, argc, argv);
