@@ -61,10 +61,13 @@ class shard_context {
   }
   shard_monitor& monitor() const noexcept { return *options.server->monitor; }
   bool is_stalled(shard_id other) const noexcept { return other != id() && monitor().is_stalled(other, now.steady); }
-  // The line belongs to the component of the source file that says it.
+  void log(log_component component, log_level level, const std::string& sentence) const {
+    env.log(level, component, sentence);
+  }
+  // With the default component of the calling source file (component_of).
   void log(log_level level, const std::string& sentence,
            const std::source_location& from = std::source_location::current()) const {
-    env.log(level, component_of(from.file_name()), sentence);
+    log(component_of(from.file_name()), level, sentence);
   }
   // A worker notes in the data directories that something that was written may be lost.
   void note_loss() const {

@@ -252,7 +252,7 @@ void letter_writer::continue_at(offset first) {
 
 void letter_writer::give_up_before(offset end, const std::string& why) {
   shard_.log(
-      log_level::warning,
+      log_component::requests, log_level::warning,
       fmt::format(
           "Failed to write dead-letter records (first_offset={} last_offset={} partition={}-{} group={} queue={}): {}",
           dead_.first.value(), end.value() - 1, source_, key_.partition.partition.value(), key_.group,

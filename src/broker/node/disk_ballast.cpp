@@ -87,7 +87,7 @@ task<> release_ballast_when_full(shard_state& control_shard, std::size_t directo
     }
     const auto shrunk = co_await on_worker(control_shard, work_class::bulk, [&] { return found.shrink(disk, path); });
     if (!shrunk) continue;
-    control_shard.log(log_level::warning,
+    control_shard.log(log_component::server, log_level::warning,
                       fmt::format("Reserved disk space released (directory={} bytes={}): the disk is full, and uploads "
                                   "to tiered storage need metadata writes before they can free it",
                                   path, std::min(found.size_bytes, found.step_bytes)));
@@ -103,7 +103,7 @@ task<> watch_metadata_space(shard_state& control_shard) {
       found = co_await measure_ballast(control_shard, control_shard.storage().metadata_directory());
     const bool was_low = is_low.exchange(found.free_bytes < 2 * found.step_bytes);
     if (was_low || !is_low) continue;
-    control_shard.log(log_level::warning,
+    control_shard.log(log_component::server, log_level::warning,
                       fmt::format("Metadata disk nearly full (free_bytes={}): while this node is the active "
                                   "controller, it rejects offset commits so that uploads can free space",
                                   found.free_bytes));

@@ -99,7 +99,7 @@ task<> keep_space_free(shard_state& control_shard, std::size_t directory) {
     if (unreported_bytes == 0 || control_shard.now.steady < next_report) continue;
     next_report = control_shard.now.steady + std::chrono::minutes(1);
     control_shard.log(
-        log_level::warning,
+        log_component::server, log_level::warning,
         fmt::format("Uploaded segments evicted (directory={} bytes={}): free disk space was below "
                     "jackdaw.remote.storage.min.free.bytes. Add disk space, or lower the local retention",
                     control_shard.storage().directory_path(directory), std::exchange(unreported_bytes, 0)));

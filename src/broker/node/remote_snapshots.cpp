@@ -186,7 +186,7 @@ task<std::optional<result<void>>> upload_checkpoint(shard_state& s, snapshot_dut
       outcome ? started + interval : std::max(started + backoff_time, s.now.steady + checkpoint_retry_factor * paused);
   duty->checkpoint_error = outcome ? std::string() : outcome.error().detail;
   if (is_taken) co_return outcome;
-  s.log(log_level::debug, "Checkpoint abandoned: " + duty->checkpoint_error);
+  s.log(log_component::server, log_level::debug, "Checkpoint abandoned: " + duty->checkpoint_error);
   co_return std::nullopt;
 }
 
@@ -217,7 +217,7 @@ void report_checkpoint_age(shard_state& s, snapshot_duty& duty, duration interva
   activity.checkpoint_complete_at = at;
   activity.stale_checkpoint_cause = is_stale ? stale_checkpoint_cause(image, duty) : std::string();
   if (!is_stale || !duty.warnings.should_say({}, s.now.steady)) return;
-  s.log(log_level::warning,
+  s.log(log_component::server, log_level::warning,
         fmt::format("No recent complete checkpoint (age_minutes={}): a restore would lose newer transactions and group "
                     "offsets. {}",
                     std::chrono::duration_cast<std::chrono::minutes>(age).count(), activity.stale_checkpoint_cause));
@@ -242,7 +242,8 @@ task<> upload_if_due(shard_state& s, snapshot_duty* duty, duration interval) {
   } else if (uploaded->error().code != errc::closed) {
     activity.events.add<metrics::metric::remote_snapshot_errors>();
     if (duty->errors.should_say({}, s.now.steady))
-      s.log(log_level::warning, "Metadata snapshot upload failed; retrying: " + uploaded->error().detail);
+      s.log(log_component::server, log_level::warning,
+            "Metadata snapshot upload failed; retrying: " + uploaded->error().detail);
   }
 }
 
