@@ -70,7 +70,7 @@ function(jackdaw_units TARGET)
   set_target_properties(${TARGET} PROPERTIES UNITY_BUILD_MODE GROUP)
 endfunction()
 
-# jackdaw_module(NAME LINKS libs... [PROTO file] [WITHOUT folder]): the library jackdaw_NAME from src/NAME/*.cpp,
+# jackdaw_module(NAME LINKS libs... [PROTO file] [WITHOUT path]): the library jackdaw_NAME from src/NAME/*.cpp,
 # main.cpp left out.
 # The word ASIO among LINKS gives the module the precompiled Asio header.
 function(jackdaw_module NAME)
@@ -101,7 +101,7 @@ function(jackdaw_library NAME SOURCES PRIVATE)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${SOURCES}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
   if(ARG_WITHOUT)
-    list(FILTER sources EXCLUDE REGEX "/src/${SOURCES}/${ARG_WITHOUT}/")
+    list(FILTER sources EXCLUDE REGEX "/src/${SOURCES}/${ARG_WITHOUT}(/|$)")
   endif()
   if(NOT sources AND NOT ARG_PROTO)
     add_library(jackdaw_${NAME} INTERFACE)

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <vector>
 #include "bad_objects.hpp"
+#include "feature_list.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/say_once.hpp"
@@ -44,6 +45,13 @@ struct root_status {
   std::string dispute{};          // the keys of the disputes in the last listing, separated by commas
   timestamp_ms store_time{-1};    // of the newest claim in the last listing; -1 if unknown
   bool needs_store_time = false;  // shard 0 lists the claims soon
+};
+
+// One feature's node-wide state. Thread-safe. The hooks are called by the node_pools functions of the same names.
+struct feature_pools {
+  virtual ~feature_pools() = default;
+  virtual void set_limits(const dynamic_config& /*settings*/, time_point /*now*/) {}
+  virtual void revoke_grants() {}
 };
 
 // Every member is thread-safe.
@@ -121,6 +129,7 @@ struct node_pools {
 
   guarded<broker::leader_clock> leader_clock;
 
+  feature_list<feature_pools> features;
   std::shared_ptr<quota_meters> quotas;
   std::shared_ptr<link_pools> links;
   std::shared_ptr<schema_cache> schemas;

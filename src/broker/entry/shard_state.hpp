@@ -14,6 +14,7 @@
 #include "clients/derived_secrets.hpp"
 #include "clients/fetch_session.hpp"
 #include "clients/telemetry/client_telemetry.hpp"
+#include "context/feature_list.hpp"
 #include "context/shard_context.hpp"
 #include "context/waits.hpp"
 #include "denials.hpp"
@@ -28,6 +29,7 @@
 #include "partitions/recovery_progress.hpp"
 #include "refused_logins.hpp"
 #include "replica_reports.hpp"
+#include "shard_feature.hpp"
 
 namespace jackdaw::broker {
 
@@ -41,12 +43,10 @@ class fetch_operation;
 class forwarding;
 class internal_topics;
 class metadata_publisher;
-class request;
 class share_groups;
 class tiering;
 class transaction_markers;
 class unreplicated_writes;
-struct api_entry;
 struct group_state_sessions;
 struct node_statistics;
 struct remote_group_cache;
@@ -64,7 +64,7 @@ class shard_state final : public shard_context, private partition_events {
   // Finds an api by its key; null: this broker doesn't answer it.
   using find_api_function = const api_entry* (*)(std::int16_t key) noexcept;
 
-  shard_state(shard_options given, environment& environment, find_api_function find_answered);
+  shard_state(shard_options given, environment& environment);
   ~shard_state();
 
   shard_id telemetry_owner_of(const uuid& client_instance) const noexcept {
@@ -93,6 +93,7 @@ class shard_state final : public shard_context, private partition_events {
   void catch_up();
 
   const find_api_function find_api;
+  const std::vector<api_entry>& apis;  // in ascending order of keys
   std::unordered_map<connection_id, connection> connections;
   security::access_policy access;            // which callers need ACLs
   std::unique_ptr<broker::auditor> auditor;  // null if the audit log is disabled
@@ -114,9 +115,11 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<internal_topics> internal;
   std::unique_ptr<unreplicated_writes> unreplicated;
   std::unique_ptr<broker::tiering> tiering;  // null without an object store
-  wait_list next_image;                      // woken at the end of apply()
-  held_requests held;                        // until this node is ready for the first time
-  bool are_tls_configs_current = false;      // see node::when_metadata_is_current
+  feature_list<shard_feature> features;
+  std::vector<fetch_listener*> fetch_listeners;  // parts of `features`
+  wait_list next_image;                          // woken at the end of apply()
+  held_requests held;                            // until this node is ready for the first time
+  bool are_tls_configs_current = false;          // see node::when_metadata_is_current
   // Topics that clients named before they existed, and the tasks that wait for the controller's answer.
   std::map<std::string, wait_list> topics_in_creation;
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them

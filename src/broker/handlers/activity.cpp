@@ -1,6 +1,5 @@
 #include "activity.hpp"
 
-#include "api_table.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
@@ -55,6 +54,7 @@ activity_report report_of(shard_state& s) {
   r.slowest = s.activity.slowest.list(s.now.steady);
   if (s.tiering) add_upload_failures(s, r);
   r.store.stale_checkpoint_cause = s.partitions.tiering_counters().stale_checkpoint_cause;
+  for (const auto& feature : s.features) feature->describe_shard(r);
   return r;
 }
 
@@ -64,6 +64,7 @@ task<activity_report> gather_activity(shard_state& shard) {
   activity_report sum;
   if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
   if (shard.tiering) add_store_problems(shard, sum);
+  for (const auto& feature : shard.features) feature->describe_node(sum);
   auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
   for (auto& part : parts) {
     if (part) sum.add(std::move(*part));
@@ -78,8 +79,7 @@ protocol::broker_activity to_message(const activity_report& report) {
   m.accepted = number(report.accepted);
   m.received_bytes = number(report.received_bytes);
   m.sent_bytes = number(report.sent_bytes);
-  for (const auto& api : answered_apis()) {
-    const auto key = static_cast<std::int16_t>(api.key);
+  for (std::int16_t key = 0; key < static_cast<std::int16_t>(answer_counts::keys); ++key) {
     if (const auto count = report.answered.of(key); count != 0) m.apis.push_back({key, number(count), {}});
   }
   for (const auto& [kind, use] : report.memory) {

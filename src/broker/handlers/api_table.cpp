@@ -1,86 +1,11 @@
 #include "api_table.hpp"
 
-#include <algorithm>
-#include <array>
-
-#include "entry/api_index.hpp"
+#include "entry/api_notation.hpp"
 #include "entry/envelope.hpp"
 #include "handlers.hpp"
 
 namespace jackdaw::broker {
-namespace {
-
-using protocol::api_key;
-
-namespace rows {  // where operations and resources go by their bare names
-
-using enum acl_operation;
-using resource_type::cluster;
-using resource_type::group;
-using resource_type::topic;
-using resource_type::transactional_id;
-
-constexpr access or_on_cluster(acl_operation what, access a) {
-  a.or_on_cluster = what;
-  return a;
-}
-constexpr access if_absent(acl_operation what, access a) {
-  a.if_absent = what;
-  return a;
-}
-
-constexpr api_entry row(api_key key, std::int16_t first, std::int16_t last, void (*handle)(request_ptr),
-                        access_list needs) {
-  return {key, first, last, handle, first, needs};
-}
-
-constexpr api_entry node_row(api_key key, std::int16_t first, std::int16_t last, void (*handle)(request_ptr)) {
-  return {key, first, last, handle, first, {{cluster_action, cluster}}, audience::nodes};
-}
-
-constexpr api_entry part_row(api_key key, void (*handle)(request_ptr)) {
-  return {key, 0, 0, handle, 0, {}, audience::parts};
-}
-
-// Apis that the active controller answers. One is repeatable if it only reads, or if a second execution does no harm.
-constexpr api_entry by_controller(api_entry e) {
-  e.by = answerer::controller;
-  return e;
-}
-constexpr api_entry by_coordinator(api_entry e) {
-  e.by = answerer::coordinator;
-  return e;
-}
-constexpr api_entry only_for(audience callers, api_entry e) {
-  e.callers = callers;
-  return e;
-}
-constexpr api_entry repeatable(api_entry e) {
-  e.is_repeatable = true;
-  return e;
-}
-constexpr api_entry idempotent(api_entry e) {
-  e.is_idempotent = true;
-  return e;
-}
-constexpr api_entry on_both(api_entry e) {
-  e.is_for_controllers = true;
-  return e;
-}
-constexpr api_entry unless(bool (*stays_here)(const request&), api_entry e) {
-  e.stays_here = stays_here;
-  return e;
-}
-
-constexpr api_entry in_parts(void (*answer_own_part)(request&, bytes_view), api_entry e) {
-  e.answer_own_part = answer_own_part;
-  return e;
-}
-
-constexpr api_entry with_addition(access needed, api_entry e) {
-  e.addition = needed;
-  return e;
-}
+namespace api_notation {
 
 constexpr api_entry api_rows[] = {
     {api_key::produce, 3, 13, handle_produce, 0, {{write, topic}, {write, transactional_id}}},
@@ -243,28 +168,8 @@ constexpr api_entry api_rows[] = {
     node_row(api_key::prepare_handover, 0, 0, spawned<handle_prepare_handover>),
 };
 
-}  // namespace rows
-using rows::api_rows;
+}  // namespace api_notation
 
-constexpr bool ascending() {
-  return std::is_sorted(std::begin(api_rows), std::end(api_rows),
-                        [](const auto& a, const auto& b) { return a.key < b.key; });
-}
-static_assert(ascending());
-
-constexpr auto api_rows_by_index = [] {
-  std::array<const api_entry*, api_index_count> table{};
-  for (const auto& entry : api_rows) table[api_index_of(entry.key)] = &entry;
-  return table;
-}();
-
-}  // namespace
-
-std::span<const api_entry> answered_apis() noexcept { return api_rows; }
-
-const api_entry* find_answered_api(std::int16_t key) noexcept {
-  const auto index = api_index_of(static_cast<api_key>(key));
-  return index < api_index_count ? api_rows_by_index[index] : nullptr;
-}
+std::span<const api_entry> core_apis() noexcept { return api_notation::api_rows; }
 
 }  // namespace jackdaw::broker

@@ -2,7 +2,7 @@
 // feature levels.
 #include <algorithm>
 
-#include "api_table.hpp"
+#include "entry/api_entry.hpp"
 #include "entry/peer_messages.hpp"
 #include "handlers.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -85,7 +85,7 @@ protocol::controller_status controller_status_on(const shard_state& shard) {
 
 void handle_api_versions(request_ptr r) {
   api_versions_response answer;
-  const auto* self = find_answered_api(api_versions_request::api_key);
+  const auto* self = r->home().find_api(api_versions_request::api_key);
   if (r->version() < self->version_min || r->version() > self->version_max) {
     // The client can't know yet which versions this broker answers, so the answer is in the oldest one and names only
     // this api.
@@ -118,7 +118,7 @@ void handle_api_versions(request_ptr r) {
     c->software_name = asked.client_software_name;
     c->software_version = asked.client_software_version;
   }
-  for (const auto& e : answered_apis()) {
+  for (const auto& e : r->home().apis) {
     if (is_advertised(e, *c, r->home())) answer.api_keys.push_back(version_row(e));
   }
   if (r->version() >= 3) add_features(answer, r->home(), r->version());

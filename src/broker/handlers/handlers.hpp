@@ -6,14 +6,6 @@
 
 namespace jackdaw::broker {
 
-// For the table of apis: a handler that is a task runs up to its first wait inside the dispatch, so requests are
-// decoded and handed on in the order received.
-template <task<> (*handle)(request_ptr)>
-void spawned(request_ptr r) {
-  auto& shard = r->home();
-  shard.tasks.spawn(handle(std::move(r)));
-}
-
 // cluster: what clients ask before they send data
 void handle_api_versions(request_ptr r);
 void handle_sasl_handshake(request_ptr r);

@@ -55,6 +55,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
   partitions.add_sums();
   tiers.add_totals();
   add_link_metrics(shard, out);
+  for (const auto& feature : shard.features) co_await feature->add_metrics(out);
   co_return shard_metrics{out.take(), partitions.take_ends(),
                           shard.partitions.least_fetches_per_second(shard.now.steady)};
 }

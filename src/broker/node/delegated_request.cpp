@@ -4,7 +4,7 @@
 
 #include "entry/delegation.hpp"
 #include "entry/delegation_rules.hpp"
-#include "handlers/api_table.hpp"
+#include "supported_apis.hpp"
 
 namespace jackdaw::broker {
 

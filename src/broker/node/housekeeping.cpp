@@ -206,6 +206,7 @@ void start_housekeeping(shard_state& s) {
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
   if (c.is_broker && s.server().remote_store) start_tiered_log_chores(s);
+  for (const auto& feature : s.features) feature->start();
   s.tasks.spawn(elect_longest_logs(s));
   if (c.is_broker && s.server().remote_store) s.tasks.spawn(upload_snapshots(s));
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);

@@ -65,6 +65,11 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) affected.emplace(i);
     return affected;
   }
+  for (const auto& feature : features_) {
+    for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
+      if (feature->must_wake(shard_id{i}, change)) affected.emplace(i);
+    }
+  }
   if (concerns_links(change)) {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
       if (runs_links(shard_id{i}, shard_.shard_count())) affected.emplace(i);

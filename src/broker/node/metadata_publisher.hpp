@@ -6,7 +6,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "context/feature_list.hpp"
 #include "context/shard_context.hpp"
+#include "entry/shard_feature.hpp"
 #include "metadata_feed.hpp"
 
 namespace jackdaw::broker {
@@ -14,7 +16,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class metadata_publisher {
  public:
-  explicit metadata_publisher(shard_context& control_shard) : shard_(control_shard) {}
+  metadata_publisher(shard_context& control_shard, const feature_list<shard_feature>& features)
+      : shard_(control_shard), features_(features) {}
 
   // As cluster_state::publish_function. It waits for no other shard.
   void publish(std::shared_ptr<const metadata::delta> change, unique_function<void()> applied);
@@ -34,6 +37,7 @@ class metadata_publisher {
   void wake(const std::vector<shard_id>& shards);
 
   shard_context& shard_;
+  const feature_list<shard_feature>& features_;
   bool is_in_service_ = false;  // as shard_context::is_in_service will be after the published changes
   std::unordered_map<uuid, deletion> deletions_;
 };

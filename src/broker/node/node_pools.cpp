@@ -4,6 +4,7 @@
 
 #include "clients/quota_meters.hpp"
 #include "disk_jobs.hpp"
+#include "features.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
@@ -47,6 +48,9 @@ node_pools::node_pools(const server_info& server, post_function post)
   links = std::make_shared<link_pools>();
   passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
   if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
+  for (const auto* feature : linked_features()) {
+    if (feature->add_pools != nullptr) feature->add_pools(server, *this);
+  }
   set_limits(server.config.dynamic, {});
   append_allowances = std::vector<append_allowance>(syncs.size());
 }
@@ -60,6 +64,7 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
   remote_copies.set_limit(settings.remote.copy_max_bytes_per_second, now);
   remote_uploads.set_limit(static_cast<std::size_t>(settings.remote.copier_threads));
   remote_priority_uploads.set_limit(remote_uploads.limit() + tier::copy_quota::overdue * upload_slots_per_priority);
+  for (const auto& pools : features) pools->set_limits(settings, now);
   const double cleaner_rate = std::max(1.0, settings.cleaner.io_max_bytes_per_second);
   cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
 }
@@ -70,6 +75,7 @@ void node_pools::revoke_grants() {
   for (auto* pool :
        {&remote_uploads, &remote_indexes, &remote_restarts, &remote_cleanups, &remote_deletions, &remote_log_openings})
     pool->revoke_grants();
+  for (const auto& pools : features) pools->revoke_grants();
 }
 
 void node_pools::release_remote_cache(std::size_t directory, time_point now) const {

@@ -15,7 +15,6 @@
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
-#include "handlers/api_table.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/sasl.hpp"
@@ -31,12 +30,13 @@
 #include "process_pause.hpp"
 #include "request_hold.hpp"
 #include "shutdown_wait.hpp"
+#include "supported_apis.hpp"
 #include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
 
 shard::shard(shard_options options, environment& env)
-    : state_(std::make_unique<shard_state>(std::move(options), env, find_answered_api)) {}
+    : state_(std::make_unique<shard_state>(std::move(options), env)) {}
 
 shard::~shard() = default;
 
@@ -324,6 +324,7 @@ void shard::stop(unique_function<void()> done) {
   if (s.auditor) s.auditor->stop();
   s.forwarding->stop();
   s.internal->writer.stop();
+  for (const auto& feature : s.features) feature->stop();
   if (s.tiering) s.tiering->stop();
   if (s.links) s.links->stop();
   // Members of a group that wait for each other needn't hold up the end.

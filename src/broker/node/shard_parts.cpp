@@ -14,6 +14,7 @@
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
+#include "features.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/marker_survey.hpp"
@@ -28,6 +29,7 @@
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
+#include "supported_apis.hpp"
 #include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
@@ -73,9 +75,10 @@ fetch_session_cache::callbacks session_callbacks(shard_state& shard) {
 
 }  // namespace
 
-shard_state::shard_state(shard_options given, environment& environment, find_api_function find_answered)
+shard_state::shard_state(shard_options given, environment& environment)
     : shard_context(std::move(given), environment),
-      find_api(find_answered),
+      find_api(find_answered_api),
+      apis(answered_apis()),
       access(security::access_policy_of(config())),
       auditor(server().audit ? std::make_unique<broker::auditor>(*this, *server().audit) : nullptr),
       denials(*this),
@@ -103,6 +106,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);
+  for (const auto* feature : linked_features()) feature->attach(*this);
   if (server().remote_store) {
     auto commits = std::make_unique<remote_commits>(*this, remote_commit_sender(*this));
     tiering = std::make_unique<broker::tiering>(*this, partitions, std::move(commits));
@@ -111,7 +115,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
   send_to_broker = [this](broker_id id, outgoing_call& out) { to_broker(id).send(*this, std::move(out)); };
-  publisher = std::make_unique<metadata_publisher>(*this);
+  publisher = std::make_unique<metadata_publisher>(*this, features);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {
       s.partitions.directory_failed(failed);
@@ -173,6 +177,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     is_in_service = is_let_in(*image);
     if (is_in_service) server().feed->allow_coalescing(id());
   }
+  for (const auto& feature : features) feature->apply(*change);
   if (tiering && is_in_service) tiering->apply(*change);
   if (is_in_service && !links && !image->links().empty()) links = std::make_shared<cluster_links>(*this);
   if (links) links->apply(*change);

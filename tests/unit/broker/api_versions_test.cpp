@@ -2,8 +2,8 @@
 #include "jackdaw/protocol/messages/api_versions.hpp"
 
 #include "broker_fixture.hpp"
-#include "handlers/api_table.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "node/supported_apis.hpp"
 
 namespace jackdaw::testing {
 namespace {

@@ -3,7 +3,6 @@
 
 #include "broker_fixture.hpp"
 #include "entry/shard_state.hpp"
-#include "handlers/api_table.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/create_delegation_token.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
@@ -18,6 +17,7 @@
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
 #include "jackdaw/protocol/messages/sasl_handshake.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
+#include "node/supported_apis.hpp"
 
 namespace jackdaw::testing {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "handlers/api_table.hpp"
+#include "node/supported_apis.hpp"
 #include "support/source_path.hpp"
 
 namespace jackdaw::testing {
@@ -50,7 +50,7 @@ TEST(compatibility, the_page_lists_what_the_api_table_answers) {
     std::ofstream(path) << page;
     return;
   }
-  EXPECT_TRUE(same) << "docs/reference/compatibility.md differs from src/broker/handlers/api_table.cpp: run "
+  EXPECT_TRUE(same) << "docs/reference/compatibility.md differs from the API tables in src/broker: run "
                        "JACKDAW_WRITE_DOCS=1 build/release/bin/unit_broker --gtest_filter='compatibility.*'";
 }
 

@@ -1,9 +1,9 @@
 // What controllers answer on a listener of their own (KIP-919).
 #include "forwarding_fixture.hpp"
-#include "handlers/api_table.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
+#include "node/supported_apis.hpp"
 
 namespace jackdaw::testing {
 namespace {

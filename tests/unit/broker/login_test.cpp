@@ -2,7 +2,6 @@
 #include "broker_fixture.hpp"
 #include "entry/held_requests.hpp"
 #include "entry/shard_state.hpp"
-#include "handlers/api_table.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
@@ -18,6 +17,7 @@
 #include "jackdaw/security/sasl_client.hpp"
 #include "jackdaw/security/scram.hpp"
 #include "jackdaw/security/token.hpp"
+#include "node/supported_apis.hpp"
 
 namespace jackdaw::testing {
 namespace {
