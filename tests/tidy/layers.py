@@ -12,7 +12,7 @@ TABLE = pathlib.Path(__file__).with_name('layers.txt')
 
 class Table:
     def __init__(self, text):
-        self.modules, self.libraries, self.folders, self.today = {}, [], {}, []
+        self.modules, self.libraries, self.folders, self.files, self.today = {}, [], {}, {}, []
         for number, line in enumerate(text.splitlines(), 1):
             line = line.split('#')[0].strip()
             if not line:
@@ -25,6 +25,8 @@ class Table:
                 self.libraries.append((words[1], set(names.split()), '[sources]' in words))
             elif words[0] == 'folder':
                 self.folders[words[1]] = set(names.split()) | {words[1]}
+            elif words[0] == 'file':
+                self.files[f'src/{words[1]}'] = set(names.split())
             elif words[0] == 'today':
                 self.today += [(number, words[1], name) for name in names.split()]
             else:
@@ -132,7 +134,7 @@ def check_folders(tree, table=None):
             yield path, 1, f"folder '{folder or os.path.dirname(path)}' is not in tests/tidy/layers.txt"
             continue
         for line, name, target in folder_includes(tree, path):
-            if target in table.folders[folder]:
+            if target in table.folders[folder] or target in table.files.get(path, ()):
                 continue
             inside = name_in_module(target, name)
             needed.add((folder, inside))

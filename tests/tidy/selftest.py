@@ -151,6 +151,12 @@ class Folders(RuleTest):
         self.assert_reports(found, 'partitions/a.cpp:2', 'context/b.cpp:1', 'context/b.cpp:2')
         self.assertEqual(len(found), 3)
 
+    def test_a_file_rule_allows_a_folder_to_one_file(self):
+        include = '#include "handlers/request.hpp"\n'
+        found = self.found('file broker/context/a.cpp: broker/handlers\n', src__broker__context__a=include, src__broker__context__b=include)
+        self.assert_reports(found, 'context/b.cpp:1')
+        self.assertEqual(len(found), 1)
+
     def test_an_exception_that_nobody_needs_any_more_is_reported(self):
         today = '# why\ntoday broker/partitions: handlers/request.hpp context/clock.hpp\n'
         found = self.found(today, src__broker__partitions__a='#include "context/clock.hpp"\n')

@@ -34,6 +34,7 @@ constexpr source_row sources[] = {
     {"/handlers/sasl", log_component::security},
     {"/entry/denials", log_component::security},
     {"/entry/refused_logins", log_component::security},
+    {"/broker/audit/", log_component::requests},
     {"/handlers/", log_component::requests},
     {"/entry/", log_component::requests},
     {"/clients/", log_component::requests},

@@ -123,6 +123,8 @@ class shard_context {
   peer_router peers;
   // Records an event that the controller doesn't know of, such as a truncation. Adds this broker's id.
   unique_function<void(events::event)> report_event;
+  // Optional. Called on shard 0 for new events: those of this node, and the cluster's while it leads the quorum.
+  unique_function<void(const events::event&)> observe_event;
   // to_broker::send (entry/broker_calls.hpp), for lower layers. It consumes the call.
   unique_function<void(broker_id, outgoing_call&)> send_to_broker;
   // environment::send_on_connection, for a connection of another shard.

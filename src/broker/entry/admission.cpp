@@ -4,11 +4,12 @@
 
 #include <algorithm>
 
-#include "auditor.hpp"
 #include "jackdaw/base/node_listeners.hpp"
+#include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/broker/proof.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/access.hpp"
+#include "request_observer.hpp"
 #include "rights.hpp"
 
 namespace jackdaw::broker {
@@ -29,14 +30,14 @@ void meet_client(const shard_state& shard, connection& c) {
     const auto user = policy->certificates.user_of(c.info.certificate_subject);
     if (!user) {
       c.refusal = "authentication failed: no rule in ssl.principal.mapping.rules matches " + c.info.certificate_subject;
-      if (shard.auditor) {
-        shard.auditor->authentication_failed({c.info.listener, "mTLS", c.info.peer_address, c.info.certificate_subject,
-                                              "no rule in ssl.principal.mapping.rules matches the certificate"});
+      if (shard.observer) {
+        shard.observer->authentication_failed({c.info.listener, "mTLS", c.info.peer_address, c.info.certificate_subject,
+                                               "no rule in ssl.principal.mapping.rules matches the certificate"});
       }
       return;
     }
     c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, proof_of(proof_type::certificate));
-    if (shard.auditor) shard.auditor->authenticated(c, "mTLS");
+    if (shard.observer) shard.observer->authenticated(c, "mTLS");
     if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
       c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
   }
@@ -62,7 +63,7 @@ bool must_use_another_broker(const shard_state& shard, const connection& c, cons
 std::string why_not_asked(const shard_state& shard, const connection& c, const api_entry& entry,
                           const protocol::api_description& api, time_point now) {
   if (!is_answered_on(entry, c)) {
-    if (shard.auditor) shard.auditor->rejected(c, api.name, "the API is not supported on this listener");
+    if (shard.observer) shard.observer->rejected(c, api.name, "the API is not supported on this listener");
     return fmt::format("{} is not supported on listener {}, which is for {}", api.name, c.info.listener,
                        c.is_for_controller ? "controllers" : "clients");
   }
@@ -72,7 +73,7 @@ std::string why_not_asked(const shard_state& shard, const connection& c, const a
   if (must_use_another_broker(shard, c, entry))
     return fmt::format("{} request rejected: this broker is fenced and its metadata is stale", api.name);
   const auto why = c.login ? c.login->why_not(entry.key, now) : std::string_view();
-  if (shard.auditor && !why.empty()) shard.auditor->rejected(c, api.name, why);
+  if (shard.observer && !why.empty()) shard.observer->rejected(c, api.name, why);
   return why.empty() ? std::string() : fmt::format("{} request rejected: {}", api.name, why);
 }
 
@@ -104,7 +105,7 @@ std::string why_no_node(const shard_state& shard, const connection& c, time_poin
 
 std::string admit_peer_message(const shard_state& shard, connection& c, time_point now) {
   auto why = why_no_node(shard, c, now);
-  if (shard.auditor) why.empty() ? shard.auditor->acts_as_node(c) : shard.auditor->rejected(c, "PeerMessage", why);
+  if (shard.observer) why.empty() ? shard.observer->acts_as_node(c) : shard.observer->rejected(c, "PeerMessage", why);
   return why;
 }
 

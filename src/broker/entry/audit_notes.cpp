@@ -1,9 +1,10 @@
 #include "audit_notes.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "admission.hpp"
-#include "audit_rules.hpp"
+#include "jackdaw/metadata/records.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
@@ -14,6 +15,22 @@
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
+
+audit::outcome audit_outcome_of(protocol::error_code error) noexcept {
+  switch (error) {
+    case protocol::error_code::none: return audit::outcome::success;
+    case protocol::error_code::topic_authorization_failed:
+    case protocol::error_code::group_authorization_failed:
+    case protocol::error_code::cluster_authorization_failed:
+    case protocol::error_code::transactional_id_authorization_failed:
+    case protocol::error_code::delegation_token_authorization_failed:
+    case protocol::error_code::delegation_token_request_not_allowed:
+    case protocol::error_code::delegation_token_owner_mismatch:
+    case protocol::error_code::unsupported_sasl_mechanism:
+    case protocol::error_code::illegal_sasl_state: return audit::outcome::denied;
+    default: return audit::outcome::failed;
+  }
+}
 
 audit_notes::entry& audit_notes::add(std::string_view type, std::string_view name, protocol::error_code error,
                                      bool is_result) {
@@ -49,6 +66,48 @@ std::size_t audit_notes::capacity_bytes() const noexcept {
 }
 
 namespace {
+
+// clang-format off
+constexpr std::string_view registry_words[] = {
+    "subjects", "schemas", "ids", "guids", "versions", "schema", "config", "mode", "compatibility", "referencedby",
+    "types", "contexts", "metadata", "tags", "v1", "id", "version"};
+// clang-format on
+
+struct registry_route {
+  std::string operation;  // "GET /subjects/*/versions/*": names are replaced, so that there are few operations
+  std::string_view resource_type = {};
+  std::string_view resource_name = {};  // a view of a segment
+};
+
+std::string_view audit_type_of_config(std::int8_t config_resource_type) noexcept {
+  switch (static_cast<metadata::config_resource>(config_resource_type)) {
+    case metadata::config_resource::topic: return "topic";
+    case metadata::config_resource::group: return "group";
+    case metadata::config_resource::broker: return "broker";
+    case metadata::config_resource::broker_logger: return "broker_logger";
+    case metadata::config_resource::client_metrics: return "client_metrics";
+  }
+  return "unknown";
+}
+
+registry_route registry_route_of(std::string_view method, std::span<const std::string> segments) {
+  constexpr std::size_t segments_max = 8;
+  registry_route route{std::string(method) + ' '};
+  std::string_view previous;
+  for (const std::string_view segment : segments.first(std::min(segments.size(), segments_max))) {
+    const bool is_subject = previous == "subjects" || previous == "config" || previous == "mode";
+    const bool is_schema = previous == "ids" || previous == "guids";
+    if (is_subject || is_schema) {
+      route.resource_type = is_subject ? "subject" : "schema";
+      route.resource_name = segment;
+    }
+    const bool is_word = !is_subject && !is_schema && std::ranges::count(registry_words, segment) != 0;
+    previous = is_word ? segment : std::string_view("*");
+    route.operation.append("/").append(previous);
+  }
+  if (segments.empty()) route.operation += '/';
+  return route;
+}
 
 audit_notes::entry& add_topic_note(const request& r, std::string_view name, const uuid& id,
                                    protocol::error_code error) {

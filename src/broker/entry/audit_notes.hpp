@@ -1,4 +1,4 @@
-// The resources and results of one request, collected for the audit log while the request runs (auditor.hpp).
+// The resources and results of one request, collected for the audit log while it runs (request_observer.hpp).
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,9 @@ namespace jackdaw::broker {
 
 class request;
 
-// The auditor reuses these objects with their buffers, so that a repeated request allocates no memory for auditing.
+audit::outcome audit_outcome_of(protocol::error_code error) noexcept;
+
+// The observer reuses these objects with their buffers, so that a repeated request allocates no memory for auditing.
 struct audit_notes {
   struct entry {
     std::string_view type;  // a literal

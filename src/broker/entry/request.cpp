@@ -4,7 +4,7 @@
 
 #include <cstring>
 
-#include "auditor.hpp"
+#include "request_observer.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -23,7 +23,7 @@ request::request(shard_state& shard, connection_id connection, caller_ptr from, 
       begun_(shard.env.read_clock()) {
   JD_ASSERT(from_ != nullptr, connection_.value());
   shard.activity.times.begins(begun_);
-  if (shard.auditor) notes_ = shard.auditor->begin(*this);
+  if (shard.observer) notes_ = shard.observer->begin(*this);
   is_traced_ = notes_ || (shard.access.is_enforced && shard.env.is_logged(log_level::debug, log_component::authorizer));
 }
 
@@ -76,7 +76,7 @@ void request::deliver(reply r) {
   JD_ASSERT(sink, api_->name, header_.correlation_id.value());  // it is answered once
   if (notes_) {
     notes_->about.is_closed = r.what == reply::action::close;
-    shard_->auditor->finish(*this, std::move(notes_));
+    shard_->observer->finish(*this, std::move(notes_));
   }
   // The connection may have gone while the request was away; its sink leads nowhere then.
   const auto* from = client();

@@ -6,10 +6,10 @@
 #include <optional>
 
 #include "api_entry.hpp"
-#include "auditor.hpp"
 #include "authorizer_log.hpp"
 #include "denials.hpp"
 #include "request.hpp"
+#include "request_observer.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -55,7 +55,7 @@ bool authorize_silently(const request& r, acl_operation what, resource_type on, 
   if (!is_allowed(r, what, on, name)) return false;
   if (!r.is_traced()) return true;
   const auto& shard = r.home();
-  if (r.notes() != nullptr) shard.auditor->allowed(r, on, name);
+  if (r.notes() != nullptr) shard.observer->allowed(r, on, name);
   if (shard.access.is_enforced) log_authorization(shard, policy_for(r), r.from(), what, {on, name}, r.api().name, true);
   return true;
 }
@@ -93,7 +93,7 @@ bool authorize(const request& r, acl_operation what, resource_type on, std::stri
 void report_denial(const request& r, acl_operation what, resource_type on, std::string_view name) {
   auto& shard = r.home();
   shard.denials.tell(r.from(), what, on, name);
-  if (r.notes() != nullptr) shard.auditor->denied(r, what, on, name, refusal_of(on));
+  if (r.notes() != nullptr) shard.observer->denied(r, what, on, name, refusal_of(on));
   log_authorization(shard, policy_for(r), r.from(), what, {on, name}, r.api().name, false);
 }
 
@@ -128,7 +128,7 @@ error_code name_rights::ask(const access& needed, std::string_view name) const {
   const bool is_enough =
       needed.or_on_cluster != acl_operation::any &&
       authorize_silently(r_, needed.or_on_cluster, resource_type::cluster, metadata::cluster_resource);
-  if (is_enough && r_.notes() != nullptr) r_.home().auditor->allowed(r_, needed.on, name);
+  if (is_enough && r_.notes() != nullptr) r_.home().observer->allowed(r_, needed.on, name);
   if (is_enough) return error_code::none;
   const bool is_absent = needed.if_absent != acl_operation::any && r_.home().image->find_topic(name) == nullptr;
   return ask(is_absent ? needed.if_absent : needed.what, needed.on, name);

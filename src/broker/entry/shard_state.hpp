@@ -34,7 +34,6 @@
 namespace jackdaw::broker {
 
 class active_coordinator;
-class auditor;
 class cluster_links;
 class cluster_member;
 class directory_watch;
@@ -43,6 +42,7 @@ class fetch_operation;
 class forwarding;
 class internal_topics;
 class metadata_publisher;
+class request_observer;
 class share_groups;
 class tiering;
 class transaction_markers;
@@ -95,8 +95,8 @@ class shard_state final : public shard_context, private partition_events {
   const find_api_function find_api;
   const std::vector<api_entry>& apis;  // in ascending order of keys
   std::unordered_map<connection_id, connection> connections;
-  security::access_policy access;            // which callers need ACLs
-  std::unique_ptr<broker::auditor> auditor;  // null if the audit log is disabled
+  security::access_policy access;              // which callers need ACLs
+  std::unique_ptr<request_observer> observer;  // null unless a feature installs one
   broker::denials denials;
   broker::legacy_principals legacy_principals;
   broker::refused_logins refused_logins;

@@ -1,7 +1,5 @@
 #include "event_recorder.hpp"
 
-#include "audit_events.hpp"
-#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/events/codec.hpp"
 
 namespace jackdaw::broker {
@@ -35,7 +33,7 @@ void event_recorder::on_committed(metadata::log_position position, bytes_view pa
     e.id.index = position.index;
     if (!is_replay(position, e.time)) {
       log(e);
-      if (is_leader) submit_for_audit(e);
+      if (is_leader && shard_.observe_event) shard_.observe_event(e);
     }
     journal_.add(std::move(e));
   }
@@ -44,14 +42,8 @@ void event_recorder::on_committed(metadata::log_position position, bytes_view pa
 void event_recorder::record_local(events::event e) {
   e.time = shard_.now.wall;
   log(e);
-  submit_for_audit(e);
+  if (shard_.observe_event) shard_.observe_event(e);
   journal_.add(std::move(e));
-}
-
-void event_recorder::submit_for_audit(const events::event& e) const {
-  const auto& sink = shard_.server().audit;
-  if (!sink) return;
-  if (auto entry = audit_record_of(e)) sink->submit(std::move(*entry));
 }
 
 void event_recorder::log(const events::event& e) {

@@ -29,7 +29,6 @@ class event_recorder {
 
   bool is_replay(metadata::log_position position, timestamp_ms time) const noexcept;
   void log(const events::event& e);
-  void submit_for_audit(const events::event& e) const;
 
   shard_context& shard_;
   events::journal journal_{journal_bytes};

@@ -6,8 +6,8 @@
 
 #include "clients/client_login.hpp"
 #include "context/waits.hpp"
-#include "entry/auditor.hpp"
 #include "entry/logged_lines.hpp"
+#include "entry/request_observer.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
 #include "jackdaw/protocol/messages/sasl_handshake.hpp"
@@ -79,7 +79,7 @@ void log_refusal(shard_state& shard, const connection& c, const sasl_outcome& lo
                                    "previous one after a restart"
                                  : std::string(login.reason);
   const refused_login failure{c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, reason};
-  if (shard.auditor) shard.auditor->authentication_failed(failure);
+  if (shard.observer) shard.observer->authentication_failed(failure);
   shard.refused_logins.tell(failure);
 }
 
@@ -117,7 +117,7 @@ void let_in(const shard_state& shard, connection& c, proven_login login) {
   if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
   c.quotas.reset();  // quotas belong to the user, and cached permissions to the user and its groups
   c.rights.reset();
-  if (shard.auditor) shard.auditor->authenticated(c, c.login->mechanism());
+  if (shard.observer) shard.observer->authenticated(c, c.login->mechanism());
 }
 
 // With the outcome `done` the connection belongs to the user. A client that logs in again on its connection must stay

@@ -5,7 +5,6 @@
 
 #include "context/node_pools.hpp"
 #include "coordinator/active_coordinator.hpp"
-#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/protocol/apis.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "member/cluster_member.hpp"
@@ -270,13 +269,6 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
   if (const auto& certificates = control_shard.server().certificates) {
     for (const auto& c : certificates())
       out.add(metric::certificate_expiry, c.until.value / 1000, out.keep({c.listener}));
-  }
-  if (const auto& audit_log = control_shard.server().audit) {
-    const auto counts = audit_log->statistics();
-    out.add(metric::audit_written, counts.written);
-    out.add(metric::audit_dropped, counts.dropped);
-    out.add(metric::audit_suppressed, counts.suppressed);
-    out.add(metric::audit_write_errors, counts.write_errors);
   }
   // Every controller has all transactions in its replicated state, so none has to be loaded.
   out.add(metric::transactions_load_time_avg, 0);

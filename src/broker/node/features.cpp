@@ -1,8 +1,13 @@
 // The only file that names the features.
 #include "features.hpp"
 
+#include "audit/audit_feature.hpp"
+
 namespace jackdaw::broker {
 
-std::span<const feature_definition* const> linked_features() noexcept { return {}; }
+std::span<const feature_definition* const> linked_features() noexcept {
+  static constexpr const feature_definition* all[] = {&audit_feature::definition};
+  return all;
+}
 
 }  // namespace jackdaw::broker

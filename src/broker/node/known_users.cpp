@@ -1,8 +1,8 @@
 #include "jackdaw/broker/known_users.hpp"
 
 #include "clients/caller.hpp"
-#include "entry/auditor.hpp"
 #include "entry/authorizer_log.hpp"
+#include "entry/request_observer.hpp"
 #include "entry/rights.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/security/access.hpp"
@@ -47,7 +47,7 @@ std::string session_key_of(broker::shard& shard) {
 metadata::image_ptr metadata_image_of(broker::shard& shard) { return shard.state().image; }
 
 void tell_refused_login(broker::shard& shard, const refused_login& login) {
-  if (const auto& auditor = shard.state().auditor) auditor->authentication_failed(login);
+  if (const auto& observer = shard.state().observer) observer->authentication_failed(login);
   shard.state().refused_logins.tell(login);
 }
 

@@ -6,13 +6,13 @@
 
 #include "coordinator/active_coordinator.hpp"
 #include "entry/admission.hpp"
-#include "entry/auditor.hpp"
 #include "entry/dispatch.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/peer_messages.hpp"
 #include "entry/remote_groups.hpp"
 #include "entry/request.hpp"
+#include "entry/request_observer.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
 #include "handlers/fetch_operation.hpp"
@@ -321,7 +321,7 @@ void shard::stop(unique_function<void()> done) {
   begin_event();
   auto& s = *state_;
   static_cast<void>(s.held.end());  // the clients' connections close
-  if (s.auditor) s.auditor->stop();
+  if (s.observer) s.observer->stop();
   s.forwarding->stop();
   s.internal->writer.stop();
   for (const auto& feature : s.features) feature->stop();

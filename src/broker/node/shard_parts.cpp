@@ -7,11 +7,11 @@
 #include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
-#include "entry/auditor.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/remote_commit_sender.hpp"
 #include "entry/request.hpp"
+#include "entry/request_observer.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
 #include "features.hpp"
@@ -80,7 +80,6 @@ shard_state::shard_state(shard_options given, environment& environment)
       find_api(find_answered_api),
       apis(answered_apis()),
       access(security::access_policy_of(config())),
-      auditor(server().audit ? std::make_unique<broker::auditor>(*this, *server().audit) : nullptr),
       denials(*this),
       refused_logins(*this),
       secrets(*this),

@@ -3,7 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "entry/auditor.hpp"
+#include "audit_feature.hpp"
+#include "auditor.hpp"
 #include "entry/shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -28,11 +29,12 @@ void set_audit_status(audit::record& entry, int status) {
 }
 
 void audit_http_request(broker::shard& shard, audit::record entry) {
-  if (const auto& auditor = shard.state().auditor) auditor->http_request(std::move(entry));
+  if (const auto* feature = shard.state().features.find<audit_feature>())
+    feature->recorder().http_request(std::move(entry));
 }
 
 void audit_http_authentication(broker::shard& shard, const audit::actor& who) {
-  if (const auto& auditor = shard.state().auditor) auditor->http_authenticated(who);
+  if (const auto* feature = shard.state().features.find<audit_feature>()) feature->recorder().http_authenticated(who);
 }
 
 }  // namespace jackdaw::broker

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "entry/shard_state.hpp"
 #include "jackdaw/broker/http_audit.hpp"
-#include "shard_state.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -3,15 +3,15 @@
 #include <tuple>
 #include <utility>
 
-#include "admission.hpp"
 #include "audit_rules.hpp"
 #include "auditor.hpp"
+#include "entry/admission.hpp"
+#include "entry/own_requests.hpp"
+#include "entry/request.hpp"
+#include "entry/shard_state.hpp"
 #include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/security/acl_words.hpp"
-#include "own_requests.hpp"
-#include "request.hpp"
-#include "shard_state.hpp"
 
 namespace jackdaw::broker {
 namespace {

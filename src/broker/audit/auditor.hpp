@@ -9,9 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "audit_notes.hpp"
-#include "clients/connection.hpp"
 #include "context/timer.hpp"
+#include "entry/request_observer.hpp"
 #include "jackdaw/audit/aggregator.hpp"
 #include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/protocol/apis.hpp"
@@ -22,36 +21,29 @@ class shard_state;
 struct api_entry;
 
 // Exists only if the audit log is enabled. The shard's thread only.
-class auditor {
+class auditor final : public request_observer {
  public:
   auditor(shard_state& shard, audit::sink& out);
   auditor(const auditor&) = delete;
   auditor& operator=(const auditor&) = delete;
-  ~auditor();
+  ~auditor() override;
 
-  // ---- requests (audit_requests.cpp)
-  // Null for a request that this node makes for itself.
-  std::unique_ptr<audit_notes> begin(const request& r);
-  void allowed(const request& r, metadata::resource_type on, std::string_view name);
+  // ---- request_observer; the first four are in audit_requests.cpp
+  std::unique_ptr<audit_notes> begin(const request& r) override;
+  void allowed(const request& r, metadata::resource_type on, std::string_view name) override;
   void denied(const request& r, metadata::acl_operation what, metadata::resource_type on, std::string_view name,
-              protocol::error_code error);
-  // When the response is ready, even if the client has disconnected.
-  void finish(const request& r, std::unique_ptr<audit_notes> notes);
-
-  // ---- connections
-  void authenticated(const connection& c, std::string_view mechanism);
-  void authentication_failed(const refused_login& login);
-  // The broker closes the connection without executing the request.
-  void rejected(const connection& c, std::string_view operation, std::string_view reason);
-  // Routine inter-node requests are not recorded. One record per connection shows who was treated as a node.
-  void acts_as_node(connection& c);
+              protocol::error_code error) override;
+  void finish(const request& r, std::unique_ptr<audit_notes> notes) override;
+  void authenticated(const connection& c, std::string_view mechanism) override;
+  void authentication_failed(const refused_login& login) override;
+  void rejected(const connection& c, std::string_view operation, std::string_view reason) override;
+  void acts_as_node(connection& c) override;
+  // Submits the pending counts. Later requests are submitted immediately.
+  void stop() override;
 
   // ---- HTTP (jackdaw/broker/http_audit.hpp)
   void http_authenticated(const audit::actor& who);
   void http_request(audit::record entry);
-
-  // Submits the pending counts. Later requests are submitted immediately.
-  void stop();
 
  private:
   static audit::access access_of(const caller& from, const connection* client) noexcept;

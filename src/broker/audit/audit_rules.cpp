@@ -1,12 +1,10 @@
 #include "audit_rules.hpp"
 
-#include <algorithm>
 #include <array>
 
-#include "api_index.hpp"
+#include "entry/api_index.hpp"
 #include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/broker/proof.hpp"
-#include "jackdaw/metadata/records.hpp"
 
 namespace jackdaw::broker {
 namespace audit_classes {
@@ -32,9 +30,6 @@ constexpr protocol::api_key routine[] = {
     api_versions, sasl_handshake, list_offsets, offset_for_leader_epoch, describe_producers, describe_quorum,
     describe_cluster, describe_statistics, describe_cluster_links, envelope, get_replica_log_info,
     read_share_group_state};
-constexpr std::string_view registry_words[] = {
-    "subjects", "schemas", "ids", "guids", "versions", "schema", "config", "mode", "compatibility", "referencedby",
-    "types", "contexts", "metadata", "tags", "v1", "id", "version"};
 // clang-format on
 
 constexpr auto by_index = [] {
@@ -54,22 +49,6 @@ constexpr auto by_index = [] {
 audit_class audit_class_of(protocol::api_key key) noexcept {
   const auto index = api_index_of(key);
   return index < api_index_count ? audit_classes::by_index[index] : audit_class{};
-}
-
-audit::outcome audit_outcome_of(protocol::error_code error) noexcept {
-  switch (error) {
-    case protocol::error_code::none: return audit::outcome::success;
-    case protocol::error_code::topic_authorization_failed:
-    case protocol::error_code::group_authorization_failed:
-    case protocol::error_code::cluster_authorization_failed:
-    case protocol::error_code::transactional_id_authorization_failed:
-    case protocol::error_code::delegation_token_authorization_failed:
-    case protocol::error_code::delegation_token_request_not_allowed:
-    case protocol::error_code::delegation_token_owner_mismatch:
-    case protocol::error_code::unsupported_sasl_mechanism:
-    case protocol::error_code::illegal_sasl_state: return audit::outcome::denied;
-    default: return audit::outcome::failed;
-  }
 }
 
 audit::outcome audit_outcome_of_status(int status) noexcept {
@@ -105,36 +84,6 @@ std::string_view audit_type_of(metadata::resource_type type) noexcept {
     case metadata::resource_type::user: return "user";
     default: return "cluster";
   }
-}
-
-std::string_view audit_type_of_config(std::int8_t config_resource_type) noexcept {
-  switch (static_cast<metadata::config_resource>(config_resource_type)) {
-    case metadata::config_resource::topic: return "topic";
-    case metadata::config_resource::group: return "group";
-    case metadata::config_resource::broker: return "broker";
-    case metadata::config_resource::broker_logger: return "broker_logger";
-    case metadata::config_resource::client_metrics: return "client_metrics";
-  }
-  return "unknown";
-}
-
-registry_route registry_route_of(std::string_view method, std::span<const std::string> segments) {
-  constexpr std::size_t segments_max = 8;
-  registry_route route{std::string(method) + ' '};
-  std::string_view previous;
-  for (const std::string_view segment : segments.first(std::min(segments.size(), segments_max))) {
-    const bool is_subject = previous == "subjects" || previous == "config" || previous == "mode";
-    const bool is_schema = previous == "ids" || previous == "guids";
-    if (is_subject || is_schema) {
-      route.resource_type = is_subject ? "subject" : "schema";
-      route.resource_name = segment;
-    }
-    const bool is_word = !is_subject && !is_schema && std::ranges::count(audit_classes::registry_words, segment) != 0;
-    previous = is_word ? segment : std::string_view("*");
-    route.operation.append("/").append(previous);
-  }
-  if (segments.empty()) route.operation += '/';
-  return route;
 }
 
 }  // namespace jackdaw::broker
