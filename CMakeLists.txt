@@ -65,12 +65,13 @@ jackdaw_folder(broker metrics    LINKS jackdaw_broker_links jackdaw_broker_entry
 jackdaw_folder(broker statistics LINKS jackdaw_broker_metrics)
 jackdaw_folder(broker node       WITHOUT features.cpp LINKS jackdaw_broker_metrics jackdaw_broker_handlers jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_folder(broker audit      LINKS jackdaw_broker_handlers)
-jackdaw_divided_module(broker context partitions clients events quorum state liveness controller coordinator member shares views tiering entry links handlers metrics statistics node audit)
+jackdaw_folder(broker validation LINKS jackdaw_broker_handlers)
+jackdaw_divided_module(broker context partitions clients events quorum state liveness controller coordinator member shares views tiering entry links handlers metrics statistics node audit validation)
 # jackdaw_broker_node is the core. It needs one definition of linked_features(), which must follow it on the link line.
 add_library(jackdaw_broker_features STATIC)
 target_include_directories(jackdaw_broker_features PRIVATE src/broker)
 target_link_libraries(jackdaw_broker_features PRIVATE jackdaw_options
-  PUBLIC jackdaw_broker_audit)
+  PUBLIC jackdaw_broker_audit jackdaw_broker_validation)
 jackdaw_add_sources(broker_features jackdaw_broker_features ${CMAKE_SOURCE_DIR}/src/broker/node/features.cpp)
 target_link_libraries(jackdaw_broker INTERFACE jackdaw_broker_features)
 jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)

@@ -14,7 +14,7 @@ set(JACKDAW_HOT_messages
   produce fetch list_offsets offset_for_leader_epoch alter_partition offset_commit offset_fetch ".*heartbeat"
   init_producer_id ".*txn.*" control_record_type_schema share_fetch share_acknowledge write_share_group_state)
 set(JACKDAW_HOT_broker_handlers
-  api_table api_versions metadata find_coordinator "produce.*" "fetch.*" list_offsets schema_lookups nodes
+  api_table api_versions metadata find_coordinator "produce.*" "fetch.*" list_offsets nodes
   group_commits offset_fetch group_membership consumer_groups streams_groups
   init_producer_id transactions marker_queue transaction_markers transaction_verification
   share_fetch share_acknowledge share_groups share_members share_state)

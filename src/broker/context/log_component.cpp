@@ -27,6 +27,7 @@ constexpr source_row sources[] = {
     {"/entry/isr_changes", log_component::replication},
     {"/partitions/", log_component::partitions},
     {"/tiering/", log_component::partitions},
+    {"/broker/validation/", log_component::partitions},
     {"/links/", log_component::replication},
     {"/shares/", log_component::partitions},
     {"/views/", log_component::groups},

@@ -18,7 +18,6 @@
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/marker_survey.hpp"
-#include "handlers/schema_lookups.hpp"
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
@@ -98,7 +97,6 @@ shard_state::shard_state(shard_options given, environment& environment)
       if (const auto& member = s.state().metadata) member->recorder().record_local(std::move(e));
     });
   };
-  partitions.set_schema_sources(make_schema_sources(*this));
   partitions.set_transaction_lookup(
       {[this](producer_id below) { return find_committable_transactions(*this, below); },
        [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});

@@ -1,15 +1,16 @@
-#include "schema_lookups.hpp"
+#include "validation_feature.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "dead_letter_queue.hpp"
-#include "handler_waits.hpp"
+#include "handlers/dead_letter_queue.hpp"
+#include "handlers/handler_waits.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/metadata_quorum.hpp"
 #include "member/cluster_member.hpp"
+#include "partitions/schema_checks.hpp"
 #include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
@@ -132,8 +133,11 @@ class schema_lookups final : public schema_sources {
 
 }  // namespace
 
-std::unique_ptr<schema_sources> make_schema_sources(shard_state& shard) {
-  return std::make_unique<schema_lookups>(shard);
+constinit const feature_definition validation_feature::definition{
+    .attach = [](shard_state& shard) { shard.features.add<validation_feature>(shard); }};
+
+validation_feature::validation_feature(shard_state& shard) {
+  shard.partitions.set_schema_sources(std::make_unique<schema_lookups>(shard));
 }
 
 }  // namespace jackdaw::broker
