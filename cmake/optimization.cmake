@@ -16,8 +16,7 @@ set(JACKDAW_HOT_messages
 set(JACKDAW_HOT_broker_handlers
   api_table api_versions metadata find_coordinator "produce.*" "fetch.*" list_offsets nodes
   group_commits offset_fetch group_membership consumer_groups streams_groups
-  init_producer_id transactions marker_queue transaction_markers transaction_verification
-  share_fetch share_acknowledge share_groups share_members share_state)
+  init_producer_id transactions marker_queue transaction_markers transaction_verification)
 set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_change partition_steps silent_brokers walks)
 set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)
 set(JACKDAW_HOT_registry schemas_by_id)
@@ -26,6 +25,7 @@ set(JACKDAW_HOT_broker_links "mirror_fetch.*")
 set(JACKDAW_HOT_migration batch_file log_scan state_fold)
 
 set(JACKDAW_COLD_base "config/.*")
+set(JACKDAW_COLD_broker_shares dead_letters share_offsets)
 set(JACKDAW_COLD_schema compatibility "tags/.*"
   "avro/(defaults|equality|links|parser|reasons|resolution|value_writer|writer)"
   "json/(comparison.*|content_model|differences|documents|loader.*|matching|uri)"

@@ -6,9 +6,9 @@ import re
 AT_THE_COORDINATOR = re.compile(r"""
     src/coordinator/ | include/jackdaw/coordinator/ |
     src/broker/coordinator/active_coordinator |
+    src/broker/shares/share_(members|offsets|state)\. |
     src/broker/handlers/(consumer_groups|group_admin|group_commits|group_membership|init_producer_id|offset_fetch|
-                         share_members|share_offsets|share_state|streams_describe|streams_groups|transaction_admin|
-                         transactions)\.""", re.VERBOSE)
+                         streams_describe|streams_groups|transaction_admin|transactions)\.""", re.VERBOSE)
 
 OF_THE_NODE = [
     (r'\bconfig\(\)', "is this node's file: brokers' settings come by coordinator::settings_of_brokers()"),

@@ -75,7 +75,6 @@ struct node_pools {
   post_function run_at;
 
   fetch_session_pools fetch_sessions;
-  shared_budget share_sessions;
   shared_budget large_metadata_responses{2};  // that are being built
 
   // Bytes per second.

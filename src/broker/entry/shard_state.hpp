@@ -43,7 +43,6 @@ class forwarding;
 class internal_topics;
 class metadata_publisher;
 class request_observer;
-class share_groups;
 class tiering;
 class transaction_markers;
 class unreplicated_writes;
@@ -111,7 +110,6 @@ class shard_state final : public shard_context, private partition_events {
   std::unordered_map<std::uint64_t, std::unique_ptr<fetch_operation>> fetches;  // parked or being read, by id
   std::uint64_t last_fetch_id = 0;
   producer_id_block producer_ids;
-  std::unique_ptr<share_groups> shares;
   std::unique_ptr<internal_topics> internal;
   std::unique_ptr<unreplicated_writes> unreplicated;
   std::unique_ptr<broker::tiering> tiering;  // null without an object store

@@ -110,28 +110,14 @@ constexpr api_entry api_rows[] = {
     repeatable(by_controller(node_row(api_key::assign_replicas_to_dirs, 0, 0, handle_assign_replicas_to_dirs))),
     row(api_key::list_config_resources, 0, 1, handle_list_config_resources, {{describe_configs, cluster}}),
     row(api_key::describe_topic_partitions, 0, 0, spawned<handle_describe_topic_partitions>, {{describe, topic}}),
-    repeatable(by_coordinator(
-        row(api_key::share_group_heartbeat, 1, 1, handle_share_group_heartbeat, {{read, group}, {describe, topic}}))),
-    repeatable(by_coordinator(
-        row(api_key::share_group_describe, 1, 1, handle_share_group_describe, {{describe, group}, {describe, topic}}))),
-    row(api_key::share_fetch, 1, 2, handle_share_fetch, {{read, group}, {read, topic}}),
-    row(api_key::share_acknowledge, 1, 2, handle_share_acknowledge, {{read, group}, {read, topic}}),
     on_both(by_controller(row(api_key::add_raft_voter, 0, 1, spawned<handle_add_raft_voter>, {{alter, cluster}}))),
     on_both(
         by_controller(row(api_key::remove_raft_voter, 0, 0, spawned<handle_remove_raft_voter>, {{alter, cluster}}))),
     node_row(api_key::update_raft_voter, 0, 0, spawned<handle_update_raft_voter>),
-    repeatable(by_coordinator(node_row(api_key::read_share_group_state, 0, 0, handle_read_share_group_state))),
-    repeatable(by_coordinator(node_row(api_key::write_share_group_state, 0, 1, handle_write_share_group_state))),
     by_coordinator(row(api_key::streams_group_heartbeat, 0, 1, handle_streams_group_heartbeat,
                        {{read, group}, {describe, topic}, {create, cluster}, {create, topic}})),
     repeatable(by_coordinator(row(api_key::streams_group_describe, 0, 1, handle_streams_group_describe,
                                   {{describe, group}, {describe, topic}}))),
-    repeatable(by_coordinator(row(api_key::describe_share_group_offsets, 0, 1, handle_describe_share_group_offsets,
-                                  {{describe, group}, {describe, topic}}))),
-    by_coordinator(row(api_key::alter_share_group_offsets, 0, 0, handle_alter_share_group_offsets,
-                       {{read, group}, {read, topic}})),
-    by_coordinator(row(api_key::delete_share_group_offsets, 0, 0, handle_delete_share_group_offsets,
-                       {{remove, group}, {read, topic}})),
     by_coordinator(row(api_key::streams_group_topology_description_update, 0, 0,
                        handle_streams_group_topology_description_update, {{read, group}})),
     on_both(repeatable(by_controller(

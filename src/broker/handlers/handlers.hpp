@@ -34,17 +34,6 @@ void handle_streams_group_describe(request_ptr r);
 void handle_streams_group_topology_description_update(request_ptr r);
 void handle_delete_groups(request_ptr r);
 
-// share groups
-void handle_share_group_heartbeat(request_ptr r);
-void handle_share_group_describe(request_ptr r);
-void handle_share_fetch(request_ptr r);
-void handle_share_acknowledge(request_ptr r);
-void handle_read_share_group_state(request_ptr r);
-void handle_write_share_group_state(request_ptr r);
-void handle_describe_share_group_offsets(request_ptr r);
-void handle_alter_share_group_offsets(request_ptr r);
-void handle_delete_share_group_offsets(request_ptr r);
-
 // the schema registry's REST interface, its rights included
 task<> handle_schema_registry(request_ptr r);
 // Whether any broker may answer the call: it only reads, and doesn't ask for the newest state.

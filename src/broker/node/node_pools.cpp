@@ -5,7 +5,6 @@
 #include "clients/quota_meters.hpp"
 #include "disk_jobs.hpp"
 #include "features.hpp"
-#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/security/login_history.hpp"
@@ -28,7 +27,6 @@ node_pools::node_pools(const server_info& server, post_function post)
       fetch_sessions(static_cast<std::size_t>(server.config.max_incremental_fetch_session_cache_slots),
                      static_cast<std::size_t>(server.config.memory_fetch_sessions_bytes),
                      static_cast<std::size_t>(server.config.memory_requests_bytes / 2)),
-      share_sessions(static_cast<std::size_t>(setting<std::int64_t>(server.config, "group.share.max.share.sessions"))),
       leader_replication(replication_rate_of(server.config)),
       follower_replication(replication_rate_of(server.config)),
       balancing(replication_rate_of(server.config)),

@@ -3,7 +3,6 @@
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers/fetch_operation.hpp"
-#include "handlers/share_groups.hpp"
 #include "housekeeping.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
@@ -19,7 +18,7 @@ void tell_here(shard_state& here, std::uint64_t watcher, std::int64_t bytes, con
   }
   if (const auto found = here.fetches.find(fetch_id); found != here.fetches.end())
     return found->second->data_arrived(bytes);
-  here.shares->look_again(fetch_id);
+  for (auto* listener : here.fetch_listeners) listener->data_arrived(fetch_id);
 }
 
 }  // namespace

@@ -18,7 +18,6 @@
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/sasl.hpp"
-#include "handlers/share_fetch.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "housekeeping.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -64,7 +63,7 @@ void shard::close_connection(connection_id id, now_t now) {
   const auto sessions = std::move(found->second.sessions);
   state_->forwarding->closed(found->second);
   state_->connections.erase(found);
-  state_->shares->closed(id);
+  for (auto* listener : state_->fetch_listeners) listener->connection_closed(id);
   for (const auto fetch : fetches) {
     if (auto op = state_->fetches.extract(fetch)) op.mapped()->stop_waiting();
   }
@@ -173,7 +172,7 @@ void shard::on_wake(now_t now) {
 void shard::end_of_batch(now_t now) {
   set_now(now);
   state_->partitions.end_of_batch();
-  state_->shares->end_of_batch();
+  for (auto* listener : state_->fetch_listeners) listener->end_of_batch();
   state_->isr.end_of_batch();
   state_->reports.end_of_batch();
   if (state_->markers) state_->markers->end_of_batch();

@@ -18,7 +18,6 @@
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/marker_survey.hpp"
-#include "handlers/share_fetch.hpp"
 #include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -100,7 +99,6 @@ shard_state::shard_state(shard_options given, environment& environment)
   partitions.set_transaction_lookup(
       {[this](producer_id below) { return find_committable_transactions(*this, below); },
        [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});
-  shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);
   for (const auto* feature : linked_features()) feature->attach(*this);
@@ -168,7 +166,6 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   note_subscriptions(*change);
   if (is_in_service) {
     partitions.apply(*change);
-    shares->partitions.apply(*change);
   } else {
     // The changes after this one are about this process. The state up to here is taken up whole (recover_found).
     is_in_service = is_let_in(*image);

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "clients/fetch_session.hpp"
-#include "clients/share_session.hpp"
+#include "shares/share_session.hpp"
 
 namespace jackdaw::broker {
 namespace {

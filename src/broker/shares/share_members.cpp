@@ -1,14 +1,14 @@
 // ShareGroupHeartbeat and ShareGroupDescribe (KIP-932): members of share groups.
 #include <algorithm>
 
-#include "ask_coordinator.hpp"
-#include "cluster_view.hpp"
-#include "group_answers.hpp"
-#include "group_lookups.hpp"
+#include "handlers/ask_coordinator.hpp"
+#include "handlers/cluster_view.hpp"
+#include "handlers/group_answers.hpp"
+#include "handlers/group_lookups.hpp"
+#include "handlers/local_heartbeat.hpp"
 #include "jackdaw/coordinator/runtime/blank.hpp"
 #include "jackdaw/protocol/messages/share_group_describe.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"
-#include "local_heartbeat.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::broker {

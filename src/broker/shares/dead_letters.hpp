@@ -5,7 +5,7 @@
 
 #include "context/task.hpp"
 #include "jackdaw/base/config_share.hpp"
-#include "shares/share_outside.hpp"
+#include "share_outside.hpp"
 
 namespace jackdaw::broker {
 

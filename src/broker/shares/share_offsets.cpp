@@ -4,16 +4,16 @@
 #include <map>
 #include <set>
 
-#include "ask_coordinator.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/group_coordinators.hpp"
-#include "group_answers.hpp"
+#include "handlers/ask_coordinator.hpp"
+#include "handlers/group_answers.hpp"
+#include "handlers/known_partitions.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/protocol/messages/alter_share_group_offsets.hpp"
 #include "jackdaw/protocol/messages/delete_share_group_offsets.hpp"
 #include "jackdaw/protocol/messages/describe_share_group_offsets.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
-#include "known_partitions.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::broker {
@@ -69,7 +69,7 @@ struct offsets_description {
 };
 
 bool reads_committed(const shard_state& shard, const std::string& group) {
-  return shard.shares->partitions.config_of(group).read_committed;
+  return shares_of(shard).partitions.config_of(group).read_committed;
 }
 
 void fill_partition(

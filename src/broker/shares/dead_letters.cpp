@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "context/waits.hpp"
-#include "dead_letter_queue.hpp"
 #include "entry/shard_state.hpp"
+#include "handlers/dead_letter_queue.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "partition_answers.hpp"
+#include "handlers/partition_answers.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::broker {

@@ -3,8 +3,9 @@
 #include "jackdaw/protocol/messages/read_share_group_state.hpp"
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"
 
-#include "ask_coordinator.hpp"
-#include "known_partitions.hpp"
+#include "handlers/ask_coordinator.hpp"
+#include "handlers/known_partitions.hpp"
+#include "share_groups.hpp"
 
 namespace jackdaw::broker {
 namespace {

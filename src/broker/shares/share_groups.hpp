@@ -9,34 +9,37 @@
 #include <unordered_map>
 #include <vector>
 
-#include "clients/share_session.hpp"
 #include "dead_letters.hpp"
 #include "entry/shard_state.hpp"
-#include "shares/share_partitions.hpp"
+#include "share_partitions.hpp"
+#include "share_session.hpp"
 
 namespace jackdaw::broker {
 
 class share_fetch;
 
-class share_groups final : private share_outside {
+class share_groups final : public shard_feature, private fetch_listener, private share_outside {
  public:
-  explicit share_groups(shard_state& shard);
-  ~share_groups();
+  static const feature_definition definition;
 
-  // Releases the records that the connection's sessions had acquired.
-  void closed(connection_id connection);
+  explicit share_groups(shard_state& shard);
+  ~share_groups() override;
+
+  void apply(const metadata::delta& change) override { partitions.apply(change); }
   // The session reads from a partition of `owner`, so end_session must notify that shard.
   void note_owner(std::uint64_t number, shard_id owner) { owners_[number].insert(owner); }
   void end_session(std::uint64_t number);
-  // There may be records for this fetch, if it still waits.
-  void look_again(std::uint64_t fetch);
-  void end_of_batch() { partitions.end_of_batch(); }
 
   share_partitions partitions;
   share_session_cache sessions;
   std::unordered_map<std::uint64_t, std::unique_ptr<share_fetch>> fetches;  // by the numbers of fetches of all kinds
 
  private:
+  void data_arrived(std::uint64_t fetch_id) override;
+  // Releases the records that the connection's sessions had acquired.
+  void connection_closed(connection_id connection) override;
+  void end_of_batch() override { partitions.end_of_batch(); }
+
   void read_progress(const share_key& key, leader_epoch epoch, unique_function<void(progress)> done) override;
   void write_progress(const std::string& group, std::vector<metadata::share_partition_change> changes,
                       unique_function<void(std::vector<protocol::error_code>)> done) override;
@@ -49,6 +52,18 @@ class share_groups final : private share_outside {
   shard_state& shard_;
   std::unordered_map<std::uint64_t, std::set<shard_id>> owners_;  // by session number
 };
+
+inline share_groups& shares_of(const shard_state& shard) { return shard.features.get<share_groups>(); }
+
+void handle_share_group_heartbeat(request_ptr r);
+void handle_share_group_describe(request_ptr r);
+void handle_share_fetch(request_ptr r);
+void handle_share_acknowledge(request_ptr r);
+void handle_read_share_group_state(request_ptr r);
+void handle_write_share_group_state(request_ptr r);
+void handle_describe_share_group_offsets(request_ptr r);
+void handle_alter_share_group_offsets(request_ptr r);
+void handle_delete_share_group_offsets(request_ptr r);
 
 // Whether the cluster has share groups (share.version), and their dead-letter queues.
 bool has_share_groups(const metadata::image& image) noexcept;

@@ -1,9 +1,8 @@
 // ShareAcknowledge (KIP-932): what members of a share group did with their records.
 #include "jackdaw/protocol/messages/share_acknowledge.hpp"
 
-#include "handlers.hpp"
+#include "handlers/leader_hints.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
-#include "leader_hints.hpp"
 #include "share_acks.hpp"
 
 namespace jackdaw::broker {
@@ -12,12 +11,13 @@ using protocol::error_code;
 
 void acknowledge_there(shard_state& owner, share_acks& a, unique_function<void()> finished) {
   if (a.error != error_code::none) return finished();
-  owner.shares->partitions.acknowledge({{a.topic_id, a.partition}, a.group}, a.member, a.all,
-                                       [&a, finished = std::move(finished)](const partition_problem& outcome) mutable {
-                                         a.error = outcome.code;
-                                         a.error_message = outcome.detail;
-                                         finished();
-                                       });
+  shares_of(owner).partitions.acknowledge(
+      {{a.topic_id, a.partition}, a.group}, a.member, a.all,
+      [&a, finished = std::move(finished)](const partition_problem& outcome) mutable {
+        a.error = outcome.code;
+        a.error_message = outcome.detail;
+        finished();
+      });
 }
 
 namespace {
@@ -30,7 +30,7 @@ error_code use_session(shard_state& shard, const share_acknowledge_request& aske
   if (!has_share_groups(*shard.image)) return error_code::unsupported_version;
   if (asked.group_id.value_or("").empty() || asked.member_id.value_or("").empty()) return error_code::invalid_request;
   if (asked.share_session_epoch == share_session::epoch_initial) return error_code::invalid_share_session_epoch;
-  auto* session = shard.shares->sessions.find(std::string(*asked.group_id), std::string(*asked.member_id));
+  auto* session = shares_of(shard).sessions.find(std::string(*asked.group_id), std::string(*asked.member_id));
   if (session == nullptr) return error_code::share_session_not_found;
   if (asked.share_session_epoch == share_session::epoch_final) return error_code::none;
   if (asked.share_session_epoch != session->next_epoch()) return error_code::invalid_share_session_epoch;
@@ -41,7 +41,7 @@ error_code use_session(shard_state& shard, const share_acknowledge_request& aske
 void answer_acks(request& r, const std::string& group, std::vector<share_acks> filled) {
   share_acknowledge_response message;
   auto& shard = r.home();
-  message.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group).record_lock_duration_ms;
+  message.acquisition_lock_timeout_ms = shares_of(shard).partitions.config_of(group).record_lock_duration_ms;
   const auto* from = r.client();
   for (auto& a : filled) {
     auto& row = protocol::add_partition(message, a.topic_id, a.partition);
@@ -72,9 +72,9 @@ void handle_share_acknowledge(request_ptr r) {
       [r = std::move(r), group](std::vector<share_acks> filled) { answer_acks(*r, group, std::move(filled)); });
   if (asked.share_session_epoch != share_session::epoch_final) return;
   // The owners of partitions end the session after they got the acknowledgements.
-  const auto number = shard.shares->sessions.find(group, member)->number();
-  shard.shares->sessions.remove(group, member);
-  shard.shares->end_session(number);
+  const auto number = shares_of(shard).sessions.find(group, member)->number();
+  shares_of(shard).sessions.remove(group, member);
+  shares_of(shard).end_session(number);
 }
 
 }  // namespace jackdaw::broker

@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "context/node_pools.hpp"
+#include "entry/api_notation.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/messages/read_share_group_state.hpp"
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"
@@ -23,7 +25,39 @@ std::int16_t share_level(const metadata::image& image) noexcept {
   return image.feature_level(controller::share_groups_feature);
 }
 
+struct share_pools final : feature_pools {
+  explicit share_pools(const broker_config& config)
+      : sessions(static_cast<std::size_t>(setting<std::int64_t>(config, "group.share.max.share.sessions"))) {}
+  shared_budget sessions;
+};
+
 }  // namespace
+
+namespace api_notation {
+
+constexpr api_entry share_apis[] = {
+    repeatable(by_coordinator(
+        row(api_key::share_group_heartbeat, 1, 1, handle_share_group_heartbeat, {{read, group}, {describe, topic}}))),
+    repeatable(by_coordinator(
+        row(api_key::share_group_describe, 1, 1, handle_share_group_describe, {{describe, group}, {describe, topic}}))),
+    row(api_key::share_fetch, 1, 2, handle_share_fetch, {{read, group}, {read, topic}}),
+    row(api_key::share_acknowledge, 1, 2, handle_share_acknowledge, {{read, group}, {read, topic}}),
+    repeatable(by_coordinator(node_row(api_key::read_share_group_state, 0, 0, handle_read_share_group_state))),
+    repeatable(by_coordinator(node_row(api_key::write_share_group_state, 0, 1, handle_write_share_group_state))),
+    repeatable(by_coordinator(row(api_key::describe_share_group_offsets, 0, 1, handle_describe_share_group_offsets,
+                                  {{describe, group}, {describe, topic}}))),
+    by_coordinator(row(api_key::alter_share_group_offsets, 0, 0, handle_alter_share_group_offsets,
+                       {{read, group}, {read, topic}})),
+    by_coordinator(row(api_key::delete_share_group_offsets, 0, 0, handle_delete_share_group_offsets,
+                       {{remove, group}, {read, topic}})),
+};
+
+}  // namespace api_notation
+
+constinit const feature_definition share_groups::definition{
+    .attach = [](shard_state& shard) { shard.features.add<share_groups>(shard); },
+    .add_pools = [](const server_info& server, node_pools& pools) { pools.features.add<share_pools>(server.config); },
+    .apis = api_notation::share_apis};
 
 bool has_share_groups(const metadata::image& image) noexcept { return share_level(image) >= 1; }
 bool has_dead_letter_queues(const metadata::image& image) noexcept {
@@ -31,7 +65,11 @@ bool has_dead_letter_queues(const metadata::image& image) noexcept {
 }
 
 share_groups::share_groups(shard_state& shard)
-    : partitions(shard, shard.partitions, *this), sessions(shard.pools().share_sessions), shard_(shard) {}
+    : partitions(shard, shard.partitions, *this),
+      sessions(shard.pools().features.get<share_pools>().sessions),
+      shard_(shard) {
+  shard.fetch_listeners.push_back(this);
+}
 
 share_groups::~share_groups() = default;
 
@@ -41,7 +79,7 @@ void share_groups::end_session(std::uint64_t number) {
   const fetch_key key{shard_.id(), number};
   if (const auto owners = owners_.extract(number)) {
     for (const auto owner : owners.mapped())
-      shard_.env.post(owner, [key](broker::shard& s) { s.state().shares->partitions.end_session(key); });
+      shard_.env.post(owner, [key](broker::shard& s) { shares_of(s.state()).partitions.end_session(key); });
   }
   // A fetch that waits for records by this session is answered now: the answers to the member's later requests come
   // behind it.
@@ -50,7 +88,7 @@ void share_groups::end_session(std::uint64_t number) {
   }
 }
 
-void share_groups::closed(connection_id connection) {
+void share_groups::connection_closed(connection_id connection) {
   for (auto at = fetches.begin(); at != fetches.end();) {
     if (at->second->connection() == connection) {
       at->second->stop_waiting();
@@ -62,12 +100,12 @@ void share_groups::closed(connection_id connection) {
   for (const auto number : sessions.remove_all_of(connection)) end_session(number);
 }
 
-void share_groups::look_again(std::uint64_t fetch) {
-  if (const auto found = fetches.find(fetch); found != fetches.end()) found->second->look_again();
+void share_groups::data_arrived(std::uint64_t fetch_id) {
+  if (const auto found = fetches.find(fetch_id); found != fetches.end()) found->second->look_again();
 }
 
 void share_groups::records_available(fetch_key waiting) {
-  shard_.env.post(waiting.home, [id = waiting.fetch_id](broker::shard& s) { s.state().shares->look_again(id); });
+  shard_.env.post(waiting.home, [id = waiting.fetch_id](broker::shard& s) { shares_of(s.state()).data_arrived(id); });
 }
 
 // ---- the groups' progress, at the coordinator

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "handlers.hpp"
+#include "handlers/leader_hints.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "leader_hints.hpp"
 
 namespace jackdaw::broker {
 
@@ -16,8 +15,8 @@ void handle_share_fetch(request_ptr r) { share_fetch::start(std::move(r)); }
 void share_fetch::start(request_ptr r) {
   auto& shard = r->home();
   const auto id = ++shard.last_fetch_id;
-  auto& op = *shard.shares->fetches.emplace(id, std::make_unique<share_fetch>(id, std::move(r))).first->second;
-  if (!op.begin()) shard.shares->fetches.erase(id);
+  auto& op = *shares_of(shard).fetches.emplace(id, std::make_unique<share_fetch>(id, std::move(r))).first->second;
+  if (!op.begin()) shares_of(shard).fetches.erase(id);
 }
 
 // False: the request is answered.
@@ -31,7 +30,7 @@ bool share_fetch::begin() {
     return false;
   }
   auto& shard = r_->home();
-  answer_.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group_).record_lock_duration_ms;
+  answer_.acquisition_lock_timeout_ms = shares_of(shard).partitions.config_of(group_).record_lock_duration_ms;
   records_left_ = request_.max_records;
   bytes_left_ = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
   give_up_ = shard.now.steady + std::chrono::milliseconds(std::max(request_.max_wait_ms, 0));
@@ -66,13 +65,13 @@ error_code share_fetch::check() const {
 
 error_code share_fetch::open_session() {
   auto& shard = r_->home();
-  auto& sessions = shard.shares->sessions;
+  auto& sessions = shares_of(shard).sessions;
   group_ = *request_.group_id;
   const std::string member(*request_.member_id);
   auto* session = sessions.find(group_, member);
   if (request_.share_session_epoch == share_session::epoch_initial) {
     if (session != nullptr && session->connection() != r_->connection()) {
-      shard.shares->end_session(session->number());
+      shares_of(shard).end_session(session->number());
       sessions.remove(group_, member);
     }
     session = sessions.begin(group_, member, ++shard.last_fetch_id, r_->connection());
@@ -92,7 +91,7 @@ error_code share_fetch::open_session() {
   for (const auto& t : request_.topics) {
     for (const auto& p : t.partitions) {
       session->add({t.topic_id, p.partition_index});
-      shard.shares->note_owner(session->number(), shard.owner_of(t.topic_id, p.partition_index));
+      shares_of(shard).note_owner(session->number(), shard.owner_of(t.topic_id, p.partition_index));
     }
   }
   for (const auto& t : request_.forgotten_topics_data) {
@@ -106,7 +105,7 @@ error_code share_fetch::open_session() {
 // Whether the session still exists: the member may end it by a later request, or begin another one by another
 // connection.
 bool share_fetch::has_session() const {
-  const auto* session = r_->home().shares->sessions.find(group_, holder_->member_id);
+  const auto* session = shares_of(r_->home()).sessions.find(group_, holder_->member_id);
   return session != nullptr && session->number() == holder_->session.fetch_id;
 }
 
@@ -122,8 +121,8 @@ void share_fetch::hand_in_acks() {
   if (!acks.empty()) {
     scatter<share_acks>::run(shard, std::move(acks), acknowledge_there,
                              [&shard, id = id_](std::vector<share_acks> filled) {
-                               const auto found = shard.shares->fetches.find(id);
-                               if (found == shard.shares->fetches.end()) return;
+                               const auto found = shares_of(shard).fetches.find(id);
+                               if (found == shares_of(shard).fetches.end()) return;
                                auto& op = *found->second;
                                for (auto& a : filled) {
                                  auto& to = op.rows_[{a.topic_id, a.partition}];
@@ -136,10 +135,11 @@ void share_fetch::hand_in_acks() {
                              });
   }
   // The owners of partitions end the session after they got the acknowledgements.
-  if (request_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(holder_->session.fetch_id);
+  if (request_.share_session_epoch == share_session::epoch_final)
+    shares_of(shard).end_session(holder_->session.fetch_id);
   if (are_acks_in_ && has_asked_) {
     shard.env.post(shard.id(), [&shard, id = id_](broker::shard&) {
-      if (const auto found = shard.shares->fetches.find(id); found != shard.shares->fetches.end())
+      if (const auto found = shares_of(shard).fetches.find(id); found != shares_of(shard).fetches.end())
         found->second->answer_if_done();
     });
   }
@@ -309,18 +309,18 @@ void share_fetch::add_row(const partition_key& key, row& found) {
 
 void share_fetch::finish_fetch() {
   stop_waiting();
-  r_->home().shares->fetches.erase(id_);
+  shares_of(r_->home()).fetches.erase(id_);
 }
 
 // ---- between shards
 
 void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled, shard_id owner) {
-  const auto found = shard.shares->fetches.find(filled->watcher.fetch_id);
-  const bool is_there = found != shard.shares->fetches.end();
+  const auto found = shares_of(shard).fetches.find(filled->watcher.fetch_id);
+  const bool is_there = found != shares_of(shard).fetches.end();
   if (!is_there || !found->second->has_session()) {
     // The session has ended meanwhile, so no member has these records.
-    shard.shares->note_owner(filled->holder->session.fetch_id, owner);
-    shard.shares->end_session(filled->holder->session.fetch_id);
+    shares_of(shard).note_owner(filled->holder->session.fetch_id, owner);
+    shares_of(shard).end_session(filled->holder->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }
   if (is_there) return found->second->on_filled(std::move(filled));
@@ -337,13 +337,13 @@ void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr jo
         share_fetch::take_back(back.state(), std::move(filled), owner);
       });
     };
-    there.shares->partitions.fetch(std::move(job));
+    shares_of(there).partitions.fetch(std::move(job));
   });
 }
 
 void post_unwatch_shares(shard_state& shard, shard_id owner, std::uint64_t id) {
   const fetch_key key{shard.id(), id};
-  shard.env.post(owner, [key](broker::shard& s) { s.state().shares->partitions.unwatch(key); });
+  shard.env.post(owner, [key](broker::shard& s) { shares_of(s.state()).partitions.unwatch(key); });
 }
 
 }  // namespace jackdaw::broker
