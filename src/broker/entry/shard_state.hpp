@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -19,6 +20,7 @@
 #include "context/waits.hpp"
 #include "denials.hpp"
 #include "held_requests.hpp"
+#include "internal_writer.hpp"
 #include "isr_changes.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
@@ -40,7 +42,6 @@ class directory_watch;
 class end_gaps;
 class fetch_operation;
 class forwarding;
-class internal_topics;
 class metadata_publisher;
 class request_observer;
 class tiering;
@@ -110,7 +111,8 @@ class shard_state final : public shard_context, private partition_events {
   std::unordered_map<std::uint64_t, std::unique_ptr<fetch_operation>> fetches;  // parked or being read, by id
   std::uint64_t last_fetch_id = 0;
   producer_id_block producer_ids;
-  std::unique_ptr<internal_topics> internal;
+  internal_writer no_writer;
+  std::optional<internal_topics> internal{internal_topics{no_writer}};  // never empty; a feature may replace it
   std::unique_ptr<unreplicated_writes> unreplicated;
   std::unique_ptr<broker::tiering> tiering;  // null without an object store
   feature_list<shard_feature> features;

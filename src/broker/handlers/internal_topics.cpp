@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <memory>
 #include <string>
 #include <utility>
 
 #include "entry/remote_groups.hpp"
 #include "handler_waits.hpp"
-#include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 #include "member/cluster_member.hpp"
@@ -18,53 +16,6 @@
 namespace jackdaw::broker {
 
 using coordinator::state_topic;
-
-internal_topics::internal_topics(shard_state& shard) : writer(shard, shard.partitions, *this), shard_(shard) {}
-
-task<state_report> internal_topics::next_report() {
-  return task_on_shard(shard_, control_shard_id, [to = shard_.id()](shard_state& control_shard) {
-    JD_ASSERT(control_shard.metadata != nullptr, to.value());
-    auto& state = control_shard.metadata->state();
-    state_report report;
-    report.changed = state.take_changed(to);
-    report.image = state.committed();
-    report.position = report.image->position().index;
-    report.is_partial = state.groups().is_partial();
-    if (report.changed.are_any())
-      report.state = std::make_shared<const coordinator::group_table>(state.groups().share());
-    if (report.changed.are_all || !report.changed.schemas.empty())
-      report.schemas = std::make_shared<const registry::registry_table>(state.schemas().share());
-    return report;
-  });
-}
-
-static_assert(2 * internal_topic_writer::idle_fetch_interval < group_state_session_timeout);
-
-task<std::optional<state_report>> internal_topics::fetch_report(state_report previous, coordinator::state_filter filter,
-                                                                bool is_awaited) {
-  const group_state_query query{std::move(filter), is_awaited, true, previous.session};
-  const auto fetched = co_await fetch_group_state(shard_, query);
-  if (!fetched || (fetched->is_incremental && previous.state == nullptr)) co_return std::nullopt;
-  // A worker may still be comparing the previous table, and share() keeps that unchanged.
-  auto table = fetched->is_incremental ? coordinator::group_table(*previous.state).share() : coordinator::group_table();
-  state_report report;
-  if (!fetched->pages.empty()) {
-    auto changed = co_await on_worker(shard_, group_state_workers, [&] { return replay_state(fetched->pages, table); });
-    if (!changed) co_return std::nullopt;
-    if (fetched->is_incremental) report.changed = std::move(*changed);
-  }
-  report.changed.are_all = !fetched->is_incremental;
-  report.state = std::make_shared<const coordinator::group_table>(std::move(table));
-  report.position = fetched->position.index;
-  report.session = fetched->session;
-  co_return report;
-}
-
-void internal_topics::leave() {
-  shard_.env.post(control_shard_id, [reader = shard_.id()](broker::shard& s) {
-    if (s.state().metadata) s.state().metadata->state().leave(reader);
-  });
-}
 
 namespace {
 

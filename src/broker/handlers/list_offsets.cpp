@@ -6,7 +6,6 @@
 
 #include "context/calls.hpp"
 #include "handlers.hpp"
-#include "internal_topics.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "partition_answers.hpp"
 

@@ -16,7 +16,6 @@
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
 #include "handlers/fetch_operation.hpp"
-#include "handlers/internal_topics.hpp"
 #include "handlers/sasl.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "housekeeping.hpp"
@@ -322,7 +321,6 @@ void shard::stop(unique_function<void()> done) {
   static_cast<void>(s.held.end());  // the clients' connections close
   if (s.observer) s.observer->stop();
   s.forwarding->stop();
-  s.internal->writer.stop();
   for (const auto& feature : s.features) feature->stop();
   if (s.tiering) s.tiering->stop();
   if (s.links) s.links->stop();

@@ -16,7 +16,6 @@
 #include "entry/unreplicated_writes.hpp"
 #include "features.hpp"
 #include "handlers/fetch_operation.hpp"
-#include "handlers/internal_topics.hpp"
 #include "handlers/marker_survey.hpp"
 #include "handlers/transaction_lookup.hpp"
 #include "handlers/transaction_markers.hpp"
@@ -99,7 +98,6 @@ shard_state::shard_state(shard_options given, environment& environment)
   partitions.set_transaction_lookup(
       {[this](producer_id below) { return find_committable_transactions(*this, below); },
        [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});
-  internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);
   for (const auto* feature : linked_features()) feature->attach(*this);
   if (server().remote_store) {
@@ -175,7 +173,6 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   if (tiering && is_in_service) tiering->apply(*change);
   if (is_in_service && !links && !image->links().empty()) links = std::make_shared<cluster_links>(*this);
   if (links) links->apply(*change);
-  internal->writer.apply(*image);
   forwarding->leaders().look_again();
   next_image.wake_all();
 }

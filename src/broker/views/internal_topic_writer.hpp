@@ -18,6 +18,7 @@
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
 #include "context/waits.hpp"
+#include "entry/internal_writer.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "partitions/partition_store.hpp"
 #include "view_content.hpp"
@@ -40,7 +41,7 @@ class state_reporter {
 };
 
 // This shard's thread only.
-class internal_topic_writer final : private internal_source {
+class internal_topic_writer final : public internal_writer, private internal_source {
  public:
   // A change shows after so long, at most.
   static constexpr duration looks_every = std::chrono::milliseconds(100);
@@ -57,15 +58,9 @@ class internal_topic_writer final : private internal_source {
   // A new image: finds the internal topics in it.
   void apply(const metadata::image& image);
   bool are_any() const noexcept { return !topics_.empty(); }
-  bool is_one(const uuid& topic) const noexcept { return topics_.contains(topic); }
 
-  // Calls `then` when a client may read the partition, at once or later: when it is followed, and with `all_until_now`
-  // not before its log has all that is committed. Also when that takes too long, or this broker doesn't lead it.
-  void look(const partition_key& key, bool all_until_now, unique_function<void()> then);
-
-  // After look(): whether this broker has a partial copy of the metadata log, and has yet to get the partition's state
-  // from the active controller. The log can then be empty or arbitrarily old.
-  bool lacks_state(const partition_key& key) const;
+  void look(const partition_key& key, bool all_until_now, unique_function<void()> then) override;
+  bool lacks_state(const partition_key& key) const override;
 
   // How many partitions are followed.
   std::size_t size() const noexcept { return views_.size(); }
@@ -97,7 +92,6 @@ class internal_topic_writer final : private internal_source {
   shard_context& shard_;
   partition_store& partitions_;
   state_reporter& reporter_;
-  std::map<uuid, std::string_view> topics_;  // by their names
   std::map<partition_key, view_ptr> views_;
   state_report newest_;
   std::uint64_t reports_requested_ = 0;  // the last of them may be on its way

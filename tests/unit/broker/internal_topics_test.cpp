@@ -3,7 +3,6 @@
 
 #include "entry/shard_state.hpp"
 #include "group_fixture.hpp"
-#include "handlers/internal_topics.hpp"
 #include "jackdaw/protocol/coordinator_partition.hpp"
 #include "jackdaw/protocol/messages/delete_groups.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
@@ -11,6 +10,7 @@
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "state_topic_words.hpp"
+#include "views/views_feature.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -72,7 +72,10 @@ class internal_topics_test : public group_test {
     const auto* p = b.state(owner).partitions.find_open({id, partition_id{partition}});
     return p == nullptr ? 0 : p->log->log_end_offset().value();
   }
-  std::size_t followed() { return b.state(0).internal->writer.size() + b.state(1).internal->writer.size(); }
+  std::size_t followed() {
+    return b.state(0).features.get<broker::views_feature>().writer.size() +
+           b.state(1).features.get<broker::views_feature>().writer.size();
+  }
 
   test_broker b;
 };
