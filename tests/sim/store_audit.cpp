@@ -9,6 +9,7 @@
 #include "sim_store.hpp"
 #include "tiering/remote_leaders.hpp"
 #include "tiering/tiering.hpp"
+#include "tiering/tiering_feature.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -20,7 +21,7 @@ bool elects_uncleanly(const metadata::image& image, const uuid& topic) {
 }
 
 bool has_found_gap(sim_node& leader, const uuid& topic, partition_id p, offset gap_start) {
-  const auto& tiering = leader.state(leader.state(0).owner_of(topic, p).value()).tiering;
+  const auto* tiering = broker::tiering_of(leader.state(leader.state(0).owner_of(topic, p).value()));
   const auto* led = tiering ? tiering->leaders->find({topic, p}) : nullptr;
   return led != nullptr && led->missing_until > gap_start && !led->recovery_error.empty();
 }

@@ -9,6 +9,7 @@
 #include "jackdaw/protocol/messages/delete_records.hpp"
 #include "jackdaw/protocol/messages/delete_topics.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "tiering/tiering_pools.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -141,14 +142,14 @@ class root_mover final : public periodic_operator {
   // One broker's report can also mean that it is cut off.
   bool all_report(broker::owner_state state) const {
     return std::ranges::all_of(world_.brokers(), [state](const auto& n) {
-      return n->is_serving() && n->state(0).pools().remote_owner == state;
+      return n->is_serving() && broker::tiering_pools_of(n->state(0)).remote_owner == state;
     });
   }
   // Only the original's operator dismisses one.
   std::string listed_dispute() const {
     if (world_.layout().is_copy || !all_report(broker::owner_state::owned)) return {};
     for (const auto& n : world_.brokers()) {
-      auto key = n->state(0).pools().remote_root.lock()->dispute;
+      auto key = broker::tiering_pools_of(n->state(0)).remote_root.lock()->dispute;
       if (!key.empty() && key != n->state(0).dynamic.remote.dismissed_dispute) return key;
     }
     return {};

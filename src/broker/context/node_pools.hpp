@@ -13,8 +13,6 @@
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
-#include "jackdaw/tier/copy_quota.hpp"
-#include "jackdaw/tier/ownership.hpp"
 #include "request_stamp.hpp"
 #include "session_pools.hpp"
 
@@ -26,26 +24,12 @@ namespace jackdaw::broker {
 
 class link_pools;
 class quota_meters;
-class remote_cache;
 class schema_cache;
 struct server_info;
 
 // Whether this broker finds the cluster marker in its object store. Uploads require `present`. Uploaded local segments
 // are kept while it is `missing`. A store failure leaves the state unchanged.
 enum class marker_state : std::uint8_t { unknown, present, missing };
-
-// Whether this cluster owns its root in the store. `unverified` lasts from startup until the cluster renews its claim.
-enum class owner_state : std::uint8_t { unverified, owned, other };
-
-// What a job needs to verify the ownership on any shard. Shard 0 keeps it current (tiering/root_owner.hpp).
-struct root_status {
-  tier::root_view view;
-  time_point verified_until = time_point::min();  // until then, a job needs no listing of its own
-  bool has_seen_rival = false;
-  std::string dispute{};          // the keys of the disputes in the last listing, separated by commas
-  timestamp_ms store_time{-1};    // of the newest claim in the last listing; -1 if unknown
-  bool needs_store_time = false;  // shard 0 lists the claims soon
-};
 
 // One feature's node-wide state. Thread-safe. The hooks are called by the node_pools functions of the same names.
 struct feature_pools {
@@ -64,9 +48,6 @@ struct node_pools {
   void set_limits(const dynamic_config& settings, time_point now);
   // While a shard is stalled: frees the slots for disk jobs that it was granted.
   void revoke_grants();
-  // A data directory is filling up: evicts the remote chunks that are cached there, and caches no more there for a
-  // while. Call it on a worker, before measuring the free space again. Does nothing without tiered storage.
-  void release_remote_cache(std::size_t directory, time_point now) const;
 
   // A `wake` function for a budget_waiter. It runs `resume` on the shard's thread, unless the waiter is gone by then.
   unique_function<void()> waker(shard_id shard, unique_function<void()> resume) const;
@@ -96,32 +77,19 @@ struct node_pools {
   shared_budget log_openings;
 
   shared_budget logs_with_files;
-  shared_budget backup_pins;  // segments that are held open until their upload; they also count as logs with files
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
 
   std::atomic<marker_state> remote_marker{marker_state::unknown};
-  std::atomic<owner_state> remote_owner{owner_state::unverified};
-  guarded<root_status> remote_root;
-  // By data directory: the bytes that records may take before the next measurement (node/disk_eviction.hpp).
+  // By data directory: the bytes that records may take before the next measurement (tiering/disk_eviction.hpp).
   struct append_allowance {
     static constexpr std::int64_t unlimited = INT64_MAX;
     std::atomic<std::int64_t> bytes{unlimited};
   };
   std::vector<append_allowance> append_allowances;
-  // The rest is for the metadata writes of uploads (node/disk_ballast.hpp).
+  // The rest is for the metadata writes of uploads (tiering/disk_ballast.hpp).
   std::atomic<bool> is_metadata_space_low{false};
   guarded<broker::bad_objects> bad_objects;
-  tier::copy_quota remote_copies;
-  // More slots for uploads with a deadline. Each priority leaves some for the higher ones (tiering/upload_slots.hpp).
-  static constexpr std::size_t upload_slots_per_priority = 2;
-  shared_budget remote_priority_uploads;
-  shared_budget remote_uploads;          // segments in flight
-  shared_budget remote_indexes{16};      // apart, so that a commit doesn't wait for other partitions' segments
-  shared_budget remote_restarts{24};     // downloads of replica state
-  shared_budget remote_cleanups{4};      // few, so that they leave remote_control threads for new replicas
-  shared_budget remote_deletions{2};     // that hold or wait for one of remote_cleanups
-  shared_budget remote_log_openings{4};  // of idle logs; few, so that those that requests wait for come first
-  guarded<say_once> remote_failures{say_once({.keys_max = 100, .again_after = std::chrono::minutes(1)})};
+  shared_budget remote_restarts{24};  // downloads of replica state
 
   shared_budget telemetry_clients{16'384};
   shared_budget telemetry_bytes{32 << 20};
@@ -132,7 +100,6 @@ struct node_pools {
   std::shared_ptr<quota_meters> quotas;
   std::shared_ptr<link_pools> links;
   std::shared_ptr<schema_cache> schemas;
-  std::shared_ptr<remote_cache> remote_objects;  // null without tiered storage
   std::shared_ptr<guarded<security::checked_passwords>> passwords;
   guarded<say_once> warnings{say_once({.keys_max = 1000, .forgets_when_full = false})};
 };

@@ -36,6 +36,7 @@
 namespace jackdaw::broker {
 
 class active_coordinator;
+class checkpoint_source;
 class cluster_links;
 class cluster_member;
 class directory_watch;
@@ -44,7 +45,6 @@ class fetch_operation;
 class forwarding;
 class metadata_publisher;
 class request_observer;
-class tiering;
 class transaction_markers;
 class unreplicated_writes;
 struct group_state_sessions;
@@ -114,9 +114,9 @@ class shard_state final : public shard_context, private partition_events {
   internal_writer no_writer;
   std::optional<internal_topics> internal{internal_topics{no_writer}};  // never empty; a feature may replace it
   std::unique_ptr<unreplicated_writes> unreplicated;
-  std::unique_ptr<broker::tiering> tiering;  // null without an object store
   feature_list<shard_feature> features;
   std::vector<fetch_listener*> fetch_listeners;  // parts of `features`
+  checkpoint_source* checkpoints = nullptr;      // the same; null without tiered storage in the program
   wait_list next_image;                          // woken at the end of apply()
   held_requests held;                            // until this node is ready for the first time
   bool are_tls_configs_current = false;          // see node::when_metadata_is_current

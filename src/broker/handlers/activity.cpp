@@ -3,42 +3,9 @@
 #include "coordinator/active_coordinator.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
-#include "jackdaw/metadata/remote_updates.hpp"
-#include "jackdaw/tier/restart_grace.hpp"
-#include "tiering/store_jobs.hpp"
-#include "tiering/upload_status.hpp"
 
 namespace jackdaw::broker {
 namespace {
-
-void add_upload_failures(const shard_state& s, activity_report& r) {
-  for (const auto& [id, remote] : s.image->remote_topics()) {
-    const auto* topic = remote.is_tiered ? s.image->find_topic(id) : nullptr;
-    for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) {
-      const auto* p = s.partitions.find_open({id, partition_id{i}});
-      if (p == nullptr) continue;
-      const auto error = upload_status_of(*s.tiering, *p).last_error;
-      if (!error.empty() && ++r.store.failing_uploads == 1)
-        r.store.upload_error = topic->name() + '-' + std::to_string(i) + ": " + error;
-    }
-  }
-}
-
-void add_store_problems(shard_state& s, activity_report& r) {
-  auto& pools = s.pools();
-  r.store.is_remote_store_unverified = pools.remote_marker != marker_state::present;
-  if (s.image->remote_roots().empty()) return;
-  if (pools.remote_owner == owner_state::other) r.store.root_of_other_cluster = s.image->remote_roots().back();
-  r.store.is_root_unprotected = !metadata::has_remote_ownership(*s.image);
-  r.store.undecided_root = undecided_root(s);
-  r.store.root_dispute = open_dispute(s);
-  r.store.is_in_restart_grace =
-      tier::is_in_restart_grace(pools.remote_root.lock()->view.claim, s.dynamic.remote.restart_grace_ms);
-  const auto known = pools.bad_objects.lock();
-  const auto& failures = known->current(*s.image, s.now.steady);
-  r.store.bad_objects = static_cast<std::int32_t>(failures.size());
-  if (!failures.empty()) r.store.bad_object = failures.begin()->second.description;
-}
 
 activity_report report_of(shard_state& s) {
   activity_report r;
@@ -52,8 +19,6 @@ activity_report report_of(shard_state& s) {
   r.memory = {{"connections", network.memory}, {"fetch_sessions", s.sessions.use()}};
   if (const auto* c = s.groups()) r.memory.emplace_back("groups", c->groups().use());
   r.slowest = s.activity.slowest.list(s.now.steady);
-  if (s.tiering) add_upload_failures(s, r);
-  r.store.stale_checkpoint_cause = s.partitions.tiering_counters().stale_checkpoint_cause;
   for (const auto& feature : s.features) feature->describe_shard(r);
   return r;
 }
@@ -63,7 +28,6 @@ activity_report report_of(shard_state& s) {
 task<activity_report> gather_activity(shard_state& shard) {
   activity_report sum;
   if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
-  if (shard.tiering) add_store_problems(shard, sum);
   for (const auto& feature : shard.features) feature->describe_node(sum);
   auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
   for (auto& part : parts) {

@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-#include "checkpoints.hpp"
+#include "entry/checkpoint_source.hpp"
 #include "entry/remote_groups.hpp"
 #include "entry/request_checks.hpp"
 #include "entry/shard_calls.hpp"
@@ -125,11 +125,12 @@ group_state_page add_group_state_session(shard_state& control_shard, group_state
 }
 
 task<group_state_page> open_checkpoint_session(shard_state& control_shard, const group_state_request* r) {
+  if (control_shard.checkpoints == nullptr) co_return group_state_page::failure(protocol::error_code::invalid_request);
   checkpoint_order order{++control_shard.group_sessions->checkpoints,
                          tier::checkpoint_id{r->restorable_id},
                          {r->backed_up_topics.begin(), r->backed_up_topics.end()}};
   std::ranges::sort(order.backed_up_topics);
-  auto captured = co_await take_checkpoint(control_shard, std::move(order));
+  auto captured = co_await control_shard.checkpoints->take_checkpoint(std::move(order));
   if (!captured) {
     group_state_page abandoned;
     abandoned.checkpoint_error = captured.error().detail;

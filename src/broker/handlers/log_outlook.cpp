@@ -2,17 +2,11 @@
 
 #include "context/waits.hpp"
 #include "jackdaw/log/outlook.hpp"
-#include "jackdaw/protocol/messages/log_outlook.hpp"
-#include "partitions/tiered_logs.hpp"
-#include "tiering/upload_status.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 using outlook_message = protocol::log_outlook;
-
-// In messages -1 stands for never.
-std::int64_t or_never(timestamp_ms t) noexcept { return t.value == INT64_MAX ? -1 : t.value; }
 
 // What is known of the log without reading its files.
 outlook_message known_of(const shard_state& owner, const hosted_partition& p) {
@@ -60,81 +54,19 @@ void add(outlook_message& m, const log::log_outlook& outlook, const log::log_con
   m.due_at_ms = or_never(range.due_by_age(config));
 }
 
-const char* outlook_reason(upload_state state) noexcept {
-  switch (state) {
-    case upload_state::not_replicated: return "high_watermark";
-    case upload_state::open_transaction: return "transaction";
-    case upload_state::copy_lag: return "copy_lag";
-    case upload_state::copy_disabled: return "copy_disabled";
-    case upload_state::store_unverified: return "store_unverified";
-    case upload_state::uploading: return "uploading";
-    case upload_state::failed: return "upload_failed";
-    case upload_state::not_leader: return "not_uploaded";
-    default: return "upload_queued";
-  }
-}
-
-const char* outlook_reason(log::local_reason reason, upload_state upload) noexcept {
-  switch (reason) {
-    case log::local_reason::deletable: return "deletable";
-    case log::local_reason::active: return "active_segment";
-    case log::local_reason::not_uploaded: break;
-    case log::local_reason::not_replicated: return "high_watermark";
-    case log::local_reason::not_flushed: return "sync";
-    case log::local_reason::store_missing: return "store_unverified";
-    case log::local_reason::copy_disabled: return "copy_disabled";
-    case log::local_reason::local_retention: return "local_retention";
-    case log::local_reason::earlier_segment: return "earlier_segment";
-  }
-  return outlook_reason(upload);
-}
-
-// `upload` must outlive the message. Returns when tiering closes the active segment.
-timestamp_ms add_tiers(outlook_message& m, const shard_state& owner, const hosted_partition& p,
-                       const upload_status& upload) {
-  auto& t = m.tiered;
-  t.local_start_offset = p.log->local_log_start_offset().value();
-  t.local_retention_ms = p.log->config().effective_local_retention_ms();
-  t.local_retention_bytes = p.log->config().effective_local_retention_bytes();
-  t.upload_error = upload.last_error;
-  if (const auto* remote = owner.image->find_remote_log(p.topic_id, p.name.partition)) {
-    if (!remote->ranges.empty()) t.tiered_end_offset = remote->end.value();
-    t.remote_bytes = remote->size_bytes();
-  }
-  const auto limits = local_limits_of(owner, p);
-  const bool is_moving = owner.partitions.find_move(p).has_value();
-  for (const auto& s : log::retained_segments(*p.log, limits)) {
-    const std::string_view reason =
-        is_moving && s.reason == log::local_reason::deletable ? "moving" : outlook_reason(s.reason, upload.state);
-    if (t.local_ranges.empty() || t.local_ranges.back().reason != reason) {
-      auto& added = t.local_ranges.emplace_back();
-      added.base_offset = s.segment.base.value();
-      added.reason = reason;
-      if (s.reason == log::local_reason::local_retention && t.local_retention_ms >= 0)
-        added.expires_at_ms = or_never(add_ms(s.newest, t.local_retention_ms));
-    }
-    auto& range = t.local_ranges.back();
-    range.end_offset = s.segment.end.value();
-    range.size_bytes += static_cast<std::int64_t>(s.segment.size_bytes);
-    ++range.segment_count;
-  }
-  return std::max(tiered_roll_due(owner, p, limits), owner.now.wall);
-}
-
 }  // namespace
 
 task<std::string> encoded_outlook(shard_state& owner, const hosted_partition* p) {
   log::outlook_job job(*p->log, p->high_watermark(), owner.now.wall);
-  auto message = known_of(owner, *p);
+  log_description described{known_of(owner, *p)};
+  auto& message = described.message;
   const std::string obstacle = owner.partitions.cleaner().why_not(*p);
   const auto config = p->log->config();
-  const auto upload =
-      owner.tiering ? upload_status_of(*owner.tiering, *p) : upload_status{.state = upload_state::store_unverified};
-  const auto rolls_at = config.remote_storage_enable ? add_tiers(message, owner, *p, upload) : timestamp_ms{INT64_MAX};
+  for (const auto& feature : owner.features) feature->describe_log(*p, described);
   auto& disk = owner.disk();
   auto outlook = co_await on_worker(owner, work_class::bulk, [&] { return job.run(disk); });
   if (!outlook) co_return std::string();
-  outlook->active.rolls_at = std::min(outlook->active.rolls_at, rolls_at);
+  outlook->active.rolls_at = std::min(outlook->active.rolls_at, described.rolls_at);
   add(message, *outlook, config);
   message.uncleanable_because = obstacle;
   std::string bytes(message.encoded_size(0), '\0');

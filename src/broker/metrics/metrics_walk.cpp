@@ -6,21 +6,14 @@
 #include "link_metrics.hpp"
 #include "pushed_metrics.hpp"
 #include "shard_metrics.hpp"
-#include "tiering_metrics.hpp"
 #include "walk_stretch.hpp"
 
 namespace jackdaw::broker {
-namespace {
-
-constexpr std::int32_t partitions_at_a_time = 32;  // between two looks at the clock
-
-}  // namespace
 
 task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
                                  std::shared_ptr<shared_budget> pushed_series) {
   chosen_samples out(std::move(chosen));
   partition_metrics partitions(shard, end_gaps::on(shard), out);
-  tiering_metrics tiers(shard, out);
   const auto image = shard.image;
   add_shard_metrics(shard, out);
   if (shard.id() == control_shard_id) add_cluster_metrics(shard, out);
@@ -38,13 +31,9 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     const auto& topic = at.value();
     partitions.add(*topic);
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
-      if (shard.owner_of(topic->id(), partition_id{i}) == shard.id()) {
-        partitions.add(*topic, partition_id{i});
-        tiers.add(*topic, partition_id{i});
-      }
+      if (shard.owner_of(topic->id(), partition_id{i}) == shard.id()) partitions.add(*topic, partition_id{i});
       if (i % partitions_at_a_time == 0 && stretch.is_over()) co_await stretch.begin_next();
     }
-    tiers.finish(*topic);
   }
   for (pushed_metrics pushed(*pushed_series); pushed.add_some(shard, out);) {
     if (stretch.is_over()) co_await stretch.begin_next();
@@ -53,7 +42,6 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     if (stretch.is_over()) co_await stretch.begin_next();
   }
   partitions.add_sums();
-  tiers.add_totals();
   add_link_metrics(shard, out);
   for (const auto& feature : shard.features) co_await feature->add_metrics(out);
   co_return shard_metrics{out.take(), partitions.take_ends(),

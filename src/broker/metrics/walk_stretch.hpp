@@ -8,6 +8,7 @@
 namespace jackdaw::broker {
 
 inline constexpr auto walk_at_a_stretch = std::chrono::microseconds(500);
+inline constexpr std::int32_t partitions_at_a_time = 32;  // between two looks at the clock
 
 // The time that the walk has until the shard's other work gets a turn.
 class walk_stretch {

@@ -1,15 +1,13 @@
 #include "housekeeping.hpp"
 
-#include <atomic>
 #include <chrono>
 
 #include "cleaner_turns.hpp"
 #include "context/waits.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
-#include "disk_ballast.hpp"
-#include "disk_eviction.hpp"
 #include "entry/peer_messages.hpp"
+#include "entry/periodic_jobs.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers/delegation_tokens.hpp"
@@ -19,7 +17,6 @@
 #include "jackdaw/base/time.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
-#include "remote_snapshots.hpp"
 #include "stall_watch.hpp"
 #include "statistics/history.hpp"
 
@@ -102,34 +99,6 @@ constexpr duration compared_every = std::chrono::seconds(5);
 constexpr std::uint32_t compared_at_once = 2;
 constexpr duration lagging_shards_woken_every = std::chrono::seconds(30);
 
-using chore_function = unique_function<void(shard_state&)>;
-
-void repeat(shard_state& s, duration first, duration period, chore_function chore) {
-  s.timers.schedule(s.now.steady + first, [&s, period, run = std::move(chore)]() mutable {
-    run(s);
-    repeat(s, period, period, std::move(run));
-  });
-}
-
-// A chore for shard 0 that runs `chore` on up to `limit` of the shards that need it, in rotation. At most one run is
-// queued for a stalled shard.
-chore_function on_shards_with(const shard_state& control_shard, bool periodic_needs::*need, void (*chore)(shard_state&),
-                              std::uint32_t limit = UINT32_MAX) {
-  const auto shards = control_shard.shard_count();
-  const auto is_queued = std::make_shared<std::vector<std::atomic<bool>>>(shards);
-  return [=, next = std::uint32_t{0}](shard_state& s) mutable {
-    for (std::uint32_t visited = 0, posted = 0; visited < shards && posted < limit; ++visited) {
-      const shard_id to{std::exchange(next, (next + 1) % shards)};
-      if (!(s.monitor().needs(to).*need) || (*is_queued)[to.value()].exchange(true)) continue;
-      ++posted;
-      s.env.post(to, [is_queued, chore](broker::shard& there) {
-        (*is_queued)[there.id().value()] = false;
-        chore(there.state());
-      });
-    }
-  };
-}
-
 // As in Kafka the initial delay is for tasks that work on logs; tasks that look for what has expired begin after one
 // interval.
 void repeat_log_task(shard_state& s, std::int64_t ms, chore_function chore) {
@@ -165,20 +134,6 @@ void start_shard_chores(shard_state& s) {
   s.tasks.spawn(watch_for_stalls(s, directories_watched_every));
 }
 
-void start_tiered_log_chores(shard_state& s) {
-  const auto period = duration_of_ms(std::clamp<std::int64_t>(s.config().log_retention_check_interval_ms, 1, 1000));
-  auto check =
-      on_shards_with(s, &periodic_needs::open_logs, [](shard_state& here) { here.partitions.check_tiered_logs(); });
-  repeat(s, period, period, [run = std::move(check)](shard_state& control_shard) mutable {
-    if (!control_shard.image->remote_topics().empty()) run(control_shard);
-  });
-  for (std::size_t i = 0; i < s.storage().directory_count(); ++i) {
-    s.tasks.spawn(keep_space_free(s, i));
-    s.tasks.spawn(release_ballast_when_full(s, i));
-  }
-  s.tasks.spawn(watch_metadata_space(s));
-}
-
 }  // namespace
 
 void write_log_starts(shard_state& control_shard) {
@@ -205,10 +160,8 @@ void start_housekeeping(shard_state& s) {
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
-  if (c.is_broker && s.server().remote_store) start_tiered_log_chores(s);
   for (const auto& feature : s.features) feature->start();
   s.tasks.spawn(elect_longest_logs(s));
-  if (c.is_broker && s.server().remote_store) s.tasks.spawn(upload_snapshots(s));
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_cleaned);

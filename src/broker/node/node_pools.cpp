@@ -10,7 +10,6 @@
 #include "jackdaw/security/login_history.hpp"
 #include "links/link_pools.hpp"
 #include "partitions/schema_cache.hpp"
-#include "tiering/remote_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -40,12 +39,10 @@ node_pools::node_pools(const server_info& server, post_function post)
   log_openings.set_limit(log_opening_limit(server, {.static_broker = &server.config.settings}));
   // A log in use has a segment and two indexes open, which leaves a quarter of the descriptors for other files.
   logs_with_files.set_limit(std::max<std::size_t>(2, server.open_files_max / 4));
-  backup_pins.set_limit(logs_with_files.limit() / 4);
   quotas = std::make_shared<quota_meters>(quota_window_of(server.config));
   schemas = std::make_shared<schema_cache>();
   links = std::make_shared<link_pools>();
   passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
-  if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
   for (const auto* feature : linked_features()) {
     if (feature->add_pools != nullptr) feature->add_pools(server, *this);
   }
@@ -58,10 +55,6 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
   follower_replication.set_limit(settings.follower_replication_throttled_rate, now);
   balancing.set_limit(settings.auto_balance_throttle, now);
   directory_moves.set_limit(settings.alter_log_dirs_max_bytes_per_second, now);
-  if (remote_objects) remote_objects->quota.set_limit(settings.remote.fetch_max_bytes_per_second, now);
-  remote_copies.set_limit(settings.remote.copy_max_bytes_per_second, now);
-  remote_uploads.set_limit(static_cast<std::size_t>(settings.remote.copier_threads));
-  remote_priority_uploads.set_limit(remote_uploads.limit() + tier::copy_quota::overdue * upload_slots_per_priority);
   for (const auto& pools : features) pools->set_limits(settings, now);
   const double cleaner_rate = std::max(1.0, settings.cleaner.io_max_bytes_per_second);
   cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
@@ -69,15 +62,8 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
 
 void node_pools::revoke_grants() {
   for (auto& disk : syncs) disk.revoke_grants();
-  for (auto* pool : {&moves, &log_creations, &log_openings, &remote_priority_uploads}) pool->revoke_grants();
-  for (auto* pool :
-       {&remote_uploads, &remote_indexes, &remote_restarts, &remote_cleanups, &remote_deletions, &remote_log_openings})
-    pool->revoke_grants();
+  for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
   for (const auto& pools : features) pools->revoke_grants();
-}
-
-void node_pools::release_remote_cache(std::size_t directory, time_point now) const {
-  if (remote_objects) remote_objects->release_directory(directory, now);
 }
 
 }  // namespace jackdaw::broker

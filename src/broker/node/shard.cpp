@@ -29,7 +29,6 @@
 #include "request_hold.hpp"
 #include "shutdown_wait.hpp"
 #include "supported_apis.hpp"
-#include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
 
@@ -322,7 +321,6 @@ void shard::stop(unique_function<void()> done) {
   if (s.observer) s.observer->stop();
   s.forwarding->stop();
   for (const auto& feature : s.features) feature->stop();
-  if (s.tiering) s.tiering->stop();
   if (s.links) s.links->stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();

@@ -9,7 +9,6 @@
 #include "disk_jobs.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/forwarding.hpp"
-#include "entry/remote_commit_sender.hpp"
 #include "entry/request.hpp"
 #include "entry/request_observer.hpp"
 #include "entry/shard_calls.hpp"
@@ -27,7 +26,6 @@
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
 #include "supported_apis.hpp"
-#include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
 
@@ -100,10 +98,6 @@ shard_state::shard_state(shard_options given, environment& environment)
        [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});
   unreplicated = std::make_unique<unreplicated_writes>(*this);
   for (const auto* feature : linked_features()) feature->attach(*this);
-  if (server().remote_store) {
-    auto commits = std::make_unique<remote_commits>(*this, remote_commit_sender(*this));
-    tiering = std::make_unique<broker::tiering>(*this, partitions, std::move(commits));
-  }
   if (id() != control_shard_id) return;
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
@@ -170,7 +164,6 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     if (is_in_service) server().feed->allow_coalescing(id());
   }
   for (const auto& feature : features) feature->apply(*change);
-  if (tiering && is_in_service) tiering->apply(*change);
   if (is_in_service && !links && !image->links().empty()) links = std::make_shared<cluster_links>(*this);
   if (links) links->apply(*change);
   forwarding->leaders().look_again();

@@ -10,6 +10,7 @@
 #include "jackdaw/tier/segment_upload.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/upload_eligibility.hpp"
+#include "tiering_pools.hpp"
 #include "upload_slots.hpp"
 
 namespace jackdaw::broker {
@@ -33,11 +34,13 @@ tier::backed_up_log backup_view_of(const log::partition_log& local) {
 // `has_slot` permits one segment beyond the node's limit, so that every upload makes progress.
 result<void> pin_for_backup(led_backup& led, const hosted_partition& p, bool has_slot) {
   auto& pools = led.shard.pools();
+  auto& remote_pools = tiering_pools_of(led.shard);
   const auto local = backup_view_of(*p.log);
   const offset end = p.high_watermark();
   while (std::max(led.state.planned_to(), local.start) < end) {
     if (!led.state.is_loaded() || led.pins.size() >= backup_pins_per_partition) return {};
-    auto lease = has_slot && led.pins.empty() ? pools.backup_pins.force_lease(1) : pools.backup_pins.try_lease(1);
+    auto lease =
+        has_slot && led.pins.empty() ? remote_pools.backup_pins.force_lease(1) : remote_pools.backup_pins.try_lease(1);
     if (!lease) return {};
     auto plan = led.state.plan(local, led.shard.random.next());
     auto segment = log::pinned_segment::open(*p.log, led.shard.disk(), plan.to, end);
@@ -61,7 +64,7 @@ bool needs_backup_listing(const led_backup& led, const hosted_partition& p) {
 
 // An idle partition may never get a request that opens its log.
 task<result<void>> open_backed_up_log(led_backup* led) {
-  const auto slot = co_await acquire_store_slot(led->shard, &led->shard.pools().remote_log_openings);
+  const auto slot = co_await acquire_store_slot(led->shard, &tiering_pools_of(led->shard).remote_log_openings);
   if (!led->has_ended) co_await wait_for([&](resumer<> done) { led->partitions.with_held(led->key, std::move(done)); });
   // The opener logs the reason.
   if (led->partitions.find_open(led->key) == nullptr) co_return fail(errc::closed, "the log is not open");

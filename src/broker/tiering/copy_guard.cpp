@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "jackdaw/tier/restart_grace.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -41,7 +42,7 @@ task<> copy_guard::dispute(tier::root_view view, tier::remote_claim rival) {
   const auto key = tier::dispute_key(view.root, view.claim, rival);
   // Without a controller, the rival can be this cluster's own claim.
   if (!shard_.controller.is_known() || !tier::may_be_copy_of(view.claim, rival) ||
-      tier::contains_disputes(shard_.pools().remote_root.lock()->dispute, key))
+      tier::contains_disputes(tiering_pools_of(shard_).remote_root.lock()->dispute, key))
     co_return;
   const auto store = shard_.server().remote_store;
   const bool is_first = disputed_.emplace(key, rival.restart_token).second;

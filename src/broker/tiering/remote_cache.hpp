@@ -1,4 +1,4 @@
-// The node-wide state of remote reads: `node_pools::remote_objects`.
+// The node-wide state of remote reads: `tiering_pools::remote_objects`.
 #pragma once
 
 #include <algorithm>
@@ -22,6 +22,7 @@ class remote_cache {
                                   .directories = server.storage->directory_count()})),
         shards(server.shard_count) {}
 
+  // A data directory is filling up: evicts the chunks that are cached there, and caches no more there for a while.
   // On a worker, because it closes files.
   void release_directory(std::size_t directory, time_point now) {
     tier::evicted_objects evicted;

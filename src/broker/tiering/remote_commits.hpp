@@ -24,7 +24,7 @@ enum class commit_outcome : std::uint8_t {
 // Used on one shard's thread only. A wait ends after 30 s at the latest, or immediately if its task is cancelled.
 class remote_commits {
  public:
-  // Sends the request to the active controller, and waits for the response (entry/remote_commit_sender.hpp).
+  // Sends the request to the active controller, and waits for the response.
   using sender = unique_function<task<>(protocol::alter_remote_logs_request*)>;
 
   remote_commits(shard_context& shard, sender send);

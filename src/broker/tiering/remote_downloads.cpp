@@ -5,6 +5,7 @@
 #include "context/node_pools.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "partitions/partition_store.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -52,7 +53,7 @@ struct download_work {
 
   result<void> run() {
     auto loaded = load();
-    const auto cache = server.pools->remote_objects->objects.lock();
+    const auto cache = server.pools->features.get<tiering_pools>().remote_objects->objects.lock();
     if (loaded) {
       cache->finish(job.ref, std::move(*loaded));
       return {};
@@ -70,7 +71,10 @@ struct download_work {
 }  // namespace
 
 remote_downloads::remote_downloads(shard_context& shard, partition_store& partitions, unique_function<void()> on_poll)
-    : shard_(shard), partitions_(partitions), cache_(*shard.pools().remote_objects), on_poll_(std::move(on_poll)) {
+    : shard_(shard),
+      partitions_(partitions),
+      cache_(*tiering_pools_of(shard).remote_objects),
+      on_poll_(std::move(on_poll)) {
   cache_.shards[shard_.id().value()] = this;
 }
 

@@ -7,6 +7,7 @@
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/tiered_logs.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -143,7 +144,7 @@ const led_log* remote_leaders::find(const partition_key& key) const {
 
 bool remote_leaders::may_use_store() const {
   return !shard_.image->remote_roots().empty() && shard_.pools().remote_marker != marker_state::missing &&
-         shard_.pools().remote_owner == owner_state::owned;
+         tiering_pools_of(shard_).remote_owner == owner_state::owned;
 }
 
 // ---- when
@@ -200,7 +201,7 @@ void remote_leaders::start(const led_log_ptr& led, remote_step& step, const char
 
 // No request may ever open an idle partition's log.
 task<result<void>> remote_leaders::open_log(led_log* led) {
-  const auto slot = co_await acquire_store_slot(shard_, &shard_.pools().remote_log_openings);
+  const auto slot = co_await acquire_store_slot(shard_, &tiering_pools_of(shard_).remote_log_openings);
   if (!led->has_ended) co_await wait_for([&](resumer<> done) { partitions_.with_held(led->key, std::move(done)); });
   // The opener logs the reason.
   if (partitions_.find_open(led->key) == nullptr) co_return fail(errc::closed, "the log is not open");
@@ -260,7 +261,7 @@ void remote_leaders::check(const led_log_ptr& led) {
   const auto eligible = std::span(local.segments).first(tier::plan_uploads(local, config).eligible);
   track_pending_age(*led, eligible, position);
   watch_recovery_point(*led, std::span(local.segments).subspan(eligible.size()), config);
-  if (shard_.pools().remote_owner == owner_state::unverified) check_within(*led, first_remote_check_within);
+  if (tiering_pools_of(shard_).remote_owner == owner_state::unverified) check_within(*led, first_remote_check_within);
   if (has_uploaded_tail(*led, *p) && is_due(*led, led->tail_removal))
     start(led, led->tail_removal, "Removal of a restored tail", remove_uploaded_tail(led.get()));
   if (needs_search_mark(*led, local) && is_due(*led, led->search_mark))

@@ -4,13 +4,14 @@
 
 #include "context/node_pools.hpp"
 #include "partitions/partition_store.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 
 remote_reads::remote_reads(shard_context& shard, partition_store& partitions)
     : shard_(shard),
       partitions_(partitions),
-      cache_(shard.pools().remote_objects->objects),
+      cache_(tiering_pools_of(shard).remote_objects->objects),
       downloads_(shard, partitions, [this] { forget_idle_readers(); }) {
   partitions.reads().sources().remote = this;
 }

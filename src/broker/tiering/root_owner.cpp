@@ -7,6 +7,7 @@
 
 #include "jackdaw/tier/restart_grace.hpp"
 #include "root_creation.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -21,7 +22,7 @@ std::int64_t rank_among_candidates(const shard_context& shard) {
 }
 
 bool needs_claim_listing(shard_context& shard) {
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   return status->has_seen_rival || status->needs_store_time;
 }
 
@@ -44,7 +45,7 @@ void root_owner::apply(const metadata::delta& change) {
     changed_at_ = shard_.now.steady;
     stagger_ = claim_interval(shard_) / 200 * static_cast<std::int64_t>(20 + shard_.random.below(80));
     silent_since_ = rival_since_ = std::nullopt;
-    const auto status = shard_.pools().remote_root.lock();
+    const auto status = tiering_pools_of(shard_).remote_root.lock();
     if (is_new_root) *status = {};
     status->view = view_;
   } else if (change.brokers.empty() && change.configs.empty() && !change.features) {
@@ -208,7 +209,7 @@ task<result<void>> root_owner::store(tier::root_view view, std::vector<tier::rem
 }
 
 void root_owner::set_state(owner_state state) {
-  const auto before = shard_.pools().remote_owner.exchange(state);
+  const auto before = tiering_pools_of(shard_).remote_owner.exchange(state);
   if (before == state) return;
   if (before == owner_state::other)
     shard_.log(log_level::info, "Remote root ownership restored (root=" + view_.root + ")");

@@ -12,6 +12,7 @@
 #include "remote_commits.hpp"
 #include "root_takeover.hpp"
 #include "store_jobs.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 

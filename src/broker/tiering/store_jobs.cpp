@@ -11,6 +11,7 @@
 #include "jackdaw/tier/objects.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
 #include "jackdaw/tier/restricted_store.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -31,7 +32,7 @@ void set_marker_state(shard_context& shard, marker_state state, const std::strin
 
 bool is_ownership_verified(shard_context& shard, time_point since) {
   const auto& root = shard.image->remote_roots().back();
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   return status->view.root == root && status->verified_until > since && root != shard.dynamic.remote.read_only_root;
 }
 
@@ -40,7 +41,7 @@ task<result<void>> run_owned_job(shard_context& shard, work_class workers, store
   const auto marker = co_await verify_marker(shard, workers);
   if (!marker) co_return marker;
   const auto now = shard.now.steady;
-  if (shard.pools().remote_owner == owner_state::owned && !is_ownership_verified(shard, now)) {
+  if (tiering_pools_of(shard).remote_owner == owner_state::owned && !is_ownership_verified(shard, now)) {
     const auto listed = co_await read_claims(shard);
     if (!listed) co_return listed.error();
   }
@@ -69,8 +70,8 @@ task<result<void>> run_owned_job(shard_context& shard, work_class workers, store
 // Deletions can be slow, so they never hold all slots.
 task<result<void>> run_deletion_job(shard_context& shard, store_job job, const job_report* report) {
   if (const auto allowed = check_deletions_allowed(shard); !allowed) co_return allowed;
-  const auto deletion_slot = co_await acquire_store_slot(shard, &shard.pools().remote_deletions);
-  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_cleanups);
+  const auto deletion_slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_deletions);
+  const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_cleanups);
   co_return co_await run_owned_job(shard, work_class::remote_control, job, true, report);
 }
 
@@ -97,12 +98,12 @@ duration claim_interval(const shard_context& shard) {
 
 task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard) {
   const auto store = shard.server().remote_store;
-  const auto root = shard.pools().remote_root.lock()->view.root;
+  const auto root = tiering_pools_of(shard).remote_root.lock()->view.root;
   std::string dispute;
   timestamp_ms claimed_at{-1};
   auto listed = co_await on_worker(shard, work_class::remote_control,
                                    [&] { return tier::list_claims(*store, root, &dispute, &claimed_at); });
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   if (status->view.root != root) co_return fail(errc::closed, "the cluster has moved to another root");
   if (!listed) co_return listed;
   status->dispute = std::move(dispute);
@@ -115,12 +116,12 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard) 
 }
 
 timestamp_ms store_time(const shard_context& shard) {
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   return std::min(shard.now.wall, status->store_time);
 }
 
 void request_store_time(shard_context& shard) {
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   status->needs_store_time = status->view.claim.sequence != 0;
 }
 
@@ -129,7 +130,7 @@ task<result<void>> run_store_job(shard_context& shard, work_class workers, store
 }
 
 task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t headroom) {
-  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_cleanups, headroom);
+  const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_cleanups, headroom);
   const auto marker = co_await verify_marker(shard, work_class::remote_control);
   if (!marker) co_return marker;
   tier::restricted_store store(*shard.server().remote_store, {});
@@ -137,12 +138,12 @@ task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t
 }
 
 task<result<void>> run_upkeep_job(shard_context& shard, store_job job, std::size_t headroom) {
-  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_cleanups, headroom);
+  const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_cleanups, headroom);
   co_return co_await run_store_job(shard, work_class::remote_control, job);
 }
 
 std::string open_dispute(shard_context& shard) {
-  const auto status = shard.pools().remote_root.lock();
+  const auto status = tiering_pools_of(shard).remote_root.lock();
   // A broker with a rival keeps listing. Otherwise, an old listing must not prevent the job that would refresh it.
   const bool is_recent = status->has_seen_rival || status->verified_until > shard.now.steady;
   const bool is_dismissed = tier::contains_disputes(shard.dynamic.remote.dismissed_dispute, status->dispute);
@@ -151,7 +152,7 @@ std::string open_dispute(shard_context& shard) {
 
 result<void> check_deletions_allowed(shard_context& shard) {
   const auto grace_ms = shard.dynamic.remote.restart_grace_ms;
-  if (tier::is_in_restart_grace(shard.pools().remote_root.lock()->view.claim, grace_ms))
+  if (tier::is_in_restart_grace(tiering_pools_of(shard).remote_root.lock()->view.claim, grace_ms))
     return fail(errc::closed, "deletions are postponed after a restart of all brokers");
   if (!open_dispute(shard).empty()) return fail(errc::closed, "the root is disputed");
   return {};
@@ -242,7 +243,7 @@ void store_retries::record(shard_context& shard, std::string_view operation, std
   const auto& why = outcome.error();
   if (why.code == errc::closed) return;
   const auto kind = fmt::format("{} {}", operation, name_of(why.code));
-  if (!shard.pools().remote_failures.lock()->should_say(kind, shard.now.steady)) return;
+  if (!tiering_pools_of(shard).remote_failures.lock()->should_say(kind, shard.now.steady)) return;
   was_logged_ = true;
   shard.log(log_level::warning, fmt::format("{} failed and will be retried ({} attempt={}): {}", operation, subject,
                                             failures_, why.detail));

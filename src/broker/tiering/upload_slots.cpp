@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tiering_pools.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -12,18 +14,20 @@ constexpr duration copy_pause_max = std::chrono::seconds(2);
 // priority slot, and takes the first that is granted.
 task<budget_lease> wait_for_upload_lease(shard_context& shard, upload_demand demand) {
   auto& pools = shard.pools();
+  auto& remote_pools = tiering_pools_of(shard);
   wait_list granted;
-  budget_waiter ordinary(pools.remote_uploads, pools.waker(shard.id(), [&granted] { granted.wake_all(); }));
-  budget_waiter urgent(pools.remote_priority_uploads, pools.waker(shard.id(), [&granted] { granted.wake_all(); }));
-  auto priority = pools.remote_copies.priority_of(demand, shard.now.steady);
+  budget_waiter ordinary(remote_pools.remote_uploads, pools.waker(shard.id(), [&granted] { granted.wake_all(); }));
+  budget_waiter urgent(remote_pools.remote_priority_uploads,
+                       pools.waker(shard.id(), [&granted] { granted.wake_all(); }));
+  auto priority = remote_pools.remote_copies.priority_of(demand, shard.now.steady);
   while (true) {
     if (auto lease = ordinary.acquire(1)) co_return lease;
     if (priority < tier::copy_quota::overdue && shard.now.steady >= demand.deadline) {
       urgent.cancel();
-      priority = pools.remote_copies.priority_of(demand, shard.now.steady);
+      priority = remote_pools.remote_copies.priority_of(demand, shard.now.steady);
     }
     if (priority != tier::copy_quota::backlog) {
-      if (auto lease = urgent.acquire(1, priority * node_pools::upload_slots_per_priority)) co_return lease;
+      if (auto lease = urgent.acquire(1, priority * tiering_pools::upload_slots_per_priority)) co_return lease;
     }
     if (priority < tier::copy_quota::overdue) {
       co_await granted.wait_until(shard, demand.deadline);
@@ -56,7 +60,7 @@ void upload_slot::settle(std::int64_t uploaded_bytes, time_point now) {
 
 task<upload_slot> acquire_upload_slot(shard_context& shard, upload_demand demand,
                                       const std::atomic<bool>* is_cancelled) {
-  auto& quota = shard.pools().remote_copies;
+  auto& quota = tiering_pools_of(shard).remote_copies;
   const auto requested = shard.now.steady;
   upload_slot slot;
   slot.lease_ = co_await wait_for_upload_lease(shard, demand);

@@ -5,6 +5,7 @@
 #include "jackdaw/tier/segment_upload.hpp"
 #include "led_log.hpp"
 #include "partitions/partition_store.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -95,7 +96,7 @@ task<result<void>> store_segment_index(led_log* led, copied_segment* segment) {
     segment->to_commit = *range;
     return {};
   };
-  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_indexes);
+  const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_indexes);
   if (led->has_ended || led->remote().end != index.range.base) co_return interrupted_upload();
   const auto& ranges = led->remote().ranges;
   // A retry must write the same bytes, because the failed attempt can still overwrite it.

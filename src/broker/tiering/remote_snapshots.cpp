@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup_leaders.hpp"
 #include "context/node_pools.hpp"
 #include "context/waits.hpp"
 #include "entry/remote_groups.hpp"
@@ -19,8 +20,8 @@
 #include "jackdaw/restore/snapshots.hpp"
 #include "member/cluster_member.hpp"
 #include "partitions/tiering_activity.hpp"
-#include "tiering/backup_leaders.hpp"
-#include "tiering/store_jobs.hpp"
+#include "store_jobs.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -86,7 +87,7 @@ checkpoint_query checkpoint_query_for(shard_state& s, const snapshot_duty& duty)
 bool must_keep_other_snapshots(shard_state& s) {
   if (!metadata::has_remote_ownership(*s.image)) return false;
   // The upload's own verification can still find a restart or a dispute.
-  const bool is_verified = s.pools().remote_root.lock()->verified_until > s.now.steady;
+  const bool is_verified = tiering_pools_of(s).remote_root.lock()->verified_until > s.now.steady;
   return !is_verified || !check_deletions_allowed(s).has_value();
 }
 

@@ -1,5 +1,4 @@
-#include "checkpoints.hpp"
-
+// The active controller's part of a checkpoint (docs/development/tiered-storage.md#checkpoints).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,15 +7,16 @@
 #include <string>
 #include <utility>
 
+#include "backup_leaders.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/request_checks.hpp"
+#include "handlers/transaction_markers.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/protocol/messages/sample_logs.hpp"
 #include "member/cluster_member.hpp"
-#include "tiering/backup_leaders.hpp"
-#include "transaction_markers.hpp"
+#include "tiering_feature.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -142,7 +142,7 @@ bool has_completed_a_commit(const coordinator::transaction_table& before, const 
 
 }  // namespace
 
-task<result<captured_checkpoint>> take_checkpoint(shard_state& control_shard, checkpoint_order order) {
+task<result<captured_checkpoint>> tiering_feature::take_checkpoint(checkpoint_order order) {
   auto& s = control_shard;
   auto& state = s.metadata->state();
   if (!metadata::has_remote_ownership(*state.committed()))

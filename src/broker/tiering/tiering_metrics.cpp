@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
+#include "backup_leaders.hpp"
 #include "jackdaw/log/tiered.hpp"
-#include "tiering/backup_leaders.hpp"
-#include "tiering/remote_cache.hpp"
-#include "tiering/store_jobs.hpp"
-#include "tiering/tiering.hpp"
-#include "tiering/upload_status.hpp"
+#include "metrics/walk_stretch.hpp"
+#include "remote_cache.hpp"
+#include "store_jobs.hpp"
+#include "tiering.hpp"
+#include "tiering_pools.hpp"
+#include "upload_status.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -45,26 +48,57 @@ void add_node_tiering_gauges(shard_state& shard, chosen_samples& out) {
     return std::max(0.0, 1 - static_cast<double>(busy) / threads);
   };
   auto& pools = shard.pools();
+  auto& remote_pools = tiering_pools_of(shard);
   out.add(metric::remote_marker_verified, pools.remote_marker == marker_state::present);
-  out.add(metric::remote_root_owned, pools.remote_owner != owner_state::other);
+  out.add(metric::remote_root_owned, remote_pools.remote_owner != owner_state::other);
   out.add(metric::remote_deletions_suspended, !check_deletions_allowed(shard).has_value());
-  const auto uploads = pools.remote_uploads.used() + pools.remote_priority_uploads.used();
+  const auto uploads = remote_pools.remote_uploads.used() + remote_pools.remote_priority_uploads.used();
   out.add(metric::remote_copiers_idle, idle(uploads, shard.dynamic.remote.copier_threads));
-  const auto cache = pools.remote_objects->objects.lock();
+  const auto cache = remote_pools.remote_objects->objects.lock();
   out.add(metric::remote_readers_idle, idle(cache->loading(), shard.dynamic.remote.reader_threads));
   out.add(metric::remote_reader_queue_size, cache->queued());
   out.add(metric::remote_cache_bytes, cache->chunk_bytes());
 }
 
-}  // namespace
+class tiering_metrics {
+ public:
+  tiering_metrics(shard_state& shard, const tiering& tiers, chosen_samples& out)
+      : shard_(shard), tiers_(tiers), out_(out) {}
+
+  // A partition of a tiered topic that this shard owns.
+  void add(const metadata::topic& topic, partition_id id);
+  // After the topic's partitions.
+  void finish(const metadata::topic& topic);
+  // After all topics.
+  void add_totals();
+
+ private:
+  struct gauges {
+    std::int64_t size_bytes = 0;
+    std::int64_t segments = 0;
+    std::int64_t copy_lag_bytes = 0;
+    std::int64_t copy_lag_segments = 0;
+    std::int64_t delete_lag_bytes = 0;
+    std::int64_t delete_lag_segments = 0;
+    duration oldest_pending{};
+    duration local_only_age{};
+    duration recovery_point_overdue{};
+  };
+  void add_gauges(const gauges& values, label_set labels);
+
+  shard_state& shard_;
+  const tiering& tiers_;
+  chosen_samples& out_;
+  std::optional<gauges> topic_;  // empty unless this shard leads a partition of the current topic
+  gauges total_;
+};
 
 void tiering_metrics::add(const metadata::topic& topic, partition_id id) {
-  if (!shard_.tiering || !shard_.is_in_service || topic.partition(id).leader != shard_.node_id() ||
-      !shard_.image->is_tiered(topic.id()))
+  if (!shard_.is_in_service || topic.partition(id).leader != shard_.node_id() || !shard_.image->is_tiered(topic.id()))
     return;
   const auto* remote = shard_.image->find_remote_log(topic.id(), id);
   const auto* p = shard_.partitions.find_open({topic.id(), id});
-  const auto status = p != nullptr ? upload_status_of(*shard_.tiering, *p) : upload_status{};
+  const auto status = p != nullptr ? upload_status_of(tiers_, *p) : upload_status{};
   if (!topic_) topic_ = gauges{};
   for (auto* sum : {&*topic_, &total_}) {
     sum->size_bytes += remote != nullptr ? remote->size_bytes() : 0;
@@ -82,7 +116,6 @@ void tiering_metrics::add(const metadata::topic& topic, partition_id id) {
 }
 
 void tiering_metrics::finish(const metadata::topic& topic) {
-  if (!shard_.tiering) return;
   const auto& counters = shard_.partitions.tiering_counters().topics;
   const auto found = counters.find(topic.id());
   if (!topic_ && found == counters.end()) return;
@@ -111,7 +144,6 @@ void tiering_metrics::add_gauges(const gauges& values, label_set labels) {
 }
 
 void tiering_metrics::add_totals() {
-  if (!shard_.tiering) return;
   auto& activity = shard_.partitions.tiering_counters();
   // A request can complete after its topic was deleted.
   std::erase_if(activity.topics,
@@ -130,8 +162,27 @@ void tiering_metrics::add_totals() {
     out_.add(metric::remote_snapshot_age, std::chrono::duration<double>(now - *at).count());
   if (const auto at = activity.checkpoint_complete_at)
     out_.add(metric::remote_checkpoint_age, std::chrono::duration<double>(now - *at).count());
-  out_.add(metric::remote_backup_lag, std::chrono::duration<double>(shard_.tiering->backups->lag()).count());
+  out_.add(metric::remote_backup_lag, std::chrono::duration<double>(tiers_.backups->lag()).count());
   if (shard_.id() == control_shard_id) add_node_tiering_gauges(shard_, out_);
+}
+
+}  // namespace
+
+task<> add_tiering_metrics(shard_state& shard, const tiering* tiers, chosen_samples* out) {
+  tiering_metrics sums(shard, *tiers, *out);
+  walk_stretch stretch(shard);
+  const auto image = shard.image;
+  for (auto at = image->topics().begin(); at != image->topics().end(); ++at) {
+    const auto& topic = *at.value();
+    const auto count = image->is_tiered(topic.id()) ? topic.partition_count() : 0;
+    for (std::int32_t i = 0; i < count; ++i) {
+      if (shard.owner_of(topic.id(), partition_id{i}) == shard.id()) sums.add(topic, partition_id{i});
+      if (i % partitions_at_a_time == 0 && stretch.is_over()) co_await stretch.begin_next();
+    }
+    sums.finish(topic);
+    if (stretch.is_over()) co_await stretch.begin_next();
+  }
+  sums.add_totals();
 }
 
 }  // namespace jackdaw::broker

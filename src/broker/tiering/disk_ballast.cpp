@@ -6,7 +6,7 @@
 
 #include "entry/shard_state.hpp"
 #include "member/cluster_member.hpp"
-#include "tiering/store_jobs.hpp"
+#include "store_jobs.hpp"
 
 namespace jackdaw::broker {
 namespace {

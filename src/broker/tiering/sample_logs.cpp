@@ -5,13 +5,13 @@
 #include <optional>
 #include <vector>
 
-#include "handlers.hpp"
+#include "backup_leaders.hpp"
+#include "handlers/partition_answers.hpp"
 #include "jackdaw/log/tiered.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
-#include "partition_answers.hpp"
 #include "partitions/stale_replicas.hpp"
-#include "tiering/backup_leaders.hpp"
-#include "tiering/tiering.hpp"
+#include "tiering.hpp"
+#include "tiering_feature.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -47,7 +47,9 @@ bool add_stored_offsets(shard_state& owner, const hosted_partition& p, const sam
     }
     return true;
   }
-  if (owner.tiering && owner.tiering->backups->sample(sample, item.id, item.restorable)) return true;
+  if (const auto* tiers = tiering_of(owner);
+      tiers != nullptr && tiers->backups->sample(sample, item.id, item.restorable))
+    return true;
   // A backup that cannot run must keep the checkpoint incomplete.
   const auto* topic = image.find_topic(p.topic_id);
   sample.is_backup = sample.has_objective = topic != nullptr && is_backed_up(image, owner.config(), *topic);

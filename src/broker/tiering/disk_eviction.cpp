@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "backup_leaders.hpp"
 #include "context/node_pools.hpp"
 #include "disk_ballast.hpp"
 #include "entry/shard_calls.hpp"
-#include "tiering/backup_leaders.hpp"
-#include "tiering/tiering.hpp"
+#include "remote_cache.hpp"
+#include "tiering.hpp"
+#include "tiering_feature.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -51,7 +54,8 @@ task<std::uint64_t> free_space_in(shard_state& s, std::size_t directory) {
   auto missing_bytes = co_await missing_free_bytes(s, directory);
   if (missing_bytes == 0) co_return 0;
   const auto now = s.now.steady;
-  co_await on_worker(s, work_class::removal, [&, &pools = s.pools()] { pools.release_remote_cache(directory, now); });
+  co_await on_worker(s, work_class::removal,
+                     [&, &cache = *tiering_pools_of(s).remote_objects] { cache.release_directory(directory, now); });
   eviction_plan plan;
   co_await evict_on_all_shards(s, directory, plan);
   missing_bytes = co_await missing_free_bytes(s, directory);
@@ -77,7 +81,7 @@ task<> release_backup_pins_if_low(shard_state& s, std::size_t directory) {
   });
   if (!is_low) co_return;
   post_to_each_shard(s, [directory](shard_state& there) {
-    if (there.tiering) there.tiering->backups->release_pins(directory);
+    if (const auto* tiers = tiering_of(there)) tiers->backups->release_pins(directory);
   });
 }
 
@@ -89,7 +93,8 @@ task<> keep_space_free(shard_state& control_shard, std::size_t directory) {
   while (!control_shard.storage().is_failed(directory)) {
     co_await pause(control_shard, std::chrono::seconds(1));
     co_await maintain_ballast(control_shard, directory);  // first, so that the allowance excludes it
-    if (control_shard.pools().backup_pins.used() != 0) co_await release_backup_pins_if_low(control_shard, directory);
+    if (tiering_pools_of(control_shard).backup_pins.used() != 0)
+      co_await release_backup_pins_if_low(control_shard, directory);
     if (control_shard.image->remote_topics().empty()) {
       control_shard.pools().append_allowances[directory].bytes = unlimited_appends;
       continue;

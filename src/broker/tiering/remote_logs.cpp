@@ -1,7 +1,8 @@
 // AlterRemoteLogs.
 #include "jackdaw/controller/remote_logs.hpp"
 
-#include "decisions.hpp"
+#include "handlers/decisions.hpp"
+#include "tiering_feature.hpp"
 
 namespace jackdaw::broker {
 

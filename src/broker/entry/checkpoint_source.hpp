@@ -1,11 +1,13 @@
-// The active controller's part of a checkpoint (docs/development/tiered-storage.md#checkpoints).
+// How FetchGroupState gets a checkpoint of the cluster (docs/development/tiered-storage.md#checkpoints).
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
-#include "entry/shard_state.hpp"
+#include "context/task.hpp"
+#include "jackdaw/base/result.hpp"
 #include "jackdaw/coordinator/views/state_transfer.hpp"
+#include "jackdaw/metadata/image.hpp"
 #include "jackdaw/tier/checkpoint.hpp"
 
 namespace jackdaw::broker {
@@ -23,7 +25,13 @@ struct captured_checkpoint {
   coordinator::state_pages samples;  // frames for tier::decode_checkpoint; at least one
 };
 
-// On shard 0. The error says why the checkpoint was abandoned.
-task<result<captured_checkpoint>> take_checkpoint(shard_state& control_shard, checkpoint_order order);
+class checkpoint_source {
+ public:
+  // On shard 0 of the active controller. The error says why the checkpoint was abandoned.
+  virtual task<result<captured_checkpoint>> take_checkpoint(checkpoint_order order) = 0;
+
+ protected:
+  ~checkpoint_source() = default;
+};
 
 }  // namespace jackdaw::broker

@@ -1,0 +1,58 @@
+// The node-wide limits and state of tiered storage.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+#include "context/node_pools.hpp"
+#include "context/shard_context.hpp"
+#include "jackdaw/tier/copy_quota.hpp"
+#include "jackdaw/tier/ownership.hpp"
+
+namespace jackdaw::broker {
+
+class remote_cache;
+
+// Whether this cluster owns its root in the store. `unverified` lasts from startup until the cluster renews its claim.
+enum class owner_state : std::uint8_t { unverified, owned, other };
+
+// What a job needs to verify the ownership on any shard. Shard 0 keeps it current (tiering/root_owner.hpp).
+struct root_status {
+  tier::root_view view;
+  time_point verified_until = time_point::min();  // until then, a job needs no listing of its own
+  bool has_seen_rival = false;
+  std::string dispute{};          // the keys of the disputes in the last listing, separated by commas
+  timestamp_ms store_time{-1};    // of the newest claim in the last listing; -1 if unknown
+  bool needs_store_time = false;  // shard 0 lists the claims soon
+};
+
+// Every member is thread-safe.
+struct tiering_pools final : feature_pools {
+  tiering_pools(const server_info& server, node_pools& node);
+
+  void set_limits(const dynamic_config& settings, time_point now) override;
+  void revoke_grants() override;
+
+  shared_budget& remote_restarts;
+  std::atomic<owner_state> remote_owner{owner_state::unverified};
+  guarded<root_status> remote_root;
+  shared_budget backup_pins;  // segments that are held open until their upload; they also count as logs with files
+  tier::copy_quota remote_copies;
+  // More slots for uploads with a deadline. Each priority leaves some for the higher ones (tiering/upload_slots.hpp).
+  static constexpr std::size_t upload_slots_per_priority = 2;
+  shared_budget remote_priority_uploads;
+  shared_budget remote_uploads;          // segments in flight
+  shared_budget remote_indexes{16};      // apart, so that a commit doesn't wait for other partitions' segments
+  shared_budget remote_cleanups{4};      // few, so that they leave remote_control threads for new replicas
+  shared_budget remote_deletions{2};     // that hold or wait for one of remote_cleanups
+  shared_budget remote_log_openings{4};  // of idle logs; few, so that those that requests wait for come first
+  guarded<say_once> remote_failures{say_once({.keys_max = 100, .again_after = std::chrono::minutes(1)})};
+  std::shared_ptr<remote_cache> remote_objects;  // null without an object store
+};
+
+inline tiering_pools& tiering_pools_of(const shard_context& shard) {
+  return shard.pools().features.get<tiering_pools>();
+}
+
+}  // namespace jackdaw::broker
