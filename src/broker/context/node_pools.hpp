@@ -22,7 +22,6 @@ class checked_passwords;
 
 namespace jackdaw::broker {
 
-class link_pools;
 class quota_meters;
 class schema_cache;
 struct server_info;
@@ -98,7 +97,6 @@ struct node_pools {
 
   feature_list<feature_pools> features;
   std::shared_ptr<quota_meters> quotas;
-  std::shared_ptr<link_pools> links;
   std::shared_ptr<schema_cache> schemas;
   std::shared_ptr<guarded<security::checked_passwords>> passwords;
   guarded<say_once> warnings{say_once({.keys_max = 1000, .forgets_when_full = false})};

@@ -37,7 +37,6 @@ namespace jackdaw::broker {
 
 class active_coordinator;
 class checkpoint_source;
-class cluster_links;
 class cluster_member;
 class directory_watch;
 class end_gaps;
@@ -133,7 +132,6 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<metadata_publisher> publisher;  // on shard 0
   // Created on first use.
   std::shared_ptr<end_gaps> gaps;
-  std::shared_ptr<cluster_links> links;
   std::shared_ptr<node_statistics> statistics;           // on shard 0
   std::shared_ptr<remote_group_cache> group_cache;       // on shard 0
   std::shared_ptr<group_state_sessions> group_sessions;  // on shard 0

@@ -126,10 +126,4 @@ task<> handle_update_raft_voter(request_ptr r);
 task<> handle_get_replica_log_info(request_ptr r);
 task<> handle_unregister_controller(request_ptr r);
 
-// cluster links
-task<> handle_alter_cluster_link(request_ptr r);
-task<> handle_describe_cluster_links(request_ptr r);
-void handle_update_cluster_link(request_ptr r);
-void handle_mirror_offsets(request_ptr r);
-
 }  // namespace jackdaw::broker

@@ -1,6 +1,6 @@
 #include "cluster_links.hpp"
 
-#include "context/node_pools.hpp"
+#include "link_pools.hpp"
 #include "link_shards.hpp"
 #include "link_sync.hpp"
 #include "mirror_fetcher.hpp"
@@ -47,7 +47,7 @@ std::unique_ptr<source_client> cluster_links::client_of(const metadata::cluster_
   auto settings = link::parse_settings(stored.settings);
   if (stored.is_paused || !settings) return nullptr;
   return std::make_unique<source_client>(shard_, std::move(*settings), stored.source_cluster_id,
-                                         shard_.pools().links->of(stored.id));
+                                         shard_.pools().features.get<link_pools>().of(stored.id));
 }
 
 void cluster_links::update_link(const std::string& name) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/guarded.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/shared_budget.hpp"
@@ -23,7 +24,7 @@ struct link_limits {
   void apply(const link::settings& settings, time_point now);
 };
 
-class link_pools {
+class link_pools final : public feature_pools {
  public:
   // The limits last as long as they have a user.
   std::shared_ptr<link_limits> of(const uuid& link);

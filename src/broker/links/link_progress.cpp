@@ -4,6 +4,7 @@
 #include "entry/broker_calls.hpp"
 #include "entry/shard_calls.hpp"
 #include "link_sync.hpp"
+#include "links_feature.hpp"
 #include "mirror_fetcher.hpp"
 
 namespace jackdaw::broker {
@@ -42,12 +43,13 @@ struct progress_call {
 
   shard_progress operator()(shard_state& shard) const {
     shard_progress out;
-    if (!shard.links) return out;
+    const auto* running = links_of(shard);
+    if (running == nullptr) return out;
     const auto image = shard.image;
     for (const auto& [id, mirror] : image->mirrors()) {
       if (is_reported(*mirror, link_name)) add_owned(shard, *image->find_topic(id), out);
     }
-    for (const auto& [name, parts] : shard.links->links()) {
+    for (const auto& [name, parts] : running->links()) {
       if (link_name.value_or(name) != name) continue;
       if (parts.sync && !only_mirrors) out.syncs[name] = parts.sync->status();
       if (!parts.fetcher) continue;

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "context/node_pools.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "link_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -118,7 +118,7 @@ std::size_t mirror_fetcher::fair_fetch_bytes() const {
 
 task<> mirror_fetcher::fetch_from(broker_id broker) {
   // A cancelled task can outlive the client, so it keeps the pools alive itself.
-  const auto limits = shard_.pools().links->of(link_.id);
+  const auto limits = shard_.pools().features.get<link_pools>().of(link_.id);
   const auto counted = limits->fetch_connections.force_lease(1);
   co_await next_turn(shard_);
   auto retries = source_backoff;

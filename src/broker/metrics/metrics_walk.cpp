@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "group_metrics.hpp"
-#include "link_metrics.hpp"
 #include "pushed_metrics.hpp"
 #include "shard_metrics.hpp"
 #include "walk_stretch.hpp"
@@ -42,7 +41,6 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     if (stretch.is_over()) co_await stretch.begin_next();
   }
   partitions.add_sums();
-  add_link_metrics(shard, out);
   for (const auto& feature : shard.features) co_await feature->add_metrics(out);
   co_return shard_metrics{out.take(), partitions.take_ends(),
                           shard.partitions.least_fetches_per_second(shard.now.steady)};

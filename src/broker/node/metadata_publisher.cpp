@@ -5,7 +5,6 @@
 
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
-#include "links/link_shards.hpp"
 
 namespace jackdaw::broker {
 
@@ -68,11 +67,6 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
   for (const auto& feature : features_) {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
       if (feature->must_wake(shard_id{i}, change)) affected.emplace(i);
-    }
-  }
-  if (concerns_links(change)) {
-    for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
-      if (runs_links(shard_id{i}, shard_.shard_count())) affected.emplace(i);
     }
   }
   for (const auto& topic : change.deleted_topics) add_owners(affected, change.before->find_topic(topic.id));

@@ -22,7 +22,6 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/broker/import_mode.hpp"
-#include "links/cluster_links.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
 #include "process_pause.hpp"
@@ -321,7 +320,6 @@ void shard::stop(unique_function<void()> done) {
   if (s.observer) s.observer->stop();
   s.forwarding->stop();
   for (const auto& feature : s.features) feature->stop();
-  if (s.links) s.links->stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();
   s.tasks.spawn(then_call(close_shard_logs(s), std::move(done)));

@@ -21,7 +21,6 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/unenforced_settings.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
-#include "links/cluster_links.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
@@ -164,8 +163,6 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     if (is_in_service) server().feed->allow_coalescing(id());
   }
   for (const auto& feature : features) feature->apply(*change);
-  if (is_in_service && !links && !image->links().empty()) links = std::make_shared<cluster_links>(*this);
-  if (links) links->apply(*change);
   forwarding->leaders().look_again();
   next_image.wake_all();
 }

@@ -1,10 +1,11 @@
-#include "link_metrics.hpp"
-
+// The cluster link metrics of a shard. None requires a request to a source or to another broker.
 #include <array>
 
-#include "links/cluster_links.hpp"
-#include "links/link_sync.hpp"
-#include "links/mirror_fetcher.hpp"
+#include "cluster_links.hpp"
+#include "link_sync.hpp"
+#include "links_feature.hpp"
+#include "metrics/chosen_samples.hpp"
+#include "mirror_fetcher.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -55,12 +56,12 @@ void add_coordinator_metrics(const shard_state& shard, const std::string& name, 
 
 }  // namespace
 
-void add_link_metrics(shard_state& shard, chosen_samples& out) {
-  if (!shard.links) return;
-  for (const auto& [name, parts] : shard.links->links()) {
+task<> links_feature::add_metrics(chosen_samples& out) {
+  if (!links_) co_return;
+  for (const auto& [name, parts] : links_->links()) {
     out.add(metric::link_received_bytes, parts.received_bytes, out.keep({name}));
-    if (parts.fetcher && !parts.stored->is_paused) add_fetcher_metrics(shard, name, *parts.fetcher, out);
-    if (parts.sync) add_coordinator_metrics(shard, name, parts, out);
+    if (parts.fetcher && !parts.stored->is_paused) add_fetcher_metrics(shard_, name, *parts.fetcher, out);
+    if (parts.sync) add_coordinator_metrics(shard_, name, parts, out);
   }
 }
 

@@ -1,10 +1,11 @@
 // UpdateClusterLink and MirrorOffsets: what the active controller stores for cluster links.
-#include "ask_coordinator.hpp"
-#include "decisions.hpp"
+#include "handlers/ask_coordinator.hpp"
+#include "handlers/decisions.hpp"
 #include "jackdaw/controller/cluster_links.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
 #include "jackdaw/metadata/link_records.hpp"
+#include "links_feature.hpp"
 
 namespace jackdaw::broker {
 namespace {

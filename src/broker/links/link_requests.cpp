@@ -1,19 +1,19 @@
 // AlterClusterLink and DescribeClusterLinks.
-#include "links/cluster_links.hpp"
+#include "cluster_links.hpp"
 
 #include <fmt/format.h>
 
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
-#include "handlers.hpp"
+#include "failback_acls.hpp"
 #include "jackdaw/link/skipped_records.hpp"
 #include "jackdaw/protocol/messages/alter_cluster_link.hpp"
-#include "links/failback_acls.hpp"
-#include "links/link_report.hpp"
-#include "links/link_setup.hpp"
-#include "links/link_shards.hpp"
-#include "links/link_sync.hpp"
-#include "links/switchover.hpp"
+#include "link_report.hpp"
+#include "link_setup.hpp"
+#include "link_shards.hpp"
+#include "link_sync.hpp"
+#include "links_feature.hpp"
+#include "switchover.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -53,9 +53,9 @@ result<link_command> read_link_command(const request& r, const protocol::alter_c
 }
 
 task<link_result> submit_to_coordinator(shard_state& shard, link_command command) {
-  if (shard.links) {
-    const auto found = shard.links->links().find(command.name);
-    if (found != shard.links->links().end() && found->second.sync)
+  if (const auto* running = links_of(shard)) {
+    const auto found = running->links().find(command.name);
+    if (found != running->links().end() && found->second.sync)
       co_return co_await found->second.sync->submit(std::move(command));
   }
   co_return link_failure(error_code::not_coordinator, "This broker is not the link coordinator");
