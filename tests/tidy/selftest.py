@@ -152,10 +152,8 @@ class Folders(RuleTest):
         self.assertEqual(len(found), 3)
 
     def test_a_file_rule_allows_a_folder_to_one_file(self):
-        include = '#include "handlers/request.hpp"\n'
-        found = self.found('file broker/context/a.cpp: broker/handlers\n', src__broker__context__a=include, src__broker__context__b=include)
-        self.assert_reports(found, 'context/b.cpp:1')
-        self.assertEqual(len(found), 1)
+        both = dict.fromkeys(('src__broker__context__a', 'src__broker__context__b'), '#include "handlers/request.hpp"\n')
+        self.assertEqual([f[0] for f in self.found('file broker/context/a.cpp: broker/handlers', **both)], ['src/broker/context/b.cpp'])
 
     def test_an_exception_that_nobody_needs_any_more_is_reported(self):
         today = '# why\ntoday broker/partitions: handlers/request.hpp context/clock.hpp\n'

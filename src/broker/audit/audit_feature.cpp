@@ -22,13 +22,13 @@ audit_feature::audit_feature(shard_state& shard) : shard_(shard) {
   };
 }
 
-task<> audit_feature::add_metrics(chosen_samples& out) {
+task<> audit_feature::add_metrics(chosen_samples* out) {
   if (shard_.id() != control_shard_id) co_return;
   const auto counts = shard_.server().audit->statistics();
-  out.add(metric::audit_written, counts.written);
-  out.add(metric::audit_dropped, counts.dropped);
-  out.add(metric::audit_suppressed, counts.suppressed);
-  out.add(metric::audit_write_errors, counts.write_errors);
+  out->add(metric::audit_written, counts.written);
+  out->add(metric::audit_dropped, counts.dropped);
+  out->add(metric::audit_suppressed, counts.suppressed);
+  out->add(metric::audit_write_errors, counts.write_errors);
 }
 
 }  // namespace jackdaw::broker

@@ -15,7 +15,7 @@ class audit_feature final : public shard_feature {
   explicit audit_feature(shard_state& shard);
 
   auditor& recorder() const noexcept { return *auditor_; }
-  task<> add_metrics(chosen_samples& out) override;
+  task<> add_metrics(chosen_samples* out) override;
 
  private:
   shard_state& shard_;

@@ -46,7 +46,7 @@ class shard_feature {
 
   // ---- monitoring; none of these may send a request
   // Adds this shard's samples. Long work must yield (metrics/walk_stretch.hpp).
-  virtual task<> add_metrics(chosen_samples& /*out*/) { co_return; }
+  virtual task<> add_metrics(chosen_samples* /*out*/) { co_return; }
   // An activity report has one call of describe_node(), on any shard, and one of describe_shard() on each.
   virtual void describe_node(activity_report& /*out*/) {}
   virtual void describe_shard(activity_report& /*out*/) {}

@@ -56,12 +56,12 @@ void add_coordinator_metrics(const shard_state& shard, const std::string& name, 
 
 }  // namespace
 
-task<> links_feature::add_metrics(chosen_samples& out) {
+task<> links_feature::add_metrics(chosen_samples* out) {
   if (!links_) co_return;
   for (const auto& [name, parts] : links_->links()) {
-    out.add(metric::link_received_bytes, parts.received_bytes, out.keep({name}));
-    if (parts.fetcher && !parts.stored->is_paused) add_fetcher_metrics(shard_, name, *parts.fetcher, out);
-    if (parts.sync) add_coordinator_metrics(shard_, name, parts, out);
+    out->add(metric::link_received_bytes, parts.received_bytes, out->keep({name}));
+    if (parts.fetcher && !parts.stored->is_paused) add_fetcher_metrics(shard_, name, *parts.fetcher, *out);
+    if (parts.sync) add_coordinator_metrics(shard_, name, parts, *out);
   }
 }
 

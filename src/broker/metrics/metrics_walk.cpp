@@ -41,7 +41,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     if (stretch.is_over()) co_await stretch.begin_next();
   }
   partitions.add_sums();
-  for (const auto& feature : shard.features) co_await feature->add_metrics(out);
+  for (const auto& feature : shard.features) co_await feature->add_metrics(&out);
   co_return shard_metrics{out.take(), partitions.take_ends(),
                           shard.partitions.least_fetches_per_second(shard.now.steady)};
 }

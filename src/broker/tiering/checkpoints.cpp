@@ -143,7 +143,7 @@ bool has_completed_a_commit(const coordinator::transaction_table& before, const 
 }  // namespace
 
 task<result<captured_checkpoint>> tiering_feature::take_checkpoint(checkpoint_order order) {
-  auto& s = control_shard;
+  auto& s = shard_;
   auto& state = s.metadata->state();
   if (!metadata::has_remote_ownership(*state.committed()))
     co_return fail(errc::unsupported, "checkpoints are disabled");

@@ -10,6 +10,7 @@
 #include "context/store_slots.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/tier/cleanup.hpp"
+#include "jackdaw/tier/ownership.hpp"
 #include "partitions/tiering_activity.hpp"
 
 namespace jackdaw::broker {

@@ -76,8 +76,8 @@ void tiering_feature::stop() {
   if (parts_) parts_->stop();
 }
 
-task<> tiering_feature::add_metrics(chosen_samples& out) {
-  if (parts_) co_await add_tiering_metrics(shard_, parts_.get(), &out);
+task<> tiering_feature::add_metrics(chosen_samples* out) {
+  if (parts_) co_await add_tiering_metrics(shard_, parts_.get(), out);
 }
 
 }  // namespace jackdaw::broker

@@ -25,7 +25,7 @@ class tiering_feature final : public shard_feature, private checkpoint_source {
   void start() override;
   void apply(const metadata::delta& change) override;
   void stop() override;
-  task<> add_metrics(chosen_samples& out) override;
+  task<> add_metrics(chosen_samples* out) override;
   void describe_node(activity_report& out) override;
   void describe_shard(activity_report& out) override;
   void describe_log(const hosted_partition& p, log_description& out) override;

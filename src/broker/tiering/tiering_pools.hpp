@@ -34,7 +34,7 @@ struct tiering_pools final : feature_pools {
   void set_limits(const dynamic_config& settings, time_point now) override;
   void revoke_grants() override;
 
-  shared_budget& remote_restarts;
+  shared_budget& remote_restarts;  // in node_pools, for partitions/
   std::atomic<owner_state> remote_owner{owner_state::unverified};
   guarded<root_status> remote_root;
   shared_budget backup_pins;  // segments that are held open until their upload; they also count as logs with files
