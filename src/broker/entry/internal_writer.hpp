@@ -9,6 +9,9 @@
 
 namespace jackdaw::broker {
 
+// A setting that the topic `_schemas` has if it was created to show this cluster's schema registry.
+inline constexpr std::string_view schemas_view_key = "jackdaw.schema.registry.view";
+
 // The shard's thread only. This base class stands in if no feature provides a writer: it has no topics.
 class internal_writer {
  public:

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "entry/internal_writer.hpp"
 #include "entry/remote_groups.hpp"
 #include "handler_waits.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"

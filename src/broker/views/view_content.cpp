@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "entry/internal_writer.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 

@@ -48,9 +48,6 @@ class view_content {
                           std::int32_t partitions, timestamp_ms now) = 0;
 };
 
-// A setting that the topic `_schemas` has if it was created to show this cluster's schema registry.
-inline constexpr std::string_view schemas_view_key = "jackdaw.schema.registry.view";
-
 // `topic`: one of views_of().
 std::unique_ptr<view_content> content_of(std::string_view topic, partition_id partition, std::int32_t partitions);
 

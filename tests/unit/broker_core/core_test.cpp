@@ -17,7 +17,6 @@ class core_without_features : public replication_test {
  protected:
   std::vector<std::string> fetch_values(broker_id leader) {
     protocol::fetch_request request;
-    request.session_epoch = -1;
     auto& t = request.topics.emplace_back();
     t.topic = "t";
     auto& p = t.partitions.emplace_back();
