@@ -7,8 +7,8 @@ AT_THE_COORDINATOR = re.compile(r"""
     src/coordinator/ | include/jackdaw/coordinator/ |
     src/broker/coordinator/active_coordinator |
     src/broker/shares/share_(members|offsets|state)\. |
-    src/broker/handlers/(consumer_groups|group_admin|group_commits|group_membership|init_producer_id|offset_fetch|
-                         streams_describe|streams_groups|transaction_admin|transactions)\.""", re.VERBOSE)
+    src/broker/handlers/(\w+/)?(consumer_groups|group_admin|group_commits|group_membership|init_producer_id|offset_fetch|
+                                streams_describe|streams_groups|transaction_admin|transactions)\.""", re.VERBOSE)
 
 OF_THE_NODE = [
     (r'\bconfig\(\)', "is this node's file: brokers' settings come by coordinator::settings_of_brokers()"),

@@ -32,7 +32,7 @@ constexpr source_row sources[] = {
     {"/shares/", log_component::partitions},
     {"/views/", log_component::groups},
     {"/entry/quorum_outage", log_component::groups},
-    {"/handlers/sasl", log_component::security},
+    {"/handlers/security/sasl", log_component::security},
     {"/entry/denials", log_component::security},
     {"/entry/refused_logins", log_component::security},
     {"/broker/audit/", log_component::requests},

@@ -2,7 +2,7 @@
 #include "directory_watch.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
-#include "handlers/fetch_operation.hpp"
+#include "handlers/records/fetch_operation.hpp"
 #include "housekeeping.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"

@@ -8,7 +8,7 @@
 #include "entry/api_entry.hpp"
 #include "entry/shard_state.hpp"
 #include "entry/unreplicated_writes.hpp"
-#include "handlers/sasl.hpp"
+#include "handlers/security/sasl.hpp"
 
 namespace jackdaw::broker {
 

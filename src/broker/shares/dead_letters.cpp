@@ -11,7 +11,7 @@
 
 #include "context/waits.hpp"
 #include "entry/shard_state.hpp"
-#include "handlers/dead_letter_queue.hpp"
+#include "handlers/records/dead_letter_queue.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"

@@ -3,9 +3,9 @@
 
 #include "handlers/ask_coordinator.hpp"
 #include "handlers/cluster_view.hpp"
-#include "handlers/group_answers.hpp"
-#include "handlers/group_lookups.hpp"
-#include "handlers/local_heartbeat.hpp"
+#include "handlers/groups/group_answers.hpp"
+#include "handlers/groups/group_lookups.hpp"
+#include "handlers/groups/local_heartbeat.hpp"
 #include "jackdaw/coordinator/runtime/blank.hpp"
 #include "jackdaw/protocol/messages/share_group_describe.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"

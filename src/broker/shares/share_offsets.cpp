@@ -7,7 +7,7 @@
 #include "entry/broker_calls.hpp"
 #include "entry/group_coordinators.hpp"
 #include "handlers/ask_coordinator.hpp"
-#include "handlers/group_answers.hpp"
+#include "handlers/groups/group_answers.hpp"
 #include "handlers/known_partitions.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/protocol/messages/alter_share_group_offsets.hpp"

@@ -11,7 +11,7 @@
 #include "coordinator/active_coordinator.hpp"
 #include "entry/broker_calls.hpp"
 #include "entry/request_checks.hpp"
-#include "handlers/transaction_markers.hpp"
+#include "handlers/transactions/transaction_markers.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/protocol/messages/sample_logs.hpp"

@@ -1,5 +1,5 @@
 // What tiered storage adds to activity reports and to `jackdaw log explain`.
-#include "handlers/log_outlook.hpp"
+#include "handlers/topics/log_outlook.hpp"
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/restart_grace.hpp"

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "handlers/dead_letter_queue.hpp"
 #include "handlers/handler_waits.hpp"
+#include "handlers/records/dead_letter_queue.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/metadata_quorum.hpp"

@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 
 #include "entry/shard_state.hpp"
-#include "handlers/marker_queue.hpp"
-#include "handlers/marker_tag.hpp"
-#include "handlers/operator_marker.hpp"
+#include "handlers/transactions/marker_queue.hpp"
+#include "handlers/transactions/marker_tag.hpp"
+#include "handlers/transactions/operator_marker.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "member/cluster_member.hpp"
 #include "partitions/marker_batch.hpp"

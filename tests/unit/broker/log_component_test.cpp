@@ -34,8 +34,8 @@ TEST(log_component, a_line_belongs_to_the_source_that_says_it) {
   EXPECT_EQ(component_of("/x/src/broker/partitions/log_cleaner.cpp"), log_component::compaction);
   EXPECT_EQ(component_of("/x/src/broker/partitions/replica_fetcher.cpp"), log_component::replication);
   EXPECT_EQ(component_of("/x/src/broker/partitions/partition_opener.cpp"), log_component::partitions);
-  EXPECT_EQ(component_of("/x/src/broker/handlers/sasl.cpp"), log_component::security);
-  EXPECT_EQ(component_of("/x/src/broker/handlers/topics.cpp"), log_component::requests);
+  EXPECT_EQ(component_of("/x/src/broker/handlers/security/sasl.cpp"), log_component::security);
+  EXPECT_EQ(component_of("/x/src/broker/handlers/topics/topics.cpp"), log_component::requests);
   EXPECT_EQ(component_of("/x/src/broker/node/housekeeping.cpp"), log_component::server);
 }
 

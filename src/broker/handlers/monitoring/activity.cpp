@@ -1,0 +1,68 @@
+#include "activity.hpp"
+
+#include "coordinator/active_coordinator.hpp"
+#include "entry/shard_calls.hpp"
+#include "handlers/handlers.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+activity_report report_of(shard_state& s) {
+  activity_report r;
+  const auto network = s.env.network();
+  r.connections = s.connections.size();
+  r.accepted = s.activity.accepted;
+  r.received_bytes = network.received_bytes;
+  r.sent_bytes = network.sent_bytes;
+  for (std::int16_t key = 0; key < static_cast<std::int16_t>(request_times::api_keys); ++key)
+    r.answered.add(key, s.activity.times.answers_to(key));
+  r.memory = {{"connections", network.memory}, {"fetch_sessions", s.sessions.use()}};
+  if (const auto* c = s.groups()) r.memory.emplace_back("groups", c->groups().use());
+  r.slowest = s.activity.slowest.list(s.now.steady);
+  for (const auto& feature : s.features) feature->describe_shard(r);
+  return r;
+}
+
+}  // namespace
+
+task<activity_report> gather_activity(shard_state& shard) {
+  activity_report sum;
+  if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
+  for (const auto& feature : shard.features) feature->describe_node(sum);
+  auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
+  for (auto& part : parts) {
+    if (part) sum.add(std::move(*part));
+  }
+  co_return sum;
+}
+
+protocol::broker_activity to_message(const activity_report& report) {
+  protocol::broker_activity m;
+  const auto number = [](std::uint64_t n) { return static_cast<std::int64_t>(n); };
+  m.connections = number(report.connections);
+  m.accepted = number(report.accepted);
+  m.received_bytes = number(report.received_bytes);
+  m.sent_bytes = number(report.sent_bytes);
+  for (std::int16_t key = 0; key < static_cast<std::int16_t>(answer_counts::keys); ++key) {
+    if (const auto count = report.answered.of(key); count != 0) m.apis.push_back({key, number(count), {}});
+  }
+  for (const auto& [kind, use] : report.memory) {
+    m.memory.push_back({kind, number(use.used_bytes), number(use.limit_bytes), number(use.refused), {}});
+  }
+  for (const auto& r : report.slowest) {
+    auto& row = m.slowest.emplace_back();
+    row.began_ms = r.began.value;
+    row.took_us = std::chrono::duration_cast<std::chrono::microseconds>(r.took).count();
+    row.api_key = r.api_key;
+    row.api_version = r.api_version;
+    row.client_id = r.client_id;
+    row.peer_address = r.peer_address;
+    row.request_bytes = number(r.request_bytes);
+    row.answer_bytes = number(r.answer_bytes);
+  }
+  for (const auto& c : report.certificates) m.certificates.push_back({c.listener, c.until.value, {}});
+  copy_store_problems(report.store, m);
+  return m;
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,261 @@
+#include <algorithm>
+
+#include "entry/forwarding.hpp"
+#include "fetch_operation.hpp"
+#include "handlers/handlers.hpp"
+#include "handlers/partition_answers.hpp"
+
+namespace jackdaw::broker {
+
+using protocol::error_code;
+
+void handle_fetch(request_ptr r) { fetch_operation::start(std::move(r)); }
+
+void fetch_operation::start(request_ptr r) {
+  auto& shard = r->home();
+  const auto id = ++shard.last_fetch_id;
+  auto& op = *shard.fetches.emplace(id, std::make_unique<fetch_operation>(id, std::move(r))).first->second;
+  if (!op.r_->decode(op.request_)) {
+    shard.fetches.erase(id);
+    return;
+  }
+  if (auto* c = shard.find_connection(op.r_->connection())) c->parked_fetches.push_back(id);
+  op.begin();
+}
+
+void fetch_operation::begin() {
+  if (!is_consumer()) r_->be_of_follower();
+  // dispatch() exempts nodes only on this broker's inter-node listeners. During a rolling change of
+  // inter.broker.listener.name, followers use another listener, and a client quota would shrink the ISR.
+  if (is_replica() && r_->quota_client() != nullptr &&
+      is_allowed(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
+    r_->skip_quotas();
+    r_->home().quotas.end_request();
+  }
+  if (!open_session()) return;
+  // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
+  if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
+  limit_by_quota();
+  deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
+  // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
+  min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
+  if (session_ && request_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
+  if (session_) session_->want_committed(request_.isolation_level == 1);
+  collect_targets();
+  read(request_.max_wait_ms > 0);
+}
+
+// ---- reading and waiting
+
+namespace {
+
+constexpr std::int64_t lingering_bytes_max = 8 * 1024;
+
+reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t version) {
+  if (version < 15) return {asked.replica_id, broker_epoch{-1}};
+  return {asked.replica_state.replica_id, asked.replica_state.replica_epoch};
+}
+
+}  // namespace
+
+bool fetch_operation::is_consumer() const { return !reader_of(request_, r_->version()).sees_all(); }
+bool fetch_operation::is_replica() const { return reader_of(request_, r_->version()).is_replica(); }
+
+// Asked for each read, so that a session stops reading a topic when its client loses the right. An unknown topic id has
+// no name to ask the ACLs about: every client hears that it is unknown.
+bool fetch_operation::may_read(std::string_view topic) const {
+  return is_replica()
+             ? authorize(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)
+             : topic.empty() || authorize(*r_, acl_operation::read, resource_type::topic, topic);
+}
+
+// `wants_id`: the client knows the topic by nothing but its id.
+error_code fetch_operation::why_not_read(const metadata::topic* topic, const fetch_target& target, bool wants_id) {
+  if (!is_isolation_level(request_.isolation_level)) return error_code::invalid_request;
+  if (!may_read(topic != nullptr ? std::string_view(topic->name()) : std::string_view(target.topic_name))) {
+    is_urgent_ = true;
+    return error_code::topic_authorization_failed;
+  }
+  if (topic == nullptr && wants_id) return error_code::unknown_topic_id;
+  if (topic == nullptr || !topic->has(target.partition)) return error_code::unknown_topic_or_partition;
+  // The follower retries this partition after a backoff, and continues with the others.
+  const auto& shard = r_->home();
+  const bool is_stalled = is_replica() && shard.is_stalled(shard.owner_of(topic->id(), target.partition));
+  return is_stalled ? error_code::kafka_storage_error : error_code::none;
+}
+
+void fetch_operation::read(bool may_wait) {
+  JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
+  auto& shard = r_->home();
+  available_bytes_ = arrived_bytes_ = 0;
+  is_urgent_ = has_remote_miss_ = false;
+  try_again_after_ = {};
+  was_metadata_stale_ = shard.forwarding->currency().may_be_stale();
+  passes_ = 0;
+  const bool by_id = r_->version() >= 13;
+  // A topic that is deleted while the fetch waits is an unknown partition, not an unknown id: observed with Kafka.
+  const bool is_first = !std::exchange(has_read_, true);
+  for (std::size_t i = 0; i < items_.size(); ++i) {
+    const auto& target = items_[i].target;
+    const auto* topic = by_id ? shard.image->find_topic(target.topic_id) : shard.image->find_topic(target.topic_name);
+    const bool was_known = !is_first && !target.topic_name.empty();
+    items_[i].records = {};
+    items_[i].available_bytes = 0;
+    items_[i].remote = remote_status::none;
+    items_[i].error = why_not_read(topic, target, by_id && !was_known);
+    items_[i].is_deferred = items_[i].error == error_code::none;
+    if (items_[i].error != error_code::none) continue;
+    // A session made by name follows the name: the topic may have been deleted and made again.
+    items_[i].target.topic_id = topic->id();
+  }
+  const bool has_reads = std::ranges::any_of(items_, &read_item::is_deferred);
+  may_wait_ = may_wait && (has_reads || (session_ && session_->size() > items_.size()));
+  if (has_reads && is_replica()) return read_for_follower();
+  next_pass();
+}
+
+// Adds what the partitions' owner has to know besides the partitions.
+void fetch_operation::complete(read_job& job, bool may_wait) const {
+  const auto& shard = r_->home();
+  job.max_bytes = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
+  job.reader = reader_of(request_, r_->version());
+  job.read_committed = request_.isolation_level == 1;
+  if (r_->is_delegated()) job.pattern = read_pattern::sample;
+  job.only_from_leader = job.reader.is_replica() || (!job.reader.sees_all() && r_->version() < 11);
+  if (!job.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
+    job.client_rack = request_.rack_id;
+  job.watch_below_bytes = may_wait ? min_bytes_ : 0;
+  job.watcher = {shard.id(), id_};
+  // A session that has ended meanwhile doesn't watch partitions: nothing would end the watch.
+  if (session_ && shard.sessions.find_numbered(session_->number()) != nullptr) {
+    job.session = fetch_key{shard.id(), session_->number()};
+    job.session_min_bytes = session_->wanted_bytes();
+    // The watch must outlast a small batch, so that a large one after it ends the linger time.
+    if (session_->linger > duration::zero())
+      job.session_min_bytes = std::max(job.session_min_bytes, lingering_bytes_max + 1);
+  }
+}
+
+void fetch_operation::superseded() {
+  is_superseded_ = true;
+  give_back();
+  if (!waiting_) return;  // the read that is out comes back
+  end_wait();
+  round_done();
+}
+
+// An error that a partition's owner found ends the wait, and so does another replica that the client has to read from.
+// Unknown partitions don't end it: their errors are told beside the other partitions, unless there are none. A follower
+// learns at once that records were deleted, since the client that deleted them waits; a follower that serves clients
+// also learns the new high watermark at once.
+void fetch_operation::note(const read_item& item) {
+  if (item.throttled_for > duration::zero())
+    try_again_after_ =
+        try_again_after_ == duration::zero() ? item.throttled_for : std::min(try_again_after_, item.throttled_for);
+  is_urgent_ = is_urgent_ || item.error != error_code::none || item.diverging_end_offset.value() >= 0 ||
+               item.preferred_replica.value() >= 0;
+  has_remote_miss_ = has_remote_miss_ || item.remote != remote_status::none;
+  // The console retries with its own backoff.
+  is_urgent_ = is_urgent_ || (item.remote == remote_status::failed && r_->is_delegated());
+  if (is_urgent_ || !session_ || !is_replica()) return;
+  const auto* sent = session_->find(item.slot, item.target);
+  if (sent == nullptr) return;
+  is_urgent_ = sent->log_start_sent.value() >= 0 && sent->log_start_sent != item.log_start_offset;
+  if (r_->home().config().replicas_serve_clients)
+    is_urgent_ = is_urgent_ || sent->high_watermark_sent != item.high_watermark;
+}
+
+bool fetch_operation::must_answer_now() const { return !may_wait_ || is_urgent_ || available_bytes_ >= min_bytes_; }
+
+bool fetch_operation::has_enough_arrived() const { return available_bytes_ + arrived_bytes_ >= min_bytes_; }
+
+// An empty response would only make the client fetch again immediately, so this also applies if the store is failing.
+bool fetch_operation::extend_wait_for_store() {
+  if (!has_remote_miss_ || is_urgent_ || available_bytes_ > 0) return false;
+  const auto& shard = r_->home();
+  if (!std::exchange(waits_for_store_, true)) {
+    constexpr std::int32_t console_wait_ms = 2000;  // it makes only a few attempts
+    const auto wait_ms = r_->is_delegated() ? console_wait_ms : shard.dynamic.remote.fetch_max_wait_ms;
+    const auto longest = std::max(request_.max_wait_ms, wait_ms);
+    deadline_ += std::chrono::milliseconds(std::int64_t{longest} - request_.max_wait_ms);
+    request_.max_wait_ms = longest;
+    min_bytes_ = 1;
+  }
+  return shard.now.steady < deadline_;
+}
+
+void fetch_operation::round_done() {
+  if (is_superseded_) {
+    items_.clear();
+    return answer();
+  }
+  if (must_answer_now()) return extend_wait_for_store() ? read_again(true) : answer();
+  if (has_enough_arrived()) return read_again();
+  wait();
+}
+
+void fetch_operation::read_again(bool may_wait) {
+  settle();
+  if (session_) collect_targets();
+  read(may_wait);
+}
+
+void fetch_operation::wait() {
+  JD_ASSERT(!waiting_ && reading_.empty(), id_, reading_.size());
+  auto& shard = r_->home();
+  waiting_ = true;
+  settle();
+  waits_since_ = shard.now.steady;
+  duration longest = std::chrono::milliseconds(request_.max_wait_ms);
+  if (waits_for_store_) longest = deadline_ - waits_since_;
+  if (try_again_after_ > duration::zero()) longest = std::min(longest, try_again_after_);
+  wait_until(waits_since_ + longest);
+}
+
+void fetch_operation::wait_until(time_point end) {
+  timer_ = r_->home().timers.schedule(end, [this] {
+    timer_ = {};
+    end_wait();
+    read_again();
+  });
+}
+
+void fetch_operation::end_wait() {
+  JD_ASSERT(waiting_, id_);
+  waiting_ = false;  // a late timer is this broker's slowness, not time that the client asked for
+  r_->did_wait(
+      std::min<duration>(r_->home().now.steady - waits_since_, std::chrono::milliseconds(request_.max_wait_ms)));
+}
+
+// Shortens the wait to the end of the session's linger time, during which small batches collect for one response.
+bool fetch_operation::lingers() {
+  auto& shard = r_->home();
+  if (!session_ || arrived_bytes_ > lingering_bytes_max) return false;
+  const time_point end = session_->records_sent_at + session_->linger;
+  if (end <= shard.now.steady) return false;
+  if (end < timer_.when) {
+    shard.timers.cancel(timer_);
+    wait_until(end);
+  }
+  return true;
+}
+
+void fetch_operation::data_arrived(std::int64_t bytes) {
+  arrived_bytes_ += bytes;
+  if (!waiting_ || !has_enough_arrived()) return;  // round_done() asks again when the last read is back
+  if (lingers()) return;
+  end_wait();
+  r_->home().timers.cancel(timer_);
+  timer_ = {};
+  read_again();
+}
+
+void fetch_operation::stop_waiting() {
+  auto& shard = r_->home();
+  shard.timers.cancel(timer_);
+  for (const auto owner : std::exchange(watching_, {})) post_unwatch(shard, owner, {shard.id(), id_});
+  give_back();
+  if (session_ && session_->fetch == id_) session_->fetch = 0;
+}
+
+}  // namespace jackdaw::broker
