@@ -21,7 +21,7 @@ set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_chang
 set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)
 set(JACKDAW_HOT_registry schemas_by_id)
 set(JACKDAW_HOT_link "fetch.*" source_batches)
-set(JACKDAW_HOT_broker_links "mirror_fetch.*" link_metrics)
+set(JACKDAW_HOT_broker_links "mirror_(fetch.*|appends|partitions)" link_metrics)
 set(JACKDAW_HOT_migration batch_file log_scan state_fold)
 
 set(JACKDAW_COLD_base "config/.*")

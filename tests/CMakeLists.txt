@@ -26,7 +26,8 @@ find_path(RAPIDCHECK_INCLUDE rapidcheck.h REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
 
 # The broker's core without its features. It comes first, so that unit_broker sets the shared source's unity group.
-jackdaw_test(unit_broker_core SOURCES unit/broker_core/core_test.cpp unit/broker/test_cluster.cpp
+jackdaw_test(unit_broker_core SOURCES unit/broker_core/core_test.cpp unit/broker_core/no_features.cpp
+  unit/broker/test_cluster.cpp
   LINKS jackdaw_broker_node jackdaw_test_support)
 target_include_directories(unit_broker_core PRIVATE ${CMAKE_SOURCE_DIR}/src/broker)
 set_target_properties(unit_broker_core PROPERTIES UNITY_BUILD_MODE BATCH)

@@ -67,12 +67,12 @@ void aged_source::check_log_starts(world& cluster) {
         const auto log = topic.first + static_cast<log_number>(p);
         auto& highest = is_source ? logs_[log].start : logs_[log].mirror_start;
         const auto* hosted = n->find_log(topic.id, partition_id{p});
-        if (hosted == nullptr || !hosted->log || hosted->log->log_start_offset() <= highest) continue;
+        if (hosted == nullptr || hosted->log().log_start_offset() <= highest) continue;
         // A power failure can remove a follower's first segments, which it then fetches again.
         if (!is_source && hosted->as_leading() == nullptr) continue;
-        highest = hosted->log->log_start_offset();
+        highest = hosted->log().log_start_offset();
         cluster.facts().add(
-            log_start_advanced{n->id().value(), log, highest, stored_bytes_from(*n, hosted->log->directory(), highest),
+            log_start_advanced{n->id().value(), log, highest, stored_bytes_from(*n, hosted->log().directory(), highest),
                                is_source && has_retention ? retention_bytes_of(cluster.topic_of(log)) : -1});
         // The deletion is justified, or the run has failed.
         if (is_source) cluster.facts().add(records_deleted{log, highest});

@@ -93,7 +93,7 @@ void for_each_log(world& w, F f) {
       if (state.leader.value() < 0) continue;
       auto& leader = w.node(state.leader);
       const auto* hosted = leader.find_log(known.id, partition_id{p});
-      const auto begin = hosted == nullptr ? offset{0} : hosted->log->log_start_offset();
+      const auto begin = hosted == nullptr ? offset{0} : hosted->log().log_start_offset();
       const auto end = hosted == nullptr ? offset{INT64_MAX} : hosted->high_watermark();
       f(led_log{state, leader, known.id, known.name, p, known.first + static_cast<log_number>(p), begin, end});
     }
@@ -103,7 +103,7 @@ void for_each_log(world& w, F f) {
 std::vector<std::byte> bytes_on(sim_node& n, const led_log& l) {
   // A log that has just moved to another data directory is for a moment still where it was, without what came since.
   const auto* open = n.find_log(l.topic, partition_id{l.partition});
-  return bytes_of_log(n.disk(), open != nullptr ? open->log->directory() : n.path_of(l.name, l.partition));
+  return bytes_of_log(n.disk(), open != nullptr ? open->log().directory() : n.path_of(l.name, l.partition));
 }
 
 std::vector<std::byte> with_tiered_batches(world& w, const uuid& topic, std::int32_t partition,
@@ -151,7 +151,7 @@ std::map<producer_id, std::vector<std::uint64_t>> resolve_transactions(const led
 
 // Compaction is the only reason for which replicas can have different markers.
 void look_at_transactions(world& w, sim_node& n, const led_log& l) {
-  const auto& log = *n.find_log(l.topic, partition_id{l.partition})->log;
+  const auto& log = n.find_log(l.topic, partition_id{l.partition})->log();
   if (!log.config().cleanup_compact) return;
   replica_transactions found{n.id().value(), l.number};
   const auto open = resolve_transactions(l, bytes_on(n, l), found);
@@ -183,7 +183,7 @@ void look_at_replicas(world& w) {
   for_each_log(w, [&w](const led_log& l) {
     // A new leader hears from the others only a moment later that its last records are committed.
     const auto* led = l.leader.find_log(l.topic, partition_id{l.partition});
-    if (led != nullptr && l.end < led->log->log_end_offset()) return;
+    if (led != nullptr && l.end < led->log().log_end_offset()) return;
     for (const auto replica : l.state.isr) look_at_replica(w, w.node(replica), l);
   });
 }

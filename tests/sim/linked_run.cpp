@@ -170,7 +170,7 @@ class linked_run {
   bool has_caught_up() {
     return all_logs([this](log_number log) {
       const auto* source = leader_log_of(first_, log);
-      return source != nullptr && mirrors_->committed(log) == source->log->log_end_offset();
+      return source != nullptr && mirrors_->committed(log) == source->log().log_end_offset();
     });
   }
 
@@ -210,7 +210,7 @@ class linked_run {
     std::optional<offset> unseen;
     const bool is_committed = await("the source commits no records", [&] {
       const auto* source = leader_log_of(first_, log);
-      if (source != nullptr && !unseen) unseen = source->log->log_end_offset();
+      if (source != nullptr && !unseen) unseen = source->log().log_end_offset();
       return source != nullptr && source->high_watermark() > *unseen;
     });
     if (!is_committed) return false;
@@ -294,7 +294,7 @@ class linked_run {
     return await("the log start offset does not follow", [this] {
       return all_logs([this](log_number log) {
         const auto* source = leader_log_of(first_, log);
-        return source != nullptr && mirrors_->log_start(log) >= source->log->log_start_offset();
+        return source != nullptr && mirrors_->log_start(log) >= source->log().log_start_offset();
       });
     });
   }

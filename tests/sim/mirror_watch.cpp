@@ -23,7 +23,7 @@ const metadata::partition_state* partition_state_of(const world& w, log_number l
   return w.newest_image()->find_partition(topic->id(), partition_id{w.partition_of(log).second});
 }
 
-const broker::hosted_partition* leader_log_of(world& w, log_number log) {
+const broker::partition* leader_log_of(world& w, log_number log) {
   const auto* state = partition_state_of(w, log);
   if (state == nullptr || state->leader.value() < 0 || !w.node(state->leader).is_serving()) return nullptr;
   const auto* hosted =
@@ -117,15 +117,15 @@ void mirror_watch::sample_replica(log_number log, sim_node& n, const uuid& topic
   const auto* hosted = n.find_log(topic, p);
   if (hosted == nullptr || hosted->as_leading() == nullptr) return;
   auto& seen = logs_[log];
-  seen.start = std::max(seen.start, hosted->log->log_start_offset());
-  seen.end = std::max(seen.end, hosted->log->log_end_offset());
+  seen.start = std::max(seen.start, hosted->log().log_start_offset());
+  seen.end = std::max(seen.end, hosted->log().log_end_offset());
   if (mirror_of(log)->is_read_only()) seen.committed = std::max(seen.committed, hosted->high_watermark());
   if (seen.was_writable && !seen.end_at_switch) seen.end_at_switch = seen.end;
   if (seen.first_committed <= offset{0}) seen.first_committed = seen.committed;
-  const auto last = hosted->log->epochs().latest().value_or(leader_epoch{});
-  if (last <= hosted->epoch) return;
+  const auto last = hosted->log().epochs().latest().value_or(leader_epoch{});
+  if (last <= hosted->epoch()) return;
   world_.violated(epoch_rule, fmt::format("node {} leads log {} in epoch {}, but has records of epoch {}",
-                                          n.id().value(), log, hosted->epoch.value(), last.value()));
+                                          n.id().value(), log, hosted->epoch().value(), last.value()));
 }
 
 }  // namespace jackdaw::sim

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "jackdaw/metadata/link_records.hpp"
-#include "partitions/hosted_partition.hpp"
+#include "partitions/partition.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -77,7 +77,7 @@ class mirror_watch final : public checker {
 // The partition in the cluster's newest committed metadata; null if it does not exist.
 const metadata::partition_state* partition_state_of(const world& w, log_number log);
 // The log at that partition's leader; null if it is not open.
-const broker::hosted_partition* leader_log_of(world& w, log_number log);
+const broker::partition* leader_log_of(world& w, log_number log);
 // Whether every running broker has the newest topics, and optionally knows them as mirrors.
 bool all_nodes_know(world& w, bool as_mirrors);
 

@@ -97,7 +97,7 @@ class read_above_high_watermark final : public mistake {
     const auto owner = zero.owner_of(t->id(), p.partition);
     const auto* hosted = n.state(owner.value()).partitions.find_open({t->id(), p.partition});
     if (hosted == nullptr || hosted->as_leading() == nullptr) return false;
-    const auto end = hosted->log->log_end_offset();
+    const auto end = hosted->log().log_end_offset();
     if (p.fetch_offset >= end || hosted->high_watermark() >= end) return false;
     const auto bytes = bytes_of_log(n.disk(), "/data/" + topic + '-' + std::to_string(p.partition.value()));
     protocol::batch_iterator at(bytes);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "plant_frames.hpp"
 #include "sim_node.hpp"
@@ -9,6 +10,14 @@
 #include "transport/transport.hpp"
 
 namespace jackdaw::sim {
+namespace {
+
+// A check of very many partitions after every step would dominate the run.
+void check_partitions(broker::partition_store& partitions) {
+  if (partitions.open_count() <= 64) partitions.for_each([](const broker::partition& p) { p.check(); });
+}
+
+}  // namespace
 
 sim_environment::sim_environment(sim_node& n, shard_id id)
     : owner_(n), id_(id), transport_(std::make_unique<transport>(n, *this, id)) {}
@@ -47,6 +56,7 @@ void sim_environment::batch() {
   }
   transport_->run_timers(now.steady);
   s.end_of_batch(now);
+  check_partitions(s.state().partitions);
   if (transport_->end_batch() || !inbox_.empty()) plan_batch();
   plan_wake();
 }

@@ -60,7 +60,7 @@ void sim_node::set_roles(node_roles roles) {
 
 // ---- its logs
 
-const broker::hosted_partition* sim_node::find_log(const uuid& topic, partition_id partition) {
+const broker::partition* sim_node::find_log(const uuid& topic, partition_id partition) {
   const auto owner = state(0).owner_of(topic, partition);
   return state(owner.value()).partitions.find_open({topic, partition});
 }

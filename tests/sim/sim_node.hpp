@@ -24,7 +24,7 @@
 #include "trace.hpp"
 
 namespace jackdaw::broker {
-struct hosted_partition;
+class partition;
 }
 
 namespace jackdaw::net {
@@ -80,7 +80,7 @@ class sim_node final : broker::node_host, link_server {
   broker::shard_state& state(std::uint32_t shard) { return at(shard).state(); }
   std::uint32_t shard_count() const noexcept { return static_cast<std::uint32_t>(environments_.size()); }
   // Null: it isn't open here.
-  const broker::hosted_partition* find_log(const uuid& topic, partition_id partition);
+  const broker::partition* find_log(const uuid& topic, partition_id partition);
   // Where the log lies on the disk, in whichever of log.dirs; empty: in none.
   std::string path_of(const std::string& topic, std::int32_t partition);
   std::vector<std::string>& log_directories() noexcept { return disks_.log_directories(); }

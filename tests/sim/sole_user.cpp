@@ -271,7 +271,7 @@ leader_epoch sole_user::epoch_at(broker_id leader) {
   const auto* hosted = n.state(n.state(0).owner_of(id_, number()).value()).partitions.find_readable({id_, number()});
   const bool leads = hosted != nullptr && hosted->as_leading() != nullptr;
   const bool is_today_s = t != nullptr && t->id() == id_ && newest != nullptr;
-  return leads && is_today_s && hosted->epoch >= newest->leader_epoch ? hosted->epoch : leader_epoch{};
+  return leads && is_today_s && hosted->epoch() >= newest->leader_epoch ? hosted->epoch() : leader_epoch{};
 }
 
 // By time, or one of the ends; `found` gets what is surely said of today's topic, else -1 as the epoch.

@@ -103,7 +103,7 @@ void store_audit::count_election(const metadata::image& before, const uuid& topi
   world_.struck(old->isr.contains(leader) || old->elr.contains(leader) ? "tiered: clean election"
                                                                        : "tiered: unclean election");
   const auto* hosted = world_.node(leader).is_up() ? world_.node(leader).find_log(topic, p) : nullptr;
-  if (hosted != nullptr && hosted->log->log_end_offset() < image_->find_remote_log(topic, p)->end)
+  if (hosted != nullptr && hosted->log().log_end_offset() < image_->find_remote_log(topic, p)->end)
     world_.struck("tiered: leader elected below the tiered end");
 }
 
@@ -182,8 +182,8 @@ std::optional<violation> store_audit::pending_work() {
       if (hosted == nullptr) continue;
       const auto* remote = image_->find_remote_log(known.id, p);
       if (gap_end(known.id, p) && has_found_gap(world_.node(leader), known.id, p, remote->end)) continue;
-      const auto uploaded = std::max(hosted->log->log_start_offset(), remote != nullptr ? remote->end : offset{0});
-      const auto end = hosted->log->log_end_offset();
+      const auto uploaded = std::max(hosted->log().log_start_offset(), remote != nullptr ? remote->end : offset{0});
+      const auto end = hosted->log().log_end_offset();
       if (uploaded != end) {
         return violation{"uploads catch up", fmt::format("{}-{} ends at {}, and is uploaded to {}", known.name, i,
                                                          end.value(), uploaded.value())};
@@ -233,12 +233,12 @@ std::optional<offset> store_audit::gap_end(const uuid& topic, partition_id p) {
   const auto leader = image_->find_partition(topic, p)->leader;
   if (leader == broker_id{} || !world_.node(leader).is_up()) return std::nullopt;
   const auto* hosted = world_.node(leader).find_log(topic, p);
-  const auto end = hosted == nullptr ? offset{0} : hosted->log->local_log_start_offset();
+  const auto end = hosted == nullptr ? offset{0} : hosted->log().local_log_start_offset();
   if (end <= remote->end || end > dropped_[*log]) return std::nullopt;
   for (const auto id : image_->find_partition(topic, p)->replicas) {
     const auto* replica = world_.node(id).is_up() ? world_.node(id).find_log(topic, p) : nullptr;
     if (replica == nullptr) return std::nullopt;  // it may have the records
-    if (replica->log->local_log_start_offset() <= remote->end && replica->log->log_end_offset() >= end)
+    if (replica->log().local_log_start_offset() <= remote->end && replica->log().log_end_offset() >= end)
       return std::nullopt;
   }
   return end;

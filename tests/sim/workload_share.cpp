@@ -108,7 +108,7 @@ class sharer {
     auto& n = world_.node(node);
     const partition_id p{world_.partition_of(log).second};
     const auto* hosted = n.is_serving() ? n.find_log(view_.of(log).topic, p) : nullptr;
-    return hosted != nullptr && hosted->as_leading() != nullptr ? hosted->epoch : leader_epoch{};
+    return hosted != nullptr && hosted->as_leading() != nullptr ? hosted->epoch() : leader_epoch{};
   }
   void look_and_fetch(broker_id from) {
     view_.refresh([this, from] { fetch_later(from); });

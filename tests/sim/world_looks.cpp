@@ -53,7 +53,7 @@ bool world::knows_what_is_committed(const metadata::topic& topic, partition_id p
   auto& leader = *nodes_.at(static_cast<std::size_t>(topic.partition(p).leader.value() - 1));
   if (!leader.is_serving()) return false;
   const auto* hosted = leader.find_log(topic.id(), p);
-  return hosted == nullptr || hosted->high_watermark() == hosted->log->log_end_offset();
+  return hosted == nullptr || hosted->high_watermark() == hosted->log().log_end_offset();
 }
 
 // Every node serves, with all its disks, and knows that every replica is in sync.
@@ -170,7 +170,7 @@ void world::watch_node(sim_node& n) {
     for (std::int32_t p = 0; p < t.partitions; ++p) {
       const auto* hosted = n.find_log(t.id, partition_id{p});
       if (hosted == nullptr || hosted->as_leading() == nullptr) continue;
-      history_->add(partition_led{n.id().value(), t.first + static_cast<log_number>(p), hosted->epoch});
+      history_->add(partition_led{n.id().value(), t.first + static_cast<log_number>(p), hosted->epoch()});
     }
   }
 }

@@ -41,7 +41,8 @@ endforeach()
 
 foreach(library base metrics protocol events log raft replica schema metadata tier migration registry controller coordinator security broker_context broker_partitions
     broker_clients broker_events broker_quorum broker_state broker_liveness broker_controller broker_coordinator broker_member
-    broker_tiering broker_entry broker_handlers broker_metrics broker_node disk net net_client http
+    broker_entry broker_handlers broker_metrics broker_node
+    broker_audit broker_validation broker_shares broker_views broker_tiering broker_links disk net net_client http
     object_store admin console app cli)
   get_target_property(kind jackdaw_${library} TYPE)
   if(kind STREQUAL "STATIC_LIBRARY")
@@ -50,6 +51,8 @@ foreach(library base metrics protocol events log raft replica schema metadata ti
     add_test(NAME tidy_link_${library} COMMAND tidy_link_${library})
   endif()
 endforeach()
+target_sources(tidy_link_broker_node PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit/broker_core/no_features.cpp)
+target_include_directories(tidy_link_broker_node PRIVATE ${CMAKE_SOURCE_DIR}/src/broker)
 
 # The compiler must refuse these examples: a header that forgets what it uses, a library that links what it doesn't declare.
 set(examples ${CMAKE_CURRENT_SOURCE_DIR}/examples)

@@ -6,7 +6,6 @@
 
 #include <atomic>
 #include <vector>
-#include "bad_objects.hpp"
 #include "feature_list.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/ids.hpp"
@@ -23,12 +22,7 @@ class checked_passwords;
 namespace jackdaw::broker {
 
 class quota_meters;
-class schema_cache;
 struct server_info;
-
-// Whether this broker finds the cluster marker in its object store. Uploads require `present`. Uploaded local segments
-// are kept while it is `missing`. A store failure leaves the state unchanged.
-enum class marker_state : std::uint8_t { unknown, present, missing };
 
 // One feature's node-wide state. Thread-safe. The hooks are called by the node_pools functions of the same names.
 struct feature_pools {
@@ -78,7 +72,6 @@ struct node_pools {
   shared_budget logs_with_files;
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
 
-  std::atomic<marker_state> remote_marker{marker_state::unknown};
   // By data directory: the bytes that records may take before the next measurement (tiering/disk_eviction.hpp).
   struct append_allowance {
     static constexpr std::int64_t unlimited = INT64_MAX;
@@ -87,8 +80,6 @@ struct node_pools {
   std::vector<append_allowance> append_allowances;
   // The rest is for the metadata writes of uploads (tiering/disk_ballast.hpp).
   std::atomic<bool> is_metadata_space_low{false};
-  guarded<broker::bad_objects> bad_objects;
-  shared_budget remote_restarts{24};  // downloads of replica state
 
   shared_budget telemetry_clients{16'384};
   shared_budget telemetry_bytes{32 << 20};
@@ -97,7 +88,6 @@ struct node_pools {
 
   feature_list<feature_pools> features;
   std::shared_ptr<quota_meters> quotas;
-  std::shared_ptr<schema_cache> schemas;
   std::shared_ptr<guarded<security::checked_passwords>> passwords;
   guarded<say_once> warnings{say_once({.keys_max = 1000, .forgets_when_full = false})};
 };

@@ -31,7 +31,7 @@ inline chore_function on_shards_with(const shard_state& control_shard, bool peri
       if (!(s.monitor().needs(to).*need) || (*is_queued)[to.value()].exchange(true)) continue;
       ++posted;
       s.env.post(to, [is_queued, chore](broker::shard& there) {
-        (*is_queued)[there.id().value()] = false;
+        (*is_queued)[there.state().id().value()] = false;
         chore(there.state());
       });
     }

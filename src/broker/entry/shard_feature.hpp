@@ -20,7 +20,7 @@ namespace jackdaw::broker {
 class chosen_samples;
 class shard_state;
 struct activity_report;
-struct hosted_partition;
+class partition;
 struct log_description;
 
 // One feature's state on one shard, used on that shard's thread only. It is constructed after the shard's partition
@@ -51,7 +51,7 @@ class shard_feature {
   virtual void describe_node(activity_report& /*out*/) {}
   virtual void describe_shard(activity_report& /*out*/) {}
   // For `jackdaw log explain`, on the shard that owns the partition.
-  virtual void describe_log(const hosted_partition& /*p*/, log_description& /*out*/) {}
+  virtual void describe_log(const partition& /*p*/, log_description& /*out*/) {}
 };
 
 // For a feature that keeps its own waiting fetches. Registered in shard_state::fetch_listeners.

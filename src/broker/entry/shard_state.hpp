@@ -28,7 +28,7 @@
 #include "legacy_principals.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_store.hpp"
-#include "partitions/recovery_progress.hpp"
+#include "partitions/storage/recovery_progress.hpp"
 #include "refused_logins.hpp"
 #include "replica_reports.hpp"
 #include "shard_feature.hpp"

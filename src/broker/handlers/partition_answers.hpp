@@ -39,7 +39,7 @@ Question ask_partition(const metadata::image& image, std::string_view topic, par
 
 // The question's partition with its log open, good until the next wait. Null if the question had failed before, or
 // fails here. Only the leader answers, unless `any_replica` may.
-inline task<hosted_partition*> open_partition(shard_state& owner, partition_question* q, bool any_replica = false) {
+inline task<partition*> open_partition(shard_state& owner, partition_question* q, bool any_replica = false) {
   if (q->error != protocol::error_code::none) co_return nullptr;
   const partition_key key{q->topic_id, q->partition};
   const auto found = co_await wait_for<open_outcome>([&](resumer<open_outcome> done) {

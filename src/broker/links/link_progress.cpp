@@ -28,7 +28,7 @@ void add_owned(shard_state& shard, const metadata::topic& topic, shard_progress&
   for (std::int32_t first = 0; first < std::min(stride, topic.partition_count()); ++first) {
     if (shard.owner_of(topic.id(), partition_id{first}) != shard.id()) continue;
     for (std::int32_t i = first; i < topic.partition_count(); i += stride) {
-      const auto at = shard.partitions.mirrors().position({topic.id(), partition_id{i}});
+      const auto at = mirrors_of(shard).position({topic.id(), partition_id{i}});
       if (!at) continue;
       link::partition_progress p{
           shard.node_id(), at->high_watermark, at->log_end, at->last_stable, no_offset, -1, -1, {}};

@@ -27,7 +27,7 @@ constinit const feature_definition links_feature::definition{
     .add_pools = [](const server_info&, node_pools& pools) { pools.features.add<link_pools>(); },
     .apis = api_notation::link_apis};
 
-links_feature::links_feature(shard_state& shard) : shard_(shard) {}
+links_feature::links_feature(shard_state& shard) : shard_(shard), partitions_(shard, shard.partitions) {}
 
 links_feature::~links_feature() = default;
 

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "entry/shard_state.hpp"
+#include "mirror_partitions.hpp"
 
 namespace jackdaw::broker {
 
@@ -19,6 +20,7 @@ class links_feature final : public shard_feature {
 
   // Null until the broker is in service and the cluster has had a link.
   const cluster_links* links() const noexcept { return links_.get(); }
+  mirror_appends& appends() noexcept { return partitions_.appends(); }
 
   void apply(const metadata::delta& change) override;
   bool must_wake(shard_id shard, const metadata::delta& change) const override;
@@ -27,10 +29,12 @@ class links_feature final : public shard_feature {
 
  private:
   shard_state& shard_;
+  mirror_partitions partitions_;
   std::unique_ptr<cluster_links> links_;
 };
 
 inline const cluster_links* links_of(const shard_state& shard) { return shard.features.get<links_feature>().links(); }
+inline mirror_appends& mirrors_of(const shard_state& shard) { return shard.features.get<links_feature>().appends(); }
 
 task<> handle_alter_cluster_link(request_ptr r);
 task<> handle_describe_cluster_links(request_ptr r);

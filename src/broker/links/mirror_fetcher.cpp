@@ -5,6 +5,7 @@
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "link_pools.hpp"
+#include "links_feature.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -30,7 +31,7 @@ struct owner_job {
 
   std::vector<link::mirror_outcome> operator()(shard_state& owner) const {
     std::vector<link::mirror_outcome> outcomes;
-    auto& mirrors = owner.partitions.mirrors();
+    auto& mirrors = mirrors_of(owner);
     for (auto& call : *calls) {
       const partition_key key{call.key.topic, call.key.partition};
       if (!call.own_batch.empty()) call.write->batches = call.own_batch;

@@ -3,6 +3,7 @@
 
 #include "entry/shard_calls.hpp"
 #include "jackdaw/link/legacy_messages.hpp"
+#include "links_feature.hpp"
 #include "mirror_fetcher.hpp"
 
 namespace jackdaw::broker {
@@ -23,10 +24,10 @@ struct find_last_batch {
   offset end;
 
   std::shared_ptr<log::read_outcome> operator()(shard_state& owner) const {
-    const auto position = owner.partitions.mirrors().position(key);
+    const auto position = mirrors_of(owner).position(key);
     if (!position || position->log_end != end) return nullptr;
-    auto& stored = *owner.partitions.find_open(key)->log;
-    if (end <= stored.local_log_start_offset()) return std::make_shared<log::read_outcome>();
+    auto& stored = *owner.partitions.find_open(key);
+    if (end <= stored.log().local_log_start_offset()) return std::make_shared<log::read_outcome>();
     auto found = stored.read_checked(end - 1, 1, end, true);
     return found ? std::make_shared<log::read_outcome>(std::move(*found)) : nullptr;
   }

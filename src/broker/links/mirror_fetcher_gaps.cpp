@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "entry/shard_calls.hpp"
+#include "links_feature.hpp"
 #include "mirror_fetcher.hpp"
 #include "topic_sync.hpp"
 
@@ -27,10 +28,10 @@ struct read_stored_mirror {
   bool needs_history;
 
   std::optional<stored_mirror> operator()(shard_state& owner) const {
-    const auto position = owner.partitions.mirrors().position(key);
+    const auto position = mirrors_of(owner).position(key);
     if (!position || position->log_end != end) return std::nullopt;
     const auto& hosted = *owner.partitions.find_open(key);
-    const auto& log = *hosted.log;
+    const auto& log = hosted.log();
     if (log.is_truncating()) return std::nullopt;
     const auto& mirror = *owner.image->find_mirror(key.topic_id);
     const auto index = static_cast<std::size_t>(key.partition.value());

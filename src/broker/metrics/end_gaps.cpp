@@ -20,13 +20,13 @@ end_gaps& end_gaps::on(shard_state& shard) {
   return *shard.gaps;
 }
 
-end_gaps::log_version end_gaps::version_of(const hosted_partition& p) {
+end_gaps::log_version end_gaps::version_of(const partition& p) {
   // Local retention changes the size but not the gap, which could not be found again without a download.
-  return {p.high_watermark(), p.log->config().remote_storage_enable ? 0 : p.log->size_bytes(), p.epoch};
+  return {p.high_watermark(), p.log().config().remote_storage_enable ? 0 : p.log().size_bytes(), p.epoch()};
 }
 
-log::end_gap end_gaps::of(const hosted_partition& p) {
-  if (p.log->log_start_offset() >= p.high_watermark()) return {};
+log::end_gap end_gaps::of(const partition& p) {
+  if (p.log().log_start_offset() >= p.high_watermark()) return {};
   auto& known = known_[p.key()];
   const auto now = version_of(p);
   if (known.seen.epoch != now.epoch) known.gap = {};  // another leader may have written other records there
@@ -75,7 +75,7 @@ std::vector<end_gaps::lookup> end_gaps::next_lookups(shard_state& shard) {
     known->second.is_due = false;
     const auto* p = shard.partitions.find_open(known->first);
     if (p != nullptr && version_of(*p) == known->second.seen)
-      some.push_back({known->first, known->second.seen, {*p->log, p->high_watermark()}});
+      some.push_back({known->first, known->second.seen, {p->log(), p->high_watermark()}});
   }
   return some;
 }

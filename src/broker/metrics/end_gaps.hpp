@@ -15,7 +15,7 @@
 
 namespace jackdaw::broker {
 
-struct hosted_partition;
+class partition;
 class shard_state;
 
 // Used on one shard's thread.
@@ -25,7 +25,7 @@ class end_gaps {
   static end_gaps& on(shard_state& shard);
 
   // The gap that was found last; later records may lie behind it.
-  log::end_gap of(const hosted_partition& p);
+  log::end_gap of(const partition& p);
   // Called at the end of a scrape that asked for the gaps of `led` partitions.
   void look_up_changed(shard_state& shard, std::size_t led);
 
@@ -45,7 +45,7 @@ class end_gaps {
   };
   struct lookup;
 
-  static log_version version_of(const hosted_partition& p);
+  static log_version version_of(const partition& p);
   task<> look_up_due(shard_state& shard);
   std::vector<lookup> next_lookups(shard_state& shard);
 

@@ -66,19 +66,19 @@ void partition_metrics::add_state(const metadata::topic& topic, const metadata::
   if (has_leader) out_.add(metric::partition_leader, state.leader.value(), place);
 }
 
-void partition_metrics::add_log(hosted_partition& p, label_set place) {
-  const auto end = p.log->log_end_offset();
-  const auto start = p.log->log_start_offset();
+void partition_metrics::add_log(partition& p, label_set place) {
+  const auto end = p.log().log_end_offset();
+  const auto start = p.log().log_start_offset();
   out_.add(metric::log_end_offset, end.value(), place);
   out_.add(metric::log_start_offset, start.value(), place);
-  out_.add(metric::log_size, p.log->size_bytes(), place);
+  out_.add(metric::log_size, p.log().size_bytes(), place);
   if (const auto* l = p.as_leading()) {
     sums_.waiting_appends += l->for_all.size() + l->for_sync.size();
     out_.add(metric::high_watermark, p.high_watermark().value(), place);
     out_.add(metric::oldest_offset, start.value(), place);
     if (wants_lag_)
       ends_.push_back({p.key(), p.high_watermark(), start, gaps_.of(p), trail_of_both_tiers(*shard_.image, p)});
-  } else if (const auto* f = std::get_if<following>(&p.role)) {
+  } else if (const auto* f = p.as_following()) {
     sums_.replica_lag = std::max(sums_.replica_lag, f->core.lag());
   }
 }

@@ -37,7 +37,7 @@ class partition_metrics {
   };
   std::size_t min_isr(const metadata::topic& topic, const metadata::partition_state& state);
   void add_state(const metadata::topic& topic, const metadata::partition_state& state, label_set place);
-  void add_log(hosted_partition& p, label_set place);
+  void add_log(partition& p, label_set place);
 
   shard_state& shard_;
   end_gaps& gaps_;

@@ -2,15 +2,15 @@
 #pragma once
 
 #include "jackdaw/metadata/image.hpp"
-#include "partitions/hosted_partition.hpp"
+#include "partitions/partition.hpp"
 
 namespace jackdaw::broker {
 
 // A trail starts with the local segments at the time that the log was opened. The metadata supplies coarse earlier
 // times without a request to the store.
-inline offset_trail::view trail_of_both_tiers(const metadata::image& image, hosted_partition& p) {
+inline offset_trail::view trail_of_both_tiers(const metadata::image& image, partition& p) {
   auto trail = p.trail_of_high_watermark().look();
-  const auto* remote = image.find_remote_log(p.topic_id, p.name.partition);
+  const auto* remote = image.find_remote_log(p.topic_id(), p.name().partition);
   if (remote == nullptr) return trail;
   auto local = trail.points ? *trail.points : offset_trail::point_list();
   if (trail.last.at.value > 0) local.push_back(trail.last);

@@ -8,7 +8,6 @@
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/security/login_history.hpp"
-#include "partitions/schema_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -39,7 +38,6 @@ node_pools::node_pools(const server_info& server, post_function post)
   // A log in use has a segment and two indexes open, which leaves a quarter of the descriptors for other files.
   logs_with_files.set_limit(std::max<std::size_t>(2, server.open_files_max / 4));
   quotas = std::make_shared<quota_meters>(quota_window_of(server.config));
-  schemas = std::make_shared<schema_cache>();
   passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
   for (const auto* feature : linked_features()) {
     if (feature->add_pools != nullptr) feature->add_pools(server, *this);

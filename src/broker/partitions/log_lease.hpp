@@ -1,5 +1,6 @@
-// The right to work on a partition's log across waits. A lease says whether the log is still the one that was leased;
-// deletions, moves and closes wait for the leases that are out before they touch the log's directory.
+// Permission to run one operation on a partition's log across waits. While the lease is held, the operations that
+// conflict with it do not start (replica/lifecycle.hpp). The partition recalls its leases when its log is closed or
+// replaced, so a holder must check the lease after every wait.
 #pragma once
 
 #include <cstddef>
@@ -8,17 +9,14 @@
 #include <utility>
 
 #include "context/waits.hpp"
+#include "jackdaw/replica/lifecycle.hpp"
 
 namespace jackdaw::broker {
 
-struct hosted_partition;
+class partition;
+using replica::operation;
 
-enum class lease_kind : std::uint8_t {
-  reading,  // the holder changes no file, so nothing waits for it
-  writing,
-};
-
-// The writing leases that are out, of one log or of all logs of a shard.
+// The leases that write files, of one log or of all logs of a shard.
 struct writer_count {
   std::size_t count = 0;
   wait_list none_left{};
@@ -26,43 +24,51 @@ struct writer_count {
 
 // What the leases of one log share.
 struct leased_log {
-  hosted_partition* partition = nullptr;  // null once the leases are recalled
+  partition* owner = nullptr;  // null once the leases are recalled
   std::shared_ptr<writer_count> shard_writers;
   writer_count writers{};
   wait_list pauses{};
+  replica::running_operations running{};
 };
 
 // Held and destroyed on the partition's shard. May outlive the partition.
 class log_lease {
  public:
-  log_lease(hosted_partition& p, lease_kind kind);
+  log_lease() = default;
+  // The caller has checked partition::may_start(), unless it only reads. partition::reserve() waits instead.
+  log_lease(partition& p, operation purpose);
   log_lease(log_lease&&) noexcept = default;
   log_lease& operator=(log_lease&&) = delete;
   ~log_lease() { give_back(); }
 
-  // False once the partition is closed, or has another log.
-  explicit operator bool() const noexcept { return log_ != nullptr && log_->partition != nullptr; }
+  // False once the lease is recalled or given back.
+  explicit operator bool() const noexcept { return log_ != nullptr && log_->owner != nullptr; }
   // Only while the lease holds; the reference is good until the next wait.
-  hosted_partition& operator*() const;
-  hosted_partition* operator->() const { return &**this; }
-  // The lease holds, and no records were cut from the log's end since it was taken, nor are any being cut.
+  partition& operator*() const;
+  partition* operator->() const { return &**this; }
+  // The lease holds, and the log has not been truncated since it was taken.
   bool is_uncut() const;
-
+  // The lease holds, and no operation has started that would have kept this one from starting.
+  bool is_undisturbed() const;
   // Ends early when the lease is recalled.
   task<> pause(shard_context& shard, duration time) const;
+  // The operations that wait for this one start in a later turn.
   void give_back();
+  // The operation counts as running until the log is closed. Only for one that writes no files.
+  void keep_forever();
 
  private:
   std::shared_ptr<leased_log> log_;
-  std::uint32_t truncations_;
-  lease_kind kind_;
+  std::uint32_t truncations_ = 0;
+  operation purpose_ = operation::read;
 };
 
-// Writing leases that a deletion, a move or a close waits for.
+// The leases that a deletion, a move or a shutdown waits for before it touches a log's directory.
 class awaited_leases {
  public:
   awaited_leases() = default;
   explicit awaited_leases(std::shared_ptr<writer_count> writers) : writers_(std::move(writers)) {}
+
   // Whether a worker may still change files.
   bool are_out() const noexcept { return writers_ != nullptr && writers_->count != 0; }
   // Waits until none of the leases is out, and a turn longer: a log that wasn't recalled may be leased again by then.
@@ -70,27 +76,6 @@ class awaited_leases {
 
  private:
   std::shared_ptr<writer_count> writers_;
-};
-
-// A member of hosted_partition.
-class log_leases {
- public:
-  log_leases() = default;
-  log_leases(const log_leases&) = delete;
-  log_leases& operator=(const log_leases&) = delete;
-  ~log_leases();
-
-  // The leases that are out hold no longer. Called before the partition's log is closed or replaced.
-  awaited_leases recall();
-  // The leases still hold, but their pauses end.
-  void end_pauses();
-  // Called before the first lease: the shard's close waits for `shard_writers`.
-  void count_in(std::shared_ptr<writer_count> shard_writers) { shard_writers_ = std::move(shard_writers); }
-
- private:
-  friend class log_lease;
-  std::shared_ptr<leased_log> log_;  // null until the first lease
-  std::shared_ptr<writer_count> shard_writers_;
 };
 
 }  // namespace jackdaw::broker

@@ -115,11 +115,11 @@ void partition_changes::count_election(const metadata::partition_state& before,
 void partition_changes::apply_settings(const metadata::delta& change) {
   bool of_all = change.before->skipped_producer_ids() != change.after->skipped_producer_ids();
   for (const auto& c : change.configs) of_all = of_all || c.type == metadata::config_resource::broker;
-  const auto changed = [this](hosted_partition& p, const metadata::topic& topic) { roles_.settings_changed(p, topic); };
+  const auto changed = [this](partition& p, const metadata::topic& topic) { roles_.settings_changed(p, topic); };
   if (of_all) {
     configs_.forget_all();
-    table_.for_each([&](hosted_partition& p) {
-      if (const auto* topic = change.after->find_topic(p.topic_id)) changed(p, *topic);
+    table_.for_each([&](partition& p) {
+      if (const auto* topic = change.after->find_topic(p.topic_id())) changed(p, *topic);
     });
     return;
   }
@@ -127,7 +127,7 @@ void partition_changes::apply_settings(const metadata::delta& change) {
     const auto* topic = c.type == metadata::config_resource::topic ? change.after->find_topic(c.name) : nullptr;
     if (topic == nullptr) continue;
     configs_.forget(topic->id());
-    table_.for_each_of(*topic, [&](hosted_partition& p) { changed(p, *topic); });
+    table_.for_each_of(*topic, [&](partition& p) { changed(p, *topic); });
   }
 }
 
@@ -165,7 +165,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   auto directory = opener_.directory_of(name);
   if (opener_.abandon(key, why))
     return taken_.log_leaves(name);  // a worker is opening the log; discard_directory() does the rest
-  if (const auto* p = table_.find(key)) directory = p->directory;
+  if (const auto* p = table_.find(key)) directory = p->directory();
   const auto leases = close(key, why);
   cleaner_.forget(key);
   if (!directory) return opener_.forget_directory(name);  // the log was never made
@@ -185,19 +185,19 @@ task<> partition_changes::discard_when_returned(awaited_leases leases, unwanted_
 awaited_leases partition_changes::close(const partition_key& key, const partition_problem& why) {
   const auto p = table_.remove(key);
   if (p == nullptr) return {};
-  auto leases = p->leases.recall();
+  auto leases = p->recall_leases();
   mover_.cancel(key);
   flushes_.cancel_timer(*p);
   roles_.resign(*p, why.code, why.detail);
-  p->log.reset();
-  for (auto& refused : p->resume_appends()) refused();
+  p->take_log().reset();
+  for (auto& waiting : p->take_waiting()) waiting.then(nullptr);
   return leases;
 }
 
 void partition_changes::directory_failed(std::size_t directory) {
   auto there = opener_.unopened_in(directory);
-  table_.for_each([&](const hosted_partition& p) {
-    if (p.directory == directory) there.push_back(p.key());
+  table_.for_each([&](const partition& p) {
+    if (p.directory() == directory) there.push_back(p.key());
   });
   for (const auto& key : there) {
     lost_.add(key);

@@ -7,15 +7,15 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
-#include "discarding.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "log_cleaner.hpp"
-#include "log_mover.hpp"
 #include "partition_events.hpp"
-#include "partition_opener.hpp"
-#include "partition_roles.hpp"
 #include "partition_table.hpp"
-#include "taken_names.hpp"
+#include "partitions/replication/partition_roles.hpp"
+#include "partitions/storage/discarding.hpp"
+#include "partitions/storage/log_cleaner.hpp"
+#include "partitions/storage/log_mover.hpp"
+#include "partitions/storage/partition_opener.hpp"
+#include "partitions/storage/taken_names.hpp"
 #include "topic_configs.hpp"
 
 namespace jackdaw::broker {

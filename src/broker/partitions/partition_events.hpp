@@ -8,7 +8,7 @@
 
 #include "context/partition_key.hpp"
 #include "jackdaw/log/log_directory.hpp"
-#include "partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 

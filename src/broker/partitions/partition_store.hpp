@@ -1,70 +1,71 @@
-// The partitions that one shard hosts, put together. Knows nothing of requests; jobs go in and come back filled. What
-// other shards and the controller are told goes out by partition_events.
+// The partitions of one shard, and the components that work on them. It knows nothing of requests: jobs go in and come
+// back filled, and messages for other shards and the controller leave through partition_events.
 //
-//   partition_table    the open ones, by key                  hosted_partition: a log and a role
-//   file_budget        which of their logs have files open
-//   topic_configs      settings of topics, made once for all partitions
-//   replication_throttle  which replicas wait for Kafka's replication quotas, and how long
-//   partition_roles    leading, following, offline            by the cluster's state (partition_changes)
-//   lost_replicas      in failed directories, or damaged: other brokers lead
-//   unwritable_logs    whose disk refuses writes; when it takes them again
-//   partition_opener   how a log comes to be open             by need, in the background, or new
-//   partition_allocations  the first appends to unallocated partitions, which wait for the controller
-//   partition_appends  Produce                                validates, appends, asks for syncs
-//   leader_handovers   hold appends before a planned move
-//   mirror_appends     what cluster links append              and the aborts after a failover
-//   fenced_transactions  completes them after a quorum recovery or a restore
-//   flush_rounds       syncs, several of a disk beside each other; repairs
-//   partition_progress high watermarks that rise: appends are acknowledged, fetches told, checkpoints
-//   partition_reads    Fetch
-//   record_deletions   DeleteRecords
-//   follower_steps     what followed partitions do, one step after the other
-//   replica_fetcher    asks the leaders for records; follower_session: what each leader is told
-//   replica_comparisons  whether the replicas in sync have the same records
-//   log_mover          moves between data directories
-//   log_housekeeping   rolling, retention, removal of files
-//   log_cleaner        compaction
+//   partition.hpp  owns a log; the table has the open ones
+//   storage/       opening, flushes, retention, compaction, moves between data directories
+//   replication/   roles, the high watermark, followers and their fetchers, handovers
+//   requests/      Produce, Fetch and DeleteRecords
+//
+// Features attach through partition_extension.hpp, read_sources.hpp and record_validator.hpp.
 #pragma once
 
 #include <optional>
 
 #include "context/shard_context.hpp"
-#include "file_budget.hpp"
-#include "flush_rounds.hpp"
-#include "follower_steps.hpp"
-#include "log_cleaner.hpp"
-#include "log_housekeeping.hpp"
-#include "log_mover.hpp"
-#include "lost_replicas.hpp"
-#include "mirror_appends.hpp"
-#include "partition_appends.hpp"
 #include "partition_changes.hpp"
 #include "partition_events.hpp"
-#include "partition_jobs.hpp"
-#include "partition_opener.hpp"
-#include "partition_progress.hpp"
-#include "partition_reads.hpp"
-#include "partition_roles.hpp"
 #include "partition_table.hpp"
-#include "record_deletions.hpp"
-#include "replica_comparisons.hpp"
-#include "replication_throttle.hpp"
+#include "partitions/replication/follower_steps.hpp"
+#include "partitions/replication/leader_handovers.hpp"
+#include "partitions/replication/lost_replicas.hpp"
+#include "partitions/replication/partition_progress.hpp"
+#include "partitions/replication/partition_roles.hpp"
+#include "partitions/replication/replica_comparisons.hpp"
+#include "partitions/replication/replication_throttle.hpp"
+#include "partitions/requests/partition_appends.hpp"
+#include "partitions/requests/partition_jobs.hpp"
+#include "partitions/requests/partition_reads.hpp"
+#include "partitions/requests/record_deletions.hpp"
+#include "partitions/storage/file_budget.hpp"
+#include "partitions/storage/flush_rounds.hpp"
+#include "partitions/storage/log_cleaner.hpp"
+#include "partitions/storage/log_housekeeping.hpp"
+#include "partitions/storage/log_mover.hpp"
+#include "partitions/storage/partition_opener.hpp"
+#include "partitions/storage/unwritable_logs.hpp"
 #include "topic_configs.hpp"
-#include "unwritable_logs.hpp"
 
 namespace jackdaw::broker {
 
 // One shard's thread only.
-class partition_store {
+class partition_store final : private partition_host {
  public:
-  partition_store(shard_context& shard, partition_events& events);
+  partition_store(shard_context& context, partition_events& events);
+
+  // ---- features, which outlive the store's last event. Extensions are called in the order in which they attach.
+  void attach(partition_extension& extension) { extensions.push_back(&extension); }
+  void attach(record_validator& validator) { appends_.set_validator(validator); }
+  read_sources& sources() noexcept { return sources_; }
+  topic_configs& configs() noexcept { return configs_; }
+  log_housekeeping& retention() noexcept { return housekeeping_; }
+  // In no particular order; `f` neither opens nor closes partitions.
+  template <class F>
+  void for_each(F&& f) {
+    table_.for_each(std::forward<F>(f));
+  }
+  // Starts to open or allocate the log, if this broker leads the partition.
+  void open_if_led(const partition_key& key);
+  result<void> restart_log(partition& p, offset start) { return roles_.restart_log(p, start); }
+  void wake_watchers(partition& p) { progress_.wake_watchers(p); }
+  // True if other replicas may have the records, so that this one must not lead.
+  bool report_lost_records(partition& p) { return lost_.lost_records(p); }
+  bool is_closed() const noexcept { return is_closed_; }
 
   // ---- requests
   void append(append_job_ptr job) { appends_.append(std::move(job)); }
   void read(read_job_ptr job) { reads_.read(std::move(job)); }
-  leader_handovers& handovers() noexcept { return appends_.handovers(); }
+  leader_handovers& handovers() noexcept { return handovers_; }
   partition_reads& reads() noexcept { return reads_; }
-  mirror_appends& mirrors() noexcept { return mirrors_; }
   void wake_remote_watchers(const partition_key& key) { progress_.wake_remote_watchers(key); }
   void unwatch(fetch_key key) { progress_.unwatch(key); }
   void unwatch(fetch_key session, const partition_key& key) { progress_.unwatch(session, key); }
@@ -74,10 +75,10 @@ class partition_store {
   void with_open(const partition_key& key, opened_function then);
   void with_held(const partition_key& key, opened_function then) { opener_.with_held(key, std::move(then)); }
   // Null unless the partition's log is open, whether this broker leads it or not.
-  hosted_partition* find_open(const partition_key& key) const noexcept { return table_.find(key); }
+  partition* find_open(const partition_key& key) const noexcept { return table_.find(key); }
   std::size_t open_count() const noexcept { return table_.size(); }
   // The same, or the placeholder of an unallocated partition, which is valid until the next call.
-  hosted_partition* find_readable(const partition_key& key) {
+  partition* find_readable(const partition_key& key) {
     auto* p = table_.find(key);
     return p != nullptr ? p : opener_.placeholder(key);
   }
@@ -96,38 +97,34 @@ class partition_store {
   // Whether the partition's directory was there at start, and where; nothing if it wasn't, or has gone since.
   std::optional<std::size_t> found_in(const log::topic_partition& name) const { return opener_.found_in(name); }
   // record_deletions says when `done` is called.
-  void delete_records(hosted_partition& p, offset before, duration at_most, deletion_function done,
+  void delete_records(partition& p, offset before, duration at_most, deletion_function done,
                       const events::origin& from = {}) {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
-  void flush(hosted_partition& p) { flushes_.want(p); }
-  void report_corrupt(hosted_partition& p, offset at) { roles_.found_damage(p, at); }
+  void flush(partition& p) { flushes_.want(p); }
+  void report_corrupt(partition& p, offset at) { roles_.found_damage(p, at); }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.
   // kafka_storage_error: the log is an older copy, which stays where it is until the newest one is back.
-  protocol::error_code move(hosted_partition& p, std::size_t directory, std::string resumed = {});
+  protocol::error_code move(partition& p, std::size_t directory, std::string resumed = {});
   void prefer_directory(const log::topic_partition& name, std::size_t directory) {
     opener_.prefer_directory(name, directory);
   }
-  std::optional<log_mover::progress> find_move(const hosted_partition& p) const { return mover_.find(p); }
+  std::optional<log_mover::progress> find_move(const partition& p) const { return mover_.find(p); }
 
   // ---- the cluster
   // The image has moved on: makes new partitions' directories, drops deleted ones, passes on roles and settings.
   void apply(const metadata::delta& change) {
     changes_.apply(change);
-    housekeeping_.apply(change);
     deletions_.look_at_all();
-    appends_.apply(change);
+    appends_.fenced().apply(change);
   }
   bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
   // Requests wait for unallocated partitions, whose changes don't otherwise wake a shard.
   bool awaits_metadata() { return !opener_.allocations().is_empty() || table_.has_unopened_watchers(); }
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
-  void set_schema_sources(std::unique_ptr<schema_sources> sources) { appends_.set_schema_sources(std::move(sources)); }
   void set_transaction_lookup(fenced_transactions::lookup_functions f) { appends_.fenced().set_lookup(std::move(f)); }
-  void set_start_committer(start_committer commit) { deletions_.set_start_committer(std::move(commit)); }
-  void set_remote_committer(remote_committer commit) { steps_.needs().commit_remote = std::move(commit); }
   void set_isr_proposer(isr_proposer proposer) { roles_.set_isr_proposer(std::move(proposer)); }
   // The directory's replicas are lost until the next start; the storage says that it has failed.
   void directory_failed(std::size_t directory) { changes_.directory_failed(directory); }
@@ -145,11 +142,6 @@ class partition_store {
   }
   // Retention and rolling: what time alone brings about.
   void housekeeping();
-  void check_tiered_logs() { housekeeping_.check_tiered(mover_); }
-  std::vector<evictable_segment> evictable(std::size_t directory) { return housekeeping_.evictable(mover_, directory); }
-  task<std::uint64_t> evict(std::size_t directory, std::shared_ptr<const eviction_plan> plan) {
-    return housekeeping_.evict(&mover_, directory, std::move(plan));
-  }
   // Compacts one log, if one is due: see log_cleaner.
   task<bool> clean_one() { return cleaner_.clean_one(); }
   const log_cleaner& cleaner() const noexcept { return cleaner_; }
@@ -173,13 +165,21 @@ class partition_store {
   void close(unique_function<void()> done);
 
  private:
-  follower_needs needs_of_followers();
+  void use_files(partition& p) override { files_.use(p); }
+  void on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) override;
+  void on_offsets_changed(partition& p) override;
+  void on_write_error(partition& p, errc code) override { progress_.write_failed(p.key(), p.directory(), code); }
+  void make_durable(partition& p) override;
+  void resume_later(const partition_key& key) override;
+  bool is_handing_over(const partition& p) const override { return handovers_.holds(p); }
+
+  void resume_waiting(const partition_key& key);
   task<> end_work();
   task<> close_logs();
   void closing_failed(const std::string& what, const error& why);
 
-  shard_context& shard_;
   partition_events& events_;
+  read_sources sources_;
   partition_table table_;
   file_budget files_;
   topic_configs configs_;
@@ -195,12 +195,13 @@ class partition_store {
   log_mover mover_;
   log_cleaner cleaner_;
   partition_changes changes_;
-  mirror_appends mirrors_;
+  leader_handovers handovers_;
   partition_appends appends_;
   record_deletions deletions_;
   partition_reads reads_;
   replica_comparisons comparisons_;
   bool all_opened_ = false;  // housekeeping has had every log with records opened
+  bool is_closed_ = false;
 };
 
 }  // namespace jackdaw::broker

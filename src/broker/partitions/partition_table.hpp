@@ -6,9 +6,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "hosted_partition.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/topic.hpp"
+#include "partition.hpp"
 #include "partition_activity.hpp"
 
 #include <vector>
@@ -18,28 +18,24 @@ namespace jackdaw::broker {
 class partition_table {
  public:
   // Null unless the partition's log is open. The result lives until remove().
-  hosted_partition* find(const partition_key& key) const noexcept {
+  partition* find(const partition_key& key) const noexcept {
     const auto found = open_.find(key);
     return found == open_.end() ? nullptr : found->second.get();
   }
-  hosted_partition& add(std::unique_ptr<hosted_partition> p) {
+  partition& add(std::unique_ptr<partition> p) {
     const auto key = p->key();
-    p->traffic = activity_.topics.of(key.topic_id);
-    p->leases.count_in(writers_);
     const auto [at, added] = open_.emplace(key, std::move(p));
     JD_ASSERT(added, to_string(key.topic_id), key.partition.value());
     return *at->second;
   }
   // Null if the partition isn't open.
-  std::unique_ptr<hosted_partition> remove(const partition_key& key) {
+  std::unique_ptr<partition> remove(const partition_key& key) {
     auto node = open_.extract(key);
     return node ? std::move(node.mapped()) : nullptr;
   }
   std::size_t size() const noexcept { return open_.size(); }
   partition_activity& activity() noexcept { return activity_; }
   const partition_activity& activity() const noexcept { return activity_; }
-  // Of all logs of the shard, closed and replaced ones included.
-  awaited_leases leases() const { return awaited_leases(writers_); }
   void clear() noexcept { open_.clear(); }
 
   // In no particular order; `f` neither adds nor removes partitions.
@@ -59,7 +55,7 @@ class partition_table {
   using watcher_list = std::vector<partition_watcher>;
   watcher_list& watchers_of(const partition_key& key) {
     auto* p = find(key);
-    return p != nullptr ? p->watchers : unopened_watchers_[key];
+    return p != nullptr ? p->readers().watchers : unopened_watchers_[key];
   }
   void remove_watcher(const partition_key& key, fetch_key fetch) {
     auto& all = watchers_of(key);
@@ -74,9 +70,8 @@ class partition_table {
 
  private:
   std::unordered_map<partition_key, watcher_list, partition_key_hash> unopened_watchers_;
-  std::unordered_map<partition_key, std::unique_ptr<hosted_partition>, partition_key_hash> open_;
+  std::unordered_map<partition_key, std::unique_ptr<partition>, partition_key_hash> open_;
   partition_activity activity_;
-  std::shared_ptr<writer_count> writers_ = std::make_shared<writer_count>();
 };
 
 }  // namespace jackdaw::broker

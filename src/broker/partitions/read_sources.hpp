@@ -1,5 +1,4 @@
-// What the read router (read_router.cpp) needs for records that are not simply in a local log. Higher layers implement
-// these interfaces.
+// The sources of records that are not simply in a local log. Features implement these interfaces.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +8,12 @@
 #include "context/partition_key.hpp"
 #include "context/task.hpp"
 #include "jackdaw/log/read.hpp"
-#include "partition_jobs.hpp"
+#include "log_truncation.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 
-struct hosted_partition;
+class partition;
 
 // Kafka's internal topics, whose records are written on demand.
 class internal_source {
@@ -52,9 +52,15 @@ using timestamp_match = std::optional<log::timestamp_and_offset>;
 class remote_source {
  public:
   // Never waits. After a miss, partition_progress::wake_remote_watchers() is called when another attempt is useful.
-  virtual remote_records read(const hosted_partition& p, const remote_query& query, const read_job& job) = 0;
+  virtual remote_records read(const partition& p, const remote_query& query, const read_job& job) = 0;
   // Returns the better of `local` and the remote match. errc::timed_out at the deadline.
   virtual task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) = 0;
+  // How a follower in `epoch` restarts its log at a remote segment boundary, at or above `earliest`. Empty after a
+  // failure, which is logged.
+  virtual task<std::optional<log_truncation>> find_restart(partition_key key, leader_epoch epoch, offset earliest) = 0;
+  // Commits the log start offset of a partition that this broker leads. errc::closed if the leader or the generation
+  // has changed. Only with an object store.
+  virtual task<result<void>> commit_log_start(partition_key key, offset start) = 0;
 
  protected:
   ~remote_source() = default;
@@ -63,7 +69,7 @@ class remote_source {
 struct read_sources {
   std::vector<uuid> internal_topics;
   internal_source* internal = nullptr;  // set if there are internal topics
-  remote_source* remote = nullptr;      // null without an object store
+  remote_source* remote = nullptr;
 };
 
 }  // namespace jackdaw::broker

@@ -28,8 +28,8 @@ task<error_code> share_partitions::open(share_key key) {
   const auto found =
       co_await wait_for<open_outcome>([&](auto done) { store_.with_open(key.partition, std::move(done)); });
   if (!found) co_return found.error().code;
-  const leader_epoch epoch = (*found)->epoch;
-  const bool was_unallocated = (*found)->is_placeholder;
+  const leader_epoch epoch = (*found)->epoch();
+  const bool was_unallocated = (*found)->is_placeholder();
   auto progress = co_await wait_for<share_outside::progress>(
       [&](auto done) { outside_.read_progress(key, epoch, std::move(done)); });
   auto& state = progress.state;
@@ -56,10 +56,10 @@ task<error_code> share_partitions::open(share_key key) {
 
 task<error_code> share_partitions::find_start(share_key key, leader_epoch epoch, offset* start) {
   const auto* p = store_.find_open(key.partition);
-  if (p == nullptr || p->as_leading() == nullptr || p->epoch != epoch) co_return error_code::not_leader_or_follower;
+  if (p == nullptr || p->as_leading() == nullptr || p->epoch() != epoch) co_return error_code::not_leader_or_follower;
   const auto config = config_of(key.group);
   const offset end = config.read_committed ? p->last_stable_offset() : p->high_watermark();
-  *start = config.start.where == share_start::kind::earliest ? p->log->log_start_offset() : end;
+  *start = config.start.where == share_start::kind::earliest ? p->log().log_start_offset() : end;
   if (config.start.where != share_start::kind::since) co_return error_code::none;
   // The member's other partitions must not wait for tiered storage. The downloads continue, and a later fetch uses
   // them.

@@ -28,7 +28,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/metadata/share_group_records.hpp"
-#include "partitions/partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 

@@ -59,10 +59,10 @@ void share_partitions::read(share_fetch_job_ptr job) {
     item.share_number = s->number;
     const auto* p = store_.find_open(item.partition);  // null until the first append has created the log
     s->core.on_time(shard_.now.steady, limits);
-    if (p != nullptr) s->core.log_starts_at(p->log->log_start_offset());
+    if (p != nullptr) s->core.log_starts_at(p->log().log_start_offset());
     changed(key, *s);
     const auto at = s->core.next_offset(limits);
-    if (!at || *at > (p != nullptr ? p->log->log_end_offset() : offset{0})) continue;
+    if (!at || *at > (p != nullptr ? p->log().log_end_offset() : offset{0})) continue;
     auto& r = asked->items.emplace_back();
     r.target.topic_id = item.partition.topic_id;
     r.target.partition = item.partition.partition;

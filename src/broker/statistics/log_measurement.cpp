@@ -59,11 +59,11 @@ task<std::vector<wanted_log>> measure_open(shard_state& shard, const std::vector
     auto* p = shard.partitions.find_open(wanted.key);
     if (p == nullptr) closed.push_back(wanted);
     if (p == nullptr || p->as_leading() == nullptr) continue;
-    partition_end end{wanted.key, p->high_watermark(), p->log->log_start_offset(), {}, {}};
+    partition_end end{wanted.key, p->high_watermark(), p->log().log_start_offset(), {}, {}};
     const auto last_stable = p->last_stable_offset();
     if (wanted.is_consumed) end.gap = end_gaps::on(shard).of(*p);
     if (wanted.is_consumed || last_stable < end.high_watermark) end.trail = trail_of_both_tiers(*shard.image, *p);
-    out->logs.push_back({wanted.topic, std::move(end), static_cast<std::int64_t>(p->log->size_bytes()), last_stable});
+    out->logs.push_back({wanted.topic, std::move(end), static_cast<std::int64_t>(p->log().size_bytes()), last_stable});
   }
   co_return closed;
 }

@@ -10,13 +10,13 @@
 namespace jackdaw::broker {
 namespace {
 
-tier::backup_removal_rules removal_rules_of(const led_backup& led, const hosted_partition& p) {
-  const auto& config = p.log->config();
+tier::backup_removal_rules removal_rules_of(const led_backup& led, const partition& p) {
+  const auto& config = p.log().config();
   return {.own_epoch = led.epoch,
-          .first_start = std::max(led.first_start, p.missing_before),
+          .first_start = std::max(led.first_start, p.missing_before()),
           .retention_ms = config.cleanup_delete ? config.retention_ms : -1,
           .exceeds_retention_bytes = config.cleanup_delete && config.retention_bytes >= 0 &&
-                                     p.log->size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
+                                     p.log().size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
           .now = led.shard.now.wall,
           .store_time = store_time(led.shard),
           .grace_ms = led.shard.config().remote.orphan_grace_ms};
@@ -57,7 +57,7 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
   const auto deletion = led->state.due_deletion().value_or(tier::backup_deletion{});
   const auto where = led->location();
   const auto rules = removal_rules_of(*led, *p);
-  const offset missing_before = p->missing_before;
+  const offset missing_before = p->missing_before();
   tier::backup_removal removal;
   const store_job plan = [&](tier::object_store& store) -> result<void> {
     auto planned = tier::plan_backup_removal(store, where, deletion, rules);

@@ -9,8 +9,8 @@
 #include "jackdaw/controller/topic_names.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/topic_settings.hpp"
-#include "partitions/upload_eligibility.hpp"
 #include "remote_commits.hpp"
+#include "upload_eligibility.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -58,9 +58,9 @@ task<> repeat_backup_step(std::shared_ptr<led_backup> led, backup_step_kind kind
 }
 
 // Returns how soon the partition must be checked again.
-duration request_due_backup(led_backup& led, const hosted_partition& p) {
+duration request_due_backup(led_backup& led, const partition& p) {
   const auto now = led.shard.now;
-  const auto& config = p.log->config();
+  const auto& config = p.log().config();
   if (!led.pins.empty() &&
       (now.steady - led.pins.front().opened_at) / backup_pin_intervals_max > backup_interval(led.shard))
     led.release_pins();
@@ -163,17 +163,17 @@ void backup_leaders::check_within(duration delay) {
 }
 
 // Returns the partition if it is ready. After a truncation, the backup must be compared with the log again.
-hosted_partition* backup_leaders::observe(led_backup_ptr& led) {
+partition* backup_leaders::observe(led_backup_ptr& led) {
   auto* p = partitions_.find_open(led->key);
   if (p == nullptr || !may_upload(*p, *shard_.image)) return nullptr;
-  if (led->truncations && led->truncations != p->log->truncations()) {
+  if (led->truncations && led->truncations != p->log().truncations()) {
     end_backup(*led);
     led = make_backup(p->key(), led->epoch);
   }
   if (!led->truncations) {
-    led->truncations = p->log->truncations();
-    led->first_start = p->log->log_start_offset();
-    led->first_end = p->log->log_end_offset();
+    led->truncations = p->log().truncations();
+    led->first_start = p->log().log_start_offset();
+    led->first_end = p->log().log_end_offset();
   }
   if (led->is_current(*p)) {
     led->stored_at = shard_.now.steady;
@@ -223,7 +223,7 @@ bool backup_leaders::sample(tier::log_sample& sample, tier::checkpoint_id id, ti
 void backup_leaders::release_pins(std::size_t directory) {
   for (const auto& [key, led] : led_) {
     const auto* p = led->pins.empty() ? nullptr : partitions_.find_open(key);
-    if (p != nullptr && p->directory == directory) led->release_pins();
+    if (p != nullptr && p->directory() == directory) led->release_pins();
   }
 }
 
@@ -242,7 +242,7 @@ void backup_leaders::check_restored_tail(const partition_key& key, offset end) {
   const auto* p = partitions_.find_open(key);
   if (p == nullptr || shard_.image->is_tiered(key.topic_id) || !may_upload(*p, *shard_.image)) return;
   if (p->last_stable_offset() < end) return;  // a replica that lacks the markers needs the tail's plan
-  const offset start = p->log->log_start_offset();
+  const offset start = p->log().log_start_offset();
   if (const auto found = led_.find(key); found != led_.end() && start < end) {
     const auto& stored = found->second->state.stored();
     if (stored.to < end || !stored.can_restore(start, stored.to)) return;

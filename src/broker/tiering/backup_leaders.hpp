@@ -14,7 +14,7 @@ namespace jackdaw::broker {
 
 class partition_store;
 class remote_commits;
-struct hosted_partition;
+class partition;
 struct led_backup;
 
 // False for tiered and internal topics, and below level 4. Looks up settings, so call it once per topic. Brokers can
@@ -50,7 +50,7 @@ class backup_leaders {
 
   void check_within(duration delay);
   void check_all();
-  hosted_partition* observe(led_backup_ptr& led);
+  partition* observe(led_backup_ptr& led);
   void start_steps(const led_backup_ptr& led);
   void check_restored_tail(const partition_key& key, offset end);
   task<> remove_restored_tail(partition_key key);

@@ -9,8 +9,9 @@
 #include "jackdaw/log/removals.hpp"
 #include "jackdaw/tier/segment_upload.hpp"
 #include "partitions/partition_store.hpp"
-#include "partitions/upload_eligibility.hpp"
+#include "tiered_partitions.hpp"
 #include "tiering_pools.hpp"
+#include "upload_eligibility.hpp"
 #include "upload_slots.hpp"
 
 namespace jackdaw::broker {
@@ -32,10 +33,10 @@ tier::backed_up_log backup_view_of(const log::partition_log& local) {
 }
 
 // `has_slot` permits one segment beyond the node's limit, so that every upload makes progress.
-result<void> pin_for_backup(led_backup& led, const hosted_partition& p, bool has_slot) {
+result<void> pin_for_backup(led_backup& led, const broker::partition& p, bool has_slot) {
   auto& pools = led.shard.pools();
   auto& remote_pools = tiering_pools_of(led.shard);
-  const auto local = backup_view_of(*p.log);
+  const auto local = backup_view_of(p.log());
   const offset end = p.high_watermark();
   while (std::max(led.state.planned_to(), local.start) < end) {
     if (!led.state.is_loaded() || led.pins.size() >= backup_pins_per_partition) return {};
@@ -43,22 +44,22 @@ result<void> pin_for_backup(led_backup& led, const hosted_partition& p, bool has
         has_slot && led.pins.empty() ? remote_pools.backup_pins.force_lease(1) : remote_pools.backup_pins.try_lease(1);
     if (!lease) return {};
     auto plan = led.state.plan(local, led.shard.random.next());
-    auto segment = log::pinned_segment::open(*p.log, led.shard.disk(), plan.to, end);
+    auto segment = log::pinned_segment::open(p.log(), led.shard.disk(), plan.to, end);
     if (!segment) return segment.error();
     led.state.planned(segment->end(), segment->last_epoch());
     led.hold_removals();
     const auto reached_at = segment->end() == end ? std::optional(led.shard.now.steady) : std::nullopt;
     // A leader compacts only below the high watermark. Earlier gaps, also copied ones, are due to records that the log
     // had at the election. This bound needs no cleaner checkpoint.
-    led.pins.push_back({std::move(*segment), std::move(plan), std::max(end, led.first_end), log::compactions(*p.log),
+    led.pins.push_back({std::move(*segment), std::move(plan), std::max(end, led.first_end), log::compactions(p.log()),
                         led.shard.now.steady, reached_at, std::move(lease), pools.logs_with_files.force_lease(1)});
   }
   led.is_behind = false;
   return {};
 }
 
-bool needs_backup_listing(const led_backup& led, const hosted_partition& p) {
-  if (!led.state.is_loaded()) return p.log->log_end_offset() > offset{0};
+bool needs_backup_listing(const led_backup& led, const broker::partition& p) {
+  if (!led.state.is_loaded()) return p.log().log_end_offset() > offset{0};
   return led.shard.now.steady >= led.verify_at && led.pins.empty() && !led.is_behind;
 }
 
@@ -102,15 +103,15 @@ task<result<void>> load_backup_listing(led_backup* led) {
   if (listing.newest_epoch > led->epoch)
     co_return fail(errc::fenced,
                    fmt::format("the backup has objects of leader epoch {}", listing.newest_epoch.value()));
-  const auto local = backup_view_of(*p->log);
+  const auto local = backup_view_of(p->log());
   if (!led->state.is_loaded()) {
-    const auto lost = tier::chains_with_lost_records(listing, local, p->log->epochs());
+    const auto lost = tier::chains_with_lost_records(listing, local, p->log().epochs());
     // The next attempt lists the mark.
     if (!lost.empty()) co_return co_await keep_backup_chain(led, lost.front(), local.start, local.end);
-    led->state.load(std::move(listing), local, p->log->epochs());
+    led->state.load(std::move(listing), local, p->log().epochs());
   } else if (!led->state.verify(listing)) {
-    led->report_problem(
-        fmt::format("Backup objects are missing; copying the log again (partition={})", log::directory_name(p->name)));
+    led->report_problem(fmt::format("Backup objects are missing; copying the log again (partition={})",
+                                    log::directory_name(p->name())));
     led->pins.clear();
     led->is_behind = true;
   }
@@ -183,7 +184,7 @@ task<result<void>> upload_backup_segment(led_backup* led) {
                    {led->epoch, id, slot.pacer(), &led->has_ended},
                    led->topic_name,
                    cleaned_before,
-                   p->log->epochs()};
+                   p->log().epochs()};
   led->pins.erase(led->pins.begin());
   const store_job run = [&copy](tier::object_store& store) { return copy.run(store); };
   const auto outcome = co_await run_store_job(shard, work_class::remote_write, run);
@@ -191,26 +192,26 @@ task<result<void>> upload_backup_segment(led_backup* led) {
   if (outcome) finish_backup_copy(*led, copy);
   p = led->partition();
   const auto corrupt_at = copy.output.corrupt_at;
-  if (p != nullptr && corrupt_at >= p->log->log_start_offset() && log::compactions(*p->log) == copy.input.compactions)
+  if (p != nullptr && corrupt_at >= p->log().log_start_offset() && log::compactions(p->log()) == copy.input.compactions)
     led->partitions.report_corrupt(*p, *corrupt_at);
   co_return outcome;
 }
 
 }  // namespace
 
-hosted_partition* led_backup::partition() const {
+broker::partition* led_backup::partition() const {
   auto* p = has_ended ? nullptr : partitions.find_open(key);
-  return p != nullptr && may_upload(*p, *shard.image) && truncations == p->log->truncations() ? p : nullptr;
+  return p != nullptr && may_upload(*p, *shard.image) && truncations == p->log().truncations() ? p : nullptr;
 }
 
-bool led_backup::is_current(const hosted_partition& p) const {
-  return std::max(state.stored().to, p.log->log_start_offset()) >= p.high_watermark();
+bool led_backup::is_current(const broker::partition& p) const {
+  return std::max(state.stored().to, p.log().log_start_offset()) >= p.high_watermark();
 }
 
-void led_backup::request_upload(const hosted_partition& p) {
+void led_backup::request_upload(const broker::partition& p) {
   if (!upload.is_running) {
     const auto interval_ms = shard.config().remote.snapshot_interval_ms;
-    const auto objective_ms = p.log->config().remote_max_local_only_ms;
+    const auto objective_ms = p.log().config().remote_max_local_only_ms;
     deadline =
         shard.now.steady + duration_of_ms(objective_ms < 0 ? interval_ms : std::min(interval_ms, objective_ms / 2));
   }
@@ -230,9 +231,9 @@ void led_backup::release_pins() {
 void led_backup::hold_removals() const {
   auto* p = partitions.find_open(key);
   if (p == nullptr) return;
-  p->backup_removal_limit = std::max(state.removal_limit(), p->log->log_start_offset());
-  p->backup_holds_until =
-      has_ended ? time_point::min() : std::max(stored_at, uploaded_at) + long_backup_interval(shard);
+  hold_removals_for_backup(
+      *p, std::max(state.removal_limit(), p->log().log_start_offset()),
+      has_ended ? time_point::min() : std::max(stored_at, uploaded_at) + long_backup_interval(shard));
 }
 
 void led_backup::report_problem(const std::string& message) const {

@@ -14,7 +14,7 @@
 namespace jackdaw::broker {
 
 class partition_store;
-struct hosted_partition;
+class partition;
 
 // A segment that waits for its upload.
 struct backup_pin {
@@ -33,11 +33,11 @@ struct led_backup {
       : shard(owner), partitions(logs), key(led), epoch(current), state(current) {}
 
   // Null unless the leadership continues, and the log is ready and was not truncated since it was first seen.
-  hosted_partition* partition() const;
+  broker::partition* partition() const;
   tier::log_location location() const { return {shard.image->remote_roots(), key.topic_id, {}, key.partition}; }
-  bool is_current(const hosted_partition& p) const;
+  bool is_current(const broker::partition& p) const;
   // Pins the records up to the high watermark, as far as the limits allow. The rest is read when its turn comes.
-  void request_upload(const hosted_partition& p);
+  void request_upload(const broker::partition& p);
   // Closes the files of the segments that wait. They are read again when their turn comes, if the log still has them.
   void release_pins();
   // Tells the cleaner which tombstones and markers the copy still needs.

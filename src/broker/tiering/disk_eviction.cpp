@@ -42,7 +42,9 @@ task<std::uint64_t> missing_free_bytes(shard_state& s, std::size_t directory) {
 
 task<std::uint64_t> evict_on_all_shards(shard_state& s, std::size_t directory, eviction_plan plan) {
   const auto shared = std::make_shared<const eviction_plan>(std::move(plan));
-  const auto evict = [directory, shared](shard_state& there) { return there.partitions.evict(directory, shared); };
+  const auto evict = [directory, shared](shard_state& there) {
+    return local_retention_of(there).evict(directory, shared);
+  };
   const auto dropped = co_await gather_from_shards(s, evict);
   std::uint64_t total_bytes = 0;
   for (const auto& bytes : dropped) total_bytes += bytes.value_or(0);
@@ -60,7 +62,7 @@ task<std::uint64_t> free_space_in(shard_state& s, std::size_t directory) {
   co_await evict_on_all_shards(s, directory, plan);
   missing_bytes = co_await missing_free_bytes(s, directory);
   if (missing_bytes == 0) co_return 0;
-  const auto list = [directory](shard_state& there) { return there.partitions.evictable(directory); };
+  const auto list = [directory](shard_state& there) { return local_retention_of(there).evictable(directory); };
   const auto by_shard = co_await gather_from_shards(s, list);
   std::vector<evictable_segment> segments;
   for (const auto& some : by_shard) {

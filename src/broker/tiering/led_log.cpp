@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "partitions/partition_store.hpp"
-#include "partitions/upload_eligibility.hpp"
+#include "upload_eligibility.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -14,10 +14,10 @@ task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> k
 
 }  // namespace
 
-hosted_partition* led_log::partition() const {
+broker::partition* led_log::partition() const {
   auto* p = has_ended ? nullptr : partitions.find_open(key);
   if (p == nullptr || !may_upload(*p, *shard.image)) return nullptr;
-  const auto& config = p->log->config();
+  const auto& config = p->log().config();
   return config.remote_storage_enable && config.remote_generation == generation.value() ? p : nullptr;
 }
 
@@ -25,14 +25,14 @@ const metadata::remote_log& led_log::remote() const {
   return metadata::log_or_empty(shard.image->find_remote_log(key.topic_id, key.partition));
 }
 
-tier::local_view led_log::view_of(const hosted_partition& p) const {
-  return {.segments = log::local_segments(*p.log, std::max(remote().end, p.log->log_start_offset())),
-          .log_start = p.log->log_start_offset(),
-          .local_start = p.log->local_log_start_offset(),
+tier::local_view led_log::view_of(const broker::partition& p) const {
+  return {.segments = log::local_segments(p.log(), std::max(remote().end, p.log().log_start_offset())),
+          .log_start = p.log().log_start_offset(),
+          .local_start = p.log().local_log_start_offset(),
           .last_stable = p.last_stable_offset(),
           .high_watermark = p.high_watermark(),
           .now = shard.now.wall,
-          .source_start = p.source_start};
+          .source_start = p.source_start()};
 }
 
 void led_log::request_sweep(offset from) {

@@ -19,7 +19,7 @@
 namespace jackdaw::broker {
 
 class partition_store;
-struct hosted_partition;
+class partition;
 
 // A segment whose .log object is in the store.
 struct copied_segment {
@@ -46,10 +46,10 @@ struct led_log {
       : shard(owner), partitions(logs), commits(controller) {}
 
   // Null unless the leadership continues and the log is open and ready.
-  hosted_partition* partition() const;
+  broker::partition* partition() const;
   // Valid until the next wait.
   const metadata::remote_log& remote() const;
-  tier::local_view view_of(const hosted_partition& p) const;
+  tier::local_view view_of(const broker::partition& p) const;
   tier::log_location location() const { return {shard.image->remote_roots(), key.topic_id, generation, key.partition}; }
   metadata::upload_id new_upload_id() const {
     return metadata::upload_id{static_cast<std::int64_t>(shard.random.next())};

@@ -175,7 +175,7 @@ task<> remote_downloads::run(tier::read_cache::download job, tier::log_location 
   counters.downloads.add(shard_.now.steady - started, shard_.now.steady);
   if (!outcome) cache_.quota.charge(-bytes, shard_.now.steady);
   if (outcome) {
-    shard_.pools().bad_objects.lock()->remove(bad_object_position(ref));
+    tiering_pools_of(shard_).bad_objects.lock()->remove(bad_object_position(ref));
     if (exists(ref)) counters.count<metric::remote_fetch_bytes>(ref.topic, static_cast<std::uint64_t>(bytes));
   } else if (!work.is_local_error) {
     report_failure(ref, where, outcome.error());
@@ -200,12 +200,13 @@ void remote_downloads::report_failure(const tier::object_ref& ref, const tier::l
   const auto key = tier::key_of(where, ref.range, ref.kind());
   const auto subject = fmt::format("partition={}-{} key={}", topic->name(), ref.partition.value(), key);
   // With a wrong URL or an unmounted directory, every object seems to be missing.
-  const bool is_missing = why.code == errc::not_found && shard_.pools().remote_marker == marker_state::present;
+  const bool is_missing =
+      why.code == errc::not_found && tiering_pools_of(shard_).remote_marker == marker_state::present;
   if (why.code != errc::corrupt && !is_missing)
     return log(log_level::warning, name_of(why.code), fmt::format("Remote read failed ({}): {}", subject, why.detail));
   counters.events.add<metrics::metric::remote_corrupt_objects>();
   const auto description = fmt::format("{}: {}", is_missing ? "missing" : "corrupt", subject);
-  shard_.pools().bad_objects.lock()->add(bad_object_position(ref), {description, shard_.now.steady});
+  tiering_pools_of(shard_).bad_objects.lock()->add(bad_object_position(ref), {description, shard_.now.steady});
   log(log_level::error, key,
       fmt::format(
           "{} ({}): {}. Check the store and restore the object. If it is lost, consumers can resume at offset {}",

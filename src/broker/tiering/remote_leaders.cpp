@@ -6,7 +6,7 @@
 
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "partitions/partition_store.hpp"
-#include "partitions/tiered_logs.hpp"
+#include "tiered_logs.hpp"
 #include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
@@ -52,10 +52,10 @@ upload_demand demand_of(const led_log& led, std::span<const log::local_segment> 
 }
 
 // Until a marker after the tail is uploaded, a leader with an empty log needs the plan's transaction outcomes.
-bool has_uploaded_tail(const led_log& led, const hosted_partition& p) {
+bool has_uploaded_tail(const led_log& led, const partition& p) {
   const auto* tail = led.shard.image->restored_tails().find(std::pair(led.key.topic_id, led.key.partition));
   const offset end = led.remote().end;
-  return tail != nullptr && (end > tail->end || (end == tail->end && p.log->log_end_offset() == end));
+  return tail != nullptr && (end > tail->end || (end == tail->end && p.log().log_end_offset() == end));
 }
 
 // A leader serves without the mark below level 4, or while it has found uploads that it cannot commit yet. Such uploads
@@ -143,7 +143,7 @@ const led_log* remote_leaders::find(const partition_key& key) const {
 }
 
 bool remote_leaders::may_use_store() const {
-  return !shard_.image->remote_roots().empty() && shard_.pools().remote_marker != marker_state::missing &&
+  return !shard_.image->remote_roots().empty() && tiering_pools_of(shard_).remote_marker != marker_state::missing &&
          tiering_pools_of(shard_).remote_owner == owner_state::owned;
 }
 
@@ -214,8 +214,8 @@ task<result<void>> remote_leaders::commit_start(partition_key key, offset start)
   const auto* p = led ? led->partition() : nullptr;
   if (p == nullptr) co_return fail(errc::closed, "this broker does not lead the tiered log");
   // A segment whose commit was lost can be committed again only if the tiered end stays at its base.
-  const offset safe_until = std::max({led->remote().end, p->log->log_start_offset(), led->missing_until});
-  if (start > safe_until && start < p->log->local_log_start_offset())
+  const offset safe_until = std::max({led->remote().end, p->log().log_start_offset(), led->missing_until});
+  if (start > safe_until && start < p->log().local_log_start_offset())
     co_return fail(errc::busy, "the offset is in a remote segment that is not committed");
   if (start <= led->remote().start) co_return result<void>();
   const metadata::advance_start change{start};

@@ -12,9 +12,7 @@ remote_reads::remote_reads(shard_context& shard, partition_store& partitions)
     : shard_(shard),
       partitions_(partitions),
       cache_(tiering_pools_of(shard).remote_objects->objects),
-      downloads_(shard, partitions, [this] { forget_idle_readers(); }) {
-  partitions.reads().sources().remote = this;
-}
+      downloads_(shard, partitions, [this] { forget_idle_readers(); }) {}
 
 void remote_reads::forget_idle_readers() {
   const auto oldest = cache_.lock()->empty() ? time_point::max() : shard_.now.steady - std::chrono::minutes(1);
@@ -29,16 +27,16 @@ remote_records remote_reads::miss(const partition_key& key, remote_status status
 }
 
 // A quorum recovery can lose commits, and a new follower's metadata can lag behind its leader's.
-void remote_reads::report_gap(const hosted_partition& p, offset from) {
+void remote_reads::report_gap(const partition& p, offset from) {
   downloads_.log(
       log_level::warning, "gap",
       fmt::format("Remote read failed (partition={} offset={}): the cluster metadata lists no remote segment "
                   "for this offset, and the local log starts at {}{}",
-                  log::directory_name(p.name), from.value(), p.log->local_log_start_offset().value(),
-                  shard_.image->is_tiered(p.topic_id) ? "" : ". Set remote.storage.enable=true on the topic again"));
+                  log::directory_name(p.name()), from.value(), p.log().local_log_start_offset().value(),
+                  shard_.image->is_tiered(p.topic_id()) ? "" : ". Set remote.storage.enable=true on the topic again"));
 }
 
-remote_records remote_reads::read(const hosted_partition& p, const remote_query& query, const read_job& job) {
+remote_records remote_reads::read(const partition& p, const remote_query& query, const read_job& job) {
   const auto key = p.key();
   downloads_.schedule();
   const auto* remote = shard_.image->find_remote_log(key.topic_id, key.partition);
@@ -116,13 +114,13 @@ task<result<timestamp_match>> remote_reads::search(timestamp_query query, timest
   for (;;) {
     const auto* p = partitions_.find_open(key);
     if (p == nullptr || downloads_.is_stopped()) co_return fail(errc::not_leader, "the partition was closed");
-    if (const auto ref = state.next(p->log->log_start_offset())) {
+    if (const auto ref = state.next(p->log().log_start_offset())) {
       const auto step = co_await search_step(&state, *ref, query.deadline);
       if (!step) co_return step.error();
       continue;
     }
     const auto& best = state.best();
-    const offset searched_to = std::max(remote_end, p->log->log_start_offset());
+    const offset searched_to = std::max(remote_end, p->log().log_start_offset());
     if (searched_to >= query.upper_bound || (query.target && best && best->at < searched_to)) co_return best;
     report_gap(*p, searched_to);
     co_return fail(errc::unreachable, "some offsets are in neither tier");

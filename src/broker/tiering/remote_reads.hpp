@@ -11,10 +11,13 @@
 
 namespace jackdaw::broker {
 
-class remote_reads final : private remote_source {
+class remote_reads {
  public:
   remote_reads(shard_context& shard, partition_store& partitions);
 
+  // As in remote_source.
+  remote_records read(const partition& p, const remote_query& query, const read_job& job);
+  task<result<timestamp_match>> search(timestamp_query query, timestamp_match local);
   void stop() { downloads_.stop(); }
 
  private:
@@ -25,15 +28,13 @@ class remote_reads final : private remote_source {
     std::weak_ptr<const tier::cached_object> reloaded{};
   };
 
-  remote_records read(const hosted_partition& p, const remote_query& query, const read_job& job) override;
   remote_records serve(partition_readers& readers, const tier::located_chunk& found, const remote_query& query,
                        const read_job& job);
   remote_records miss(const partition_key& key, remote_status status);
-  void report_gap(const hosted_partition& p, offset from);
+  void report_gap(const partition& p, offset from);
   task<> reload(tier::object_ref ref, tier::cached_ptr content);
   void forget_idle_readers();
 
-  task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) override;
   task<result<void>> search_step(tier::timestamp_search* state, tier::object_ref ref, time_point deadline);
 
   shard_context& shard_;

@@ -69,7 +69,7 @@ struct snapshot_duty {
 bool can_upload_snapshot(shard_state& s) {
   const auto* node = s.metadata->raft();
   return node != nullptr && node->leader() != broker_id{} && s.metadata->is_up_to_date() &&
-         s.pools().remote_marker == marker_state::present;
+         tiering_pools_of(s).remote_marker == marker_state::present;
 }
 
 checkpoint_query checkpoint_query_for(shard_state& s, const snapshot_duty& duty) {

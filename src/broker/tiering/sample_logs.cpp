@@ -9,7 +9,7 @@
 #include "handlers/partition_answers.hpp"
 #include "jackdaw/log/tiered.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
-#include "partitions/stale_replicas.hpp"
+#include "partitions/replication/stale_replicas.hpp"
 #include "tiering.hpp"
 #include "tiering_feature.hpp"
 
@@ -25,23 +25,22 @@ struct sample_item : partition_question {
 };
 
 // After a quorum recovery, leaders complete such a transaction themselves, so the controller's pause does not apply.
-bool has_open_fenced_transaction(const metadata::image& image, const hosted_partition& p) {
+bool has_open_fenced_transaction(const metadata::image& image, const partition& p) {
   const auto first_unfenced = metadata::first_unfenced_producer_id(image);
   if (first_unfenced == producer_id{0} || p.is_mirror() || p.last_stable_offset() >= p.high_watermark()) return false;
-  return std::ranges::any_of(p.log->describe_producers(), [&](const log::producer_description& producer) {
+  return std::ranges::any_of(p.log().describe_producers(), [&](const log::producer_description& producer) {
     return producer.transaction_start != no_offset && producer.id < first_unfenced;
   });
 }
 
 // False if the partition is neither tiered nor backed up.
-bool add_stored_offsets(shard_state& owner, const hosted_partition& p, const sample_item& item,
-                        tier::log_sample& sample) {
+bool add_stored_offsets(shard_state& owner, const partition& p, const sample_item& item, tier::log_sample& sample) {
   const auto& image = *owner.image;
-  if (image.is_tiered(p.topic_id)) {
-    const auto& config = p.log->config();
+  if (image.is_tiered(p.topic_id())) {
+    const auto& config = p.log().config();
     sample.has_objective = config.remote_max_local_only_ms >= 0 && !config.remote_log_copy_disable;
     sample.is_copy_disabled = config.remote_log_copy_disable;
-    if (const auto* remote = image.find_remote_log(p.topic_id, item.partition)) {
+    if (const auto* remote = image.find_remote_log(p.topic_id(), item.partition)) {
       sample.stored_from = remote->start;
       sample.stored_to = remote->end;
     }
@@ -51,16 +50,16 @@ bool add_stored_offsets(shard_state& owner, const hosted_partition& p, const sam
       tiers != nullptr && tiers->backups->sample(sample, item.id, item.restorable))
     return true;
   // A backup that cannot run must keep the checkpoint incomplete.
-  const auto* topic = image.find_topic(p.topic_id);
+  const auto* topic = image.find_topic(p.topic_id());
   sample.is_backup = sample.has_objective = topic != nullptr && is_backed_up(image, owner.config(), *topic);
   return sample.is_backup;
 }
 
 // Transactions that are already uploaded count too, unless they alone would make the checkpoint wait for the partition.
-bool has_sampled_transactions(const hosted_partition& p, const tier::log_sample& sample) {
+bool has_sampled_transactions(const partition& p, const tier::log_sample& sample) {
   const bool is_uploaded_soon = sample.has_objective || sample.stored_to >= sample.end;
   const offset from = is_uploaded_soon ? sample.start : std::max(sample.start, sample.stored_to);
-  return sample.last_stable < sample.end || log::transactions_end(*p.log) > from;
+  return sample.last_stable < sample.end || log::transactions_end(p.log()) > from;
 }
 
 // Enough to compare a sample with one from a few elections ago.
@@ -73,7 +72,7 @@ std::vector<log::epoch_start> last_epochs_below(const log::partition_log& local,
 
 // Records of `epoch` can be from after the checkpoint, except below `end`. A log that is not open can open again in the
 // same leader epoch, so the epoch's end is no limit.
-tier::log_sample missing_sample(const metadata::image& image, const hosted_partition* p, const sample_item& item) {
+tier::log_sample missing_sample(const metadata::image& image, const partition* p, const sample_item& item) {
   auto sample = tier::log_sample::missing(item.topic_id, item.partition);
   const auto* state = image.find_partition(item.topic_id, item.partition);
   sample.epoch = item.epoch;
@@ -83,21 +82,21 @@ tier::log_sample missing_sample(const metadata::image& image, const hosted_parti
     sample.last_stable = sample.end = remote->end;
   if (p == nullptr || (state != nullptr && state->leader_epoch > item.epoch)) return sample;
   if (p->as_leading() != nullptr) {
-    sample.epoch = std::min(item.epoch, p->epoch);
+    sample.epoch = std::min(item.epoch, p->epoch());
     sample.last_stable = p->last_stable_offset();
     sample.end = p->high_watermark();
-  } else if (p->log->epochs().epoch_at(p->log->log_end_offset() - 1).value_or(leader_epoch{}) == item.epoch) {
+  } else if (p->log().epochs().epoch_at(p->log().log_end_offset() - 1).value_or(leader_epoch{}) == item.epoch) {
     // The high watermark of an offline log can be stale.
     sample.last_stable = p->last_stable_offset();
-    sample.end = p->log->log_end_offset();
+    sample.end = p->log().log_end_offset();
   }
   return sample;
 }
 
-void sample_open_log(shard_state& owner, const hosted_partition* p, sample_item* item) {
+void sample_open_log(shard_state& owner, const partition* p, sample_item* item) {
   const auto* leader = p->as_leading();
   item->error =
-      leader != nullptr ? check_leader_epoch(item->epoch, p->epoch) : protocol::error_code::not_leader_or_follower;
+      leader != nullptr ? check_leader_epoch(item->epoch, p->epoch()) : protocol::error_code::not_leader_or_follower;
   if (leader == nullptr || item->error != protocol::error_code::none) return;
   // The previous leader may have acknowledged records up to the start of this epoch.
   if (p->high_watermark() < leader->core.epoch_start()) {
@@ -105,12 +104,12 @@ void sample_open_log(shard_state& owner, const hosted_partition* p, sample_item*
     return;
   }
   if (has_open_fenced_transaction(*owner.image, *p)) item->error = protocol::error_code::concurrent_transactions;
-  tier::log_sample sample{item->topic_id,          item->partition,     p->epoch,  p->log->log_start_offset(),
-                          p->last_stable_offset(), p->high_watermark(), offset{0}, offset{0}};
+  tier::log_sample sample{item->topic_id,          item->partition,     p->epoch(), p->log().log_start_offset(),
+                          p->last_stable_offset(), p->high_watermark(), offset{0},  offset{0}};
   sample.is_local = item->is_local || !add_stored_offsets(owner, *p, *item, sample);
   sample.is_transactional = has_sampled_transactions(*p, sample);
-  sample.epochs = last_epochs_below(*p->log, sample.end);
-  sample.lacks_acknowledged = !leader->core.has_enough_replicas() && p->log->log_end_offset() > sample.end;
+  sample.epochs = last_epochs_below(p->log(), sample.end);
+  sample.lacks_acknowledged = !leader->core.has_enough_replicas() && p->log().log_end_offset() > sample.end;
   item->sample = std::move(sample);
 }
 

@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t logged_keys_max = 4;
 
 void set_marker_state(shard_context& shard, marker_state state, const std::string& key) {
-  if (shard.pools().remote_marker.exchange(state) == state) return;
+  if (tiering_pools_of(shard).remote_marker.exchange(state) == state) return;
   const auto fields = fmt::format("url={} key={}", shard.server().remote_store->url(), key);
   if (state == marker_state::present) return shard.log(log_level::info, "Remote store verified (" + fields + ")");
   shard.log(log_level::error,

@@ -7,11 +7,11 @@
 #include <string_view>
 
 #include "context/node_pools.hpp"
-#include "context/store_slots.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/tier/cleanup.hpp"
 #include "jackdaw/tier/ownership.hpp"
 #include "partitions/tiering_activity.hpp"
+#include "store_slots.hpp"
 
 namespace jackdaw::broker {
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "partitions/partition_store.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -37,7 +38,7 @@ task<> store_maintenance::watch_marker() {
     retries.record(shard_, "Remote store check", subject, outcome);
     if (!outcome) co_await pause_until(shard_, retries.retry_at());
     const auto next = shard_.now.steady + duration_of_ms(config.sweep_interval_ms);
-    while (outcome && shard_.now.steady < next && shard_.pools().remote_marker == marker_state::present)
+    while (outcome && shard_.now.steady < next && tiering_pools_of(shard_).remote_marker == marker_state::present)
       co_await pause(shard_, duration_of_ms(config.task_interval_ms));
   }
 }

@@ -10,20 +10,10 @@
 #include "store_maintenance.hpp"
 
 namespace jackdaw::broker {
-namespace {
-
-task<> commit_for_reconciler(remote_commits* commits, metadata::remote_update update) {
-  co_await commits->commit(update);
-}
-
-}  // namespace
 
 tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_ptr<remote_commits> controller)
     : commits(std::move(controller)), leaders(std::make_unique<remote_leaders>(shard, partitions, *commits)) {
   backups = std::make_unique<backup_leaders>(shard, partitions, *commits);
-  partitions.set_start_committer([this](partition_key key, offset start) { return leaders->commit_start(key, start); });
-  partitions.set_remote_committer(
-      [this](metadata::remote_update update) { return commit_for_reconciler(commits.get(), update); });
   reads = std::make_unique<remote_reads>(shard, partitions);
   if (shard.id() != shard_id{0}) return;
   backup_sweeps = std::make_unique<backup_sweeper>(shard, partitions);

@@ -25,6 +25,13 @@ task<> send_remote_commits(shard_state& shard, protocol::alter_remote_logs_reque
   co_await call(shard, to_this_node(), *message);
 }
 
+std::unique_ptr<tiering> make_parts(shard_state& shard) {
+  if (!shard.server().remote_store) return nullptr;
+  auto commits = std::make_unique<remote_commits>(
+      shard, [&shard](protocol::alter_remote_logs_request* message) { return send_remote_commits(shard, message); });
+  return std::make_unique<tiering>(shard, shard.partitions, std::move(commits));
+}
+
 }  // namespace
 
 namespace api_notation {
@@ -41,12 +48,9 @@ constinit const feature_definition tiering_feature::definition{
     .add_pools = [](const server_info& server, node_pools& pools) { pools.features.add<tiering_pools>(server, pools); },
     .apis = api_notation::tiering_apis};
 
-tiering_feature::tiering_feature(shard_state& shard) : shard_(shard) {
+tiering_feature::tiering_feature(shard_state& shard)
+    : shard_(shard), parts_(make_parts(shard)), partitions_(shard, shard.partitions, parts_.get()) {
   shard.checkpoints = this;
-  if (!shard.server().remote_store) return;
-  auto commits = std::make_unique<remote_commits>(
-      shard, [&shard](protocol::alter_remote_logs_request* message) { return send_remote_commits(shard, message); });
-  parts_ = std::make_unique<tiering>(shard, shard.partitions, std::move(commits));
 }
 
 tiering_feature::~tiering_feature() = default;
@@ -56,7 +60,7 @@ void tiering_feature::start() {
   if (!parts_ || !s.config().is_broker) return;
   const auto period = duration_of_ms(std::clamp<std::int64_t>(s.config().log_retention_check_interval_ms, 1, 1000));
   auto check =
-      on_shards_with(s, &periodic_needs::open_logs, [](shard_state& here) { here.partitions.check_tiered_logs(); });
+      on_shards_with(s, &periodic_needs::open_logs, [](shard_state& here) { local_retention_of(here).check(); });
   repeat(s, period, period, [run = std::move(check)](shard_state& control_shard) mutable {
     if (!control_shard.image->remote_topics().empty()) run(control_shard);
   });
@@ -69,6 +73,7 @@ void tiering_feature::start() {
 }
 
 void tiering_feature::apply(const metadata::delta& change) {
+  partitions_.apply(change);
   if (parts_ && shard_.is_in_service) parts_->apply(change);
 }
 

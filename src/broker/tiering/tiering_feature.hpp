@@ -5,6 +5,7 @@
 
 #include "entry/checkpoint_source.hpp"
 #include "entry/shard_state.hpp"
+#include "tiered_partitions.hpp"
 
 namespace jackdaw::broker {
 
@@ -21,6 +22,7 @@ class tiering_feature final : public shard_feature, private checkpoint_source {
 
   // Null without an object store.
   tiering* parts() const noexcept { return parts_.get(); }
+  local_retention& retention() noexcept { return partitions_.retention(); }
 
   void start() override;
   void apply(const metadata::delta& change) override;
@@ -28,16 +30,20 @@ class tiering_feature final : public shard_feature, private checkpoint_source {
   task<> add_metrics(chosen_samples* out) override;
   void describe_node(activity_report& out) override;
   void describe_shard(activity_report& out) override;
-  void describe_log(const hosted_partition& p, log_description& out) override;
+  void describe_log(const partition& p, log_description& out) override;
 
  private:
   task<result<captured_checkpoint>> take_checkpoint(checkpoint_order order) override;
 
   shard_state& shard_;
   std::unique_ptr<tiering> parts_;
+  tiered_partitions partitions_;
 };
 
 inline tiering* tiering_of(const shard_state& shard) { return shard.features.get<tiering_feature>().parts(); }
+inline local_retention& local_retention_of(const shard_state& shard) {
+  return shard.features.get<tiering_feature>().retention();
+}
 
 void handle_alter_remote_logs(request_ptr r);
 task<> handle_sample_logs(request_ptr r);

@@ -47,9 +47,8 @@ void add_node_tiering_gauges(shard_state& shard, chosen_samples& out) {
   const auto idle = [](std::size_t busy, std::int32_t threads) {
     return std::max(0.0, 1 - static_cast<double>(busy) / threads);
   };
-  auto& pools = shard.pools();
   auto& remote_pools = tiering_pools_of(shard);
-  out.add(metric::remote_marker_verified, pools.remote_marker == marker_state::present);
+  out.add(metric::remote_marker_verified, remote_pools.remote_marker == marker_state::present);
   out.add(metric::remote_root_owned, remote_pools.remote_owner != owner_state::other);
   out.add(metric::remote_deletions_suspended, !check_deletions_allowed(shard).has_value());
   const auto uploads = remote_pools.remote_uploads.used() + remote_pools.remote_priority_uploads.used();
@@ -111,8 +110,8 @@ void tiering_metrics::add(const metadata::topic& topic, partition_id id) {
     sum->local_only_age = std::max(sum->local_only_age, status.local_only_age);
     sum->recovery_point_overdue = std::max(sum->recovery_point_overdue, status.recovery_point_overdue);
   }
-  if (p != nullptr && p->log->config().effective_local_retention_bytes() >= 0)
-    add_retention_usage(*p->log, remote, out_.keep({topic.name(), label_value(id.value())}), out_);
+  if (p != nullptr && p->log().config().effective_local_retention_bytes() >= 0)
+    add_retention_usage(p->log(), remote, out_.keep({topic.name(), label_value(id.value())}), out_);
 }
 
 void tiering_metrics::finish(const metadata::topic& topic) {

@@ -5,7 +5,7 @@
 namespace jackdaw::broker {
 
 tiering_pools::tiering_pools(const server_info& server, node_pools& node)
-    : remote_restarts(node.remote_restarts), backup_pins(node.logs_with_files.limit() / 4) {
+    : backup_pins(node.logs_with_files.limit() / 4) {
   if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
 }
 

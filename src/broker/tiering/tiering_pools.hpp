@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "bad_objects.hpp"
 #include "context/node_pools.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/tier/copy_quota.hpp"
@@ -13,6 +14,10 @@
 namespace jackdaw::broker {
 
 class remote_cache;
+
+// Whether this broker finds the cluster marker in its object store. Uploads require `present`. Uploaded local segments
+// are kept while it is `missing`. A store failure leaves the state unchanged.
+enum class marker_state : std::uint8_t { unknown, present, missing };
 
 // Whether this cluster owns its root in the store. `unverified` lasts from startup until the cluster renews its claim.
 enum class owner_state : std::uint8_t { unverified, owned, other };
@@ -34,7 +39,9 @@ struct tiering_pools final : feature_pools {
   void set_limits(const dynamic_config& settings, time_point now) override;
   void revoke_grants() override;
 
-  shared_budget& remote_restarts;  // in node_pools, for partitions/
+  std::atomic<marker_state> remote_marker{marker_state::unknown};
+  guarded<broker::bad_objects> bad_objects;
+  shared_budget remote_restarts{24};  // downloads of replica state
   std::atomic<owner_state> remote_owner{owner_state::unverified};
   guarded<root_status> remote_root;
   shared_budget backup_pins;  // segments that are held open until their upload; they also count as logs with files

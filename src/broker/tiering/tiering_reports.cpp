@@ -3,8 +3,8 @@
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
-#include "partitions/tiered_logs.hpp"
 #include "store_jobs.hpp"
+#include "tiered_logs.hpp"
 #include "tiering_feature.hpp"
 #include "tiering_pools.hpp"
 #include "upload_status.hpp"
@@ -45,9 +45,8 @@ const char* outlook_reason(log::local_reason reason, upload_state upload) noexce
 
 void tiering_feature::describe_node(activity_report& out) {
   if (!parts_) return;
-  auto& pools = shard_.pools();
   auto& remote_pools = tiering_pools_of(shard_);
-  out.store.is_remote_store_unverified = pools.remote_marker != marker_state::present;
+  out.store.is_remote_store_unverified = remote_pools.remote_marker != marker_state::present;
   if (shard_.image->remote_roots().empty()) return;
   if (remote_pools.remote_owner == owner_state::other)
     out.store.root_of_other_cluster = shard_.image->remote_roots().back();
@@ -56,7 +55,7 @@ void tiering_feature::describe_node(activity_report& out) {
   out.store.root_dispute = open_dispute(shard_);
   out.store.is_in_restart_grace =
       tier::is_in_restart_grace(remote_pools.remote_root.lock()->view.claim, shard_.dynamic.remote.restart_grace_ms);
-  const auto known = pools.bad_objects.lock();
+  const auto known = remote_pools.bad_objects.lock();
   const auto& failures = known->current(*shard_.image, shard_.now.steady);
   out.store.bad_objects = static_cast<std::int32_t>(failures.size());
   if (!failures.empty()) out.store.bad_object = failures.begin()->second.description;
@@ -77,22 +76,22 @@ void tiering_feature::describe_shard(activity_report& out) {
   }
 }
 
-void tiering_feature::describe_log(const hosted_partition& p, log_description& out) {
-  if (!p.log->config().remote_storage_enable) return;
+void tiering_feature::describe_log(const partition& p, log_description& out) {
+  if (!p.log().config().remote_storage_enable) return;
   const auto upload = parts_ ? upload_status_of(*parts_, p) : upload_status{.state = upload_state::store_unverified};
   auto& t = out.message.tiered;
-  t.local_start_offset = p.log->local_log_start_offset().value();
-  t.local_retention_ms = p.log->config().effective_local_retention_ms();
-  t.local_retention_bytes = p.log->config().effective_local_retention_bytes();
+  t.local_start_offset = p.log().local_log_start_offset().value();
+  t.local_retention_ms = p.log().config().effective_local_retention_ms();
+  t.local_retention_bytes = p.log().config().effective_local_retention_bytes();
   out.upload_error = upload.last_error;
   t.upload_error = out.upload_error;
-  if (const auto* remote = shard_.image->find_remote_log(p.topic_id, p.name.partition)) {
+  if (const auto* remote = shard_.image->find_remote_log(p.topic_id(), p.name().partition)) {
     if (!remote->ranges.empty()) t.tiered_end_offset = remote->end.value();
     t.remote_bytes = remote->size_bytes();
   }
   const auto limits = local_limits_of(shard_, p);
   const bool is_moving = shard_.partitions.find_move(p).has_value();
-  for (const auto& s : log::retained_segments(*p.log, limits)) {
+  for (const auto& s : log::retained_segments(p.log(), limits)) {
     const std::string_view reason =
         is_moving && s.reason == log::local_reason::deletable ? "moving" : outlook_reason(s.reason, upload.state);
     if (t.local_ranges.empty() || t.local_ranges.back().reason != reason) {

@@ -24,8 +24,8 @@ task<result<void>> run_partition_cleanup(led_log* led, tier::cleanup_job job) {
   return run_cleanup(led->shard, &led->partitions.tiering_counters(), led->key.topic_id, std::move(job));
 }
 
-bool matches_local_log(const hosted_partition& p, const metadata::remote_range& segment) {
-  const auto epoch = p.log->epochs().epoch_at(offset{segment.end.value() - 1});
+bool matches_local_log(const partition& p, const metadata::remote_range& segment) {
+  const auto epoch = p.log().epochs().epoch_at(offset{segment.end.value() - 1});
   return segment.end <= p.last_stable_offset() && (!epoch || *epoch == segment.last_epoch);
 }
 
@@ -141,9 +141,9 @@ task<result<void>> recommit_segments(led_log* led) {
   const auto* p = led->partition();
   if (p == nullptr) co_return result_of_commit(commit_outcome::rejected);
   const auto where = led->location();
-  const tier::search_scope scope{where.own_root(), p->log->local_log_start_offset()};
+  const tier::search_scope scope{where.own_root(), p->log().local_log_start_offset()};
   const auto claim = led->shard.image->claim();
-  const tier::local_offsets local{p->log->local_log_start_offset(), p->log->log_end_offset()};
+  const tier::local_offsets local{p->log().local_log_start_offset(), p->log().log_end_offset()};
   tier::discovered_segments found;
   const store_job discover = [&](tier::object_store& store) -> result<void> {
     auto discovered = tier::discover_in_roots(store, where, known, scope);
@@ -158,9 +158,9 @@ task<result<void>> recommit_segments(led_log* led) {
   p = led->partition();
   if (!outcome || p == nullptr) co_return outcome;
   const auto end = std::max(led->remote().end, tier::required_start(led->remote(), led->view_of(*p)));
-  if (end < p->log->local_log_start_offset()) {
+  if (end < p->log().local_log_start_offset()) {
     const auto next = std::ranges::upper_bound(found.segments, end, {}, &metadata::remote_range::base);
-    auto resumes_at = p->log->local_log_start_offset();
+    auto resumes_at = p->log().local_log_start_offset();
     if (next != found.segments.end()) resumes_at = std::min(resumes_at, next->base);
     led->missing_until = resumes_at;
     co_return fail(errc::not_found,

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "partitions/hosted_partition.hpp"
-#include "partitions/tiered_logs.hpp"
+#include "partitions/partition.hpp"
 #include "remote_leaders.hpp"
+#include "tiered_logs.hpp"
 #include "tiering.hpp"
 
 namespace jackdaw::broker {
@@ -37,9 +37,9 @@ void describe_recovery_point(upload_status& status, const led_log& led, const lo
 
 }  // namespace
 
-upload_status upload_status_of(const tiering& tiers, const hosted_partition& p) {
+upload_status upload_status_of(const tiering& tiers, const partition& p) {
   upload_status status;
-  if (p.as_leading() == nullptr || !p.log->config().remote_storage_enable) return status;
+  if (p.as_leading() == nullptr || !p.log().config().remote_storage_enable) return status;
   const auto* led = tiers.leaders->find(p.key());
   if (led == nullptr) return {upload_state::active_segment};  // unallocated
   const auto local = led->view_of(p);
@@ -56,7 +56,7 @@ upload_status upload_status_of(const tiering& tiers, const hosted_partition& p) 
     ++status.copy_lag_segments;
   }
   if (!led->eligible_since.empty()) status.oldest_pending = led->shard.now.steady - led->eligible_since.front().second;
-  if (!local.segments.empty()) describe_recovery_point(status, *led, local.segments.front(), p.log->config());
+  if (!local.segments.empty()) describe_recovery_point(status, *led, local.segments.front(), p.log().config());
   if (tier::has_expired_objects(led->remote())) {
     // The amount that earlier leaders expired is unknown.
     status.delete_lag_bytes = led->undeleted.bytes;

@@ -10,7 +10,7 @@
 namespace jackdaw::broker {
 
 class tiering;
-struct hosted_partition;
+class partition;
 
 using tier::upload_state;
 
@@ -32,6 +32,6 @@ struct upload_status {
 };
 
 // Computed from memory on each call, so the lag keeps growing while the store is down.
-upload_status upload_status_of(const tiering& tiers, const hosted_partition& p);
+upload_status upload_status_of(const tiering& tiers, const partition& p);
 
 }  // namespace jackdaw::broker

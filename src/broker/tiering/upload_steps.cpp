@@ -39,16 +39,16 @@ struct segment_copy {
   }
 };
 
-result<log::upload_source_job> prepare_segment_copy(const hosted_partition* p, offset from) {
-  if (p == nullptr || p->log->config().remote_log_copy_disable) return interrupted_upload();
-  auto job = log::upload_source_job::prepare(*p->log, from, p->high_watermark());
+result<log::upload_source_job> prepare_segment_copy(const partition* p, offset from) {
+  if (p == nullptr || p->log().config().remote_log_copy_disable) return interrupted_upload();
+  auto job = log::upload_source_job::prepare(p->log(), from, p->high_watermark());
   if (!job) return fail(errc::closed, job.error().detail);
-  if (!p->damaged_at || *p->damaged_at < from || *p->damaged_at >= job->end()) return job;
+  if (!p->health().corrupt_at || *p->health().corrupt_at < from || *p->health().corrupt_at >= job->end()) return job;
   return fail(
       errc::corrupt,
       fmt::format("the local batch at offset {} is corrupt, and no other replica is in sync. Uploads are blocked up to "
                   "offset {}. See Corrupt or missing objects in docs/operations/tiered-storage.md",
-                  p->damaged_at->value(), job->end().value()));
+                  p->health().corrupt_at->value(), job->end().value()));
 }
 
 void account_for_copy(const led_log& led, const segment_copy& copy, upload_slot& slot) {
@@ -60,12 +60,12 @@ void account_for_copy(const led_log& led, const segment_copy& copy, upload_slot&
 
 result<void> finish_segment_copy(led_log& led, pending_upload& upload, const log_lease& lease, segment_copy& copy,
                                  const result<void>& outcome) {
-  if (led.has_ended || !lease || !copy.input.is_current(*lease->log)) {
+  if (led.has_ended || !lease || !copy.input.is_current(lease->log())) {
     if (copy.copied) led.discard(copy.copied->index.range);
     return interrupted_upload();
   }
   if (outcome) {
-    copy.copied->index.topic_name = lease->name.topic;
+    copy.copied->index.topic_name = lease->name().topic;
     upload.copied = std::move(copy.copied);
   } else if (outcome.error().code != errc::closed) {
     count_upload<metrics::metric::remote_copy_errors>(led);
@@ -80,7 +80,7 @@ task<> wait_for_segment_flush(led_log* led, offset end) {
   const auto deadline = led->shard.now.steady + upload_flush_timeout;
   for (bool is_first = true; led->shard.now.steady < deadline; is_first = false) {
     auto* p = led->partition();
-    if (p == nullptr || p->log->recovery_point() >= end) break;
+    if (p == nullptr || p->log().recovery_point() >= end) break;
     if (is_first) led->partitions.flush(*p);
     co_await pause(led->shard, upload_flush_poll_interval);
   }
@@ -116,13 +116,13 @@ task<result<void>> copy_segment(led_log* led, pending_upload* upload, offset fro
   auto& shard = led->shard;
   auto slot = co_await acquire_upload_slot(shard, demand, &led->has_ended);
   auto* p = led->partition();
-  if (p != nullptr) from = std::max(from, p->log->log_start_offset());
+  if (p != nullptr) from = std::max(from, p->log().log_start_offset());
   auto input = prepare_segment_copy(p, from);
   if (!input) co_return input.error();
   // Retention can pass the whole segment while it waits for a slot.
   if (const auto at = led->uploads.find(input->end()); at == led->uploads.end() || &at->second != upload)
     co_return interrupted_upload();
-  const log_lease lease(*p, lease_kind::reading);
+  const log_lease lease(*p, operation::read);
   segment_copy copy{std::move(*input), led->location(), {led->epoch, led->new_upload_id()}};
   copy.output.is_cancelled = &led->has_ended;
   copy.output.pace = slot.pacer();

@@ -10,8 +10,8 @@
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/metadata_quorum.hpp"
 #include "member/cluster_member.hpp"
-#include "partitions/schema_checks.hpp"
 #include "partitions/topic_settings.hpp"
+#include "schema_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -134,10 +134,12 @@ class schema_lookups final : public schema_sources {
 }  // namespace
 
 constinit const feature_definition validation_feature::definition{
-    .attach = [](shard_state& shard) { shard.features.add<validation_feature>(shard); }};
+    .attach = [](shard_state& shard) { shard.features.add<validation_feature>(shard); },
+    .add_pools = [](const server_info&, node_pools& pools) { pools.features.add<schema_cache>(); }};
 
-validation_feature::validation_feature(shard_state& shard) {
-  shard.partitions.set_schema_sources(std::make_unique<schema_lookups>(shard));
+validation_feature::validation_feature(shard_state& shard)
+    : checks_(shard, shard.partitions.configs(), std::make_unique<schema_lookups>(shard)) {
+  shard.partitions.attach(checks_);
 }
 
 }  // namespace jackdaw::broker

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "entry/shard_feature.hpp"
+#include "schema_checks.hpp"
 
 namespace jackdaw::broker {
 
@@ -11,6 +12,9 @@ class validation_feature final : public shard_feature {
   static const feature_definition definition;
 
   explicit validation_feature(shard_state& shard);
+
+ private:
+  schema_checks checks_;
 };
 
 }  // namespace jackdaw::broker

@@ -51,7 +51,7 @@ append_job_ptr job_to_append(const partition_key& key, std::shared_ptr<buffer> b
 void internal_topic_writer::apply(const metadata::image& image) {
   topics_.clear();
   for (const auto& [id, name] : views_of(image)) topics_.emplace(id, name);
-  auto& sources = partitions_.reads().sources();
+  auto& sources = partitions_.sources();
   sources.internal = this;
   sources.internal_topics.clear();
   for (const auto& [id, name] : topics_) sources.internal_topics.push_back(id);
@@ -78,8 +78,8 @@ task<> internal_topic_writer::wait_until_readable(partition_key key) {
 bool internal_topic_writer::is_in_use(const view& v) const {
   if (!v.waiting.empty() || shard_.now.steady < v.looked_at + follows_for) return true;
   const auto* p = partitions_.find_open(v.key);
-  return p != nullptr &&
-         std::any_of(p->watchers.begin(), p->watchers.end(), [](const auto& w) { return !w.is_replica; });
+  return p != nullptr && std::any_of(p->readers().watchers.begin(), p->readers().watchers.end(),
+                                     [](const auto& w) { return !w.is_replica; });
 }
 
 void internal_topic_writer::release(view& v, std::uint64_t up_to, time_point now) {
@@ -119,8 +119,8 @@ task<> internal_topic_writer::read_log(view_ptr v) {
   const auto opened =
       co_await wait_for<open_outcome>([&](auto done) { partitions_.with_open(v->key, std::move(done)); });
   if (!opened) co_return give_up(v);
-  v->epoch = (*opened)->epoch;
-  for (offset from = (*opened)->log->log_start_offset();;) {
+  v->epoch = (*opened)->epoch();
+  for (offset from = (*opened)->log().log_start_offset();;) {
     const auto filled = co_await wait_for<read_job_ptr>(
         [&](auto done) { partitions_.reads().read_logs(job_to_read(v->key, from, std::move(done))); });
     const auto& piece = filled->items.front();
@@ -168,7 +168,7 @@ internal_topic_writer::view_ptr internal_topic_writer::begin_anew(const view_ptr
 
 bool internal_topic_writer::is_current(const view& v) const {
   const auto* p = partitions_.find_open(v.key);
-  return p != nullptr && p->as_leading() != nullptr && p->epoch == v.epoch;
+  return p != nullptr && p->as_leading() != nullptr && p->epoch() == v.epoch;
 }
 
 // ---- the state

@@ -1,4 +1,4 @@
-#include "partitions/ack_queue.hpp"
+#include "partitions/replication/ack_queue.hpp"
 
 #include <gtest/gtest.h>
 

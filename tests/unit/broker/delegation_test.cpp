@@ -78,7 +78,7 @@ TEST_P(delegation, leader_authorizes_the_users_principal_and_address) {
   user.name = "bob";
   EXPECT_EQ(fetched().error_code, error_code::topic_authorization_failed);
   user.name = "alice";
-  EXPECT_TRUE(std::ranges::equal(fetched().records.value().bytes(), read_at(*at(n1)->log, offset{0})));
+  EXPECT_TRUE(std::ranges::equal(fetched().records.value().bytes(), read_at(log_at(n1), offset{0})));
   EXPECT_EQ(produce_large(), error_code::topic_authorization_failed);
   user.address = "10.0.0.2:1";
   EXPECT_EQ(fetched().error_code, error_code::topic_authorization_failed);

@@ -1,4 +1,4 @@
-#include "partitions/eviction_plan.hpp"
+#include "tiering/eviction_plan.hpp"
 
 #include <gtest/gtest.h>
 

@@ -207,7 +207,7 @@ TEST_F(fetch_session, ends_with_its_connection_and_leaves_nobody_watching) {
     std::size_t sum = 0;
     for (std::int32_t p = 0; p < 4; ++p) {
       const auto owner = b.state(0).owner_of(id, partition_id{p}).value();
-      sum += b.state(owner).partitions.find_open({id, partition_id{p}})->watchers.size();
+      sum += b.state(owner).partitions.find_open({id, partition_id{p}})->readers().watchers.size();
     }
     return sum;
   };

@@ -1,5 +1,5 @@
 // What a follower's shard tells a leader: everything once, then what changed.
-#include "partitions/follower_session.hpp"
+#include "partitions/replication/follower_session.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // A node whose disk refuses writes, beside others that can write: they take over what they can, and it comes back by
 // itself.
 #include "damaged_replicas.hpp"
-#include "partitions/disk_trial.hpp"
+#include "partitions/storage/disk_trial.hpp"
 
 namespace jackdaw::testing {
 namespace {

@@ -73,8 +73,8 @@ class internal_topics_failover : public replication_test {
     std::vector<std::string> all;
     auto* p = at(id);
     if (p == nullptr) return {"not open"};
-    for (offset from = p->log->log_start_offset(); from < p->log->log_end_offset();) {
-      const auto bytes = read_at(*p->log, from);
+    for (offset from = p->log().log_start_offset(); from < p->log().log_end_offset();) {
+      const auto bytes = read_at(const_cast<log::partition_log&>(p->log()), from);
       const auto some = in_words(bytes);
       if (some.empty()) return {"cannot be read"};
       all.insert(all.end(), some.begin(), some.end());

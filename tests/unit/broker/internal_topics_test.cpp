@@ -70,7 +70,7 @@ class internal_topics_test : public group_test {
     const auto id = b.state(0).image->find_topic(topic)->id();
     const auto owner = b.state(0).owner_of(id, partition_id{partition}).value();
     const auto* p = b.state(owner).partitions.find_open({id, partition_id{partition}});
-    return p == nullptr ? 0 : p->log->log_end_offset().value();
+    return p == nullptr ? 0 : p->log().log_end_offset().value();
   }
   std::size_t followed() {
     return b.state(0).features.get<broker::views_feature>().writer.size() +

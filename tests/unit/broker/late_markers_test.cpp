@@ -7,8 +7,8 @@
 #include "handlers/transactions/operator_marker.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "member/cluster_member.hpp"
-#include "partitions/marker_batch.hpp"
-#include "partitions/verification_queue.hpp"
+#include "partitions/requests/marker_batch.hpp"
+#include "partitions/requests/verification_queue.hpp"
 #include "transaction_fixture.hpp"
 
 namespace jackdaw::testing {

@@ -33,6 +33,15 @@ class leader_handover : public replication_test {
     t.partitions.emplace_back().replicas = std::move(replicas);
     client.send<protocol::alter_partition_reassignments_response>(*controller(), 0, 0, request);
   }
+  void prepare_handover() {
+    protocol::prepare_handover_request request;
+    auto& t = request.topics.emplace_back();
+    t.topic_id = topic;
+    t.partitions.emplace_back().leader_epoch = at(n1)->epoch();
+    const auto prepared = client.send<protocol::prepare_handover_response>(n1, 0, 0, request);
+    ASSERT_TRUE(cluster.run_until([&] { return prepared->arrived; }));
+    EXPECT_EQ(prepared->body.error_code, error_code::none);
+  }
   // Exactly the acknowledged records must be in the new leader's log: none is lost, and a retry writes no duplicate.
   void write_until_moved(std::int16_t acks) {
     std::vector<produced> responses;
@@ -118,19 +127,22 @@ TEST_P(leader_handover, a_stalled_follower_delays_the_move_for_a_bounded_time) {
 }
 
 TEST_P(leader_handover, an_abandoned_one_appends_the_held_batches_in_order) {
-  protocol::prepare_handover_request request;
-  auto& t = request.topics.emplace_back();
-  t.topic_id = topic;
-  t.partitions.emplace_back().leader_epoch = at(n1)->epoch;
-  const auto prepared = client.send<protocol::prepare_handover_response>(n1, 0, 0, request);
-  ASSERT_TRUE(cluster.run_until([&] { return prepared->arrived; }));
-  EXPECT_EQ(prepared->body.error_code, error_code::none);
+  ASSERT_NO_FATAL_FAILURE(prepare_handover());
   const auto held = send(n1, "a", -1, {producer_id{7}, producer_epoch{0}, 0});
   const auto next = send(n1, "b", -1, {producer_id{7}, producer_epoch{0}, 1});
   cluster.run_for(seconds(4));
   EXPECT_FALSE(held->arrived);
   ASSERT_TRUE(cluster.run_until([&] { return next->arrived; }, seconds(2)));
   EXPECT_EQ(content_at(n3), (std::vector<std::string>{"0/0:first", "1/0:a", "2/0:b"}));
+}
+
+TEST_P(leader_handover, a_repeated_one_does_not_hold_a_batch_for_longer) {
+  ASSERT_NO_FATAL_FAILURE(prepare_handover());
+  const auto held = send(n1, "a");
+  cluster.run_for(seconds(3));
+  ASSERT_NO_FATAL_FAILURE(prepare_handover());
+  ASSERT_TRUE(cluster.run_until([&] { return held->arrived; }, seconds(1)));
+  EXPECT_EQ(content_at(n3), (std::vector<std::string>{"0/0:first", "1/0:a"}));
 }
 
 TEST_P(leader_handover, ends_early_if_the_intended_leader_crashes) {

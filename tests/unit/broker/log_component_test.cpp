@@ -31,8 +31,8 @@ TEST(log_component, operators_read_of_each_in_the_docs) {
 TEST(log_component, a_line_belongs_to_the_source_that_says_it) {
   EXPECT_EQ(component_of("../../src/broker/quorum/quorum.cpp"), log_component::quorum);
   EXPECT_EQ(component_of("/x/src/broker/controller/broker_watch.cpp"), log_component::nodes);
-  EXPECT_EQ(component_of("/x/src/broker/partitions/log_cleaner.cpp"), log_component::compaction);
-  EXPECT_EQ(component_of("/x/src/broker/partitions/replica_fetcher.cpp"), log_component::replication);
+  EXPECT_EQ(component_of("/x/src/broker/partitions/storage/log_cleaner.cpp"), log_component::compaction);
+  EXPECT_EQ(component_of("/x/src/broker/partitions/replication/replica_fetcher.cpp"), log_component::replication);
   EXPECT_EQ(component_of("/x/src/broker/partitions/partition_opener.cpp"), log_component::partitions);
   EXPECT_EQ(component_of("/x/src/broker/handlers/security/sasl.cpp"), log_component::security);
   EXPECT_EQ(component_of("/x/src/broker/handlers/topics/topics.cpp"), log_component::requests);

@@ -9,7 +9,7 @@ namespace {
 
 class leased_logs : public log_moves {
  protected:
-  broker::hosted_partition* open_log(test_broker& b, std::uint32_t shard, std::string_view topic) {
+  broker::partition* open_log(test_broker& b, std::uint32_t shard, std::string_view topic) {
     return b.state(shard).partitions.find_open({topic_id_of(b, topic), partition_id{0}});
   }
   // The workers of shard 1 can be held while the metadata log goes on.
@@ -41,8 +41,8 @@ TEST_F(leased_logs, a_deletion_waits_for_a_writing_lease_and_not_for_a_reading_o
   test_broker b(1);
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   fill(b, 1);
-  const broker::log_lease reading(*open_log(b, 0, "t"), broker::lease_kind::reading);
-  broker::log_lease writing(*reading, broker::lease_kind::writing);
+  const broker::log_lease reading(*open_log(b, 0, "t"), broker::operation::read);
+  broker::log_lease writing(*reading, broker::operation::removal_checkpoint);
   ASSERT_EQ(delete_topic(b, "t"), error_code::none);
   EXPECT_FALSE(reading || writing);
   EXPECT_TRUE(b.disk->exists("/data/t-0"));
@@ -57,7 +57,7 @@ TEST_F(leased_logs, the_directory_that_a_log_left_stays_until_its_leases_are_bac
     ASSERT_EQ(create_topic(b, "t"), error_code::none);
     fill(b, 1);
     const auto from = where(b, "t").now.directory;
-    broker::log_lease lease(*open_log(b, 0, "t"), broker::lease_kind::writing);
+    broker::log_lease lease(*open_log(b, 0, "t"), broker::operation::removal_checkpoint);
     ASSERT_EQ(move(b, other(from), "t"), error_code::none);
     EXPECT_EQ(where(b, "t").now.directory, other(from));
     EXPECT_FALSE(lease);

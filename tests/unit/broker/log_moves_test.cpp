@@ -58,10 +58,10 @@ TEST_F(log_moves, what_was_deleted_stays_so) {
   b.state(0).partitions.delete_records(*p, offset{6}, {}, [&](const auto& outcome) { is_deleted = bool(outcome); });
   ASSERT_TRUE(is_deleted);
   ASSERT_EQ(move(b, other(where(b, "t").now.directory), "t"), error_code::none);
-  EXPECT_EQ(p->log->log_start_offset(), offset{6});
-  EXPECT_EQ(p->log->log_end_offset(), offset{20});
+  EXPECT_EQ(p->log().log_start_offset(), offset{6});
+  EXPECT_EQ(p->log().log_end_offset(), offset{20});
   EXPECT_EQ(read_all(b, "t", 0, 6).size(), 16U) << "from the batch that holds the start";
-  p->log->check();
+  p->log().check();
 }
 
 TEST_F(log_moves, a_move_can_be_seen_slowed_down_and_cancelled) {

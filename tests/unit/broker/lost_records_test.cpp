@@ -224,7 +224,7 @@ TEST_P(lost_records, a_leader_that_reads_damage_from_its_disk_gives_way_and_copi
   cluster.disk(n1).set_cached(true);
   EXPECT_EQ(read(n1, 1), "NOT_LEADER_OR_FOLLOWER");
   EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("Corrupt log detected (partition=t-0 offset=1 ")));
-  ASSERT_TRUE(cluster.run_until([this] { return !at(n1)->damaged_at && is_whole(3); }));
+  ASSERT_TRUE(cluster.run_until([this] { return !at(n1)->health().corrupt_at && is_whole(3); }));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
 }
 

@@ -1,5 +1,5 @@
 // Very many logs: made and looked at a few at a time, so that nobody who wants one waits for all.
-#include "partitions/log_search.hpp"
+#include "partitions/storage/log_search.hpp"
 
 #include <algorithm>
 #include <array>

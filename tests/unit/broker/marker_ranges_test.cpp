@@ -1,5 +1,5 @@
 // The partition list in commit markers has a limited size, and so has a request that searches for them.
-#include "partitions/marker_ranges.hpp"
+#include "partitions/requests/marker_ranges.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "jackdaw/protocol/transaction_marker.hpp"
-#include "partitions/transaction_outcome.hpp"
+#include "partitions/requests/transaction_outcome.hpp"
 #include "transaction_fixture.hpp"
 
 namespace jackdaw::testing {

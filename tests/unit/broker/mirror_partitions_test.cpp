@@ -5,7 +5,8 @@
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
-#include "partitions/mirror_appends.hpp"
+#include "links/links_feature.hpp"
+#include "links/mirror_appends.hpp"
 #include "replication_fixture.hpp"
 #include "support/test_batch.hpp"
 
@@ -37,7 +38,7 @@ class mirror_partitions : public replication_test {
           metadata::partition_changed{topic, partition_id{0}, state},
           metadata::mirror_changed{topic, std::make_shared<const metadata::mirror_topic>(mirror)}};
     });
-    ASSERT_TRUE(cluster.run_until([&] { return leads(n1) && at(n1)->epoch == leader_epoch{epoch}; }));
+    ASSERT_TRUE(cluster.run_until([&] { return leads(n1) && at(n1)->epoch() == leader_epoch{epoch}; }));
   }
   void promote() {
     metadata::mirror_topic mirror;
@@ -59,7 +60,7 @@ class mirror_partitions : public replication_test {
     return make_batch({test_record{value}}, how);
   }
   link::mirror_outcome copy(broker_id to, std::vector<std::byte> batches, std::int64_t source_start = 0) {
-    auto& mirrors = cluster.state(to, shard_of(0)).partitions.mirrors();
+    auto& mirrors = mirrors_of(cluster.state(to, shard_of(0)));
     auto outcome = mirrors.append({topic, partition_id{0}}, {end_at(to), batches, offset{source_start}});
     cluster.shard(to, shard_of(0)).end_of_batch({cluster.now(), cluster.wall_clock(to)});
     return outcome;
@@ -85,7 +86,7 @@ class mirror_partitions : public replication_test {
     return {found.leader_epoch.value(), found.end_offset.value()};
   }
   std::size_t quarantined_at(broker_id id) {
-    const auto entries = cluster.disk(id).list(log::parent_directory(at(id)->log->directory())).value();
+    const auto entries = cluster.disk(id).list(log::parent_directory(at(id)->log().directory())).value();
     return static_cast<std::size_t>(
         std::ranges::count_if(entries, [](const auto& e) { return e.name.starts_with("t-0.failback."); }));
   }
@@ -101,7 +102,7 @@ TEST_P(mirror_partitions, replicate_the_offsets_epochs_and_log_start_of_the_sour
   expect_everywhere({"1099511627776/3:a", "1104511627776/7:b"});
   EXPECT_FALSE(copy(n2, source_batch(start + 5'000'000'001, 7, "c")).position) << "a follower";
   copy(n1, {}, start + 1);
-  EXPECT_TRUE(cluster.run_until([&] { return at(n3)->log->log_start_offset() == offset{start + 1}; }));
+  EXPECT_TRUE(cluster.run_until([&] { return at(n3)->log().log_start_offset() == offset{start + 1}; }));
 }
 
 TEST_P(mirror_partitions, report_the_epochs_of_the_source_to_clients) {
@@ -146,11 +147,11 @@ TEST_P(mirror_partitions, are_backlogged_until_the_followers_catch_up) {
 TEST_P(mirror_partitions, are_backlogged_while_a_skip_waits_for_a_busy_log) {
   ASSERT_NO_FATAL_FAILURE(start_mirror());
   copy(n1, source_batch(0, 3, "a"));  // not replicated yet, so the skip must restart the log
-  at(n1)->must_sync_to = offset{1};
+  broker::log_lease busy(*at(n1), broker::operation::retention);
   const auto waiting = copy(n1, source_batch(10, 3, "b"), 10).position.value();
   EXPECT_EQ(waiting.log_end, offset{1});
   EXPECT_TRUE(waiting.is_backlogged);
-  at(n1)->must_sync_to = offset{0};
+  busy.give_back();
   ASSERT_TRUE(cluster.run_until(
       [this] { return copy(n1, source_batch(10, 3, "b"), 10).position.value().log_end == offset{11}; }));
   ASSERT_TRUE(reaches(11));
@@ -196,7 +197,7 @@ TEST_P(mirror_partitions, abort_the_open_transactions_of_the_source_once_promote
   ASSERT_TRUE(cluster.run_until([&] { return leads(n2); }));
   EXPECT_EQ(write(n2, "local").base_offset, offset{2});
   EXPECT_EQ(at(n2)->last_stable_offset(), offset{3});
-  EXPECT_THAT(at(n2)->log->find_aborted(offset{0}).run(offset{3}).value(),
+  EXPECT_THAT(at(n2)->log().find_aborted(offset{0}).run(offset{3}).value(),
               ElementsAre(log::aborted_transaction{producer_id{7}, offset{0}, offset{1}, offset{2}}));
 }
 
@@ -223,14 +224,14 @@ TEST_P(mirror_partitions, copy_everything_again_without_a_fork_point_but_only_on
   ASSERT_TRUE(reaches(41));
   expect_everywhere({"40/500:a"});
   copy(n1, {}, 41);
-  ASSERT_TRUE(cluster.run_until([&] { return at(n2)->log->log_start_offset() == offset{41}; }));
+  ASSERT_TRUE(cluster.run_until([&] { return at(n2)->log().log_start_offset() == offset{41}; }));
   elect(n2);
   ASSERT_TRUE(cluster.run_until([&] { return leads(n2); }));
   cluster.shut_down(n2);
   cluster.start(n2);
   ASSERT_TRUE(cluster.run_until([&] { return at(n2) != nullptr && at(n2)->is_following(); }));
   EXPECT_EQ(end_at(n2), offset{41});
-  EXPECT_EQ(at(n2)->log->truncations(), 0u);
+  EXPECT_EQ(at(n2)->log().truncations(), 0u);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, mirror_partitions, ::testing::Values(1, 2));

@@ -99,7 +99,7 @@ class random_replication : public replication_test {
   }
   std::vector<std::byte> bytes_at(broker_id id, std::int32_t partition) {
     std::vector<std::byte> all;
-    auto& log = *at(id, partition)->log;
+    auto& log = log_at(id, partition);
     while (true) {
       const auto from = next_after(all, log.log_start_offset());
       if (from >= log.log_end_offset()) return all;

@@ -25,7 +25,7 @@ class record_deletions : public replication_test {
     return answer->arrived ? answer->body.topics.at(0).partitions.at(0)
                            : protocol::delete_records_response::delete_records_partition_result{};
   }
-  offset start_at(broker_id id) { return at(id) == nullptr ? no_offset : at(id)->log->log_start_offset(); }
+  offset start_at(broker_id id) { return at(id) == nullptr ? no_offset : at(id)->log().log_start_offset(); }
   // One batch.
   void write_batch(broker_id to, int records) {
     protocol::batch_builder builder{protocol::batch_options{}};

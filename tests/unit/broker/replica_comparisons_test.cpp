@@ -25,12 +25,12 @@ class replica_comparisons : public replication_test {
     ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{3}); }));
   }
   std::vector<std::byte> last_batch(broker_id id) {
-    auto& log = *at(id)->log;
+    auto& log = log_at(id);
     return read_at(log, log.log_end_offset() - 1);
   }
   // The last record there is another one from now on.
   void replace_last(broker_id id, std::vector<std::byte> with) {
-    auto& log = *at(id)->log;
+    auto& log = log_at(id);
     const auto last = log.log_end_offset() - 1;
     ASSERT_TRUE(log.truncate_to(last));
     protocol::mutable_batch view{mutable_bytes(with)};
@@ -59,11 +59,11 @@ TEST_P(replica_comparisons, find_other_records_in_a_replica_and_have_them_copied
 
 TEST_P(replica_comparisons, are_not_counted_as_consumer_traffic) {
   ASSERT_NO_FATAL_FAILURE(begin());
-  const auto& traffic = *at(n3)->traffic;
+  const auto& traffic = at(n3)->traffic();
   ASSERT_NO_FATAL_FAILURE(replace_last(n2, "x"));
   ASSERT_TRUE(cluster.run_until([this] { return content_at(n2) == content_at(n1); }, minutes(10)));
   EXPECT_GT(traffic.of<metrics::metric::fetch_requests>(), 0U);
-  for (const auto id : cluster.ids()) EXPECT_EQ(at(id)->traffic->of<metrics::metric::bytes_out>(), 0U);
+  for (const auto id : cluster.ids()) EXPECT_EQ(at(id)->traffic().of<metrics::metric::bytes_out>(), 0U);
 }
 
 TEST_P(replica_comparisons, let_another_replica_lead_if_the_leader_is_alone_with_its_records) {
@@ -97,10 +97,10 @@ TEST_P(replica_comparisons, change_nothing_where_two_replicas_differ) {
 
 TEST_P(replica_comparisons, leave_replicas_alone_that_are_the_same) {
   ASSERT_NO_FATAL_FAILURE(begin());
-  const auto truncations = at(n3)->log->truncations();
+  const auto truncations = at(n3)->log().truncations();
   cluster.run_for(seconds(120));
   for (const auto id : cluster.ids()) EXPECT_THAT(cluster.said(id), Not(Contains(HasSubstr("Replica diverges"))));
-  EXPECT_EQ(at(n3)->log->truncations(), truncations);
+  EXPECT_EQ(at(n3)->log().truncations(), truncations);
 }
 
 // One replica answers late, when the log isn't any more what it was when the question was asked.

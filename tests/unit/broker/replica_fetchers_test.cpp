@@ -1,5 +1,5 @@
 // Replication through fetchers that several owner shards share.
-#include "partitions/replica_fetchers.hpp"
+#include "partitions/replication/replica_fetchers.hpp"
 
 #include "replication_fixture.hpp"
 
@@ -119,7 +119,7 @@ TEST_P(shared_fetchers, replace_a_silent_connection_before_the_socket_timeout) {
 TEST_P(shared_fetchers, the_leader_caches_its_newest_batch_until_it_is_replicated) {
   ASSERT_NO_FATAL_FAILURE(begin());
   EXPECT_EQ(write(n1, "a").error_code, error_code::none);
-  const auto source = [this](offset from) { return at(n1)->log->read(from, 1000, offset{2}, true)->slice.file; };
+  const auto source = [this](offset from) { return log_at(n1).read(from, 1000, offset{2}, true)->slice.file; };
   cluster.pause(n3);
   EXPECT_EQ(write(n1, "b", 1).error_code, error_code::none);
   EXPECT_NE(source(offset{1}), source(offset{0}));

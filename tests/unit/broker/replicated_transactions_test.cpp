@@ -87,8 +87,8 @@ class replicated_transactions : public replication_test {
   bool is_settled(std::int32_t partition, bool commit) {
     const auto leader = leader_of(partition);
     auto* p = leader ? at(*leader, partition) : nullptr;
-    if (p == nullptr || p->log->last_stable_offset(p->high_watermark()) != offset{2}) return false;
-    const auto aborted = p->log->find_aborted(offset{0}).run(offset{2});
+    if (p == nullptr || p->log().last_stable_offset(p->high_watermark()) != offset{2}) return false;
+    const auto aborted = p->log().find_aborted(offset{0}).run(offset{2});
     return aborted && aborted->size() == (commit ? 0U : 1U);
   }
 
@@ -99,7 +99,7 @@ class replicated_transactions : public replication_test {
     ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
     ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{2}); }));
   }
-  offset stable_at(broker_id id) { return at(id)->log->last_stable_offset(high_watermark_at(id)); }
+  offset stable_at(broker_id id) { return at(id)->log().last_stable_offset(high_watermark_at(id)); }
   protocol::end_txn_request ending(bool commit) const {
     protocol::end_txn_request asked;
     asked.transactional_id = "tx";

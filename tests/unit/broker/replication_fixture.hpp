@@ -128,13 +128,17 @@ class replication_test : public ::testing::TestWithParam<std::uint64_t> {
     return 0;
   }
   // Null unless its log is open there.
-  broker::hosted_partition* at(broker_id id, std::int32_t partition = 0) {
+  broker::partition* at(broker_id id, std::int32_t partition = 0) {
     if (!cluster.is_up(id)) return nullptr;
     return cluster.state(id, shard_of(partition)).partitions.find_open({topic, partition_id{partition}});
   }
+  // For reading without side effects, and for changes that the partition must not know of.
+  log::partition_log& log_at(broker_id id, std::int32_t partition = 0) {
+    return const_cast<log::partition_log&>(at(id, partition)->log());
+  }
   offset end_at(broker_id id, std::int32_t partition = 0) {
     const auto* p = at(id, partition);
-    return p == nullptr ? no_offset : p->log->log_end_offset();
+    return p == nullptr ? no_offset : p->log().log_end_offset();
   }
   offset high_watermark_at(broker_id id, std::int32_t partition = 0) {
     const auto* p = at(id, partition);
@@ -204,7 +208,7 @@ class replication_test : public ::testing::TestWithParam<std::uint64_t> {
     std::vector<std::string> out;
     auto* p = at(id, partition);
     if (p == nullptr) return {"not open"};
-    auto& log = *p->log;
+    auto& log = log_at(id, partition);
     for (offset from = log.log_start_offset(); from < log.log_end_offset();) {
       const auto bytes = read_at(log, from);
       if (bytes.empty()) return {"cannot be read"};

@@ -94,7 +94,7 @@ TEST_P(replication, with_flush_messages_what_is_acknowledged_is_on_the_disks_of_
   const auto began = cluster.now();
   for (int i = 1; i <= 5; ++i) {
     EXPECT_EQ(write(n1, "a").error_code, error_code::none);
-    for (const auto id : cluster.ids()) EXPECT_EQ(at(id)->log->recovery_point(), offset{i}) << "node " << id.value();
+    for (const auto id : cluster.ids()) EXPECT_EQ(at(id)->log().recovery_point(), offset{i}) << "node " << id.value();
   }
   EXPECT_LT(cluster.now() - began, milliseconds(700));
 }
@@ -123,7 +123,7 @@ TEST_P(replication, the_start_of_the_log_follows_and_who_ends_before_it_begins_a
   for (const auto* v : {"c", "d", "e"}) write(n1, v);
   const auto deleted = delete_before(n1, 4);
   ASSERT_TRUE(cluster.run_until([&] { return deleted->arrived; }));
-  ASSERT_EQ(at(n2)->log->log_start_offset(), offset{4});
+  ASSERT_EQ(at(n2)->log().log_start_offset(), offset{4});
   cluster.start(n3);
   ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{5}) && has_isr(n1, {n1, n2, n3}); }));
   expect_equal({"4/0:e"});
@@ -194,7 +194,7 @@ TEST_P(replication_restarts, the_high_watermark_of_followers_survives_by_its_che
   });
   ASSERT_TRUE(cluster.run_until([this] { return leads(n2); }));
   EXPECT_EQ(high_watermark_at(n2), offset{2});
-  const auto epoch = std::to_string(at(n2)->epoch.value());
+  const auto epoch = std::to_string(at(n2)->epoch().value());
   EXPECT_EQ(write(n2, "c").error_code, error_code::none);
   cluster.start(n1);
   ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{3}); }));
@@ -209,12 +209,12 @@ TEST_P(replication, a_state_that_is_older_than_the_log_makes_no_leader) {
   write(n1, "a");
   elect(n2);
   ASSERT_TRUE(cluster.run_until([this] { return leads(n2) && !leads(n1); }));
-  at(n1)->log->assign_epoch(leader_epoch{9}, end_at(n1));
-  const auto epochs = at(n1)->log->epochs();
+  log_at(n1).assign_epoch(leader_epoch{9}, end_at(n1));
+  const auto epochs = at(n1)->log().epochs();
   elect(n1);
   ASSERT_TRUE(cluster.run_until([this] { return state_at(n1)->leader == n1 && !leads(n2); }));
   EXPECT_FALSE(leads(n1));
-  EXPECT_EQ(at(n1)->log->epochs(), epochs);
+  EXPECT_EQ(at(n1)->log().epochs(), epochs);
   decide([](auto& s) { s.leader_epoch = leader_epoch{10}; });
   ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }));
   EXPECT_EQ(write(n1, "b").error_code, error_code::none);

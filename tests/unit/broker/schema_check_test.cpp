@@ -1,5 +1,5 @@
 // What becomes of one batch with records that don't fit.
-#include "partitions/schema_check.hpp"
+#include "validation/schema_check.hpp"
 
 #include <gmock/gmock.h>
 

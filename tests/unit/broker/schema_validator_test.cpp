@@ -1,5 +1,5 @@
 // What is decided about single records, given what is known of the registry.
-#include "partitions/schema_validator.hpp"
+#include "validation/schema_validator.hpp"
 
 #include <gmock/gmock.h>
 

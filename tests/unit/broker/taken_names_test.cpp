@@ -1,5 +1,5 @@
 // Deleted topics' names, and when others may have them.
-#include "partitions/taken_names.hpp"
+#include "partitions/storage/taken_names.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // What the markers in other partitions show about an open transaction after a quorum recovery.
-#include "partitions/transaction_outcome.hpp"
+#include "partitions/requests/transaction_outcome.hpp"
 
 #include <gtest/gtest.h>
 
-#include "partitions/marker_ranges.hpp"
+#include "partitions/requests/marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {

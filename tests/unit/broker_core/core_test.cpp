@@ -2,11 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "jackdaw/protocol/messages/list_offsets.hpp"
-#include "node/features.hpp"
 #include "node/supported_apis.hpp"
 #include "unit/broker/replication_fixture.hpp"
-
-std::span<const jackdaw::broker::feature_definition* const> jackdaw::broker::linked_features() noexcept { return {}; }
 
 namespace jackdaw::testing {
 namespace {

@@ -17,7 +17,7 @@
 #include "entry/request.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
-#include "partitions/partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 

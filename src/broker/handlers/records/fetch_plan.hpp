@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "partitions/partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 

@@ -51,19 +51,19 @@ struct offset_question : partition_question {
   leader_epoch epoch;
 };
 
-offset visible_end(const hosted_partition& p, const offset_question& q) {
-  if (q.to_log_end) return p.log->log_end_offset();
+offset visible_end(const partition& p, const offset_question& q) {
+  if (q.to_log_end) return p.log().log_end_offset();
   return q.read_committed ? p.last_stable_offset() : p.high_watermark();
 }
 
 // After a change of leader the end is unknown until the high watermark has reached the start of the new epoch: a client
 // that was told an earlier offset would go back (KIP-207).
-bool is_end_unknown(const hosted_partition& p, const offset_question& q) {
+bool is_end_unknown(const partition& p, const offset_question& q) {
   const auto* l = p.as_leading();
   return l != nullptr && !q.to_log_end && l->core.high_watermark() < l->core.epoch_start();
 }
 
-task<> search_by_time(shard_state& owner, const hosted_partition* p, offset_question* q) {
+task<> search_by_time(shard_state& owner, const partition* p, offset_question* q) {
   const bool was_end_unknown = is_end_unknown(*p, *q);
   timestamp_query query{p->key(), std::nullopt, visible_end(*p, *q), q->deadline};
   if (q->requested_timestamp != max_timestamp) query.target = timestamp_ms{q->requested_timestamp};
@@ -85,15 +85,15 @@ task<> search_by_time(shard_state& owner, const hosted_partition* p, offset_ques
 }
 
 // The offset for -2, -4, -5 and -6, which needs no request to the store; -1 if there is none.
-offset tier_boundary(const metadata::image& image, const hosted_partition& p, std::int64_t which) {
-  const offset start = p.log->log_start_offset();
+offset tier_boundary(const metadata::image& image, const partition& p, std::int64_t which) {
+  const offset start = p.log().log_start_offset();
   if (which == earliest) return start;
-  if (which == earliest_local) return p.log->local_log_start_offset();
-  if (!image.is_tiered(p.topic_id)) return no_offset;
-  const auto* remote = image.find_remote_log(p.topic_id, p.name.partition);
+  if (which == earliest_local) return p.log().local_log_start_offset();
+  if (!image.is_tiered(p.topic_id())) return no_offset;
+  const auto* remote = image.find_remote_log(p.topic_id(), p.name().partition);
   if (which == latest_tiered) return remote != nullptr && !remote->ranges.empty() ? remote->end - 1 : no_offset;
   const offset pending = remote != nullptr ? std::max(start, remote->end) : start;
-  return p.log->local_log_start_offset() < p.log->log_end_offset() ? pending : no_offset;
+  return p.log().local_log_start_offset() < p.log().log_end_offset() ? pending : no_offset;
 }
 
 task<> find_offset(shard_state& owner, offset_question* q) {
@@ -104,10 +104,10 @@ task<> find_offset(shard_state& owner, offset_question* q) {
   }
   auto* p = co_await open_partition(owner, q, q->to_log_end);
   if (p == nullptr) co_return;
-  q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
+  q->error = check_leader_epoch(q->current_leader_epoch, p->epoch());
   if (q->error != error_code::none) co_return;
   // A recopy takes an empty log as proof that the old one cannot return after a crash.
-  if (q->to_log_end && p->is_mirror() && p->log->is_truncating()) {
+  if (q->to_log_end && p->is_mirror() && p->log().is_truncating()) {
     q->error = error_code::offset_not_available;
     co_return;
   }
@@ -123,7 +123,7 @@ task<> find_offset(shard_state& owner, offset_question* q) {
         co_return;
       }
       q->at = visible_end(*p, *q);
-      q->epoch = p->is_mirror() ? p->log->epochs().latest().value_or(leader_epoch{}) : p->epoch;
+      q->epoch = p->is_mirror() ? p->log().epochs().latest().value_or(leader_epoch{}) : p->epoch();
       co_return;
     case earliest:
     case earliest_local:
@@ -131,11 +131,11 @@ task<> find_offset(shard_state& owner, offset_question* q) {
     case earliest_pending_upload:
       q->at = tier_boundary(*owner.image, *p, q->requested_timestamp);
       if (q->at != no_offset)
-        q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->is_mirror() ? leader_epoch{} : p->epoch);
+        q->epoch = p->log().epochs().epoch_at(q->at).value_or(p->is_mirror() ? leader_epoch{} : p->epoch());
       co_return;
     default: break;
   }
-  if (!p->is_placeholder) co_await search_by_time(owner, p, q);
+  if (!p->is_placeholder()) co_await search_by_time(owner, p, q);
 }
 
 distinct_questions<offset_question> offset_questions(const request& r, const list_offsets_request& asked) {

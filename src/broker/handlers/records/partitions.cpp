@@ -25,7 +25,7 @@ struct epoch_question : partition_question {
 task<> find_epoch_end(shard_state& owner, epoch_question* q) {
   const auto* p = co_await open_partition(owner, q);
   if (p == nullptr) co_return;
-  q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
+  q->error = check_leader_epoch(q->current_leader_epoch, p->epoch());
   if (q->error == error_code::none) q->end = p->end_of_epoch(q->epoch);
 }
 
@@ -108,7 +108,7 @@ struct producers_question : partition_question {
 
 task<> list_producers(shard_state& owner, producers_question* q) {
   const auto* p = co_await open_partition(owner, q);
-  if (p != nullptr) q->producers = p->log->describe_producers();
+  if (p != nullptr) q->producers = p->log().describe_producers();
 }
 
 }  // namespace

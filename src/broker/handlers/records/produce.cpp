@@ -11,7 +11,7 @@
 #include "handlers/transactions/transaction_verification.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/software_name.hpp"
-#include "partitions/partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 #include "produce_batches.hpp"
 #include "produce_relay.hpp"
 #include "produce_topics.hpp"

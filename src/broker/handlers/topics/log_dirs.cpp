@@ -52,9 +52,9 @@ std::uint64_t bytes_of_segments(log::disk& disk, const std::string& directory) {
   return bytes;
 }
 
-void note_size(shard_state& owner, const hosted_partition& p, size_question& q) {
-  q.directory = p.directory;
-  q.size_bytes = p.log->size_bytes();
+void note_size(shard_state& owner, const partition& p, size_question& q) {
+  q.directory = p.directory();
+  q.size_bytes = p.log().size_bytes();
   q.move = owner.partitions.find_move(p);
 }
 

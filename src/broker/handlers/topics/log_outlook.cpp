@@ -9,19 +9,19 @@ namespace {
 using outlook_message = protocol::log_outlook;
 
 // What is known of the log without reading its files.
-outlook_message known_of(const shard_state& owner, const hosted_partition& p) {
-  const auto& config = p.log->config();
+outlook_message known_of(const shard_state& owner, const partition& p) {
+  const auto& config = p.log().config();
   outlook_message m;
   m.asked_at_ms = owner.now.wall.value;
   m.is_leader = p.as_leading() != nullptr;
   m.deletes = config.cleanup_delete;
   m.compacts = config.cleanup_compact;
-  m.log_start_offset = p.log->log_start_offset().value();
-  m.log_end_offset = p.log->log_end_offset().value();
+  m.log_start_offset = p.log().log_start_offset().value();
+  m.log_end_offset = p.log().log_end_offset().value();
   m.high_watermark = p.high_watermark().value();
   m.last_stable_offset = p.last_stable_offset().value();
-  m.size_bytes = static_cast<std::int64_t>(p.log->size_bytes());
-  m.segment_count = static_cast<std::int32_t>(p.log->segment_count());
+  m.size_bytes = static_cast<std::int64_t>(p.log().size_bytes());
+  m.segment_count = static_cast<std::int32_t>(p.log().segment_count());
   m.segment_bytes = config.segment_bytes;
   m.retention_ms = config.retention_ms;
   m.retention_bytes = config.retention_bytes;
@@ -56,12 +56,12 @@ void add(outlook_message& m, const log::log_outlook& outlook, const log::log_con
 
 }  // namespace
 
-task<std::string> encoded_outlook(shard_state& owner, const hosted_partition* p) {
-  log::outlook_job job(*p->log, p->high_watermark(), owner.now.wall);
+task<std::string> encoded_outlook(shard_state& owner, const partition* p) {
+  log::outlook_job job(p->log(), p->high_watermark(), owner.now.wall);
   log_description described{known_of(owner, *p)};
   auto& message = described.message;
   const std::string obstacle = owner.partitions.cleaner().why_not(*p);
-  const auto config = p->log->config();
+  const auto config = p->log().config();
   for (const auto& feature : owner.features) feature->describe_log(*p, described);
   auto& disk = owner.disk();
   auto outlook = co_await on_worker(owner, work_class::bulk, [&] { return job.run(disk); });

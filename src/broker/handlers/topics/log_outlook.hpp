@@ -20,6 +20,6 @@ inline std::int64_t or_never(timestamp_ms t) noexcept { return t.value == INT64_
 
 // Runs on the partition's shard, and uses `p` only before its first wait. Gives the encoded message; empty if the log's
 // files can't be read.
-task<std::string> encoded_outlook(shard_state& owner, const hosted_partition* p);
+task<std::string> encoded_outlook(shard_state& owner, const partition* p);
 
 }  // namespace jackdaw::broker

@@ -35,16 +35,17 @@ struct log_question : partition_question {
   controller::log_extent extent{};
 };
 
-result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const hosted_partition& p) {
+result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const partition& p) {
   controller::superseded_prefix prefix;
-  const auto* mirror = owner.image->find_mirror(p.topic_id);
+  const auto* mirror = owner.image->find_mirror(p.topic_id());
   // All replicas copy the same source log, but the epochs that they store depend on the batches that the source still
   // had. Only the log end offset orders mirrored records.
-  const leader_epoch first_local = p.log->config().foreign.below_epoch;
-  if (mirror != nullptr && mirror->fork_epoch == p.applied_fork_epoch && first_local > leader_epoch{0})
+  const leader_epoch first_local = p.log().config().foreign.below_epoch;
+  const bool awaits_failback = p.as_preparing() != nullptr && p.as_preparing()->wanted == replica::role::following;
+  if (mirror != nullptr && !awaits_failback && first_local > leader_epoch{0})
     return controller::superseded_prefix{log::epoch_decrease::anywhere, first_local + -1};
   if (!owner.image->is_imported()) return prefix;
-  const auto decrease = log::read_epoch_decrease(owner.disk(), p.log->directory());
+  const auto decrease = log::read_epoch_decrease(owner.disk(), p.log().directory());
   if (!decrease) return decrease.error();
   if (*decrease) prefix = {(*decrease)->at, (*decrease)->highest};
   return prefix;
@@ -53,18 +54,18 @@ result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, c
 task<> measure_log(shard_state& owner, log_question* q) {
   const auto* p = co_await open_partition(owner, q, true);
   if (p == nullptr) co_return;
-  q->current = p->epoch;
+  q->current = p->epoch();
   const auto superseded = prefix_superseded_by(owner, *p);
   if (!superseded) {
     q->error = error_code::kafka_storage_error;
     co_return;
   }
-  q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset(), *superseded};
-  if (const auto& epochs = p->log->epochs().entries(); owner.image->is_imported() && !epochs.empty())
-    q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log->log_start_offset());
+  q->extent = {p->log().epochs().latest().value_or(leader_epoch{}), p->log().log_end_offset(), *superseded};
+  if (const auto& epochs = p->log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
+    q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log().log_start_offset());
   // As leader, this replica would discard its log, however recent its epoch is.
-  const auto* remote = owner.image->find_remote_log(p->topic_id, p->name.partition);
-  if (remote != nullptr && !tier::continues_remote_log(*p->log, *remote)) q->extent = {};
+  const auto* remote = owner.image->find_remote_log(p->topic_id(), p->name().partition);
+  if (remote != nullptr && !tier::continues_remote_log(p->log(), *remote)) q->extent = {};
 }
 
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.

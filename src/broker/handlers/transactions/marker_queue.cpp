@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "jackdaw/base/assert.hpp"
-#include "partitions/marker_ranges.hpp"
+#include "partitions/requests/marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -129,14 +129,14 @@ task<> search_log(shard_state& owner, marker_search_item* item, marker_query que
                   std::optional<log::producer_description> known) {
   const auto* p = co_await open_partition(owner, item);
   if (p == nullptr) co_return;
-  if (p->epoch != item->epoch) {
+  if (p->epoch() != item->epoch) {
     item->error = error_code::leader_not_available;
     co_return;
   }
   const auto high_watermark = p->high_watermark();
-  const bool is_compacted = p->log->config().cleanup_compact;
+  const bool is_compacted = p->log().config().cleanup_compact;
   auto job =
-      known ? log::find_last_marker(*p->log, *known) : log::find_last_marker(*p->log, query.producer, query.since);
+      known ? log::find_last_marker(p->log(), *known) : log::find_last_marker(p->log(), query.producer, query.since);
   const auto found = co_await on_worker(owner, work_class::bulk, [&job, &disk = owner.disk()] { return job(disk); });
   if (!found) {
     item->error = error_code::kafka_storage_error;
@@ -160,13 +160,13 @@ task<> search_partition(shard_state& owner, marker_search_item* item) {
   if (p == nullptr) co_return;
   // The new leader epoch keeps out late markers of the lost coordinator. A lost allocation has yet to be reported.
   if (metadata::first_unfenced_producer_id(*owner.image) != item->first_unfenced || p->as_leading() == nullptr ||
-      (p->is_placeholder && owner.partitions.found_in(p->name)))
+      (p->is_placeholder() && owner.partitions.found_in(p->name())))
     item->error = error_code::leader_not_available;
-  if (item->error != error_code::none || p->is_placeholder) co_return;
-  item->epoch = p->epoch;
+  if (item->error != error_code::none || p->is_placeholder()) co_return;
+  item->epoch = p->epoch();
   const bool is_stable = have_followers_truncated(p->as_leading()->core, owner.node_id());
-  const auto producers = p->log->describe_producers();
-  const auto expired_before = subtract_ms(owner.now.wall, p->log->config().producer_id_expiration_ms);
+  const auto producers = p->log().describe_producers();
+  const auto expired_before = subtract_ms(owner.now.wall, p->log().config().producer_id_expiration_ms);
   for (const auto& q : *item->queries) {
     if (item->error != error_code::none) break;
     const auto known = std::ranges::lower_bound(producers, q.producer, {}, &log::producer_description::id);

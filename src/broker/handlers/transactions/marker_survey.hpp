@@ -7,7 +7,7 @@
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/protocol/messages/describe_producers.hpp"
-#include "partitions/fenced_transactions.hpp"
+#include "partitions/requests/fenced_transactions.hpp"
 
 namespace jackdaw::broker {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "jackdaw/base/bytes.hpp"
-#include "partitions/marker_fence.hpp"
+#include "partitions/requests/marker_fence.hpp"
 
 namespace jackdaw::broker {
 

@@ -76,14 +76,14 @@ class operator_marker_run {
            marker_.coordinator_epoch < open.coordinator_epoch;
   }
 
-  // Waits while the partition is held, because the marker would then be queued behind batches that this check misses.
+  // Waits while appends wait, because the marker would then be queued behind batches that this check misses.
   task<> read_partition() {
     for (;;) {
       const auto* p = co_await open_partition(owner_, &entry_);
       if (p == nullptr) co_return;
-      if (!p->is_held) {
+      if (!p->must_wait(operation::append)) {
         open_.reset();
-        for (const auto& producer : p->log->describe_producers()) {
+        for (const auto& producer : p->log().describe_producers()) {
           if (producer.id == marker_.producer && producer.transaction_start != no_offset) open_ = producer;
         }
         co_return;

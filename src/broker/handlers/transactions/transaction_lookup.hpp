@@ -2,7 +2,7 @@
 #pragma once
 
 #include "entry/shard_state.hpp"
-#include "partitions/fenced_transactions.hpp"
+#include "partitions/requests/fenced_transactions.hpp"
 
 namespace jackdaw::broker {
 

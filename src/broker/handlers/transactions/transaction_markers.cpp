@@ -17,8 +17,8 @@
 #include "marker_timestamps.hpp"
 #include "member/cluster_member.hpp"
 #include "operator_marker.hpp"
-#include "partitions/marker_batch.hpp"
-#include "partitions/marker_ranges.hpp"
+#include "partitions/requests/marker_batch.hpp"
+#include "partitions/requests/marker_ranges.hpp"
 
 namespace jackdaw::broker {
 namespace {

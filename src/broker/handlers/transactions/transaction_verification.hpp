@@ -9,7 +9,7 @@
 
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/unique_function.hpp"
-#include "partitions/partition_jobs.hpp"
+#include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
 

@@ -1,0 +1,127 @@
+// What follows when a partition's log end or high watermark moves: appends that wait are acknowledged, fetches that
+// wait hear of it, checkpoints are due.
+//
+//   appended --held here (synced where asked)--> core --all in sync have it--> high watermark --> readers, acks
+#pragma once
+
+#include <map>
+#include <string>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "context/shard_context.hpp"
+#include "partitions/partition_events.hpp"
+#include "partitions/partition_table.hpp"
+#include "partitions/requests/partition_jobs.hpp"
+
+namespace jackdaw::broker {
+
+class partition_progress {
+ public:
+  partition_progress(shard_context& shard, partition_events& events, partition_table& table)
+      : shard_(shard), events_(events), table_(table) {}
+
+  // ---- a leading partition's log
+  // Records were appended, up to the log's end. `is_held`: they count as this broker's copy already.
+  void appended(partition& p, std::int64_t bytes, bool is_held);
+  // This broker holds everything before `end`, as durably as the topic asks.
+  void holds(partition& p, offset end);
+  // The leader's high watermark moved.
+  void moved(partition& p);
+
+  // ---- appends that wait
+  // Whether an append with this end needn't wait.
+  static bool is_acknowledged(const leading& l, offset end, bool for_all) noexcept;
+  // `job->done` is called when all items are acknowledged, refused or too late.
+  void wait(append_job_ptr job);
+  // Refuses all appends that wait for this partition.
+  void refuse_waiting(leading& l, protocol::error_code code, const std::string& why);
+
+  // ---- fetches that wait
+  void watch(read_job& job);
+  // The same for the job's session and one partition, until the session heard of as many bytes as its fetches wait for.
+  void watch(const read_item& item, const read_job& job);
+  void unwatch(fetch_key key);
+  // The session has forgotten this partition.
+  void unwatch(fetch_key session, const partition_key& key);
+  // Ends the wait of the partition's watchers: they learn of its new state when they read again.
+  void wake_watchers(partition& p) { wake_watchers(p.key(), p.readers().watchers); }
+  void wake_watchers(const partition_key& key, partition_table::watcher_list& watchers);
+  // The same for those that wait for tiered storage. They remain watchers.
+  void wake_remote_watchers(const partition_key& key);
+  // Ends the wait of one fetch, which then reads again.
+  void wake(fetch_key fetch) { to_wake_[fetch].bytes = INT32_MAX; }
+  // After a batch of events: tells the watchers which data came.
+  void tell_watchers();
+
+  // ---- a followed partition's log
+  void follower_appended(partition& p, std::int64_t bytes);
+  // The partition's high watermark has changed.
+  void follower_committed(partition& p);
+
+  // ---- checkpoints
+  // All values that a checkpoint has: the log's start moved, among others.
+  void note_checkpoints(partition& p);
+  void note_high_watermark(partition& p);
+  // Passes on the values that moved since the last call.
+  void checkpoint_recovery_points();
+  void checkpoint_high_watermarks();
+  bool has_due_recovery_points() const noexcept { return !recovery_points_due_.empty(); }
+  bool has_due_high_watermarks() const noexcept { return !high_watermarks_due_.empty(); }
+  void recovery_point_moved(partition& p);
+
+  // ---- disks
+  // An operation on the log's files failed: the whole data directory may have.
+  void note_disk_error(const partition& p, errc code) { note_disk_error(p.directory(), code); }
+  // A log refused a write, or couldn't be opened for it.
+  void write_failed(const partition_key& key, std::size_t directory, errc code) {
+    note_disk_error(directory, code);
+    if (code != errc::busy) write_failed_(key, directory);
+  }
+  using write_failed_function = unique_function<void(const partition_key&, std::size_t directory)>;
+  void when_write_fails(write_failed_function f) { write_failed_ = std::move(f); }
+
+ private:
+  struct news {
+    partition_key key;
+    std::int64_t bytes = 0;
+    bool end_moved = false;             // for replicas
+    bool high_watermark_moved = false;  // for clients
+    std::int64_t stable_bytes = 0;      // for clients that read committed records
+  };
+  struct wake_up {
+    std::int64_t bytes = 0;
+    std::vector<std::uint32_t> slots;
+  };
+  using wake_ups = std::map<fetch_key, wake_up>;
+  using partition_set = std::unordered_set<partition_key, partition_key_hash>;
+
+  void note_disk_error(std::size_t directory, errc code) {
+    if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);
+  }
+  void note_news(const partition& p, const news& n);
+  void note_visible(partition& p, std::int64_t bytes, bool end_moved);
+  bool tell(partition_watcher& w, const news& n, wake_ups& to) const;
+  bool insert_key(partition_set& into, const partition_key& key);
+  void forget_watcher(const partition_watcher& w, const partition_key& key);
+  void became_visible(partition& p, leading& l);
+  void release(partition& p, leading& l);
+  void timed_out(const std::shared_ptr<waiting_append>& append);
+  void answer(std::vector<ack_queue::waiter> ready);
+
+  shard_context& shard_;
+  partition_events& events_;
+  partition_table& table_;
+  std::map<fetch_key, std::vector<partition_key>> watched_;
+  std::map<fetch_key, partition_set> watched_by_sessions_;  // an entry remains until its session closes
+  // Each wake-up removes a session's watch and its next fetch adds it again, so the nodes are reused.
+  std::vector<partition_set::node_type> spare_nodes_;
+  std::vector<news> news_;
+  wake_ups to_wake_;
+  write_failed_function write_failed_;
+  std::vector<partition_key> recovery_points_due_;
+  std::vector<partition_key> high_watermarks_due_;
+};
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,390 @@
+#include "partition_roles.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/backoff.hpp"
+
+namespace jackdaw::broker {
+
+using protocol::error_code;
+
+namespace {
+
+// Other brokers have led since this state: a broker that starts hears of old states before the newest. If it led by an
+// old one, its log would forget where later epochs began, and its followers would be told to cut records that they
+// have.
+bool is_outdated(const partition& p, const metadata::partition_state& state) {
+  const auto latest = p.log().epochs().latest();
+  return latest && *latest > state.leader_epoch;
+}
+
+// An earlier process has written in this epoch, and some of its records may be lost. Controllers begin a new epoch
+// before they let such a broker in; a controller of the first release does when it hears that the replica lacks
+// records.
+bool is_outlived(const shard_context& shard, const partition& p, const metadata::partition_state& state) {
+  const bool is_first_role = p.epoch() == leader_epoch{};
+  return is_first_role && !shard.storage().kept_epoch_of_present() && p.log().epochs().latest() == state.leader_epoch;
+}
+
+}  // namespace
+
+void partition_roles::take_role(partition& p) {
+  if (const auto* topic = shard_.image->find_topic(p.topic_id())) follow(p, *topic);
+}
+
+void partition_roles::follow(partition& p, const metadata::topic& topic) {
+  JD_ASSERT(topic.id() == p.topic_id() && topic.has(p.name().partition), p.name().topic, p.name().partition.value());
+  const auto& state = topic.partition(p.name().partition);
+  JD_ASSERT(state.leader_epoch >= p.epoch(), state.leader_epoch.value(), p.epoch().value(), p.name().topic);
+  if (state.is_unallocated) return lost_.claim(p);
+  lost_.follow(p, state);
+  p.notes().is_balancing = state.is_balancing && state.adding_replicas.contains(shard_.node_id());
+  if (p.role() == replica::role::preparing) p.end_role();
+  if (must_prepare(p, replica::role::following, state)) return;
+  if (state.leader == shard_.node_id()) return lead_on(p, topic, state);
+  const auto* f = p.as_following();
+  if (f != nullptr && f->leader == state.leader && p.epoch() == state.leader_epoch) return;
+  if (p.as_leading() != nullptr) {
+    shard_.log(log_level::debug, "Resigned partition leadership (partition=" + log::directory_name(p.name()) +
+                                     " leader_epoch=" + std::to_string(state.leader_epoch.value()) + ")");
+  }
+  resign(p, error_code::not_leader_or_follower, "another broker leads this partition now");
+  p.set_epoch(state.leader_epoch);
+  // The controller may still count on a corrupt replica.
+  if (p.health().corrupt_at && p.health().has_unreported_fault()) return;
+  if (state.leader.value() >= 0 && !defers_role(p)) steps_.begin(p, state.leader);
+}
+
+bool partition_roles::defers_role(partition& p) {
+  if (p.may_start(operation::role_change)) return false;
+  if (!p.is_waiting(operation::role_change)) {
+    p.wait(operation::role_change, [this](partition* still) {
+      if (still != nullptr) take_role(*still);
+    });
+  }
+  return true;
+}
+
+bool partition_roles::must_prepare(partition& p, replica::role role, const metadata::partition_state& state) {
+  for (auto* extension : extensions_) {
+    const auto obstacle = extension->obstacle_to(role, p);
+    if (!obstacle) continue;
+    resign(p, error_code::not_leader_or_follower, std::string(*obstacle));
+    p.set_epoch(state.leader_epoch);
+    p.start_preparing({extension, role});
+    if (preparing_.insert(p.key()).second) tasks_.spawn(prepare(p.key()));
+    return true;
+  }
+  return false;
+}
+
+task<> partition_roles::prepare(partition_key key) {
+  const auto find_preparing = [&] {
+    auto* p = is_closed_ ? nullptr : table_.find(key);
+    return p != nullptr && p->preparer() != nullptr ? p : nullptr;
+  };
+  co_await next_turn(shard_);
+  auto retries = backoff::up_to(std::chrono::seconds(1));
+  while (const auto* p = find_preparing()) {
+    co_await p->preparer()->prepare(key, p->epoch());
+    if (auto* attempted = find_preparing()) take_role(*attempted);
+    if (find_preparing() != nullptr) co_await pause(shard_, retries.next());
+  }
+  preparing_.erase(key);
+}
+
+// The state names this broker leader, perhaps as before.
+void partition_roles::lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
+  if (p.health().has_unreported_fault()) return;
+  if (is_outlived(shard_, p, state) && lost_.lost_records(p)) return;
+  auto* l = p.as_leading();
+  if (l == nullptr || p.epoch() != state.leader_epoch) {
+    steps_.end(p);
+    p.set_epoch(state.leader_epoch);
+    if (l == nullptr && is_outdated(p, state)) return;
+    if (!defers_role(p)) lead(p, topic, state);
+    replace_damaged(p);
+    return give_way(p);
+  }
+  if (l->core.partition_epoch() == state.partition_epoch.value()) return;
+  count_isr_change(l->core, state);
+  const bool moved =
+      l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(), shard_.now.steady);
+  l->is_recovering = state.leader_recovering;
+  if (moved) progress_.moved(p);
+  note_sync(p);
+  propose_isr(p);
+  // Another replica may have come into the ISR.
+  replace_damaged(p);
+  give_way(p);
+}
+
+// The controller takes a dead broker out of the ISR: Kafka's leaders don't count that either.
+void partition_roles::count_isr_change(const replica::partition_leader& before,
+                                       const metadata::partition_state& after) {
+  const auto was = before.isr();
+  const bool fell_behind = std::any_of(was.begin(), was.end(), [&](broker_id id) {
+    const auto* b = shard_.image->find_broker(id);
+    return !after.isr.contains(id) && b != nullptr && !b->fenced && !b->shutting_down;
+  });
+  const bool came_back = std::any_of(after.isr.begin(), after.isr.end(),
+                                     [&](broker_id id) { return std::find(was.begin(), was.end(), id) == was.end(); });
+  auto& changes = table_.activity().changes;
+  if (fell_behind) changes.add<metrics::metric::isr_shrinks>();
+  if (came_back) changes.add<metrics::metric::isr_expands>();
+}
+
+void partition_roles::note_sync(partition& p) {
+  const auto* l = p.as_leading();
+  if (l != nullptr && !l->core.has_all_in_sync()) {
+    not_in_sync_.insert(p.key());
+  } else {
+    not_in_sync_.erase(p.key());
+  }
+}
+
+void partition_roles::brokers_changed() {
+  // Proposing an ISR changes no role, so the list stays as it is.
+  for (const auto& key : not_in_sync_) {
+    if (auto* p = table_.find(key)) propose_isr(*p);
+  }
+}
+
+void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
+  if (must_prepare(p, replica::role::leading, state)) return;
+  replica::partition_leader::start start;
+  start.self = shard_.node_id();
+  start.leader_epoch = state.leader_epoch;
+  start.partition_epoch = state.partition_epoch.value();
+  start.replicas = state.replicas.all();
+  start.isr = state.isr.all();
+  start.log_end = p.log().log_end_offset();
+  start.high_watermark = p.initial_high_watermark(replica::role::leading);
+  if (p.awaits_sync()) {
+    const auto* before = p.as_leading();
+    start.held_end =
+        std::max(start.high_watermark, before != nullptr ? before->core.log_end() : p.log().recovery_point());
+  }
+  const auto known = std::min(p.high_watermark(), start.log_end);
+  p.set_epoch(state.leader_epoch);
+  p.start_leading(replica::partition_leader(start, configs_.of_leaders(topic), shard_.now.steady));
+  p.update_log_start();
+  p.readers().counted_stable = p.last_stable_offset();
+  note_sync(p);
+  progress_.wake_watchers(p);  // fetches of an earlier epoch
+  if (p.high_watermark() > known) progress_.moved(p);
+  p.as_leading()->is_recovering = state.leader_recovering;
+  if (state.leader_recovering) propose_isr(p);
+  for (auto* extension : extensions_) extension->on_leading(p);
+  if (leads_) leads_(p);
+}
+
+void partition_roles::resign(partition& p, error_code code, const std::string& why) {
+  steps_.end(p);
+  auto ended = p.end_role();
+  if (auto* l = std::get_if<leading>(&ended)) {
+    shard_.timers.cancel(l->isr_timer);
+    note_sync(p);
+    progress_.refuse_waiting(*l, code, why);
+  }
+  progress_.wake_watchers(p);
+}
+
+result<void> partition_roles::restart_log(partition& p, offset start) {
+  auto restarted = p.restart_at(start);
+  if (p.log().log_end_offset() != start) return restarted;
+  // The new leader state starts with the high watermark at the log start offset, and no follower's position.
+  resign(p, error_code::not_leader_or_follower, "the log start offset has changed");
+  progress_.note_checkpoints(p);
+  take_role(p);
+  return restarted;
+}
+
+void partition_roles::settings_changed(partition& p, const metadata::topic& topic) {
+  p.maintain([&](log::partition_log& log) { log.set_config(configs_.of_logs(topic)); });
+  auto* l = p.as_leading();
+  if (l != nullptr && l->core.settings_changed(configs_.of_leaders(topic))) progress_.moved(p);
+}
+
+void partition_roles::log_was_recovered(partition& p, offset end_before) {
+  const auto end = p.log().log_end_offset();
+  if (end < end_before) {
+    shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
+                                     " first_offset=" + std::to_string(end.value()) + " last_offset=" +
+                                     std::to_string(end_before.value() - 1) + "): the disk did not persist them");
+    if (lost_.lost_records(p) && p.as_leading() != nullptr) {
+      return resign(p, error_code::not_leader_or_follower,
+                    "this replica has lost records that other replicas may have");
+    }
+  }
+  if (const auto* f = p.as_following(); f != nullptr && f->core.log_end() != p.log().log_end_offset()) {
+    const auto leader = f->leader;
+    steps_.end(p);
+    return steps_.begin(p, leader);
+  }
+  const auto* topic = shard_.image->find_topic(p.topic_id());
+  auto* l = p.as_leading();
+  if (l == nullptr || topic == nullptr || l->core.log_end() <= p.log().log_end_offset()) return;
+  lead(p, *topic, topic->partition(p.name().partition));
+}
+
+void partition_roles::mark_unwritable(partition& p) {
+  p.health().is_unwritable = true;
+  give_way(p);
+}
+
+// The records of a sound log can be read until another broker leads.
+void partition_roles::give_way(partition& p) {
+  if (!p.health().is_unwritable || p.health().has_unreported_fault()) return;
+  if (!p.log().needs_repair()) return lost_.cannot_write(p.key());
+  if (lost_.mark_unwritable(p))
+    resign(p, error_code::not_leader_or_follower,
+           "this replica is not writable; leadership is moving to another replica");
+}
+
+void partition_roles::writable_again(partition& p) {
+  if (std::exchange(p.health().is_unwritable, false)) lost_.can_write_again(p);
+}
+
+void partition_roles::found_damage(partition& p, offset at) {
+  if (p.health().corrupt_at && *p.health().corrupt_at <= at) return;
+  p.health().corrupt_at = at;
+  shard_.log(log_level::error, "Corrupt log detected (partition=" + log::directory_name(p.name()) +
+                                   " offset=" + std::to_string(at.value()) + " path=" + p.log().directory() +
+                                   "): the data on disk differs from what was written");
+  replace_damaged(p);
+}
+
+// While no other replica is in sync, this one stays as it is: all but the damaged batch can still be read.
+void partition_roles::replace_damaged(partition& p) {
+  if (!p.health().corrupt_at || p.health().has_unreported_fault()) return;
+  if (*p.health().corrupt_at < p.log().local_log_start_offset())
+    return p.health().corrupt_at.reset();  // the segment was deleted
+  const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
+  const auto* f = p.as_following();
+  if (f != nullptr && state != nullptr && !state->isr.contains(shard_.node_id())) {
+    const auto leader = f->leader;
+    steps_.end(p);
+    return steps_.begin(p, leader);
+  }
+  if (lost_.mark_unwritable(p))
+    resign(p, error_code::not_leader_or_follower, "this replica is corrupt; leadership is moving to another replica");
+}
+
+// ---- replicas
+
+error_code partition_roles::check_replica(const partition& p, const reader_identity& reader,
+                                          const fetch_target& target) const {
+  JD_ASSERT(p.as_leading() != nullptr && reader.is_replica(), reader.replica.value());
+  const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr || !state->replicas.contains(reader.replica)) {
+    // The replica may know of a newer state than this broker: then it asks again.
+    return target.current_leader_epoch.value() >= 0 ? error_code::unknown_leader_epoch
+                                                    : error_code::not_leader_or_follower;
+  }
+  // A request that an earlier process of that broker sent doesn't count.
+  const auto* registered = shard_.image->find_broker(reader.replica);
+  const bool is_stale = registered != nullptr && reader.epoch.value() >= 0 && reader.epoch < registered->epoch;
+  return is_stale ? error_code::not_leader_or_follower : error_code::none;
+}
+
+// The replica in the client's rack that is in sync and has the offset that the client asks for; of several the one
+// whose log is longest.
+broker_id partition_roles::nearest_replica(const partition& p, const std::string& rack, offset from) const {
+  broker_id nearest{-1};
+  const auto* l = p.as_leading();
+  const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
+  if (l == nullptr || state == nullptr || shard_.config().rack == rack) return nearest;
+  offset most = from - 1;
+  for (const auto id : state->replicas) {
+    const auto* b = shard_.image->find_broker(id);
+    const auto end = l->core.follower_end(id);
+    if (b == nullptr || b->fenced || b->rack != rack || !end || *end <= most || !l->core.is_in_sync(id)) continue;
+    if (l->core.follower_start(id) > from) continue;
+    nearest = id;
+    most = *end;
+  }
+  return nearest;
+}
+
+bool partition_roles::fetched(partition& p, const reader_identity& reader, offset from) {
+  auto* l = p.as_leading();
+  JD_ASSERT(l != nullptr && from <= p.log().log_end_offset(), from.value(), p.log().log_end_offset().value());
+  const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
+  // This may be a delayed fetch from a replaced connection. The current session then reports its offset again.
+  if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.wake_watchers(p);
+  if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
+  propose_isr(p);
+  return again;
+}
+
+// ---- the ISR that a leader wants
+
+void partition_roles::isr_refused(partition& p, leader_epoch epoch, std::uint64_t number) {
+  auto* l = p.as_leading();
+  if (l == nullptr || p.epoch() != epoch) return;
+  if (l->core.isr_refused(number, shard_.now.steady)) progress_.moved(p);
+  wait_for_lag(p);
+}
+
+void partition_roles::note_eligible(partition& p, leading& l) const {
+  const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr) return;
+  for (const auto id : state->replicas) {
+    const auto* b = shard_.image->find_broker(id);
+    const auto said = l.core.follower_epoch(id);
+    const bool serves = b != nullptr && !b->fenced && !b->shutting_down && !state->lost_replicas.contains(id);
+    l.core.eligible(id, serves && (said == broker_epoch{} || said == b->epoch));
+  }
+}
+
+void partition_roles::propose_isr(partition& p) {
+  auto* l = p.as_leading();
+  if (!proposer_ || l == nullptr) return;
+  if (!l->core.has_all_in_sync()) note_eligible(p, *l);
+  if (const auto wanted = l->core.propose_isr(shard_.now.steady, l->is_recovering))
+    proposer_(p.key(), p.epoch(), *wanted);
+  wait_for_lag(p);
+}
+
+// A timer, since a follower that stays away sends no request that would make this broker look.
+void partition_roles::wait_for_lag(partition& p) {
+  auto* l = p.as_leading();
+  if (!proposer_ || l == nullptr || l->isr_timer != timer_queue::handle{}) return;
+  const auto due = l->core.wake_at();
+  if (!due) return;
+  l->isr_timer =
+      shard_.timers.schedule(std::max(*due, shard_.now.steady + std::chrono::milliseconds(1)), [this, key = p.key()] {
+        auto* still = table_.find(key);
+        if (still == nullptr || still->as_leading() == nullptr) return;
+        still->as_leading()->isr_timer = {};
+        propose_isr(*still);
+      });
+}
+
+// ---- partitions that have no log yet
+
+// Broker epochs are omitted: whichever process runs a replica, it lacks no record.
+void partition_roles::propose_allocation(const partition_key& key, const metadata::partition_state& state) {
+  replica::isr_proposal unchanged;
+  unchanged.isr.assign(state.isr.begin(), state.isr.end());
+  unchanged.epochs.resize(state.isr.size());
+  unchanged.partition_epoch = state.partition_epoch.value();
+  if (proposer_) proposer_(key, state.leader_epoch, unchanged);
+}
+
+void partition_roles::assign_placeholder(partition& p, const metadata::topic& topic) {
+  const auto& state = topic.partition(p.name().partition);
+  p.set_epoch(state.leader_epoch);
+  if (state.leader == broker_id{}) return;
+  if (state.leader != shard_.node_id()) return p.start_following(state.leader, 0);
+  replica::partition_leader::start start;
+  start.self = state.leader;
+  start.leader_epoch = state.leader_epoch;
+  start.replicas = start.isr = {&state.leader, 1};  // no follower has anything to confirm
+  start.log_end = start.high_watermark = offset{0};
+  p.start_leading(replica::partition_leader(start, configs_.of_leaders(topic), shard_.now.steady));
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,461 @@
+#include "partition_reads.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "context/waits.hpp"
+#include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/removals.hpp"
+#include "partitions/replication/stale_replicas.hpp"
+
+namespace jackdaw::broker {
+
+using protocol::error_code;
+
+namespace {
+
+// Above the fetch offset if compaction left no records between that and the local log.
+offset local_read_offset(const partition& p, const read_item& item) {
+  return std::max(item.target.fetch_offset, p.log().local_log_start_offset());
+}
+
+}  // namespace
+
+struct partition_reads::slow_item {
+  std::size_t item;
+  slow_part read;
+  std::uint32_t truncations;  // of the log when the read began
+  offset from;
+  result<log::read_slice> slice = log::read_slice{};
+  result<std::vector<log::aborted_transaction>> aborted = std::vector<log::aborted_transaction>{};
+
+  // On a worker.
+  void run() {
+    if (read.records) {
+      slice = read.records->run();
+      if (!slice || slice->empty()) return;
+      read.end = slice->end;
+    }
+    if (read.aborted) aborted = read.aborted->run(read.end);
+  }
+};
+
+void partition_reads::read_logs(read_job_ptr job) {
+  std::vector<slow_item> slow;
+  room r{job->max_bytes, job->allows_oversized_batch, job->speculative_bytes};
+  for (std::size_t i = 0; i < job->items.size(); ++i) {
+    auto& item = job->items[i];
+    if (item.error != error_code::none) continue;  // its log could not be opened
+    auto* p = table_.find({item.target.topic_id, item.target.partition});
+    if (p == nullptr) p = opener_.placeholder({item.target.topic_id, item.target.partition});
+    if (p == nullptr) return read_when_open(std::move(job));
+    ++looked_at_;
+    // A placeholder has no counters, because most requests that create one count nothing.
+    auto& traffic = p->is_placeholder() ? *table_.activity().topics.of(p->topic_id()) : p->traffic();
+    traffic.add<metrics::metric::fetch_requests>();
+    if (auto part = read_one(*p, item, *job, r))
+      slow.push_back({i, std::move(*part), p->log().truncations(), local_read_offset(*p, item)});
+  }
+  if (slow.empty()) return finish_read(std::move(job));
+  read_on_worker(std::move(job), std::move(slow));
+}
+
+void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> slow) {
+  struct worker_state {
+    read_job_ptr job;
+    std::vector<slow_item> slow;
+  };
+  // A watch tells only of what comes after it, so it can't wait for the worker's count of bytes.
+  if (job->watch_below_bytes > 0) progress_.watch(*job);
+  auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow)});
+  shard_.env.run_on_worker(
+      work_class::read,
+      [w] {
+        for (auto& s : w->slow) s.run();
+      },
+      [this, w]() {
+        for (auto& s : w->slow) {
+          const bool is_current = apply_slow_read(w->job->items[s.item], *w->job, s);
+          s.read.quota = {};
+          if (!is_current && w->job->watch_below_bytes > 0) progress_.wake(w->job->watcher);
+        }
+        auto done = std::move(w->job->done);
+        done(std::move(w->job));
+      });
+}
+
+// Begins the read anew when all its logs are open, or known to be unusable.
+void partition_reads::read_when_open(read_job_ptr job) {
+  struct parked {
+    read_job_ptr job;
+    std::size_t left = 1;
+  };
+  auto w = std::make_shared<parked>();
+  w->job = std::move(job);
+  const auto arrived = [this, w] {
+    if (--w->left == 0) read_logs(std::move(w->job));
+  };
+  for (auto& item : w->job->items) {
+    item.records = {};
+    item.available_bytes = 0;
+    item.error = error_code::none;
+    const partition_key key{item.target.topic_id, item.target.partition};
+    if (opener_.is_unallocated(key)) continue;
+    ++w->left;
+    const auto opened = [&item, arrived](open_outcome found) {
+      if (!found) item.error = found.error().code;
+      arrived();
+    };
+    w->job->only_from_leader ? opener_.with_led(key, opened) : opener_.with_held(key, opened);
+  }
+  arrived();
+}
+
+// `limit` bytes were allowed. If more records follow, a limit or the end of a segment keeps them out, and waiting for
+// others wouldn't make the answer larger.
+void partition_reads::take_slice(read_item& item, log::read_slice&& s, std::int64_t limit) {
+  item.available_bytes = s.more ? std::max<std::int64_t>(s.size_bytes, limit) : s.size_bytes;
+  item.is_deferred = s.more && s.empty();
+  item.records_end = s.end;
+  item.records = {std::move(s.file), s.position, s.size_bytes};
+}
+
+namespace {
+
+// Waiting wouldn't bring these records into the response, so they count for min.bytes.
+std::nullopt_t defer_read(read_item& item) {
+  item.is_deferred = true;
+  item.available_bytes = std::max(item.target.max_bytes, 0);
+  return std::nullopt;
+}
+
+// A replica reads records that aren't committed yet: they become so when the replicas have them.
+offset bound_of(const partition& p, const read_job& job) {
+  if (job.reader.sees_all()) return p.log().log_end_offset();
+  return job.read_committed ? p.last_stable_offset() : p.high_watermark();
+}
+
+}  // namespace
+
+// How many bytes the replication quota lets a replica have. A replica in sync isn't held up, since acknowledgements
+// wait for it.
+shared_rate::reservation partition_reads::allowed(const partition& p, const read_item& item, const read_job& job,
+                                                  const room& r) {
+  const auto wanted = r.grant(item);
+  if (!job.reader.is_replica() || !throttle_.concerns(replication_side::leader, p)) return {wanted};
+  if (p.as_leading()->core.is_in_sync(job.reader.replica)) return {wanted};
+  if (item.is_speculative) return {0, throttle_.wait(replication_side::leader)};
+  return throttle_.reserve(replication_side::leader, wanted);
+}
+
+void partition_reads::count(const partition& p, read_item& item, const read_job& job) {
+  item.is_charged = job.reader.is_replica() && throttle_.concerns(replication_side::leader, p);
+  if (item.is_charged) throttle_.used(replication_side::leader, item.records.size);
+}
+
+std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p, read_item& item, const read_job& job,
+                                                                    room& r) {
+  // The item may have been read before, while another log wasn't open yet.
+  item.is_watched = item.is_deferred = false;
+  item.throttled_for = {};
+  item.remote = remote_status::none;
+  item.aborted.clear();
+  item.preferred_replica = broker_id{-1};
+  item.removals = log::removals(p.log()).mark;
+  item.error = admit(p, item.target, job);
+  if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
+  const offset from = local_read_offset(p, item);
+  offset bound = bound_of(p, job);
+  if (item.target.fetch_offset < std::min(from, bound) && read_remote(p, item, job, bound, r)) return std::nullopt;
+  if (from >= bound) {
+    item.is_watched = job.session.has_value();
+    if (item.is_watched) progress_.watch(item, job);
+    return std::nullopt;
+  }
+  if (p.health().corrupt_at && from == *p.health().corrupt_at) {
+    item.error = error_code::corrupt_message;
+    return std::nullopt;
+  }
+  if (p.health().corrupt_at && from < *p.health().corrupt_at) bound = std::min(bound, *p.health().corrupt_at);
+  return read_records(p, item, job, bound, r);
+}
+
+std::optional<partition_reads::slow_part> partition_reads::read_records(partition& p, read_item& item,
+                                                                        const read_job& job, offset bound, room& r) {
+  const offset from = local_read_offset(p, item);
+  if (item.is_speculative) r.is_first = false;
+  auto quota = allowed(p, item, job, r);
+  const auto max_bytes = static_cast<std::uint32_t>(quota.amount);
+  item.throttled_for = quota.wait;
+  if (item.throttled_for > duration::zero()) return std::nullopt;
+  if (max_bytes == 0 && !r.is_first) return defer_read(item);
+  auto outcome =
+      item.is_doubted ? p.read_checked(from, max_bytes, bound, r.is_first) : p.read(from, max_bytes, bound, r.is_first);
+  if (!outcome) {
+    refuse(p, item, outcome.error());
+    return std::nullopt;
+  }
+  if (outcome->cold) {
+    // Unless the log knows how much the worker will read, the limit counts.
+    const auto& foreseen = outcome->slice;
+    item.available_bytes = max_bytes;
+    r.use(item, foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes);
+    if (item.is_speculative) return defer_read(item);
+    r.is_first = false;
+    slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota)};
+    if (job.read_committed) slow.aborted = p.log().find_aborted(from);
+    return slow;
+  }
+  return take_at_once(p, item, job, std::move(outcome->slice), max_bytes, r);
+}
+
+std::optional<partition_reads::slow_part> partition_reads::take_at_once(partition& p, read_item& item,
+                                                                        const read_job& job, log::read_slice slice,
+                                                                        std::uint32_t max_bytes, room& r) {
+  const offset end = slice.end;
+  take_slice(item, std::move(slice), max_bytes);
+  count(p, item, job);
+  r.use(item, item.records.size);
+  if (item.records.size == 0) return std::nullopt;
+  if (!job.read_committed) return std::nullopt;
+  auto aborted = p.log().find_aborted(local_read_offset(p, item));
+  if (aborted.needs_disk()) return slow_part{std::nullopt, std::move(aborted), end};
+  name_aborted(p, item, aborted.run(end));
+  return std::nullopt;
+}
+
+void partition_reads::name_aborted(partition& p, read_item& item, result<std::vector<log::aborted_transaction>> found) {
+  if (found) {
+    item.aborted = std::move(*found);
+    return;
+  }
+  item.records = {};  // or the client would take aborted records for committed ones
+  item.available_bytes = 0;
+  if (found.error().code != errc::busy) refuse(p, item, found.error());
+}
+
+void partition_reads::refuse(partition& p, read_item& item, const error& why) {
+  if (why.code == errc::corrupt) return found_damage(p, item, local_read_offset(p, item));
+  item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
+  if (why.code == errc::out_of_range || why.code == errc::busy) return;
+  p.traffic().add<metrics::metric::failed_fetch_requests>();
+  shard_.log(log_level::error,
+             fmt::format("Log read failed (partition={} offset={}): {}", log::directory_name(p.name()),
+                         item.target.fetch_offset.value(), to_string(why)));
+}
+
+// Records before the damaged batch are given. A client that asks for the batch itself is to look for another leader, if
+// there will be one.
+void partition_reads::found_damage(partition& p, read_item& item, offset at) {
+  roles_.found_damage(p, at);
+  if (at != local_read_offset(p, item)) return;
+  item.error = p.as_leading() != nullptr ? error_code::corrupt_message : error_code::not_leader_or_follower;
+}
+
+// False: the log was cut or compacted during the read, whose records are dropped.
+bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow_item& read) {
+  auto* p = table_.find({item.target.topic_id, item.target.partition});
+  const bool may_read = p != nullptr && (p->as_leading() != nullptr || !job.only_from_leader);
+  // Local retention has deleted the segment, perhaps with its transaction index. The next read is remote.
+  const bool has_moved =
+      may_read && read.from < p->log().local_log_start_offset() && read.from >= p->log().log_start_offset();
+  const bool is_current = may_read && !has_moved && !p->log().is_truncating() &&
+                          p->log().truncations() == read.truncations &&
+                          (!job.reader.is_replica() || log::removals(p->log()).mark == item.removals);
+  const auto limit = item.available_bytes;
+  if (read.read.records || !is_current) {
+    item.available_bytes = 0;
+    item.records = {};
+  }
+  if (!may_read) {
+    item.error = error_code::not_leader_or_follower;
+  } else if (!is_current) {
+    return false;
+  } else if (!read.slice) {
+    refuse(*p, item, read.slice.error());
+  } else {
+    if (read.slice->damaged_at != no_offset) found_damage(*p, item, read.slice->damaged_at);
+    if (read.read.records) {
+      item.removals = log::removals(p->log()).mark;  // for a cluster link: the cleaner may have raised it meanwhile
+      take_slice(item, std::move(*read.slice), limit);
+      count(*p, item, job);
+    }
+    if (item.records.size == 0 || !read.read.aborted) return true;
+    const bool is_compacted = !p->log().is_current(*read.read.aborted);
+    if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted during the read");
+    name_aborted(*p, item, std::move(read.aborted));
+    return !is_compacted;
+  }
+  return true;
+}
+
+void partition_reads::finish_read(read_job_ptr job) {
+  std::int64_t total = 0;
+  bool failed = false;
+  for (const auto& item : job->items) {
+    if (!item.is_deferred) total += item.available_bytes;  // a later pass may find fewer bytes
+    failed = failed || item.error != error_code::none || item.diverging_end_offset.value() >= 0;
+  }
+  if (!failed && total < job->watch_below_bytes) progress_.watch(*job);
+  auto done = std::move(job->done);
+  done(std::move(job));
+}
+
+// ---- the source of a read: the local log, an internal topic, or tiered storage
+
+void partition_reads::read(read_job_ptr job) {
+  const auto& internal = sources_.internal_topics;
+  if (internal.empty() || job->reader.is_replica()) return read_logs(std::move(job));
+  std::vector<task<>> waits;
+  for (const auto& item : job->items) {
+    if (std::ranges::find(internal, item.target.topic_id) != internal.end())
+      waits.push_back(sources_.internal->wait_until_readable({item.target.topic_id, item.target.partition}));
+  }
+  if (waits.empty()) return read_logs(std::move(job));
+  tasks_.spawn(
+      then_call(when_all(std::move(waits)), [this, job = std::move(job)]() mutable { read_logs(std::move(job)); }));
+}
+
+// False: the next records are in the local log. The cache is consulted even if the response is full, which starts the
+// download for the next fetch and keeps the chunk from being evicted.
+bool partition_reads::read_remote(const partition& p, read_item& item, const read_job& job, offset bound,
+                                  room& r) const {
+  if (item.is_speculative) r.is_first = false;
+  // A speculative read could be dropped after the cache has released its chunk.
+  const auto max_bytes = static_cast<std::uint32_t>(item.is_speculative ? 0 : r.grant(item));
+  const remote_query query{item.target.fetch_offset, bound, p.log().local_log_start_offset(), max_bytes, r.is_first,
+                           r.remote_misses};
+  auto found =
+      sources_.remote != nullptr ? sources_.remote->read(p, query, job) : remote_records{remote_status::failed};
+  if (found.continues_locally) return false;
+  item.remote = found.status;
+  if (item.remote != remote_status::none) {
+    ++r.remote_misses;
+    return true;
+  }
+  take_slice(item, std::move(found.slice), max_bytes != 0 ? max_bytes : std::max(item.target.max_bytes, 0));
+  item.aborted = std::move(found.aborted);
+  r.use(item, item.records.size);
+  return true;
+}
+
+task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
+  for (auto* p = table_.find(query.key); p != nullptr;) {
+    const auto compactions = log::compactions(p->log());
+    const offset local_start = p->log().local_log_start_offset();
+    auto lookup = query.target ? p->log().find_timestamp(*query.target, query.upper_bound)
+                               : p->log().find_max_timestamp(query.upper_bound);
+    auto found = co_await on_worker(shard_, work_class::read, [&] { return lookup.run(); });
+    p = table_.find(query.key);
+    // Compaction has replaced the files that were searched.
+    if (p == nullptr || log::compactions(p->log()) != compactions) continue;
+    if (!found || p->log().local_log_start_offset() == p->log().log_start_offset()) co_return found;
+    // The lookup skips segments that local retention deletes meanwhile.
+    if (p->log().local_log_start_offset() != local_start) continue;
+    if (sources_.remote == nullptr) co_return fail(errc::unreachable, "this broker has no remote store");
+    auto remote = query;
+    remote.upper_bound = std::min(query.upper_bound, local_start);
+    found = co_await sources_.remote->search(remote, *found);
+    p = table_.find(query.key);
+    if (p != nullptr && (!found || !*found || (*found)->at >= p->log().log_start_offset())) co_return found;
+  }
+  co_return fail(errc::not_leader, "the partition is no longer on this broker");
+}
+
+// ---- the leader epoch and the fetch offset of a read, for either tier
+
+namespace {
+
+error_code check_epoch(leader_epoch asked, leader_epoch ours) {
+  if (asked.value() < 0 || asked == ours) return error_code::none;  // Kafka, too, takes any below 0 for "unknown" here
+  return asked < ours ? error_code::fenced_leader_epoch : error_code::unknown_leader_epoch;
+}
+
+// A mirror's leader can append in the epoch of a follower's longer log. A fetch that was told to truncate would then
+// match when it is read again, and count for the high watermark. So a follower's first fetch from a new leader must not
+// be beyond the records that the leader already had, or that are committed.
+offset first_fetch_limit(const partition& p, const reader_identity& reader) {
+  const auto* l = p.as_leading();
+  if (l == nullptr || !reader.is_replica() || l->core.follower_end(reader.replica)) return p.log().log_end_offset();
+  return std::max(l->core.epoch_start(), l->core.high_watermark());
+}
+
+// Finds where the reader's log and this one part (KIP-595). False: they don't, as far as the fetch tells.
+bool find_parting(const partition& p, read_item& item, const reader_identity& reader) {
+  auto last = item.target.last_fetched_epoch;
+  if (last.value() < 0) return false;
+  auto end = p.end_of_epoch(last);
+  if (end.end_offset.value() < 0) return false;  // this log doesn't know the epoch
+  if (p.is_mirror()) {
+    end.end_offset = std::min(end.end_offset, first_fetch_limit(p, reader));
+    // A consumer may have its epoch from metadata. A follower's is always that of a record.
+    if (!reader.is_replica() && p.log().epochs().latest() < last) last = end.epoch;
+  }
+  if (end.end_offset >= item.target.fetch_offset && end.epoch >= last) return false;
+  item.diverging_epoch = end.epoch;
+  item.diverging_end_offset = end.end_offset;
+  return true;
+}
+
+// The client's last record may be of an epoch that this log doesn't know: then its position can't be found here.
+bool is_lost(const partition& p, const read_item& item, const read_job& job) {
+  const auto last = item.target.last_fetched_epoch;
+  return !job.reader.is_replica() && last.value() >= 0 && p.end_of_epoch(last).end_offset.value() < 0;
+}
+
+// Where a replica can continue from this log. A lowered log start offset can expose local records whose leader epochs
+// were discarded, and a divergence among those would go undetected.
+offset first_replicable_offset(const partition& p, leader_epoch last_fetched) {
+  const offset local_start = p.log().local_log_start_offset();
+  if (!p.log().config().remote_storage_enable || last_fetched.value() < 0 || p.log().epochs().empty())
+    return local_start;
+  const auto& first = p.log().epochs().entries().front();
+  return last_fetched < first.epoch ? std::max(local_start, first.start_offset) : local_start;
+}
+
+}  // namespace
+
+error_code partition_reads::admit(const partition& p, const fetch_target& target, const read_job& job) const {
+  const bool is_leader = p.as_leading() != nullptr;
+  if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
+  if (!job.reader.is_replica() && is_stale_replica(shard_, p.key(), &p)) return error_code::not_leader_or_follower;
+  // The follower has learned of the allocation first, and retries.
+  if (p.is_placeholder() && job.reader.is_replica()) return error_code::unknown_leader_epoch;
+  const auto problem = check_epoch(target.current_leader_epoch, p.epoch());
+  return problem == error_code::none && job.reader.is_replica() ? roles_.check_replica(p, job.reader, target) : problem;
+}
+
+// False: there is nothing to read, and the item says why.
+bool partition_reads::find_place(partition& p, read_item& item, const read_job& job) {
+  const offset from = item.target.fetch_offset;
+  // A replica has the records before its fetch offset, unless its log and this one part before.
+  const bool parts = from >= p.log().log_start_offset() && find_parting(p, item, job.reader);
+  if (!parts && (from < p.log().log_start_offset() || from > p.log().log_end_offset() || is_lost(p, item, job))) {
+    item.error = error_code::offset_out_of_range;
+    item.high_watermark = no_offset;
+    item.log_start_offset = p.log().log_start_offset();
+    // A replica also learns where its log must end.
+    item.last_stable_offset = job.reader.is_replica() ? p.log().log_end_offset() : no_offset;
+    return false;
+  }
+  if (!parts && job.reader.sees_all() && from < first_replicable_offset(p, item.target.last_fetched_epoch)) {
+    item.error = error_code::offset_moved_to_tiered_storage;
+    item.high_watermark = p.high_watermark();
+    item.log_start_offset = p.log().log_start_offset();
+    // Saves the replica a ListOffsets request.
+    item.last_stable_offset = first_replicable_offset(p, item.target.last_fetched_epoch);
+    return false;
+  }
+  if (!parts && job.reader.is_replica()) {
+    item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
+    deletions_.heard(p, job.reader.replica, item.target.log_start);
+  }
+  item.high_watermark = p.high_watermark();
+  item.last_stable_offset = p.log().last_stable_offset(item.high_watermark);
+  item.log_start_offset = p.log().log_start_offset();
+  if (!parts && !job.client_rack.empty()) item.preferred_replica = roles_.nearest_replica(p, job.client_rack, from);
+  return !parts && item.preferred_replica.value() < 0;
+}
+
+}  // namespace jackdaw::broker

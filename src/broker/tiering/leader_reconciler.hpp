@@ -1,0 +1,90 @@
+// Makes an elected leader's log continue the committed remote log. The partition is `preparing` meanwhile.
+//
+//   1. After a quorum recovery, commit the uploads that the metadata has lost.
+//   2. If the log is behind or diverged, restart it at the tiered end.
+//   3. After a restore, load the restored tail.
+//   4. Append the missing transaction markers.
+//
+// Each step is derived from the log and the image, so any later leader resumes after a crash or an election. Otherwise,
+// a cleanly elected leader needs no step, and thus no store.
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "jackdaw/base/say_once.hpp"
+#include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/restart_point.hpp"
+#include "jackdaw/tier/tail_plan.hpp"
+#include "restart_loader.hpp"
+
+namespace jackdaw::broker {
+
+class remote_commits;
+
+class leader_reconciler {
+ public:
+  // `commits` is null without an object store.
+  leader_reconciler(shard_context& shard, partition_store& partitions, const partition_extension& owner,
+                    restart_loader& loader, remote_commits* commits)
+      : shard_(shard), partitions_(partitions), owner_(owner), loader_(loader), commits_(commits) {}
+
+  // Whether the elected leader needs no further step.
+  static bool is_reconciled(const metadata::image& image, partition& p);
+  // Takes the next step, or backs off after a failure.
+  task<> take_step(partition_key key, leader_epoch epoch);
+
+ private:
+  struct tail_load;
+  struct progress final : partition_attachment {
+    leader_epoch searched_in;   // this broker has looked for lost uploads as the leader of this epoch
+    leader_epoch completed_in;  // the transactions that are still open in this epoch are really open
+  };
+  using store_read = std::function<result<void>(tier::object_store&)>;
+
+  static bool must_find_lost_uploads(const metadata::image& image, const partition& p);
+  static bool must_load_tail(const metadata::image& image, const partition& p);
+  static std::int64_t served_generation(const metadata::image& image, const partition& p);
+  static metadata::root_index first_trusted_root(const metadata::image& image, const partition& p);
+  // Null unless the partition waits to lead.
+  partition* find_elected(const partition_key& key) const;
+  task<> attempt(partition_key key, leader_epoch epoch, offset tiered_end);
+  // Both return null if the attempt is outdated or the log is busy.
+  partition* find_idle(const partition_key& key, leader_epoch epoch) const;
+  partition* find_writable(const partition_key& key, leader_epoch epoch, offset tiered_end) const;
+  // Does nothing if the attempt has become outdated while it waited for the log.
+  task<> restart_log(partition_key key, leader_epoch epoch,
+                     unique_function<std::optional<log_truncation>(partition&)> plan);
+  log_truncation restart_of(const partition& p, const tier::restart_point& point) const;
+  bool complete_transactions(partition& p, const tier::restart_point& point);
+  const metadata::remote_log* remote_log_of(const partition& p) const;
+  bool append_marker(partition& p, const log::producer_description& producer, bool commits);
+  task<result<void>> read_store(store_read read);
+  task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
+
+  // ---- leader_reconciler_uploads.cpp
+  task<> recover_uploads(partition_key key, leader_epoch epoch);
+  task<result<void>> find_lost_uploads(partition_key key, leader_epoch epoch, tier::log_location where,
+                                       tier::discovered_segments* found);
+  task<result<void>> commit_uploads(metadata::remote_update update, const tier::discovered_segments* found);
+
+  // ---- leader_reconciler_tail.cpp. errc::closed means that the attempt is outdated.
+  task<> load_tail(partition_key key, leader_epoch epoch);
+  task<result<void>> load_plan(tail_load* load);
+  task<result<void>> start_log(tail_load* load);
+  task<result<void>> load_sources(tail_load* load);
+  task<result<void>> load_chunk(tail_load* load, std::string object, tier::chunk part);
+  task<result<void>> append_batches(tail_load* load, std::vector<std::byte>* content);
+  task<result<void>> skip_object(const tail_load* load, std::string object, error why);
+  task<result<void>> finish_tail(tail_load* load);
+  task<> wait_for_flush(partition_key key, leader_epoch epoch, offset end);
+
+  shard_context& shard_;
+  partition_store& partitions_;
+  const partition_extension& owner_;
+  restart_loader& loader_;
+  remote_commits* commits_;
+  say_once logged_{{.keys_max = 1000, .again_after = std::chrono::minutes(1)}};
+};
+
+}  // namespace jackdaw::broker

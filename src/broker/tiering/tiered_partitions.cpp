@@ -1,0 +1,128 @@
+#include "tiered_partitions.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/tier/reconciliation.hpp"
+#include "leader_reconciler.hpp"
+#include "remote_leaders.hpp"
+#include "remote_reads.hpp"
+#include "restored_tails.hpp"
+#include "tiered_logs.hpp"
+#include "tiering.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+struct backup_hold final : partition_attachment {
+  offset from{0};
+  time_point until = time_point::min();
+};
+
+// Another in-sync replica may then have committed records that are not uploaded. After a restore, none has.
+bool lacks_own_uploads(const metadata::image& image, const partition& p) {
+  const auto* remote = image.find_remote_log(p.topic_id(), p.name().partition);
+  return remote != nullptr && !remote->ranges.empty() &&
+         remote->ranges.back().root.value() >= tier::first_root_of_cluster(image.remote_roots()).value() &&
+         !tier::continues_remote_log(p.log(), *remote);
+}
+
+}  // namespace
+
+void hold_removals_for_backup(partition& p, offset from, time_point until) {
+  auto& hold = p.attachment<backup_hold>();
+  hold.from = from;
+  hold.until = until;
+}
+
+tiered_partitions::tiered_partitions(shard_context& shard, partition_store& partitions, tiering* store)
+    : shard_(shard), partitions_(partitions), store_(store), retention_(shard, partitions) {
+  partitions.attach(*this);
+  partitions.sources().remote = this;
+}
+
+tiered_partitions::~tiered_partitions() = default;
+
+void tiered_partitions::apply(const metadata::delta& change) {
+  for (const auto& [topic_id, index] : change.remote_logs) {
+    if (auto* p = partitions_.find_open({topic_id, index})) apply_remote_start(shard_, *p);
+  }
+}
+
+restart_loader& tiered_partitions::loader() {
+  if (!loader_) loader_ = std::make_unique<restart_loader>(shard_, partitions_);
+  return *loader_;
+}
+
+// ---- roles
+
+std::optional<std::string_view> tiered_partitions::obstacle_to(replica::role role, partition& p) {
+  const auto& image = *shard_.image;
+  if (role != replica::role::leading || leader_reconciler::is_reconciled(image, p)) return std::nullopt;
+  if (lacks_own_uploads(image, p) &&
+      partitions_.has_other_in_sync(*image.find_partition(p.topic_id(), p.name().partition)))
+    partitions_.report_lost_records(p);
+  return "this replica is recovering from tiered storage";
+}
+
+task<> tiered_partitions::prepare(partition_key key, leader_epoch epoch) {
+  if (!reconciler_) {
+    const partition_extension& self = *this;
+    reconciler_ = std::make_unique<leader_reconciler>(shard_, partitions_, self, loader(),
+                                                      store_ != nullptr ? store_->commits.get() : nullptr);
+  }
+  return reconciler_->take_step(key, epoch);
+}
+
+offset tiered_partitions::initial_high_watermark(replica::role role, const partition& p, offset known) const {
+  const auto* remote = shard_.image->find_remote_log(p.topic_id(), p.name().partition);
+  if (remote == nullptr) return known;
+  if (role == replica::role::leading) return std::max(known, remote->end);
+  // Consumers must not read diverged records while the leader has not yet told this replica where to truncate.
+  const auto relation = tier::relation_to(*remote, p.log().epochs(), p.log().log_end_offset());
+  return relation == tier::log_relation::diverged ? p.log().log_start_offset() : known;
+}
+
+// ---- deletion
+
+// The leader's log start offset can be its own. A follower may have records that still need to be uploaded.
+bool tiered_partitions::update_log_start(partition& p) {
+  const bool has_ranges = has_remote_ranges(shard_, p);
+  if (has_ranges || !p.is_following()) apply_remote_start(shard_, p);  // a follower calls this for each response
+  return has_ranges;
+}
+
+// Without a store, this is the only check of tiered logs.
+void tiered_partitions::before_retention() {
+  if (!shard_.image->remote_topics().empty()) retention_.check();
+}
+
+void tiered_partitions::limit(const partition& p, deletion_limits& limits) const {
+  if (lacks_restored_records(*shard_.image, p)) limits.keeps_segments = true;
+  const auto* hold = p.find_attachment<backup_hold>();
+  if (hold != nullptr && p.as_leading() != nullptr && shard_.now.steady < hold->until)
+    limits.removals_below = std::min(limits.removals_below, hold->from);
+}
+
+// ---- the bucket
+
+remote_records tiered_partitions::read(const partition& p, const remote_query& query, const read_job& job) {
+  return store_ != nullptr ? store_->reads->read(p, query, job) : remote_records{remote_status::failed};
+}
+
+task<result<timestamp_match>> tiered_partitions::search(timestamp_query query, timestamp_match local) {
+  if (store_ == nullptr) co_return fail(errc::unreachable, "this broker has no remote store");
+  co_return co_await store_->reads->search(query, local);
+}
+
+task<std::optional<log_truncation>> tiered_partitions::find_restart(partition_key key, leader_epoch epoch,
+                                                                    offset earliest) {
+  auto point = co_await loader().load(key, epoch, earliest);
+  if (!point) co_return std::nullopt;
+  co_return log_truncation{point->at, true, "the next records are in tiered storage", std::move(point->prefix)};
+}
+
+task<result<void>> tiered_partitions::commit_log_start(partition_key key, offset start) {
+  return store_->leaders->commit_start(key, start);
+}
+
+}  // namespace jackdaw::broker
