@@ -268,9 +268,9 @@ class Sizes(RuleTest):
                             'a.hpp:2: source class of 6 members: 3')
         self.assert_reports(sizes.check(self.put('src/log/a.hpp', 'struct a {\n  int b;\n  int c();\n};\n'), limits))
 
-    def test_shrinking_lowers_and_never_raises(self):
+    def test_shrinking_lowers_all_but_the_source_file_limit_and_never_raises(self):
         found = {kind: [(4, 'a:1')] for kind in self.LIMITS}
-        self.assertEqual(sizes.shrunk(self.LIMITS, found), {kind: min(4, most) for kind, most in self.LIMITS.items()})
+        self.assertEqual(sizes.shrunk(self.LIMITS, found), {**dict.fromkeys(self.LIMITS, 4), 'source_members': 3, 'source_file': 12})
 
 
 class Text(RuleTest):

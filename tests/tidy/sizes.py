@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The ratchet: no file, function or class larger than the largest recorded in sizes.txt, which only ever shrinks.
+"""The ratchet: no file, function or class larger than its limit in sizes.txt. No limit grows.
 
     sizes.py            lists the five largest of each kind
-    sizes.py --shrink   lowers the numbers in sizes.txt to what is there (./dev fmt does it)
+    sizes.py --shrink   lowers the limits, except source_file, to what is there (./dev fmt does it)
 """
 import pathlib
 import sys
@@ -12,8 +12,8 @@ from tree import Tree
 
 DATA = pathlib.Path(__file__).with_name('sizes.txt')
 HEAD = """# The longest file, function and class there may be, in lines, and how many functions and data members a class may have.
-# Lower a number when its largest is cut (./dev fmt does), never raise one: split the file by message, role or idea, the
-# class into two that each have one, and push loops and arithmetic into small helpers.
+# Never raise a number. ./dev fmt lowers each to the largest in use, except source_file, which is fixed so that a
+# cohesive class stays in one file. Split a large class by job: don't continue it in another file to fit a limit.
 """
 KINDS = ('source_file', 'source_function', 'source_class', 'source_members', 'test_file', 'test_function', 'script_file')
 
@@ -57,7 +57,8 @@ def largest(tree):
 
 
 def shrunk(limits, found):
-    return {kind: min(limits[kind], found[kind][0][0] if found[kind] else limits[kind]) for kind in KINDS}
+    lowered = {kind: min(limits[kind], found[kind][0][0] if found[kind] else limits[kind]) for kind in KINDS}
+    return {**lowered, 'source_file': limits['source_file']}
 
 
 def main():
