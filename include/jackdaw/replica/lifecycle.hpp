@@ -43,7 +43,7 @@ enum class operation : std::uint8_t {
   recovery,            // rewrites the records whose sync failed
   truncation,          // also a restart at another offset
   retention,           // deletes segments, and renames files
-  compaction,          //
+  compaction,          // replaces closed segments
   removal_checkpoint,  // a write of that file
   move,                // to another data directory, until the copy has replaced the log
   directory_switch,    // the last step of a move

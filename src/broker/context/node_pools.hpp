@@ -57,7 +57,7 @@ struct node_pools {
   shared_rate balancing;
   shared_rate directory_moves;
 
-  // The shared half of jackdaw.memory.replica.fetch.bytes (partitions/replica_fetcher.cpp).
+  // The shared half of jackdaw.memory.replica.fetch.bytes (partitions/replication/replica_fetcher.cpp).
   shared_budget replica_responses;
   shared_rate cleaning{duration::zero(), duration::zero()};
 

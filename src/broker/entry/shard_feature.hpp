@@ -5,7 +5,8 @@
 // node_pools::features.
 //
 // The Produce and Fetch paths call no shard_feature. A feature that takes part in them registers a narrower interface
-// when it is constructed: fetch_listener, request_observer, internal_writer or read_sources.
+// when it is constructed: partition_extension, record_validator, read_sources, fetch_listener, request_observer or
+// internal_writer.
 #pragma once
 
 #include <cstdint>

@@ -26,7 +26,7 @@ class metadata_feed {
 
   struct update {
     std::shared_ptr<const metadata::delta> change;  // may be null
-    // Deleted topics of which no shard has a log left (partitions/taken_names.hpp).
+    // Deleted topics of which no shard has a log left (partitions/storage/taken_names.hpp).
     std::vector<uuid> released_topics{};
   };
   struct backlog {

@@ -27,7 +27,8 @@ struct observed_stall {
 };
 
 // Reports the replicas as unwritable. A shard that resumes sees that in the metadata and reports them as usable
-// (partitions/lost_replicas.hpp). replica_reports would retry until it saw the change, and could undo that repeatedly.
+// (partitions/replication/lost_replicas.hpp). replica_reports would retry until it saw the change, and could undo that
+// repeatedly.
 task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
   if (!shard.is_in_service || !metadata::all_know_directories(*shard.image)) co_return;
   protocol::assign_replicas_to_dirs_request request;

@@ -4,7 +4,8 @@
 // Invariants, between any two calls:
 //   - log start offset <= high watermark <= log end offset, except during a truncation or a recovery.
 //   - The leader epoch never decreases, and the role changes only as replica/lifecycle.hpp allows.
-//   - No operation starts while one of its blockers runs. Operations of one kind start in the order of their arrival.
+//   - No operation but a read starts while one of its blockers runs. Operations of one kind start in the order of their
+//   arrival.
 //   - A waiting operation that could start is resumed in the shard's next turn.
 //
 // Threads: the owner shard's only. Any call that waits, and any callback, can close the partition, so code that

@@ -29,7 +29,8 @@ class marker_queue {
     std::uint64_t number = 0;
     coordinator::marker_order order;  // without its partitions
     std::size_t unwritten = 0;
-    std::vector<std::byte> listed{};  // the partitions, if the markers list them (partitions/transaction_outcome.hpp)
+    // The partitions, if the markers list them (partitions/requests/transaction_outcome.hpp).
+    std::vector<std::byte> listed{};
   };
   using transaction_ptr = std::shared_ptr<transaction>;
   struct marker {

@@ -1,5 +1,6 @@
-// Searches all partitions of the cluster for the last markers of fenced producers (partitions/fenced_transactions.hpp).
-// The request is a DescribeProducers with a tagged field; docs/development/formats/forwarding.md has the layout.
+// Searches all partitions of the cluster for the last markers of fenced producers
+// (partitions/requests/fenced_transactions.hpp). The request is a DescribeProducers with a tagged field;
+// docs/development/formats/forwarding.md has the layout.
 #pragma once
 
 #include <vector>

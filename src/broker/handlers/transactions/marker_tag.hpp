@@ -1,5 +1,5 @@
 // Tagged field 10000 of a coordinator's WriteTxnMarkers request: what a leader needs to recognize a late request
-// (partitions/marker_fence.hpp). docs/development/formats/forwarding.md has the layout.
+// (partitions/requests/marker_fence.hpp). docs/development/formats/forwarding.md has the layout.
 #pragma once
 
 #include <cstddef>

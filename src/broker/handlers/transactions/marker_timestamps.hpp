@@ -1,5 +1,6 @@
 // The time of the coordinator's decision, in a tagged field of each marker in a WriteTxnMarkers request. After a quorum
-// recovery, it distinguishes consecutive transactions that share a producer epoch (partitions/transaction_outcome.hpp).
+// recovery, it distinguishes consecutive transactions that share a producer epoch
+// (partitions/requests/transaction_outcome.hpp).
 #pragma once
 
 #include <array>

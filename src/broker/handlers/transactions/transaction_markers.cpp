@@ -100,7 +100,7 @@ void transaction_markers::end_of_batch() {
   // The committed image, because this shard's own may be older: after a restart a topic that isn't in it yet would pass
   // for a deleted one, and get no marker.
   const auto image = control_shard_.metadata->committed();
-  // After a recovery, leaders must see that the producers are fenced (partitions/fenced_transactions.hpp).
+  // After a recovery, leaders must see that the producers are fenced (partitions/requests/fenced_transactions.hpp).
   const bool is_recovered = !control_shard_.metadata->raft()->voters().forks.empty();
   if (is_recovered && metadata::must_skip_producer_ids(*image, recovery_generation(term_))) return;
   for (auto& [leader, markers] : queue_->take(*image))
