@@ -53,6 +53,7 @@ struct connection {
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   std::list<const request*> waiting_produces{};    // in arrival order; the first waits for a leader or for admission
   std::weak_ptr<const void> relayable_produces{};  // shared by those in flight
+  bool has_unrelayed_batch = false;                // a later one must not overtake its retry
   time_point opened{};
 };
 

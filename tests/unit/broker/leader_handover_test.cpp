@@ -111,6 +111,9 @@ TEST_P(leader_handover, a_stopping_broker_relays_no_request_that_could_overtake)
   ASSERT_TRUE(cluster.run_until([&] { return first->arrived && second->arrived; }));
   EXPECT_EQ(row_of(first).error_code, error_code::none);
   EXPECT_EQ(row_of(second).error_code, error_code::not_leader_or_follower);
+  const auto third = send(n1, "c", -1, {}, 0, 7);  // the client may not have read that rejection yet
+  ASSERT_TRUE(cluster.run_until([&] { return third->arrived; }));
+  EXPECT_EQ(row_of(third).error_code, error_code::not_leader_or_follower);
   EXPECT_EQ(content_at(n2), (std::vector<std::string>{"0/0:first", "1/1:a"}));
 }
 

@@ -41,6 +41,13 @@ bool may_be_kafkajs(const request& r) {
           protocol::is_node_software(from->software_name, from->software_version));
 }
 
+void note_unrelayed(const request& r, const std::vector<answer_row*>& results) {
+  const auto is_rejected = [](const answer_row* one) { return one->error_code == error_code::not_leader_or_follower; };
+  auto* from = r.client();
+  if (from != nullptr && std::ranges::any_of(results, is_rejected) && is_leaving(*r.home().image, r.home().node_id()))
+    from->has_unrelayed_batch = true;
+}
+
 class produce_operation {
  public:
   explicit produce_operation(request_ptr r) : r_(std::move(r)) {}
@@ -215,7 +222,7 @@ class produce_operation {
   void note_relayable() {
     if (!may_be_kafkajs(*r_)) return;
     auto& others = r_->client()->relayable_produces;
-    is_relayable_ = others.expired() && request_.acks != 0;
+    is_relayable_ = others.expired() && request_.acks != 0 && !r_->client()->has_unrelayed_batch;
     others = in_flight_ = others.expired() ? std::make_shared<const bool>() : others.lock();
   }
 
@@ -294,7 +301,7 @@ class produce_operation {
 
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
-    in_flight_.reset();
+    if (std::exchange(in_flight_, nullptr)) note_unrelayed(*r_, rows_);
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
     if (request_.acks != 0) return r_->respond(answer_);
     if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
