@@ -14,6 +14,7 @@
 #include "context/request_stamp.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "known_rights.hpp"
+#include "relay_order.hpp"
 
 namespace jackdaw::broker {
 
@@ -51,9 +52,8 @@ struct connection {
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
-  std::list<const request*> waiting_produces{};    // in arrival order; the first waits for a leader or for admission
-  std::weak_ptr<const void> relayable_produces{};  // shared by those in flight
-  bool has_unrelayed_batch = false;                // a later one must not overtake its retry
+  std::list<const request*> waiting_produces{};  // in arrival order; the first waits for a leader or for admission
+  relay_order relays{};
   time_point opened{};
 };
 

@@ -41,13 +41,6 @@ bool may_be_kafkajs(const request& r) {
           protocol::is_node_software(from->software_name, from->software_version));
 }
 
-void note_unrelayed(const request& r, const std::vector<answer_row*>& results) {
-  const auto is_rejected = [](const answer_row* one) { return one->error_code == error_code::not_leader_or_follower; };
-  auto* from = r.client();
-  if (from != nullptr && std::ranges::any_of(results, is_rejected) && is_leaving(*r.home().image, r.home().node_id()))
-    from->has_unrelayed_batch = true;
-}
-
 class produce_operation {
  public:
   explicit produce_operation(request_ptr r) : r_(std::move(r)) {}
@@ -79,7 +72,7 @@ class produce_operation {
 
   static void start(const ptr& op) {
     op->make_rows();
-    op->note_relayable();
+    op->begin_relay_order();
     const auto acks = op->request_.acks;
     if (!op->request_.transactional_id && has_transactional_records(op->request_)) {
       // A producer without a transactional id may not write to a transaction.
@@ -219,11 +212,18 @@ class produce_operation {
   }
 
   // Other old clients can look like KafkaJS, and rely on the order of their requests.
-  void note_relayable() {
-    if (!may_be_kafkajs(*r_)) return;
-    auto& others = r_->client()->relayable_produces;
-    is_relayable_ = others.expired() && request_.acks != 0 && !r_->client()->has_unrelayed_batch;
-    others = in_flight_ = others.expired() ? std::make_shared<const bool>() : others.lock();
+  void begin_relay_order() {
+    is_in_relay_order_ = may_be_kafkajs(*r_);
+    is_relayable_ = is_in_relay_order_ && r_->client()->relays.begin() && request_.acks != 0;
+  }
+
+  void end_relay_order() {
+    auto* from = is_in_relay_order_ ? r_->client() : nullptr;
+    if (from == nullptr) return;
+    const auto is_rejected = [](const answer_row* one) {
+      return one->error_code == error_code::not_leader_or_follower;
+    };
+    from->relays.end(std::ranges::any_of(rows_, is_rejected) && is_leaving(*r_->home().image, r_->home().node_id()));
   }
 
   bool may_relay() const { return is_relayable_ && is_leaving(*r_->home().image, r_->home().node_id()); }
@@ -301,7 +301,7 @@ class produce_operation {
 
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
-    if (std::exchange(in_flight_, nullptr)) note_unrelayed(*r_, rows_);
+    end_relay_order();
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
     if (request_.acks != 0) return r_->respond(answer_);
     if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
@@ -322,7 +322,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  std::shared_ptr<const void> in_flight_;  // see connection::relayable_produces
+  bool is_in_relay_order_ = false;
   bool is_relayable_ = false;
 };
 

@@ -1,7 +1,6 @@
 // Relays KafkaJS's last Produce requests during a graceful shutdown. Other clients retry safely, but KafkaJS drops a
 // rejected batch if its new leader has already responded to the same `send`.
-//
-// The relay keeps no order, so it must get no request that overlaps an earlier one of its connection.
+// clients/relay_order.hpp selects the requests.
 #pragma once
 
 #include "entry/shard_state.hpp"
