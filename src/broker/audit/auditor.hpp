@@ -28,7 +28,7 @@ class auditor final : public request_observer {
   auditor& operator=(const auditor&) = delete;
   ~auditor() override;
 
-  // ---- request_observer; the first four are in audit_requests.cpp
+  // ---- request_observer
   std::unique_ptr<audit_notes> begin(const request& r) override;
   void allowed(const request& r, metadata::resource_type on, std::string_view name) override;
   void denied(const request& r, metadata::acl_operation what, metadata::resource_type on, std::string_view name,

@@ -30,10 +30,6 @@ log::append_outcome claim_disk_space(const shard_context& shard, std::size_t dir
   return out;
 }
 
-broker_id leader_of(const shard_context& shard, const partition& p) {
-  return p.is_following() ? p.as_following()->leader : shard.node_id();
-}
-
 void report_truncation(shard_context& shard, const partition& p, const log_truncation& wanted) {
   if ((wanted.prefix || wanted.is_restore) && p.log().size_bytes() == 0) {
     return shard.log(log_component::replication, log_level::info,
@@ -45,7 +41,7 @@ void report_truncation(shard_context& shard, const partition& p, const log_trunc
                          .with("partition", p.name().partition.value())
                          .with("old_end_offset", p.log().log_end_offset().value())
                          .with("new_end_offset", wanted.to.value())
-                         .with("leader", leader_of(shard, p).value())
+                         .with("leader", p.leader_or(shard.node_id()).value())
                          .with("reason", wanted.reason));
 }
 

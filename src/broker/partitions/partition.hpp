@@ -129,6 +129,7 @@ class partition {
   following* as_following() noexcept { return std::get_if<following>(&role_); }
   const following* as_following() const noexcept { return std::get_if<following>(&role_); }
   bool is_following() const noexcept { return as_following() != nullptr; }
+  broker_id leader_or(broker_id self) const noexcept { return is_following() ? as_following()->leader : self; }
   const preparing* as_preparing() const noexcept { return std::get_if<preparing>(&role_); }
   // Null unless the role is `preparing`.
   partition_extension* preparer() const noexcept { return as_preparing() != nullptr ? as_preparing()->by : nullptr; }

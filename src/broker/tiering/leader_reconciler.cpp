@@ -4,7 +4,17 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/log/mirrored_batches.hpp"
+#include "jackdaw/tier/copy_uploads.hpp"
+#include "jackdaw/tier/frame.hpp"
+#include "jackdaw/tier/location.hpp"
 #include "partitions/requests/marker_batch.hpp"
+#include "remote_commits.hpp"
+#include "restored_tails.hpp"
+#include "store_slots.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -141,6 +151,402 @@ task<> leader_reconciler::report_and_back_off(partition_key key, const char* wha
   }
   const auto delay = std::min<duration>(duration_of_ms(shard_.config().remote.task_interval_ms), store_backoff_max);
   co_await pause(shard_, delay);
+}
+
+// ---- Commits the uploads that the metadata lost in a quorum recovery, before an elected leader can reuse their
+// offsets.
+
+namespace {
+
+constexpr const char* lost_uploads_failure = "Failed to recover uploads from before the quorum recovery";
+constexpr const char* lost_uploads_advice =
+    "The partition is offline, and the broker retries. Check jackdaw.remote.storage.url. To continue without the "
+    "unavailable records, set jackdaw.remote.allow.missing.state=true on the topic; their offsets can then be reused";
+
+// No offset can then be reused, and the leader fills a gap in the remote log while it serves.
+bool has_discovered_records(const partition& p, const tier::discovered_segments& found) {
+  if (found.segments.empty()) return true;
+  const auto& last = found.segments.back();
+  return tier::continues_remote_log(p.log(), {last.base, last.end, offset{0}, 0, 0, {last}});
+}
+
+std::string manifest_advice(const metadata::image& image) {
+  return "The records are intact, and the partition is offline until this cluster can write to the store. If another "
+         "cluster owns the root, run: jackdaw config set broker default jackdaw.remote.storage.read.only.root=" +
+         image.remote_roots().back();
+}
+
+void log_recovered_uploads(shard_context& shard, const partition_key& key, const std::string& name, offset from,
+                           const tier::discovered_segments& found) {
+  if (found.segments.empty()) return;
+  const auto& remote = metadata::log_or_empty(shard.image->find_remote_log(key.topic_id, key.partition));
+  const offset to = std::min(remote.end, found.segments.back().end);
+  if (to <= from) return;
+  shard.log(log_level::info, fmt::format("Remote segments committed again (partition={} from={} to={})", name,
+                                         from.value(), to.value()));
+}
+
+}  // namespace
+
+// Any leader that has served since a recovery has searched.
+std::int64_t leader_reconciler::served_generation(const metadata::image& image, const partition& p) {
+  auto served = std::max(p.notes().fetched_in, p.log().epochs().latest().value_or(leader_epoch{}));
+  if (const auto* done = p.find_attachment<progress>()) served = std::max(served, done->searched_in);
+  const auto& remote = metadata::log_or_empty(image.find_remote_log(p.topic_id(), p.name().partition));
+  if (!remote.ranges.empty() && remote.ranges.back().level == 0)
+    served = std::max(served, remote.ranges.back().upload_epoch);
+  return std::max(recovery_generation(served), remote.searched_generation);
+}
+
+// The root that was current at the first recovery after which no leader has searched. Earlier roots can have the later
+// uploads of a cluster that this one was copied from.
+metadata::root_index leader_reconciler::first_trusted_root(const metadata::image& image, const partition& p) {
+  const auto served = served_generation(image, p);
+  const auto& generations = image.root_recovery_generations();
+  auto root = generations.size() - 1;
+  while (root > 0 && generations[root] > served) --root;
+  return metadata::root_index{static_cast<std::int32_t>(root)};
+}
+
+// A restore raises the leader epochs but not the term, so a restored cluster searches only after a recovery of its own.
+bool leader_reconciler::must_find_lost_uploads(const metadata::image& image, const partition& p) {
+  const auto generation = recovery_generation(image.position().term);
+  if (generation == 0 || recovery_generation(p.epoch()) < generation) return false;
+  if (!image.is_tiered(p.topic_id()) || image.remote_roots().empty()) return false;
+  return served_generation(image, p) < generation;
+}
+
+task<result<void>> leader_reconciler::find_lost_uploads(partition_key key, leader_epoch epoch, tier::log_location where,
+                                                        tier::discovered_segments* found) {
+  const auto* p = find_idle(key, epoch);
+  const auto known = metadata::log_or_empty(remote_log_of(*p));
+  const tier::search_scope scope{first_trusted_root(*shard_.image, *p)};
+  const auto claim = shard_.image->claim();
+  const tier::local_offsets local{p->log().local_log_start_offset(), p->log().log_end_offset()};
+  const auto name = log::directory_name(p->name());
+  bool may_be_foreign = false;
+  const store_read discover = [&](tier::object_store& store) -> result<void> {
+    // An empty listing of the wrong store proves nothing.
+    if (const auto marker = tier::check_marker(store, where.roots.back()); !marker) return marker;
+    auto discovered = tier::discover_in_roots(store, where, known, scope);
+    if (!discovered) return discovered.error();
+    const auto is_copy = tier::keep_records_deleted_by_copy(store, where, known, claim, local, *discovered);
+    if (!is_copy) return is_copy.error();
+    may_be_foreign = *is_copy;
+    *found = std::move(*discovered);
+    return {};
+  };
+  const auto outcome = co_await read_store(discover);
+  if (may_be_foreign && logged_.should_say(name + " has foreign uploads", shard_.now.steady)) {
+    shard_.log(log_level::warning,
+               fmt::format("Recovered uploads may be another cluster's (partition={} from={} to={}): a copy of this "
+                           "cluster may have owned the root. They are added so that no offset is reused. Records that "
+                           "were deleted meanwhile stay readable if their objects exist. Run: jackdaw cluster explain",
+                           name, found->segments.front().base.value(), found->segments.back().end.value()));
+  }
+  co_return outcome;
+}
+
+task<> leader_reconciler::recover_uploads(partition_key key, leader_epoch epoch) {
+  auto slot = co_await acquire_store_slot(shard_, &tiering_pools_of(shard_).remote_restarts);
+  const auto where = tier::location_of(*shard_.image, key.topic_id, key.partition);
+  if (!where || find_idle(key, epoch) == nullptr) co_return;
+  const metadata::mark_searched mark{recovery_generation(shard_.image->position().term)};
+  const offset known_end = metadata::log_or_empty(shard_.image->find_remote_log(key.topic_id, key.partition)).end;
+  tier::discovered_segments found;
+  auto outcome = co_await find_lost_uploads(key, epoch, *where, &found);
+  slot.reset();
+  auto* p = find_idle(key, epoch);
+  if (p == nullptr) co_return;
+  found.drop_superseded(p->log().epochs(), p->log().log_end_offset());
+  metadata::remote_update update{key.topic_id, key.partition, where->generation, epoch, {}};
+  const auto name = log::directory_name(p->name());
+  if (outcome) outcome = co_await commit_uploads(update, &found);
+  // The commits are logged even if the leader epoch has ended, because the next search starts after them.
+  log_recovered_uploads(shard_, key, name, known_end, found);
+  p = find_elected(key);
+  if (p == nullptr || p->epoch() != epoch || (!outcome && outcome.error().code == errc::closed)) co_return;
+  if (!outcome && !p->log().config().remote_allow_missing_state) {
+    co_await report_and_back_off(key, lost_uploads_failure, outcome.error(), lost_uploads_advice);
+    co_return;
+  }
+  if (!outcome) {
+    shard_.log(
+        log_level::warning,
+        fmt::format("{} (partition={}): {}. Their offsets can be reused (jackdaw.remote.allow.missing.state=true)",
+                    lost_uploads_failure, name, outcome.error().detail));
+  }
+  // A later search would add what another cluster has uploaded meanwhile. remote_leaders repeats a failed commit.
+  update.change = mark;
+  const bool is_complete = !outcome || !found.next_commit(metadata::log_or_empty(remote_log_of(*p)));
+  if (is_complete && metadata::has_remote_ownership(*shard_.image) && commits_ != nullptr) {
+    co_await commits_->commit(update);
+    p = find_elected(key);
+    if (p == nullptr || p->epoch() != epoch) co_return;
+  }
+  p->attachment<progress>().searched_in = epoch;  // a log that is now behind yields to the other in-sync replicas
+}
+
+// Never returns with a commit in flight while this broker can lead: its log might not continue that range.
+task<result<void>> leader_reconciler::commit_uploads(metadata::remote_update update,
+                                                     const tier::discovered_segments* found) {
+  const partition_key key{update.topic, update.partition};
+  for (const auto* p = find_elected(key); p != nullptr && p->epoch() == update.epoch; p = find_elected(key)) {
+    const auto& remote = metadata::log_or_empty(remote_log_of(*p));
+    const auto next = found->next_commit(remote);
+    if (!next) co_return result<void>();
+    update.change = next->change;
+    const auto status = metadata::evaluate(*shard_.image, update).status;
+    const bool is_full = status == metadata::update_status::blocked;
+    if ((is_full || next->is_hole) && has_discovered_records(*p, *found)) co_return result<void>();
+    const bool allows_missing = p->log().config().remote_allow_missing_state;
+    if (next->is_hole && !allows_missing) {
+      const auto& hole = std::get<metadata::append_range>(next->change).range;
+      co_return fail(errc::not_found, fmt::format("the objects of offsets {} to {} are missing or corrupt",
+                                                  hole.base.value(), hole.end.value() - 1));
+    }
+    if (is_full) {
+      const auto why = fail(errc::busy, "the remote log needs a manifest, and this cluster has not uploaded one yet");
+      // Nothing is missing, so jackdaw.remote.allow.missing.state does not apply.
+      const auto advice = manifest_advice(*shard_.image);
+      co_await report_and_back_off(key, "Failed to recover uploads without a writable root", why, advice.c_str());
+    } else if (status == metadata::update_status::applicable && commits_ != nullptr) {
+      co_await commits_->commit(update);
+    } else {
+      co_return fail(errc::fenced, "the segments in the bucket cannot be committed");
+    }
+  }
+  co_return fail(errc::closed, "the leader has changed");
+}
+
+// ---- Loads a restored tail into an elected leader's log.
+//
+// Clients write only after the tail and its markers, and replicas copy in order. So a log that ends below the tail's
+// end is a prefix of it, and a transaction that starts below that end and is still open lacks its marker. Only
+// replication advances the high watermark, so all in-sync replicas have the tail when it is uploaded and removed.
+
+namespace {
+
+// Leaves slots for replicas that only need their state. Each other slot holds one chunk in memory.
+constexpr std::size_t tail_slot_headroom = 8;
+constexpr duration tail_progress_interval = std::chrono::seconds(30);
+constexpr duration tail_flush_poll_interval = std::chrono::milliseconds(5);
+
+error interrupted_tail_load() { return fail(errc::closed, "the leader has changed, or its log is busy"); }
+
+bool lacks_restored_marker(const partition& p, const log::producer_description& producer, offset tail_end) {
+  return !p.is_mirror() && producer.transaction_start != no_offset && producer.transaction_start < tail_end;
+}
+
+// Only an empty log can start inside a batch.
+result<mutable_bytes> batches_to_load(const log::partition_log& log, mutable_bytes chunk, offset end) {
+  const offset from = log.log_end_offset();
+  const bool is_empty = log.size_bytes() == 0 && log.log_start_offset() == from;
+  std::size_t first = 0;
+  protocol::batch_iterator batches(chunk);
+  while (batches.remaining() != 0) {
+    const auto position = batches.position();
+    const auto found = batches.next();
+    if (!found || !*found) return fail(errc::corrupt, "invalid record batch");
+    const auto& batch = **found;
+    if (batch.next_offset() > end) return chunk.subspan(first, position - first);
+    if ((is_empty ? batch.last_offset() : batch.base_offset()) < from) first = batches.position();
+  }
+  return chunk.subspan(first);
+}
+
+// Disabling tiering deletes the topic's objects, also inherited ones if that is allowed.
+bool is_of_disabled_tier(const metadata::image& image, const uuid& topic, std::string_view key) {
+  const auto current = tier::generation_prefix("", topic, image.remote_generation_of(topic));
+  return key.find(tier::topic_prefix("", topic)) != std::string_view::npos &&
+         (!image.is_tiered(topic) || key.find(current) == std::string_view::npos);
+}
+
+}  // namespace
+
+struct leader_reconciler::tail_load {
+  partition_key key;
+  leader_epoch epoch;
+  std::string name;
+  metadata::restored_tail tail;
+  tier::tail_plan plan{};
+  std::uint64_t bytes = 0;
+  time_point report_at{};
+  protocol::record_reader reader{};
+};
+
+bool leader_reconciler::must_load_tail(const metadata::image& image, const partition& p) {
+  const auto* tail = find_restored_tail(image, p.key());
+  if (tail == nullptr) return false;
+  return p.log().log_end_offset() < tail->end ||
+         std::ranges::any_of(p.log().describe_producers(),
+                             [&](const auto& producer) { return lacks_restored_marker(p, producer, tail->end); });
+}
+
+task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
+  const auto* p = find_idle(key, epoch);
+  if (p == nullptr) co_return;
+  tail_load load{key, epoch, log::directory_name(p->name()), *find_restored_tail(*shard_.image, key)};
+  auto outcome = co_await load_plan(&load);
+  if (outcome) outcome = co_await start_log(&load);
+  if (outcome) outcome = co_await load_sources(&load);
+  if (outcome) outcome = co_await finish_tail(&load);
+  if (outcome || outcome.error().code == errc::closed) co_return;
+  const char* advice = "The partition is offline, and the broker retries";
+  if (tier::is_unusable_object(outcome.error())) {
+    advice =
+        "The partition is offline. Check jackdaw.remote.storage.url, or restore the object. If it is permanently "
+        "lost, set jackdaw.remote.allow.missing.state=true on the topic to skip its records";
+  }
+  co_await report_and_back_off(key, "Failed to load restored records", outcome.error(), advice);
+}
+
+// Succeeds if the load can continue without the object.
+task<result<void>> leader_reconciler::skip_object(const tail_load* load, std::string object, error why) {
+  const auto* p = find_idle(load->key, load->epoch);
+  if (p == nullptr) co_return interrupted_tail_load();
+  if (why.detail.find(object) == std::string::npos) why.detail += " (key=" + object + ")";
+  const bool was_deleted = why.code == errc::not_found && is_of_disabled_tier(*shard_.image, p->topic_id(), object);
+  if (!tier::is_unusable_object(why) || (!was_deleted && !p->log().config().remote_allow_missing_state)) co_return why;
+  // Without the marker this is the wrong store, and the object may be intact in the right one.
+  const store_read check = [roots = shard_.image->remote_roots()](tier::object_store& store) {
+    return roots.empty() ? result<void>() : tier::check_marker(store, roots.back());
+  };
+  const auto checked = co_await read_store(check);
+  if (!checked) co_return checked;
+  shard_.log(log_level::warning, fmt::format("Skipping restored records (partition={}): {}", load->name, why.detail));
+  co_return checked;
+}
+
+task<result<void>> leader_reconciler::load_plan(tail_load* load) {
+  const auto slot = co_await acquire_store_slot(shard_, &tiering_pools_of(shard_).remote_restarts, tail_slot_headroom);
+  const auto* p = find_idle(load->key, load->epoch);
+  if (p == nullptr) co_return interrupted_tail_load();
+  // Without its plan, a tail is only a range of offsets that must not be reused.
+  load->plan = {p->log().log_start_offset(), load->tail.end, {}, {}};
+  const store_read read = [load](tier::object_store& store) -> result<void> {
+    auto plan = tier::load_tail_plan(store, load->tail.key);
+    if (!plan) return plan.error();
+    if (plan->end != load->tail.end) return tier::corrupt_object(load->tail.key, "it describes other offsets");
+    load->plan = std::move(*plan);
+    return {};
+  };
+  auto outcome = co_await read_store(read);
+  if (!outcome) outcome = co_await skip_object(load, load->tail.key, outcome.error());
+  co_return outcome;
+}
+
+task<result<void>> leader_reconciler::start_log(tail_load* load) {
+  const offset start = load->plan.start;
+  unique_function<std::optional<log_truncation>(partition&)> plan =
+      [start](partition& current) -> std::optional<log_truncation> {
+    if (current.log().log_end_offset() >= start) return std::nullopt;
+    return log_truncation{.to = start, .restarts = true, .reason = "restore", .is_restore = true};
+  };
+  co_await restart_log(load->key, load->epoch, std::move(plan));
+  auto* p = find_idle(load->key, load->epoch);
+  if (p == nullptr || p->log().log_end_offset() < start) co_return interrupted_tail_load();
+  // A crash can lose a log start offset that is inside the first batch.
+  if (remote_log_of(*p) == nullptr) static_cast<void>(p->set_log_start(start, start_reason::deletion));
+  if (logged_.should_say("start " + load->name + ' ' + std::to_string(load->epoch.value()), shard_.now.steady)) {
+    shard_.log(log_level::info, fmt::format("Loading restored records (partition={} offset={} end_offset={})",
+                                            load->name, p->log().log_end_offset().value(), load->plan.end.value()));
+  }
+  load->report_at = shard_.now.steady + tail_progress_interval;
+  co_return result<void>();
+}
+
+task<result<void>> leader_reconciler::load_sources(tail_load* load) {
+  const auto* p = find_idle(load->key, load->epoch);
+  if (p == nullptr) co_return interrupted_tail_load();
+  offset position = p->log().log_end_offset();
+  for (const auto& source : load->plan.sources) {
+    for (const auto& part : source.chunks) {
+      if (part.end <= position || position >= load->plan.end) continue;
+      auto outcome = co_await load_chunk(load, source.key, part);
+      if (!outcome) outcome = co_await skip_object(load, source.key, outcome.error());
+      if (!outcome) co_return outcome;
+      position = part.end;
+      if (shard_.now.steady < load->report_at) continue;
+      load->report_at = shard_.now.steady + tail_progress_interval;
+      shard_.log(log_level::info,
+                 fmt::format("Loading restored records (partition={} offset={} end_offset={} bytes={})", load->name,
+                             position.value(), load->plan.end.value(), load->bytes));
+    }
+  }
+  co_return result<void>();
+}
+
+task<result<void>> leader_reconciler::load_chunk(tail_load* load, std::string object, tier::chunk part) {
+  const auto slot = co_await acquire_store_slot(shard_, &tiering_pools_of(shard_).remote_restarts, tail_slot_headroom);
+  if (find_idle(load->key, load->epoch) == nullptr) co_return interrupted_tail_load();
+  std::vector<std::byte> content;
+  const store_read read = [&](tier::object_store& store) -> result<void> {
+    auto bytes = tier::get_bytes(store, object, part.position, part.size_bytes);
+    if (!bytes) return bytes.error();
+    if (crc32c(*bytes) != part.crc) return tier::corrupt_object(object, "CRC mismatch");
+    content = std::move(*bytes);
+    return {};
+  };
+  const auto downloaded = co_await read_store(read);
+  if (!downloaded) co_return downloaded;
+  load->bytes += content.size();
+  co_return co_await append_batches(load, &content);
+}
+
+task<result<void>> leader_reconciler::append_batches(tail_load* load, std::vector<std::byte>* content) {
+  while (auto* p = find_idle(load->key, load->epoch)) {
+    const auto batches = batches_to_load(p->log(), *content, load->plan.end);
+    if (!batches) co_return batches.error();
+    if (batches->empty()) co_return result<void>();
+    // As for a mirror, the batches must be split among segments, and a gap can be wider than a segment.
+    const auto append = log::plan_mirrored_append(p->log(), *batches, {offset{0}, load->epoch}, load->reader);
+    if (!append) co_return append.error();
+    for (const auto piece : append->pieces) {
+      if (!append_replicated(shard_, *p, piece, log::append_origin::replication))
+        co_return fail(errc::io, "the append to the local log failed");
+    }
+    co_await wait_for_flush(load->key, load->epoch, no_offset);
+  }
+  co_return interrupted_tail_load();
+}
+
+task<result<void>> leader_reconciler::finish_tail(tail_load* load) {
+  const auto& plan = load->plan;
+  auto* p = find_idle(load->key, load->epoch);
+  if (p != nullptr && p->log().log_end_offset() < plan.end) {
+    // The last records were compacted away, but consumers have committed their offsets.
+    const auto epoch = std::max(p->log().epochs().latest().value_or(leader_epoch{0}), leader_epoch{0});
+    auto filler = log::gap_filler(plan.end - 1, epoch);
+    const auto filled = co_await append_batches(load, &filler);
+    if (!filled) co_return filled;
+    p = find_idle(load->key, load->epoch);
+  }
+  if (p == nullptr) co_return interrupted_tail_load();
+  std::size_t markers = 0;
+  for (const auto& producer : p->log().describe_producers()) {
+    if (!lacks_restored_marker(*p, producer, plan.end)) continue;
+    if (!append_marker(*p, producer, std::ranges::count(plan.committed, producer.id) != 0))
+      co_return fail(errc::io, "the append to the local log failed");
+    ++markers;
+  }
+  const offset end = p->log().size_bytes() == 0 ? no_offset : p->log().log_end_offset();
+  co_await wait_for_flush(load->key, load->epoch, end);
+  shard_.log(log_level::info,
+             fmt::format("Restored records loaded (partition={} end_offset={} bytes={} transaction_markers={})",
+                         load->name, plan.end.value(), load->bytes, markers));
+  co_return result<void>();
+}
+
+// Also waits for a flush that the topic's settings require.
+task<> leader_reconciler::wait_for_flush(partition_key key, leader_epoch epoch, offset end) {
+  while (auto* p = find_elected(key)) {
+    if (p->epoch() != epoch || !p->may_start(operation::read)) break;
+    const bool is_flushed = p->log().recovery_point() >= std::min(end, p->log().log_end_offset());
+    if (is_flushed && !p->awaits_sync()) break;
+    if (!is_flushed) partitions_.flush(*p);
+    co_await pause(shard_, tail_flush_poll_interval);
+  }
 }
 
 }  // namespace jackdaw::broker

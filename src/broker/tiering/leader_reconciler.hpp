@@ -62,13 +62,13 @@ class leader_reconciler {
   task<result<void>> read_store(store_read read);
   task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
 
-  // ---- leader_reconciler_uploads.cpp
+  // ---- uploads
   task<> recover_uploads(partition_key key, leader_epoch epoch);
   task<result<void>> find_lost_uploads(partition_key key, leader_epoch epoch, tier::log_location where,
                                        tier::discovered_segments* found);
   task<result<void>> commit_uploads(metadata::remote_update update, const tier::discovered_segments* found);
 
-  // ---- leader_reconciler_tail.cpp. errc::closed means that the attempt is outdated.
+  // ---- the tail. errc::closed means that the attempt is outdated.
   task<> load_tail(partition_key key, leader_epoch epoch);
   task<result<void>> load_plan(tail_load* load);
   task<result<void>> start_log(tail_load* load);

@@ -30,7 +30,7 @@ outlook_message known_of(const shard_state& owner, const partition& p) {
   m.min_lag_ms = config.min_compaction_lag_ms;
   m.max_lag_ms = config.max_compaction_lag_ms;
   m.tombstones_kept_ms = config.delete_retention_ms;
-  m.is_running = owner.partitions.cleaner().is_cleaning(p.key());
+  m.is_running = p.active_operations().contains(operation::compaction);
   return m;
 }
 

@@ -188,7 +188,7 @@ bool copies_kafka_epochs(const shard_context& shard, const partition& p) {
 
 void report_failed_append(const shard_context& shard, const partition& p, const error& why) {
   if (why.code == errc::busy) return;  // old files are being removed
-  const auto leader = p.is_following() ? p.as_following()->leader : shard.node_id();
+  const auto leader = p.leader_or(shard.node_id());
   shard.log(p.health().is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
             fmt::format("Failed to append replicated records (leader={} partition={}): {}", leader.value(),
                         log::directory_name(p.name()), why.detail));

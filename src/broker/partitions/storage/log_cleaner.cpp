@@ -60,11 +60,6 @@ bool log_cleaner::is_busy(const partition& p) {
   return !p.may_start(operation::compaction) || p.limits().keeps_segments;
 }
 
-bool log_cleaner::is_cleaning(const partition_key& key) const {
-  const auto* p = table_.find(key);
-  return p != nullptr && p->active_operations().contains(operation::compaction);
-}
-
 bool log_cleaner::may_clean(const partition& p) const {
   return p.log().segment_count() >= 2 && !is_busy(p) && !log::has_unplaced_segment(p.log()) && why_not(p).empty();
 }

@@ -31,7 +31,6 @@ class log_cleaner {
   // Cleans one log, if one is due, as one of log.cleaner.threads. Gives whether a log was cleaned.
   task<bool> clean_one();
 
-  bool is_cleaning(const partition_key& key) const;
   // Why a log can't be cleaned; empty if it can.
   std::string why_not(const partition& p) const;
 
