@@ -2,8 +2,8 @@
 //
 //   const auto response = co_await call(shard, to_controller(), request);
 //
-// The destination selects the address and the lane. entry/broker_calls.hpp and links/source_client.hpp define those
-// that need higher layers. A call is one attempt, and its error says what is known about the request:
+// The destination selects the address and the lane. A call is one attempt, and its error says what is known about the
+// request:
 //
 //   certainly not sent                       errc::unreachable (was_not_sent)
 //   may have been executed, or may still be  errc::closed: the response was lost; errc::timed_out: the deadline passed;
@@ -72,10 +72,28 @@ class to_other_broker {
   broker_id id_;
 };
 
-// to_broker (entry/broker_calls.hpp), for lower layers.
-struct to_any_broker {
-  broker_id id;
-  void send(shard_context& shard, outgoing_call out) const { shard.send_to_broker(id, out); }
+// This node handles the request as a client's, and may complete the call before start_call() returns. A request for the
+// active controller waits for one, is forwarded in an Envelope, and gets the API's own error if there is none.
+class to_this_node {
+ public:
+  // With this broker's permissions.
+  to_this_node() noexcept = default;
+  // With those of `sender`, which outlives the destination.
+  explicit to_this_node(const asker& sender) noexcept : sender_(&sender) {}
+  void send(shard_context& shard, outgoing_call out) const { shard.send_to_this_node(sender_, std::move(out)); }
+
+ private:
+  const asker* sender_ = nullptr;
+};
+
+// Any broker, including this one; also from a dedicated controller. Shard 0 takes the address from the committed state.
+class to_broker {
+ public:
+  explicit to_broker(broker_id id) noexcept : id_(id) {}
+  void send(shard_context& shard, outgoing_call out) const { shard.send_to_broker(id_, std::move(out)); }
+
+ private:
+  broker_id id_;
 };
 
 // The active controller, for requests that it accepts from nodes without an Envelope. Nothing is sent if the controller

@@ -14,6 +14,7 @@
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "jackdaw/security/access.hpp"
 #include "peer_router.hpp"
 #include "shard_monitor.hpp"
 #include "shard_ownership.hpp"
@@ -23,6 +24,7 @@
 
 namespace jackdaw::broker {
 
+struct asker;
 struct outgoing_call;
 
 // Where the active controller is, as far as this node knows.
@@ -102,6 +104,11 @@ class shard_context {
     const auto& at = open == b.endpoints.end() ? b.endpoints.front() : *open;
     return peer_address{b.id, at.host, at.port};
   }
+  // Whether any registered broker enforces ACLs.
+  virtual bool has_authorizer() const = 0;
+  // For the destinations of calls.hpp that can execute a request on this node.
+  virtual void send_to_this_node(const asker* sender, outgoing_call out) = 0;
+  virtual void send_to_broker(broker_id id, outgoing_call out) = 0;
 
   shard_options options;
   environment& env;
@@ -111,7 +118,8 @@ class shard_context {
   controller_location controller;
   // Only on shard 0: the Raft leader's current address, unless this node leads. `controller` follows by a message.
   unique_function<std::optional<peer_address>()> find_quorum_leader;
-  dynamic_config dynamic;  // as `image` has it
+  dynamic_config dynamic;                                                 // as `image` has it
+  security::access_policy access = security::access_policy_of(config());  // which callers need ACLs
   // An object that can be destroyed or closed before the shard uses these through a `timer`.
   timer_queue timers;
   // Tasks that live as long as the shard, and the parent of every other scope on it.
@@ -125,8 +133,6 @@ class shard_context {
   unique_function<void(events::event)> report_event;
   // Optional. Called on shard 0 for new events: those of this node, and the cluster's while it leads the quorum.
   unique_function<void(const events::event&)> observe_event;
-  // to_broker::send (entry/broker_calls.hpp), for lower layers. It consumes the call.
-  unique_function<void(broker_id, outgoing_call&)> send_to_broker;
   // environment::send_on_connection, for a connection of another shard.
   unique_function<void(shard_id, connection_id, std::vector<std::byte>)> send_on_shard;
   // The cluster's state has let this process serve, once. Before that the state is about earlier processes of this

@@ -1,7 +1,16 @@
 #include "active_controller.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include "context/calls.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/planned_moves.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/protocol/messages/prepare_handover.hpp"
 
 namespace jackdaw::broker {
 
@@ -83,6 +92,91 @@ void active_controller::abandon(const error& why) {
   newest_.reset();
   for (auto& s : std::exchange(in_flight_, {})) s.done(why);
   abandon_handovers(why);
+}
+
+// ---- The controller's part of a planned move (docs/development/internals.md, "Leader handover").
+
+namespace {
+
+// The leader's timeout and a slow round trip.
+constexpr duration handover_timeout = std::chrono::milliseconds(1500);
+// The state can change during a handover, so that the decision moves other partitions too.
+constexpr int handover_rounds_max = 3;
+
+task<> call_leader(shard_context& shard, broker_id leader, protocol::prepare_handover_request request) {
+  const auto response = co_await call(shard, to_broker(leader), request, shard.now.steady + handover_timeout);
+  if (request.is_cancelled || (response && response->body.error_code == protocol::error_code::none)) co_return;
+  shard.log(
+      log_level::warning,
+      fmt::format("Leader handover incomplete (broker={}): {}. Leadership moves anyway, which can lose the latest "
+                  "records with acks=0 or acks=1",
+                  leader.value(),
+                  response ? std::string(protocol::name_of(response->body.error_code)) : response.error().detail));
+}
+
+task<> call_leaders(shard_context& shard, const std::vector<controller::planned_move>& moves, bool is_cancelled) {
+  std::map<broker_id, protocol::prepare_handover_request> requests;
+  for (const auto& move : moves) {
+    requests[move.leader].is_cancelled = is_cancelled;
+    auto& topics = requests[move.leader].topics;
+    if (topics.empty() || topics.back().topic_id != move.topic) topics.emplace_back().topic_id = move.topic;
+    auto& partition = topics.back().partitions.emplace_back();
+    partition.partition_index = move.partition;
+    partition.leader_epoch = move.epoch;
+  }
+  std::vector<task<>> calls;
+  calls.reserve(requests.size());
+  for (auto& [leader, request] : requests) calls.push_back(call_leader(shard, leader, std::move(request)));
+  return when_all(std::move(calls));
+}
+
+}  // namespace
+
+struct active_controller::planned_decision {
+  decide_function decide;
+  unique_function<void(result<void>)> done;
+  events::origin from;
+  std::vector<controller::planned_move> prepared{};
+  int rounds_left = handover_rounds_max;
+};
+
+void active_controller::submit_planned(decide_function decide, unique_function<void(result<void>)> done,
+                                       const events::origin& from) {
+  try_planned(std::make_shared<planned_decision>(planned_decision{std::move(decide), std::move(done), from}));
+}
+
+void active_controller::try_planned(const std::shared_ptr<planned_decision>& decision) {
+  const auto needs_handover = std::make_shared<bool>(false);
+  std::vector<controller::planned_move> abandoned;
+  const auto decide = [&](const metadata::image& image, random_source& random) {
+    auto records = decision->decide(image, random);
+    auto moves = controller::planned_moves(image, records);
+    abandoned = controller::abandoned_moves(image, decision->prepared, moves);
+    // Another decision may rely on the same holds.
+    for (const auto& other : handing_over_) abandoned = controller::abandoned_moves(image, abandoned, other->prepared);
+    *needs_handover = decision->rounds_left > 0 && !std::ranges::includes(decision->prepared, moves);
+    decision->prepared = std::move(moves);
+    if (*needs_handover) records.clear();
+    return records;
+  };
+  const auto done = [decision, needs_handover](result<void> outcome) {
+    if (!*needs_handover) std::exchange(decision->done, nullptr)(std::move(outcome));
+  };
+  submit(decide, done, decision->from);
+  if (!abandoned.empty()) tasks_.spawn(call_leaders(shard_, abandoned, true));
+  if (*needs_handover) hand_over(decision);
+}
+
+void active_controller::hand_over(const std::shared_ptr<planned_decision>& decision) {
+  --decision->rounds_left;
+  handing_over_.push_back(decision);
+  tasks_.spawn(then_call(call_leaders(shard_, decision->prepared, false), [this, decision] {
+    if (std::erase(handing_over_, decision) != 0) try_planned(decision);
+  }));
+}
+
+void active_controller::abandon_handovers(const error& why) {
+  for (const auto& decision : std::exchange(handing_over_, {})) std::exchange(decision->done, nullptr)(why);
 }
 
 }  // namespace jackdaw::broker

@@ -16,8 +16,7 @@ task<> collect_broker_sample(shard_context& shard, broker_id id, controller::dis
   protocol::describe_log_dirs_request request;
   request.topics = std::nullopt;
   request.unknown_tags.add({protocol::block_device_tag, {}});
-  const to_any_broker to{id};
-  const auto response = co_await call(shard, to, request, into->requested_at + log_dirs_timeout);
+  const auto response = co_await call(shard, to_broker(id), request, into->requested_at + log_dirs_timeout);
   if (response && response->body.error_code == protocol::error_code::cluster_authorization_failed)
     into->unauthorized.insert(id);
   if (!response || response->body.error_code != protocol::error_code::none || response->body.results.empty()) co_return;
@@ -33,8 +32,7 @@ task<protocol::error_code> place_in_directory(shard_context& shard, controller::
   auto& topic = directory.topics.emplace_back();
   topic.name = partition.first;
   topic.partitions.push_back(partition.second);
-  const to_any_broker to{where.broker};
-  const auto response = co_await call(shard, to, request, shard.now.steady + log_dirs_timeout);
+  const auto response = co_await call(shard, to_broker(where.broker), request, shard.now.steady + log_dirs_timeout);
   if (!response || response->body.results.empty() || response->body.results[0].partitions.empty())
     co_return protocol::error_code::network_exception;
   co_return response->body.results[0].partitions[0].error_code;

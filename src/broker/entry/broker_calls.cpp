@@ -1,9 +1,11 @@
-#include "broker_calls.hpp"
-
+// Calls that this node may have to execute itself.
 #include <algorithm>
 
 #include "api_entry.hpp"
+#include "context/calls.hpp"
 #include "member/cluster_member.hpp"
+#include "own_requests.hpp"
+#include "reverse_call_server.hpp"
 #include "shard_calls.hpp"
 
 namespace jackdaw::broker {
@@ -50,26 +52,25 @@ bool is_sent_by_controllers(const api_entry& api, std::int16_t version) {
 
 }  // namespace
 
-void to_this_node::send(shard_state& shard, outgoing_call out) const {
+void shard_state::send_to_this_node(const asker* sender, outgoing_call out) {
   const asker self;
-  ask_here(shard, sender_ != nullptr ? *sender_ : self, out.version, out.message,
-           with_owned_frame(std::move(out.done)));
+  ask_here(*this, sender != nullptr ? *sender : self, out.version, out.message, with_owned_frame(std::move(out.done)));
 }
 
-void to_broker::send(shard_state& shard, outgoing_call out) const {
-  const auto image = shard.metadata ? shard.metadata->committed() : shard.image;
-  const auto* broker = image->find_broker(id_);
-  if (broker == nullptr) return fail_unsent(shard, std::move(out.done), "the broker is not registered");
-  if (shard.config().is_broker) {
-    if (id_ == shard.node_id()) return to_this_node().send(shard, std::move(out));
-    const auto address = shard.node_address_of(*broker);
-    if (!address) return fail_unsent(shard, std::move(out.done), "the broker's address is unknown");
-    return to_node(*address, peer_lane::relay).send(shard, std::move(out));
+void shard_state::send_to_broker(broker_id id, outgoing_call out) {
+  const auto state = metadata ? metadata->committed() : image;
+  const auto* broker = state->find_broker(id);
+  if (broker == nullptr) return fail_unsent(*this, std::move(out.done), "the broker is not registered");
+  if (config().is_broker) {
+    if (id == node_id()) return send_to_this_node(nullptr, std::move(out));
+    const auto address = node_address_of(*broker);
+    if (!address) return fail_unsent(*this, std::move(out.done), "the broker's address is unknown");
+    return to_node(*address, peer_lane::relay).send(*this, std::move(out));
   }
   auto frame = request_frame(out.version, out.message);
-  if (!frame) return fail_unsent(shard, std::move(out.done), frame.error().detail);
-  if (shard.metadata) return send_from_controller(shard, id_, std::move(*frame), std::move(out.done));
-  shard.tasks.spawn(then_call(send_from_control_shard(shard, id_, std::move(*frame)), std::move(out.done)));
+  if (!frame) return fail_unsent(*this, std::move(out.done), frame.error().detail);
+  if (metadata) return send_from_controller(*this, id, std::move(*frame), std::move(out.done));
+  tasks.spawn(then_call(send_from_control_shard(*this, id, std::move(*frame)), std::move(out.done)));
 }
 
 void serve_reverse_call(shard_state& control_shard, bytes_view request, frame_function done) {

@@ -7,10 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
 #include "member/cluster_member.hpp"
+#include "reverse_call_server.hpp"
 
 namespace jackdaw::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/protocol/messages/fetch_group_state.hpp"
 #include "member/cluster_member.hpp"
 

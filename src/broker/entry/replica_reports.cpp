@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/older_programs.hpp"

@@ -24,7 +24,6 @@
 #include "isr_changes.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "jackdaw/security/access.hpp"
 #include "legacy_principals.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_store.hpp"
@@ -76,8 +75,9 @@ class shard_state final : public shard_context, private partition_events {
   // Null once the connection is closed.
   connection* find_connection(connection_id id) noexcept;
 
-  // Whether any registered broker enforces ACLs.
-  bool has_authorizer() const;
+  bool has_authorizer() const override;
+  void send_to_this_node(const asker* sender, outgoing_call out) override;
+  void send_to_broker(broker_id id, outgoing_call out) override;
   // The coordinator of groups: on shard 0, while this node leads the quorum. Null else.
   active_coordinator* groups() const noexcept;
 
@@ -94,7 +94,6 @@ class shard_state final : public shard_context, private partition_events {
   const find_api_function find_api;
   const std::vector<api_entry>& apis;  // in ascending order of keys
   std::unordered_map<connection_id, connection> connections;
-  security::access_policy access;              // which callers need ACLs
   std::unique_ptr<request_observer> observer;  // null unless a feature installs one
   broker::denials denials;
   broker::legacy_principals legacy_principals;

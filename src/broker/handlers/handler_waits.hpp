@@ -1,7 +1,7 @@
 // For handlers that are tasks: the headers for calls to other shards and nodes, and decoding a request after a wait.
 #pragma once
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"

@@ -266,7 +266,7 @@ task<result<void>> access_sync::run(const link_session* session) {
   co_return acls ? quotas : acls;
 }
 
-result<void> check_local_authorizer(const shard_state& shard, const metadata::config_map& before,
+result<void> check_local_authorizer(const shard_context& shard, const metadata::config_map& before,
                                     const link::settings& after) {
   if (!after.syncs_acls || shard.access.is_enforced) return {};
   // A link that already copies ACLs must still accept new credentials.
@@ -286,7 +286,7 @@ task<result<void>> check_access_permissions(source_client* source) {
   co_return result<void>();
 }
 
-task<result<void>> sync_schemas(shard_state& shard, link::registry_settings from, bool validate_only) {
+task<result<void>> sync_schemas(shard_context& shard, link::registry_settings from, bool validate_only) {
   if (from.url.empty()) co_return result<void>();
   const auto& schemas = shard.server().link_schemas;
   if (!schemas) co_return fail(errc::unsupported, "this broker cannot copy schemas");

@@ -41,11 +41,11 @@ class access_sync {
 task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source, broker_id broker,
                                                           metadata::resource_type type);
 // Copies the source's schemas. Does nothing without a registry URL.
-task<result<void>> sync_schemas(shard_state& shard, link::registry_settings from, bool validate_only);
+task<result<void>> sync_schemas(shard_context& shard, link::registry_settings from, bool validate_only);
 // Checks that the link's principal can read the ACLs and quotas that the link is configured to copy.
 task<result<void>> check_access_permissions(source_client* source);
 // Rejects turning on sync.acls if this broker would not enforce the ACLs.
-result<void> check_local_authorizer(const shard_state& shard, const metadata::config_map& before,
+result<void> check_local_authorizer(const shard_context& shard, const metadata::config_map& before,
                                     const link::settings& after);
 
 // Denies writes to the ready topics of `promotion`, unless `validate_only`. A topic remains ready once every source

@@ -16,7 +16,7 @@ namespace jackdaw::broker {
 
 class link_sync;
 class mirror_fetcher;
-class shard_state;
+class shard_context;
 class source_client;
 
 class cluster_links {
@@ -32,7 +32,7 @@ class cluster_links {
     std::unique_ptr<link_sync> sync;          // null except on the link coordinator
   };
 
-  explicit cluster_links(shard_state& shard) : shard_(shard) {}
+  explicit cluster_links(shard_context& shard) : shard_(shard) {}
 
   // After the partition store has applied the change.
   void apply(const metadata::delta& change);
@@ -46,7 +46,7 @@ class cluster_links {
   void update_partition(const uuid& id, partition_id p);
   std::unique_ptr<source_client> client_of(const metadata::cluster_link& stored) const;
 
-  shard_state& shard_;
+  shard_context& shard_;
   std::map<std::string, link_parts, std::less<>> links_;
   bool has_started_ = false;
   bool is_stopped_ = false;

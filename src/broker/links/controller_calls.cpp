@@ -10,7 +10,7 @@ controller::verdict verdict_in(const Row& row) {
 
 }  // namespace
 
-protocol::update_cluster_link_request link_request(const shard_state& shard, const link_identity& of,
+protocol::update_cluster_link_request link_request(const shard_context& shard, const link_identity& of,
                                                    link::action what) {
   protocol::update_cluster_link_request request;
   request.name = of.name;
@@ -20,7 +20,7 @@ protocol::update_cluster_link_request link_request(const shard_state& shard, con
   return request;
 }
 
-task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::update_cluster_link_request request) {
+task<link_verdicts> update_link(shard_context& shard, asker sender, protocol::update_cluster_link_request request) {
   const auto response = co_await call(shard, to_this_node(sender), request);
   link_verdicts out;
   out.whole = response ? verdict_in(response->body)

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "entry/own_requests.hpp"
 #include "jackdaw/controller/decision.hpp"
 #include "jackdaw/link/sync_plan.hpp"
@@ -17,14 +17,14 @@ struct link_identity {
 };
 
 // It has a view of the link's name.
-protocol::update_cluster_link_request link_request(const shard_state& shard, const link_identity& of,
+protocol::update_cluster_link_request link_request(const shard_context& shard, const link_identity& of,
                                                    link::action what);
 
 struct link_verdicts {
   controller::verdict whole;
   std::vector<controller::verdict> mirrors;  // one for each update, also if the whole request failed
 };
-task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::update_cluster_link_request request);
+task<link_verdicts> update_link(shard_context& shard, asker sender, protocol::update_cluster_link_request request);
 
 std::string describe_verdict(const controller::verdict& v);
 

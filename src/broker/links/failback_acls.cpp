@@ -98,7 +98,7 @@ result<void> check_acl_results(const Rows& rows) {
   return {};
 }
 
-task<result<void>> create_acls_here(shard_state& shard, asker sender, const std::set<metadata::acl>* entries) {
+task<result<void>> create_acls_here(shard_context& shard, asker sender, const std::set<metadata::acl>* entries) {
   for (auto next = entries->begin(); next != entries->end();) {
     protocol::create_acls_request request;
     while (next != entries->end() && request.creations.size() < failback_acls_per_request) {
@@ -113,7 +113,7 @@ task<result<void>> create_acls_here(shard_state& shard, asker sender, const std:
   co_return result<void>();
 }
 
-task<result<void>> delete_acls_here(shard_state& shard, asker sender, const std::set<metadata::acl>* entries) {
+task<result<void>> delete_acls_here(shard_context& shard, asker sender, const std::set<metadata::acl>* entries) {
   for (auto next = entries->begin(); next != entries->end();) {
     protocol::delete_acls_request request;
     while (next != entries->end() && request.filters.size() < failback_acls_per_request) {
@@ -220,7 +220,7 @@ void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_l
   }
 }
 
-task<result<void>> create_failback_marker(shard_state& shard, std::string source_cluster_id) {
+task<result<void>> create_failback_marker(shard_context& shard, std::string source_cluster_id) {
   const std::set marker{metadata::failback_marker_of(source_cluster_id)};
   co_return co_await create_acls_here(shard, asker(), &marker);
 }

@@ -13,7 +13,7 @@ namespace jackdaw::broker {
 void add_deleted_acls(const metadata::image& image, protocol::describe_cluster_links_response& out);
 
 // Makes metadata::has_failed_back() true for the links to that source.
-task<result<void>> create_failback_marker(shard_state& shard, std::string source_cluster_id);
+task<result<void>> create_failback_marker(shard_context& shard, std::string source_cluster_id);
 
 // controller::unmatched_grants(), with the exemptions for super users and the link's principal.
 std::vector<metadata::acl> find_unmatched_grants(const link_session& session, std::set<std::string_view> topics,

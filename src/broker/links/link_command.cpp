@@ -27,7 +27,7 @@ protocol::update_cluster_link_request link_session::request(link::action what) c
   return out;
 }
 
-task<link_result> run_until(shard_state& shard, time_point deadline, task<link_result> work) {
+task<link_result> run_until(shard_context& shard, time_point deadline, task<link_result> work) {
   struct pending_result {
     std::optional<link_result> value;
     wait_list arrived;
@@ -44,7 +44,7 @@ task<link_result> run_until(shard_state& shard, time_point deadline, task<link_r
                          "The source or the controller did not respond in time");
 }
 
-task<> apply_to_ready_topics(shard_state& shard, const link_command* command,
+task<> apply_to_ready_topics(shard_context& shard, const link_command* command,
                              protocol::update_cluster_link_request request, link_result* into) {
   request.validate_only = request.validate_only || command->validate_only;
   const bool is_applied = !request.validate_only;

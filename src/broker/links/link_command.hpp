@@ -55,7 +55,7 @@ inline link_result source_failure(std::string message) {
 
 // What the link coordinator's steps work with.
 struct link_session {
-  shard_state& shard;
+  shard_context& shard;
   link_identity link;
   source_client& source;
   bool is_dry_run = false;  // a round only reads, and reports its omissions
@@ -65,10 +65,10 @@ struct link_session {
 };
 
 // Cancels `work` at the deadline.
-task<link_result> run_until(shard_state& shard, time_point deadline, task<link_result> work);
+task<link_result> run_until(shard_context& shard, time_point deadline, task<link_result> work);
 
 // Sends `request`, which has one update for each ready topic of `into`, in order, and records the results.
-task<> apply_to_ready_topics(shard_state& shard, const link_command* command,
+task<> apply_to_ready_topics(shard_context& shard, const link_command* command,
                              protocol::update_cluster_link_request request, link_result* into);
 
 // "a, b, c and 7 more"

@@ -10,7 +10,7 @@
 namespace jackdaw::broker {
 namespace {
 
-void add_fetcher_metrics(const shard_state& shard, const std::string& name, const mirror_fetcher& fetcher,
+void add_fetcher_metrics(const shard_context& shard, const std::string& name, const mirror_fetcher& fetcher,
                          chosen_samples& out) {
   struct lag {
     double records = 0;
@@ -39,8 +39,8 @@ void add_fetcher_metrics(const shard_state& shard, const std::string& name, cons
   out.add(metric::link_failing_partitions, failing, out.keep({name}));
 }
 
-void add_coordinator_metrics(const shard_state& shard, const std::string& name, const cluster_links::link_parts& parts,
-                             chosen_samples& out) {
+void add_coordinator_metrics(const shard_context& shard, const std::string& name,
+                             const cluster_links::link_parts& parts, chosen_samples& out) {
   using metadata::mirror_state;
   std::array<std::int64_t, static_cast<std::size_t>(mirror_state::recopying) + 1> counts{};
   for (const auto& [id, mirror] : shard.image->mirrors()) {

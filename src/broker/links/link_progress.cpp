@@ -1,7 +1,7 @@
 #include "link_progress.hpp"
 
 #include "cluster_links.hpp"
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "entry/shard_calls.hpp"
 #include "link_sync.hpp"
 #include "links_feature.hpp"
@@ -107,7 +107,7 @@ void merge_response(const metadata::image& image, broker_id from, const protocol
   }
 }
 
-task<> ask_for_progress(shard_state& shard, metadata::image_ptr image, broker_id to,
+task<> ask_for_progress(shard_context& shard, metadata::image_ptr image, broker_id to,
                         const protocol::describe_cluster_links_request* request, link_progress* out) {
   const auto response = co_await call(shard, to_broker(to), *request, shard.now.steady + progress_timeout);
   if (response && response->body.error_code == protocol::error_code::none) {
@@ -117,7 +117,7 @@ task<> ask_for_progress(shard_state& shard, metadata::image_ptr image, broker_id
   }
 }
 
-task<link_progress> collect_progress(shard_state& shard, std::optional<std::string> link_name, bool only_mirrors) {
+task<link_progress> collect_progress(shard_context& shard, std::optional<std::string> link_name, bool only_mirrors) {
   const auto image = shard.image;
   auto out = unknown_progress(*image, link_name);
   protocol::describe_cluster_links_request request;
@@ -134,7 +134,7 @@ task<link_progress> collect_progress(shard_state& shard, std::optional<std::stri
 
 }  // namespace
 
-task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::string> link_name, bool only_mirrors) {
+task<link_progress> progress_of_broker(shard_context& shard, std::optional<std::string> link_name, bool only_mirrors) {
   auto out = unknown_progress(*shard.image, link_name);
   const progress_call call{std::move(link_name), only_mirrors};
   auto shards = co_await gather_from_shards(shard, call);
@@ -158,11 +158,11 @@ task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::st
   co_return out;
 }
 
-task<link_progress> progress_of_cluster(shard_state& shard, std::optional<std::string> link_name) {
+task<link_progress> progress_of_cluster(shard_context& shard, std::optional<std::string> link_name) {
   return collect_progress(shard, std::move(link_name), false);
 }
 
-task<link_progress> progress_of_mirrors(shard_state& shard, std::string link_name) {
+task<link_progress> progress_of_mirrors(shard_context& shard, std::string link_name) {
   return collect_progress(shard, std::move(link_name), true);
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "entry/shard_state.hpp"
+#include "context/shard_context.hpp"
 #include "jackdaw/link/completeness.hpp"
 #include "jackdaw/link/switchover.hpp"
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
@@ -28,10 +28,10 @@ struct link_progress {
 };
 
 // Of the link with this name, or of all links.
-task<link_progress> progress_of_broker(shard_state& shard, std::optional<std::string> link_name, bool only_mirrors);
-task<link_progress> progress_of_cluster(shard_state& shard, std::optional<std::string> link_name);
+task<link_progress> progress_of_broker(shard_context& shard, std::optional<std::string> link_name, bool only_mirrors);
+task<link_progress> progress_of_cluster(shard_context& shard, std::optional<std::string> link_name);
 // Without `syncs`, whose reports can be large.
-task<link_progress> progress_of_mirrors(shard_state& shard, std::string link_name);
+task<link_progress> progress_of_mirrors(shard_context& shard, std::string link_name);
 
 // The results have views into their arguments.
 protocol::describe_cluster_links_response::partition_progress to_row(std::size_t index,

@@ -136,7 +136,7 @@ task<std::string> finish_round(const link_session* session, const link::source_m
   co_return first_error;
 }
 
-task<> preview_omissions(shard_state& shard, source_client* client, uuid link_id, const link_command* command,
+task<> preview_omissions(shard_context& shard, source_client* client, uuid link_id, const link_command* command,
                          const link::source_metadata* source, link_result* out) {
   const link_session session{shard, {command->name, link_id}, *client, true};
   link::comparison found;

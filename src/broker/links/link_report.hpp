@@ -13,7 +13,7 @@ task<std::string> finish_round(const link_session* session, const link::source_m
 
 // Fills the report of a create or alter command, whose topics are in `out`. Only a dry run reads configs, groups and
 // ACLs: otherwise a large source would delay the command, and the link's first round reads them anyway.
-task<> preview_omissions(shard_state& shard, source_client* client, uuid link_id, const link_command* command,
+task<> preview_omissions(shard_context& shard, source_client* client, uuid link_id, const link_command* command,
                          const link::source_metadata* source, link_result* out);
 
 // Adds the stopped mirrors and the skipped records. They are in the metadata, so every broker knows them.

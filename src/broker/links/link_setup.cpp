@@ -38,7 +38,7 @@ task<result<void>> check_topic_permissions(source_client* source, const std::vec
                   some_names(denied)));
 }
 
-task<link_result> check_source(shard_state& shard, source_client* source, uuid link_id, const link_command* command) {
+task<link_result> check_source(shard_context& shard, source_client* source, uuid link_id, const link_command* command) {
   const auto cluster = co_await source->fetch_metadata(nullptr);
   if (!cluster) co_return source_failure(cluster.error().detail);
   const auto selection = link::select_topics(*shard.image, link_id, source->settings().topics, *cluster);
@@ -60,7 +60,7 @@ task<link_result> check_source(shard_state& shard, source_client* source, uuid l
 
 }  // namespace
 
-task<link_result> set_up_link(shard_state& shard, std::shared_ptr<const metadata::cluster_link> current,
+task<link_result> set_up_link(shard_context& shard, std::shared_ptr<const metadata::cluster_link> current,
                               const link_command* command) {
   const metadata::cluster_link before = current ? *current : metadata::cluster_link();
   const auto stored = link::changed_settings(before.settings, command->settings);

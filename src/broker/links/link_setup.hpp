@@ -6,7 +6,7 @@
 namespace jackdaw::broker {
 
 // `current` is null for a new link.
-task<link_result> set_up_link(shard_state& shard, std::shared_ptr<const metadata::cluster_link> current,
+task<link_result> set_up_link(shard_context& shard, std::shared_ptr<const metadata::cluster_link> current,
                               const link_command* command);
 
 }  // namespace jackdaw::broker

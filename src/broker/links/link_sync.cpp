@@ -40,7 +40,7 @@ events::event health_event(const std::string& name, link::health state, const li
 
 }  // namespace
 
-link_sync::link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source,
+link_sync::link_sync(shard_context& shard, link_identity link, std::unique_ptr<source_client> source,
                      std::optional<time_point>& synced_at, link::comparison& compared)
     : shard_(shard), link_(std::move(link)), source_(std::move(source)), synced_at_(synced_at), compared_(compared) {
   if (!source_) {
@@ -75,7 +75,7 @@ task<link_result> link_sync::submit(link_command command) {
   return result_of(shard_, added);
 }
 
-task<link_result> link_sync::result_of(shard_state& shard, std::shared_ptr<job> waited) {
+task<link_result> link_sync::result_of(shard_context& shard, std::shared_ptr<job> waited) {
   if (!waited->result) co_await waited->finished.wait_until(shard, waited->command.deadline);
   co_return waited->result.value_or(link_failure(error_code::request_timed_out, "The source did not respond in time"));
 }

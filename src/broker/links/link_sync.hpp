@@ -15,7 +15,7 @@ namespace jackdaw::broker {
 class link_sync {
  public:
   // `source` is null if the link is paused, or its settings are invalid.
-  link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source,
+  link_sync(shard_context& shard, link_identity link, std::unique_ptr<source_client> source,
             std::optional<time_point>& synced_at, link::comparison& compared);
   link_sync(const link_sync&) = delete;
   link_sync& operator=(const link_sync&) = delete;
@@ -34,7 +34,7 @@ class link_sync {
     wait_list finished{};
   };
 
-  static task<link_result> result_of(shard_state& shard, std::shared_ptr<job> waited);
+  static task<link_result> result_of(shard_context& shard, std::shared_ptr<job> waited);
   task<> run();
   task<link_result> execute(const link_command* command);
   task<link_result> sync_round(const link_command* command);
@@ -44,7 +44,7 @@ class link_sync {
   task<> watch_health();
   std::string error() const;
 
-  shard_state& shard_;
+  shard_context& shard_;
   link_identity link_;
   std::unique_ptr<source_client> source_;
   std::optional<link_session> session_;

@@ -15,7 +15,7 @@ namespace jackdaw::broker {
 
 class mirror_fetcher {
  public:
-  mirror_fetcher(shard_state& shard, link_identity link, std::uint64_t& received_bytes)
+  mirror_fetcher(shard_context& shard, link_identity link, std::uint64_t& received_bytes)
       : shard_(shard), link_(std::move(link)), received_bytes_(received_bytes) {}
 
   // Replaces all connections. Without a client, nothing is fetched.
@@ -70,7 +70,7 @@ class mirror_fetcher {
   std::size_t fair_fetch_bytes() const;
   void log_failure(const std::string& why);
 
-  shard_state& shard_;
+  shard_context& shard_;
   link_identity link_;
   std::uint64_t& received_bytes_;
   link::fetch_state state_;

@@ -54,7 +54,7 @@ leader_epoch fork_epoch_of_tail(const metadata::image& image, const link::tail_c
   return check.mirror_end <= mirror->forks[index].end ? mirror->fork_epoch : leader_epoch{};
 }
 
-task<result<link::tail_match>> compare_tail(shard_state& shard, const link::tail_check* check,
+task<result<link::tail_match>> compare_tail(shard_context& shard, const link::tail_check* check,
                                             std::vector<std::byte> source) {
   if (source.empty()) co_return link::tail_match::unknown;
   const find_last_batch read{{check->key.topic, check->key.partition}, check->mirror_end};

@@ -4,7 +4,7 @@
 
 #include <tuple>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/link/sync_plan.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
 #include "link_progress.hpp"
@@ -27,7 +27,7 @@ offset mirror_end_of(const link::mirror_progress& progress, const source_commit&
 // Where the mirrors end each committed leader epoch; -1 if that is unknown.
 using committed_epoch_ends = std::map<std::tuple<uuid, partition_id, leader_epoch>, offset>;
 
-task<> find_committed_epoch_ends_at(shard_state& shard, metadata::image_ptr image, broker_id leader,
+task<> find_committed_epoch_ends_at(shard_context& shard, metadata::image_ptr image, broker_id leader,
                                     std::vector<committed_epoch_ends::iterator> led) {
   protocol::offset_for_leader_epoch_request request;
   request.replica_id = broker_id{-1};
@@ -48,7 +48,7 @@ task<> find_committed_epoch_ends_at(shard_state& shard, metadata::image_ptr imag
   }
 }
 
-task<committed_epoch_ends> find_committed_epoch_ends(shard_state& shard, const source_groups* read,
+task<committed_epoch_ends> find_committed_epoch_ends(shard_context& shard, const source_groups* read,
                                                      const link::mirror_progress* progress) {
   const auto image = shard.image;
   committed_epoch_ends ends;

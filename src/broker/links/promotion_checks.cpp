@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 
@@ -82,7 +82,7 @@ task<std::vector<std::string>> query_upstream_mirrors(const link_session* sessio
 // By topic and partition; -1 is unknown.
 using local_log_starts = std::map<std::string, std::vector<offset>, std::less<>>;
 
-task<> read_log_starts_at(shard_state& shard, broker_id leader, const protocol::list_offsets_request* request,
+task<> read_log_starts_at(shard_context& shard, broker_id leader, const protocol::list_offsets_request* request,
                           local_log_starts* out) {
   const auto response = co_await call(shard, to_broker(leader), *request);
   if (!response) co_return;

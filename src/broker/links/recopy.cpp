@@ -42,7 +42,7 @@ link::topic_verdict deleted_topic_verdict(const link_session& session, const lin
 }
 
 // Adds the topics for which the broker does not confirm an empty log in the current leader epoch.
-task<> confirm_empty_replicas(shard_state& shard, broker_id replica, protocol::list_offsets_request request,
+task<> confirm_empty_replicas(shard_context& shard, broker_id replica, protocol::list_offsets_request request,
                               recopy_obstacles* obstacles) {
   request.replica_id = broker_id{-2};  // followers respond too, with the log end offset
   std::map<std::string, std::size_t> empty;

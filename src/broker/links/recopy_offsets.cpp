@@ -6,7 +6,9 @@
 #include <array>
 #include <functional>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
+#include "entry/own_requests.hpp"
+#include "entry/shard_calls.hpp"
 #include "jackdaw/link/batch_fetch.hpp"
 #include "jackdaw/link/common_prefix.hpp"
 #include "jackdaw/link/legacy_messages.hpp"
@@ -69,18 +71,22 @@ result<batch_bytes> batch_in_own_reply(const reply& own) {
   return bytes;
 }
 
-task<result<batch_bytes>> read_mirror_batch(shard_state& shard, broker_id leader, const source_partition_ref* partition,
-                                            offset at) {
+task<reply> fetch_here(shard_state& shard, const protocol::fetch_request* request) {
+  const asker self;
+  co_return co_await wait_for<reply>([&](resumer<reply> done) {
+    ask_for_all(shard, self, batch_fetch_version, protocol::message_ref::of(*request), std::move(done));
+  });
+}
+
+task<result<batch_bytes>> read_mirror_batch(shard_context& shard, broker_id leader,
+                                            const source_partition_ref* partition, offset at) {
   const auto request = batch_request(*partition, leader_epoch(), at);
   if (leader != shard.node_id()) {
     const auto response = co_await call(shard, to_broker(leader), with_version(batch_fetch_version, request));
     if (!response) co_return response.error();
     co_return batch_in(response->body);
   }
-  const asker self;
-  const auto own = co_await wait_for<reply>([&](resumer<reply> done) {
-    ask_for_all(shard, self, batch_fetch_version, protocol::message_ref::of(request), std::move(done));
-  });
+  const auto own = co_await on_shard(shard, shard.id(), [&](shard_state& here) { return fetch_here(here, &request); });
   co_return co_await on_worker(shard, work_class::read, [&] { return batch_in_own_reply(own); });
 }
 
@@ -253,7 +259,7 @@ task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets
   }
 }
 
-task<> rewind_before_failover(shard_state& shard, link_identity link, const link::mirror_progress* progress,
+task<> rewind_before_failover(shard_context& shard, link_identity link, const link::mirror_progress* progress,
                               bool validate_only, link_result* failover) {
   using protocol::error_code;
   if (!metadata::has_link_history(*shard.image)) co_return;  // a recopy requires this feature level

@@ -30,7 +30,7 @@ task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets
                            link_result* failback);
 // Rewinds the groups that are beyond the end of a mirror, because producers reuse those offsets after the failover.
 // It needs only the active controller, and sets the outcome of `failover` if the request fails.
-task<> rewind_before_failover(shard_state& shard, link_identity link, const link::mirror_progress* progress,
+task<> rewind_before_failover(shard_context& shard, link_identity link, const link::mirror_progress* progress,
                               bool validate_only, link_result* failover);
 
 }  // namespace jackdaw::broker

@@ -259,7 +259,7 @@ task<link_result> promote_mirrors(const link_session* session, sync_parts* parts
   co_return co_await attempt.run(&*source, parts);
 }
 
-task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, const link_command* command) {
+task<link_result> fail_over_mirrors(shard_context& shard, link_identity link, const link_command* command) {
   const auto progress = co_await progress_of_cluster(shard, link.name);
   const auto image = shard.image;
   const auto selected = select_mirrors(*image, link.id, *command);

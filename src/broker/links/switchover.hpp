@@ -17,7 +17,7 @@ struct sync_parts {
 
 task<link_result> promote_mirrors(const link_session* session, sync_parts* parts, const link_command* command);
 // On any broker: it needs neither the source nor the link coordinator.
-task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, const link_command* command);
+task<link_result> fail_over_mirrors(shard_context& shard, link_identity link, const link_command* command);
 task<link_result> fail_back_topics(const link_session* session, const link_command* command);
 
 }  // namespace jackdaw::broker

@@ -43,7 +43,7 @@ const metadata::config_map* find_configs(const translations& configs, std::strin
   return found != configs.end() && found->second ? &found->second->configs : nullptr;
 }
 
-config_layers local_config_layers(const shard_state* shard, std::string_view topic) {
+config_layers local_config_layers(const shard_context* shard, std::string_view topic) {
   if (shard == nullptr) return {};
   const auto& image = *shard->image;
   return {.resource = &image.configs(metadata::config_resource::topic, topic),
@@ -52,7 +52,7 @@ config_layers local_config_layers(const shard_state* shard, std::string_view top
 }
 
 // Without a shard, it assumes Jackdaw's built-in defaults.
-task<result<translations>> translate_source_configs(const shard_state* shard, source_client* source,
+task<result<translations>> translate_source_configs(const shard_context* shard, source_client* source,
                                                     std::vector<std::string> topics, broker_id broker) {
   translations out;
   for (const auto& name : topics) out.emplace(name, fail(errc::not_found, "the source did not return the configs"));

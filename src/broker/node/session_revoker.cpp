@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "context/calls.hpp"
 #include "context/waits.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/controller/tokens.hpp"

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include <functional>
+#include "context/calls.hpp"
 #include "context/node_pools.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/request.hpp"
 #include "entry/request_observer.hpp"
@@ -73,7 +73,6 @@ shard_state::shard_state(shard_options given, environment& environment)
     : shard_context(std::move(given), environment),
       find_api(find_answered_api),
       apis(answered_apis()),
-      access(security::access_policy_of(config())),
       denials(*this),
       refused_logins(*this),
       secrets(*this),
@@ -100,7 +99,6 @@ shard_state::shard_state(shard_options given, environment& environment)
   if (id() != control_shard_id) return;
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
-  send_to_broker = [this](broker_id id, outgoing_call& out) { to_broker(id).send(*this, std::move(out)); };
   publisher = std::make_unique<metadata_publisher>(*this, features);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {

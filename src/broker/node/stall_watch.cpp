@@ -6,8 +6,8 @@
 #include <chrono>
 #include <map>
 
+#include "context/calls.hpp"
 #include "context/node_pools.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/own_epoch.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/metadata/older_programs.hpp"

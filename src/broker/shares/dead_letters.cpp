@@ -32,7 +32,7 @@ constexpr backoff dead_letter_backoff(2 * first_pause_between_tries, std::chrono
 constexpr std::size_t batch_bytes_max = 512 << 10;
 constexpr std::int64_t batch_records_max = 1000;
 
-std::string prefix_of_queues(const shard_state& shard) {
+std::string prefix_of_queues(const shard_context& shard) {
   return setting<std::string>(*shard.image, shard.config(), "errors.deadletterqueue.topic.name.prefix");
 }
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "context/calls.hpp"
 #include "context/node_pools.hpp"
 #include "entry/api_notation.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "entry/group_coordinators.hpp"
 #include "handlers/ask_coordinator.hpp"
 #include "handlers/groups/group_answers.hpp"

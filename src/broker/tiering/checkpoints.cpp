@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "backup_leaders.hpp"
+#include "context/calls.hpp"
 #include "coordinator/active_coordinator.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/request_checks.hpp"
 #include "handlers/transactions/transaction_markers.hpp"
 #include "jackdaw/controller/topic_names.hpp"

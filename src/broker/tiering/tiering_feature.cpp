@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "context/calls.hpp"
 #include "disk_ballast.hpp"
 #include "disk_eviction.hpp"
 #include "entry/api_notation.hpp"
-#include "entry/broker_calls.hpp"
 #include "entry/own_epoch.hpp"
 #include "entry/periodic_jobs.hpp"
 #include "jackdaw/protocol/messages/alter_remote_logs.hpp"

@@ -1,5 +1,5 @@
 // Requests of one node to another: routing, order, and what an error says about the request.
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "forwarding_fixture.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
 

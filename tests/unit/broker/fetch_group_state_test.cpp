@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "group_fixture.hpp"
 #include "jackdaw/coordinator/views/state_transfer.hpp"
 

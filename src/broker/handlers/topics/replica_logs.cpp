@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "entry/metadata_submit.hpp"
 #include "entry/own_epoch.hpp"
 #include "handlers/handlers.hpp"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "handlers/cluster_view.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "context/calls.hpp"
 #include "coordinator/active_coordinator.hpp"
-#include "entry/broker_calls.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"
 #include "jackdaw/base/assert.hpp"

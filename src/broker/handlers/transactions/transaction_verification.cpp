@@ -3,7 +3,7 @@
 #include <map>
 #include <utility>
 
-#include "entry/broker_calls.hpp"
+#include "context/calls.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
