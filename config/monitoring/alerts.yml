@@ -126,6 +126,23 @@ groups:
           description: The broker rejects writes when the disk is full.
           command: jackdaw cluster log-dirs
 
+      - alert: JackdawLogCorrupt
+        expr: increase(jackdaw_corrupt_ranges_found_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found corrupt records on a disk"
+          description: The broker repairs them from another replica. Check the disk.
+          command: jackdaw cluster events
+
+      - alert: JackdawLogNotRepaired
+        expr: jackdaw_corrupt_ranges > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot repair corrupt records"
+          description: Consumers and new replicas cannot read past them.
+          command: jackdaw cluster explain
+
       - alert: JackdawLogsNotCompacted
         expr: jackdaw_uncompactable_logs > 0
         for: 15m

@@ -175,6 +175,8 @@ tests:
     input_series:
       - {series: 'jackdaw_log_flush_failures_total{job="jackdaw", instance="a"}', values: '0x10 2x30'}
       - {series: 'jackdaw_uncompactable_logs{job="jackdaw", instance="a"}', values: '1x40'}
+      - {series: 'jackdaw_corrupt_ranges_found_total{job="jackdaw", instance="a"}', values: '0x10 1x30'}
+      - {series: 'jackdaw_corrupt_ranges{job="jackdaw", instance="a"}', values: '0x10 1x30'}
       - {series: 'kafka_log_logmanager_offlinelogdirectorycount{job="jackdaw", instance="a"}', values: '1x40'}
       - series: 'jackdaw_log_directory_free_bytes{job="jackdaw", instance="a", directory="/data"}'
         values: '15x20 2x20'
@@ -199,6 +201,24 @@ tests:
             exp_annotations:
               summary: A disk on a failed an fsync
               description: The affected logs reject writes until the broker has verified them.
+              command: jackdaw cluster explain
+      - {eval_time: 9m, alertname: JackdawLogCorrupt, exp_alerts: []}
+      - eval_time: 12m
+        alertname: JackdawLogCorrupt
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: a found corrupt records on a disk
+              description: The broker repairs them from another replica. Check the disk.
+              command: jackdaw cluster events
+      - {eval_time: 12m, alertname: JackdawLogNotRepaired, exp_alerts: []}
+      - eval_time: 20m
+        alertname: JackdawLogNotRepaired
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: a cannot repair corrupt records
+              description: Consumers and new replicas cannot read past them.
               command: jackdaw cluster explain
       - eval_time: 20m
         alertname: JackdawLogsNotCompacted

@@ -16,6 +16,7 @@
 #include "jackdaw/disk/whole_file.hpp"
 #include "mount_id.hpp"
 #include "posix_file.hpp"
+#include "scan_file.hpp"
 #include "together.hpp"
 
 namespace jackdaw::disk {
@@ -57,6 +58,10 @@ result<std::shared_ptr<log::file>> posix_disk::open(const std::string& path, log
   const int descriptor = ::open(path.c_str(), flags_of(mode) | O_CLOEXEC, creation_mode(path, file_mode));
   if (descriptor < 0) return system_error(errno, "open", path);
   return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, path));
+}
+
+result<std::shared_ptr<log::file>> posix_disk::open_for_scan(const std::string& path, log::scan_source source) {
+  return open_scan_file(path, source);
 }
 
 result<std::shared_ptr<log::file>> posix_disk::create_unnamed(const std::string& directory) {

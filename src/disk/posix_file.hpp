@@ -7,7 +7,7 @@
 
 namespace jackdaw::disk {
 
-class posix_file final : public log::file {
+class posix_file : public log::file {
  public:
   // Takes the descriptor over.
   posix_file(int descriptor, std::string path) noexcept : descriptor_(descriptor), path_(std::move(path)) {}
@@ -25,6 +25,9 @@ class posix_file final : public log::file {
   bool is_cached(std::uint64_t position, std::uint64_t length) override;
   void prefetch(std::uint64_t position, std::uint64_t length) override;
   int native_handle() const noexcept override { return descriptor_; }
+
+ protected:
+  const std::string& path() const noexcept { return path_; }
 
  private:
   bool goes_on_at(std::uint64_t position);

@@ -8,28 +8,52 @@ namespace jackdaw::log {
 
 namespace {
 
-// Reads the slice once, so that it is in the page cache, and ends it before the first batch that is damaged. `from` is
-// what its first batch holds.
-result<void> check(read_slice& slice, offset from) {
+struct boundary {
+  std::uint64_t position;
+  offset next;
+};
+
+void end_slice_at(read_slice& slice, boundary at, bool is_corrupt) {
+  if (is_corrupt) slice.damaged_at = at.next;
+  slice.end = at.next;
+  slice.size_bytes = static_cast<std::uint32_t>(at.position - slice.position);
+  slice.more = true;
+}
+
+// Whether the batch that follows, if there is a readable one, starts below `at.next`.
+bool is_overlapped(const segment_view& s, boundary at) {
+  header_scanner headers(*s.log_file, at.position, s.size_bytes, wait_mode::may_wait);
+  const auto step = headers.next();
+  return step && *step == scan_step::found && headers.header().base_offset() < at.next;
+}
+
+// Reads the slice once, so that it is in the page cache, and ends it before the first corrupt batch. `from` is the
+// requested offset. No checksum covers a base offset: a raised one shows as a gap that is followed by an overlap.
+result<void> check(const segment_view& s, read_slice& slice, offset from) {
   slice.file->prefetch(slice.position, slice.size_bytes);
-  const std::uint64_t end = slice.position + slice.size_bytes;
-  batch_stream batches(*slice.file, slice.position, end);
-  for (offset next = from;;) {
-    const std::uint64_t at = batches.next_position();
+  batch_stream batches(*slice.file, slice.position, slice.position + slice.size_bytes);
+  std::optional<boundary> gap;  // before the previous batch
+  for (boundary at{slice.position, from};;) {
     const auto step = batches.next();
     if (!step) return step.error();
-    if (*step == scan_step::end) return {};
-    if (*step == scan_step::found && protocol::validate(batches.batch())) {
-      next = batches.batch().next_offset();
-      continue;
+    if (*step == scan_step::end) {
+      if (gap && is_overlapped(s, at)) end_slice_at(slice, *gap, true);
+      return {};
     }
-    const auto is_legacy = is_legacy_message(*slice.file, at);  // then the next read fails in find_batch()
-    if (!is_legacy) return is_legacy.error();
-    if (!*is_legacy) slice.damaged_at = next;
-    slice.end = next;
-    slice.size_bytes = static_cast<std::uint32_t>(at - slice.position);
-    slice.more = true;
-    return {};
+    if (*step != scan_step::found || !protocol::validate(batches.batch())) {
+      const auto is_legacy = is_legacy_message(*slice.file, at.position);  // then the next read fails in find_batch()
+      if (!is_legacy) return is_legacy.error();
+      end_slice_at(slice, at, !*is_legacy);
+      return {};
+    }
+    const auto& batch = batches.batch();
+    const bool overlaps = at.position != slice.position && batch.base_offset() < at.next;
+    if (overlaps || batch.next_offset() > s.end) {
+      end_slice_at(slice, overlaps ? gap.value_or(at) : at, true);
+      return {};
+    }
+    gap = batch.base_offset() > at.next ? std::optional(at) : std::nullopt;
+    at = {batches.next_position(), batch.next_offset()};
   }
 }
 
@@ -55,12 +79,12 @@ result<read_slice> cold_read::run() {
     auto found = make_slice(*segment, from_, max_bytes_, upper_bound_, min_one_batch_, wait_mode::may_wait);
     if (!found) return found.error();
     slice = std::move(found->slice);
+    if (auto checked = slice.empty() ? result<void>() : check(*segment, slice, std::max(from_, segment->base));
+        !checked)
+      return checked.error();
     if (!found->past_end || upper_bound_ <= segment->end) break;
   }
   slice.truncations = truncations_;
-  if (!slice.empty()) {
-    if (auto checked = check(slice, from_); !checked) return checked.error();
-  }
   return slice;
 }
 

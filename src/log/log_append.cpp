@@ -192,6 +192,8 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
   JD_ASSERT(s.end() <= log_end_, s.end().value(), log_end_.value(), directory_);
   const std::uint64_t size_before = s.size_bytes();
   s.note_arrival(options.now);
+  state_->trusted.expire(options.now, log_end_);
+  state_->trusted.note_append(log_end_);
   for_each_batch(bytes, [&](const mutable_batch& batch) {
     const auto position = static_cast<std::uint32_t>(s.size_bytes());
     state_->tail.push(static_cast<std::uint32_t>(batch.last_offset() - s.base()), position);

@@ -40,6 +40,8 @@ struct log_opener {
   result<void> open_segments();
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
+  result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
+  result<bool> keep_corrupt_batch(std::size_t index, std::uint64_t file_size);
   result<offset> last_indexed_offset(std::size_t index);
   result<bool> is_compaction_gap(offset from, offset to, offset last_indexed) const;
   void restore_epochs_from(offset start);

@@ -58,7 +58,7 @@ result<void> partition_log::recall_batches(offset before) {
   if (const auto aborted = find_aborted(from).run(before)) state_->producers.recall_outcomes(from, *aborted);
   const auto tail = read_tail_headers([this](std::size_t i) { return state_->segments[i].view(disk_, directory_); },
                                       last, state_->producers.size());
-  if (!tail) return tail.error();
+  if (!tail) return tail.error().code == errc::corrupt ? result<void>{} : tail.error();  // a repair must be possible
   for (const auto& stored : *tail) {
     const auto header = stored.view();
     if (header.last_offset() >= before) break;

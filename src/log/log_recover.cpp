@@ -56,6 +56,44 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
   return imported->is_exact ? end < imported->end : checked.damage.empty() || checked.has_invalid_offsets;
 }
 
+// Notes the batch at which the check stopped, unless it can be a torn write or nothing is known to follow it. A
+// producer snapshot must follow it too, because a replay would trust its header.
+result<bool> log_opener::keep_corrupt_batch(std::size_t index, std::uint64_t file_size) {
+  auto& segments = state().segments;
+  segment& s = segments[index];
+  header_scanner headers(*s.open_log_file(), s.size_bytes(), file_size, wait_mode::may_wait);
+  auto step = headers.next();
+  if (!step) return step.error();
+  if (*step != scan_step::found) return false;
+  const appended_batch corrupt{headers.header().base_offset(), headers.header().last_offset(), headers.size_bytes(),
+                               timestamp_ms{-1}};
+  const offset snapshot = state().snapshots.empty() ? no_offset : state().snapshots.back();
+  const offset limit = std::min({options.recovery_point, next_records(index), snapshot});
+  if (corrupt.base < s.end() || corrupt.last < corrupt.base || corrupt.last >= limit) return false;
+  if (corrupt.last - s.base() > INT32_MAX) return false;
+  step = headers.next();
+  if (!step) return step.error();
+  const bool ends_segment =
+      *step == scan_step::end && index + 1 < segments.size() && corrupt.last + 1 == segments[index + 1].base();
+  if (!ends_segment && (*step != scan_step::found || headers.header().base_offset() <= corrupt.last)) return false;
+  s.note_batch(corrupt, interval());
+  restore_epochs_from(corrupt.base);
+  report.corrupt_batches.push_back(corrupt.base);
+  return true;
+}
+
+result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t file_size) {
+  for (;;) {
+    auto checked = check_segment(d, log.directory_, state().segments[index], file_size, next_records(index), interval(),
+                                 log.epochs_, noted_epochs, content.allows_epoch_decrease);
+    if (!checked || checked->damage.empty() || checked->has_invalid_offsets) return checked;
+    const auto is_kept =
+        options.keeps_corrupt_batches && !imported ? keep_corrupt_batch(index, file_size) : result<bool>(false);
+    if (!is_kept) return is_kept.error();
+    if (!*is_kept) return checked;
+  }
+}
+
 // False if the segments behind this one don't continue the log any more.
 result<bool> log_opener::recover(std::size_t index) {
   auto& segments = state().segments;
@@ -68,8 +106,7 @@ result<bool> log_opener::recover(std::size_t index) {
     return rewound.error();
   }
   const std::uint64_t from = s.size_bytes();
-  auto checked = check_segment(d, log.directory_, s, file_size, next_records(index), interval(), log.epochs_,
-                               noted_epochs, content.allows_epoch_decrease);
+  auto checked = check_batches(index, file_size);
   if (!checked) return checked.error();
   JD_ASSERT(from <= checked->valid_bytes && checked->valid_bytes <= file_size, from, checked->valid_bytes, file_size);
   remove_overtaken(index);

@@ -14,6 +14,7 @@
 #include "newest_batch.hpp"
 #include "producer_table.hpp"
 #include "segment.hpp"
+#include "trusted_bytes.hpp"
 
 namespace jackdaw::log {
 
@@ -77,6 +78,7 @@ struct partition_log::state {
   std::vector<segment> segments;  // at least one; appends go to the last
   std::uint64_t reserved_to = 0;  // the last segment's file goes on with zeros from its end to here (preallocate)
   batch_tail tail;
+  trusted_bytes trusted;
   producer_table producers;
   std::vector<offset> snapshots;  // offsets of the producer snapshots on the disk, rising
   std::vector<doomed_file> doomed;

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "log_tiering.hpp"
+#include "producer_replay.hpp"
 #include "recovery.hpp"
 #include "txn_index.hpp"
 
@@ -68,7 +69,27 @@ result<void> partition_log::truncate_to(offset end) {
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);
+  if (auto replayed = log_upkeep::try_replay(*this, keep, size, new_end); !replayed) return replayed;
   return log_upkeep::truncate_within(*this, keep, size, new_end);
+}
+
+// After the truncation, a corrupt header or marker would leave the log with a part of its producer state. Before it,
+// the log is unchanged and can be repaired.
+result<void> log_upkeep::try_replay(partition_log& log, std::size_t keep, std::uint64_t size, offset end) {
+  state& s = *log.state_;
+  const auto later = std::ranges::upper_bound(s.snapshots, end);
+  const offset first = s.segments.front().base();
+  const offset from = later == s.snapshots.begin() ? first : std::max(first, *std::prev(later));
+  producer_table unused;
+  for (std::size_t i = s.segment_of(from); from < end && i <= keep; ++i) {
+    auto v = s.segments[i].view(log.disk_, log.directory_);
+    if (!v) return v.error();
+    if (i == keep) v->size_bytes = size;
+    auto replayed = replay_segment(*v, log.directory_, from, timestamp_ms{0}, log.config_->foreign, unused,
+                                   [](const aborted_transaction&) {});
+    if (!replayed) return replayed;
+  }
+  return {};
 }
 
 // No local record stays. Remote ones do, and only the first segment's base has the producer state to continue them.
@@ -89,7 +110,7 @@ result<void> log_upkeep::truncate_within(partition_log& log, std::size_t keep, s
     cut = log.reload_producers(created, log.log_end_);
   }
   s.unfinished_cut.reset();
-  // A repair can't help a damaged batch: the caller has to cut the log further.
+  // Rewriting the unsynced records would not help a corrupt batch.
   if (!cut && cut.error().code != errc::corrupt) return leave_unfinished(log, end, cut.error());
   if (!cut) return cut;
   // The next batches go into a segment of their own. In the same file a power failure could bring back the cut batches,
@@ -105,8 +126,12 @@ namespace {
 result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, std::uint64_t size, offset end) {
   if (auto rewound = s.rewind(d, log.directory(), end, size, true); !rewound) return rewound.error();
   leader_epochs found;
-  return check_segment(d, log.directory(), s, size, offset{INT64_MAX},
-                       static_cast<std::uint32_t>(log.config().index_interval_bytes), found, {}, true);
+  const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
+  auto checked = check_segment(d, log.directory(), s, size, offset{INT64_MAX}, interval, found, {}, true);
+  if (!checked || checked->damage.empty() || s.end() >= end) return checked;
+  // A corrupt batch stays, with those after it, until a repair replaces it and rebuilds the indexes.
+  s.note_batch({s.end(), end - 1, static_cast<std::uint32_t>(size - s.size_bytes()), timestamp_ms{-1}}, UINT32_MAX);
+  return segment_check{size, {}};
 }
 
 }  // namespace

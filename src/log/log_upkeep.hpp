@@ -32,6 +32,7 @@ struct log_upkeep {
 
   // Cutting (log_truncate.cpp).
   static result<void> drop_newest(partition_log& log, std::size_t keep);
+  static result<void> try_replay(partition_log& log, std::size_t keep, std::uint64_t size, offset end);
   static result<void> truncate_within(partition_log& log, std::size_t keep, std::uint64_t size, offset end);
   static result<void> truncate_all(partition_log& log, offset end);
   static result<void> drop_all_segments(partition_log& log, offset start);

@@ -19,6 +19,7 @@ struct timestamp_lookup::candidates {
   bool wants_largest = false;  // then `target` isn't used
   offset from;
   offset upper_bound;
+  offset reached;  // of the search
   bool is_truncating = false;
 
   void take_from(const std::vector<segment>& all);

@@ -124,23 +124,37 @@ result<std::optional<slice_end>> cut_at_batch(const segment_view& s, std::uint64
   }
 }
 
+std::string name_of_segment(const segment_view& s) {
+  return "the segment with base offset " + std::to_string(s.base.value());
+}
+
+error corrupt_at(const segment_view& s, std::uint64_t position) {
+  return fail(errc::corrupt, name_of_segment(s) + " is corrupt at position " + std::to_string(position));
+}
+
+// Kafka's compaction can leave a gap at the end of a segment, but no index entry for it.
+result<std::optional<batch_place>> place_at_end(const segment_view& s, offset target, wait_mode wait) {
+  const auto is_lost = target < s.end ? is_indexed_from(s, target, wait) : std::optional(false);
+  if (!is_lost) return is_lost.error();
+  if (!*is_lost) return std::optional<batch_place>{};
+  if (**is_lost) return corrupt_at(s, s.size_bytes);
+  return std::optional<batch_place>{{s.size_bytes, 0, s.end}};
+}
+
 // A message of format v0 or v1 is not corruption. All replicas have it, so none may truncate its log to copy it again.
 result<std::optional<batch_place>> reject_unreadable_batch(const segment_view& s, std::uint64_t position,
                                                            wait_mode wait) {
-  const auto where = "the segment with base offset " + std::to_string(s.base.value());
-  const auto corrupt = [&] {
-    return fail(errc::corrupt, where + " is corrupt at position " + std::to_string(position));
-  };
   if (wait == wait_mode::no_wait) {
     std::array<std::byte, protocol::batch_peek_bytes> head{};
     const bool is_cached = s.log_file->try_read_at(head, position).has_value();
-    if (is_cached && (head.back() > std::byte{1} || !protocol::peek_batch_size(head))) return corrupt();
+    if (is_cached && (head.back() > std::byte{1} || !protocol::peek_batch_size(head))) return corrupt_at(s, position);
     return std::optional<batch_place>{};
   }
   const auto is_legacy = is_legacy_message(*s.log_file, position);
   if (!is_legacy) return is_legacy.error();
-  if (!*is_legacy) return corrupt();
-  return fail(errc::unsupported, "Unsupported message format: " + where + " has messages of format v0 or v1");
+  if (!*is_legacy) return corrupt_at(s, position);
+  return fail(errc::unsupported,
+              "Unsupported message format: " + name_of_segment(s) + " has messages of format v0 or v1");
 }
 
 }  // namespace
@@ -169,23 +183,38 @@ result<std::optional<std::uint64_t>> boundary_at_or_before(const segment_view& s
   return std::optional<std::uint64_t>{found->entry ? found->entry->position : 0};
 }
 
+result<std::optional<bool>> is_indexed_from(const segment_view& s, offset from, wait_mode wait) {
+  const auto any = [](const auto&) { return true; };
+  const auto last = last_entry<offset_entry>(s.pending, s.index_file.get(), s.index_count, any, wait);
+  if (!last) return last.error();
+  const auto newest = last_entry<time_entry>(s.time_pending, s.time_index_file.get(), s.time_index_count, any, wait);
+  if (!newest) return newest.error();
+  if (last->would_block || newest->would_block) return std::optional<bool>{};
+  // Zeros are the unused end of an index that Kafka did not trim.
+  return std::optional(
+      (last->entry && last->entry->position != 0 && s.base + last->entry->relative_offset >= from) ||
+      (newest->entry && newest->entry->timestamp > 0 && s.base + newest->entry->relative_offset >= from));
+}
+
+// No checksum covers a base offset or an index entry, and a wrong one would make the reader skip records.
 result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait) {
-  auto start = scan_start_for(s, target, wait);
+  const auto start = last_indexed(s, target - s.base, wait);
   if (!start) return start.error();
-  if (!*start) return std::optional<batch_place>{};
-  header_scanner headers(*s.log_file, **start, s.size_bytes, wait);
-  while (true) {
+  if (start->would_block) return std::optional<batch_place>{};
+  const auto entry = start->entry.value_or(offset_entry{});
+  const offset indexed = s.base + entry.relative_offset;
+  header_scanner headers(*s.log_file, entry.position, s.size_bytes, wait);
+  for (offset next = s.base;; next = headers.header().next_offset()) {
     auto step = headers.next();
     if (!step) return step.error();
-    switch (*step) {
-      case scan_step::found:
-        if (headers.header().last_offset() < target) continue;
-        return std::optional<batch_place>{{headers.position(), headers.size_bytes(), headers.header().base_offset()}};
-      case scan_step::would_block: return std::optional<batch_place>{};
-      case scan_step::end: return std::optional<batch_place>{{s.size_bytes, 0, s.end}};
-      case scan_step::incomplete:
-      case scan_step::damaged: return reject_unreadable_batch(s, headers.next_position(), wait);
-    }
+    if (*step == scan_step::would_block) return std::optional<batch_place>{};
+    if (*step == scan_step::end) return place_at_end(s, target, wait);
+    if (*step != scan_step::found) return reject_unreadable_batch(s, headers.next_position(), wait);
+    const offset base = headers.header().base_offset();
+    const bool skips_indexed = entry.position != 0 && next <= indexed && indexed < base;
+    if (base < next || skips_indexed) return corrupt_at(s, headers.position());
+    if (headers.header().last_offset() >= target)
+      return std::optional<batch_place>{{headers.position(), headers.size_bytes(), base}};
   }
 }
 

@@ -49,7 +49,9 @@ result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, offse
 // The start of the last indexed batch at or before `position`; 0 if none is.
 result<std::optional<std::uint64_t>> boundary_at_or_before(const segment_view& s, std::uint64_t position,
                                                            wait_mode wait);
-// The first batch whose last offset is `target` or above.
+// Whether an index has an entry for an offset from `from` on. If no batch has one, the file has lost its end.
+result<std::optional<bool>> is_indexed_from(const segment_view& s, offset from, wait_mode wait);
+// The first batch whose last offset is `target` or above. errc::corrupt if the offsets contradict each other.
 result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait);
 // Where to start looking for the first record of `timestamp` or later.
 result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, timestamp_ms timestamp, wait_mode wait);

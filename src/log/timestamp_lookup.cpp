@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
 #include "lookup.hpp"
 #include "segment_view.hpp"
@@ -37,7 +38,11 @@ bool has_gone(const error& why, const candidates& all) {
   return why.code == errc::not_found && all.d.exists(all.directory);
 }
 
-error damaged_segment(const candidates& all) { return fail(errc::corrupt, all.directory + ": a segment is corrupt"); }
+error damaged_segment(const segment_view& s, std::uint64_t position, const candidates& all) {
+  const auto is_legacy = is_legacy_message(*s.log_file, position);
+  if (is_legacy && *is_legacy) return fail(errc::unsupported, all.directory + " has messages of format v0 or v1");
+  return fail(errc::corrupt, all.directory + ": a segment is corrupt");
+}
 
 // Calls `stop` with each record of the batch that may be seen, until it says so.
 template <class Stop>
@@ -53,17 +58,20 @@ result<bool> look_into(const protocol::batch_view& batch, const candidates& all,
   }
 }
 
-result<found_record> first_since(const segment_view& s, const candidates& all, timestamp_ms target,
+result<found_record> first_since(const segment_view& s, candidates& all, timestamp_ms target,
                                  protocol::record_reader& reader) {
+  all.reached = s.base;
   auto start = scan_start_for(s, target, wait_mode::may_wait);
   if (!start) return start.error();
   batch_stream batches(*s.log_file, **start, s.size_bytes);
   while (true) {
+    const std::uint64_t position = batches.next_position();
     auto step = batches.next();
     if (!step) return step.error();
     if (*step == scan_step::end) return found_record{};
-    if (*step != scan_step::found) return damaged_segment(all);
+    if (*step != scan_step::found || !protocol::validate(batches.batch())) return damaged_segment(s, position, all);
     const auto& batch = batches.batch();
+    all.reached = std::min(batch.next_offset(), s.end - 1);
     if (batch.base_offset() >= all.upper_bound) return found_record{};
     if (batch.max_timestamp() < target || batch.last_offset() < all.from) continue;
     found_record found;
@@ -85,7 +93,7 @@ result<found_record> largest_in(const segment_view& s, const candidates& all, pr
     auto step = headers.next();
     if (!step) return step.error();
     if (*step == scan_step::end || headers.header().base_offset() >= all.upper_bound) return largest;
-    if (*step != scan_step::found) return damaged_segment(all);
+    if (*step != scan_step::found) return damaged_segment(s, headers.next_position(), all);
     const auto is_larger = [&largest](timestamp_ms t) { return t > (largest ? largest->timestamp : timestamp_ms{-1}); };
     if (!is_larger(headers.header().max_timestamp()) || headers.header().last_offset() < all.from) continue;
     const auto batch = whole_batch(*s.log_file, headers, bytes);
@@ -157,6 +165,8 @@ result<found_record> find_first(candidates& all) {
 }
 
 }  // namespace
+
+offset timestamp_lookup::failed_at() const noexcept { return std::max(looked_at_->reached, looked_at_->from); }
 
 result<std::optional<timestamp_and_offset>> timestamp_lookup::run() {
   if (looked_at_->is_truncating) return fail(errc::busy, looked_at_->directory + " is being truncated");

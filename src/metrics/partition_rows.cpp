@@ -125,12 +125,22 @@ constexpr metric_row replica_table[] = {
     {metric::uncompactable_logs, gauge, sum, "logs", "",
      "Logs that can no longer be compacted. Run jackdaw log explain for the cause.",
      called(own("jackdaw_uncompactable_logs"))},
+    {metric::corrupt_ranges_found, counter, sum, "ranges", "", "Corrupt offset ranges found in local logs.",
+     called(own("jackdaw_corrupt_ranges_found_total"))},
+    {metric::corrupt_ranges, gauge, sum, "ranges", "",
+     "Corrupt offset ranges that are not repaired. Run jackdaw cluster explain to list them.",
+     called(own("jackdaw_corrupt_ranges"))},
     {metric::offline_log_directories, gauge, apart, "directories", "", "Offline log directories.",
      called(both("kafka_log_logmanager_offlinelogdirectorycount"))},
     {metric::log_directory_size, gauge, apart, "bytes", "directory",
      "Size of the file system that holds the log directory.", called(own("jackdaw_log_directory_size_bytes"))},
     {metric::log_directory_free, gauge, apart, "bytes", "directory",
      "Disk space available to the broker in the log directory.", called(own("jackdaw_log_directory_free_bytes"))},
+    {metric::scrubbed_bytes, counter, apart, "bytes", "directory",
+     "Bytes of the log directory that the scrub has verified.", called(own("jackdaw_scrub_verified_bytes_total"))},
+    {metric::scrub_completion_time, gauge, apart, "seconds", "directory",
+     "Unix time at which the scrub last completed a pass over the log directory. Absent before the first.",
+     called(own("jackdaw_scrub_last_completion_time_seconds"))},
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "jackdaw/protocol/record_batch.hpp"
 #include "jackdaw/tier/discovery.hpp"
 
 namespace jackdaw::tier {
@@ -214,6 +215,38 @@ std::optional<std::span<const segment_index>> segments_for(const backup_chain& c
     if (last == chain.segments.end() || last->range.base > at || last->cleaned_to > end) return std::nullopt;
   }
   return std::span<const segment_index>(first, last);
+}
+
+result<backup_batches> read_backup(object_store& store, log_location where, offset from) {
+  backup_listing unused;
+  auto listed = list_backup_segments(store, where, unused);
+  if (!listed) return listed.error();
+  std::ranges::sort(*listed, [](const auto& a, const auto& b) { return a.rank() > b.rank(); });
+  backup_batches none;
+  for (const auto& segment : *listed) {
+    const auto& name = segment.parsed.name;
+    if (name.base > from) none.end = std::min(none.end, name.base);
+    if (name.base > from || name.end <= from) continue;
+    none.end = std::min(none.end, name.end);
+    const auto index = load_backup_index(store, where, segment);
+    if (!index) return index.error();
+    if (!*index) continue;
+    const auto found = std::ranges::upper_bound((*index)->chunks, from, {}, &chunk::end);
+    if (found == (*index)->chunks.end()) continue;
+    where.backup_chain = segment.parsed.chain;
+    auto bytes = get_bytes(store, key_of(where, (*index)->range, object_kind::log), found->position, found->size_bytes);
+    if (!bytes && !is_lost(bytes.error())) return bytes.error();
+    none.end = std::min(none.end, found->end);
+    if (!bytes) continue;
+    protocol::batch_iterator batches(*bytes);
+    auto batch = batches.next();
+    while (batch && *batch && (*batch)->next_offset() <= from) batch = batches.next();
+    if (!batch || !*batch) continue;
+    if (protocol::validate(**batch))
+      return backup_batches{{(*batch)->bytes().begin(), bytes_view(*bytes).end()}, name.end};
+    none.end = std::min(none.end, (*batch)->next_offset());
+  }
+  return none;
 }
 
 result<backup_listing> list_backup(object_store& store, const log_location& where) {

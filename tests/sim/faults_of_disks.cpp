@@ -235,6 +235,107 @@ class other_batch final : public fault {
   duration next_look_{};
 };
 
+constexpr option_rule corruption_options[] = {
+    fault_every, fault_odds, {"where", option_type::word, "any", "any closed"}};
+
+// One committed batch is corrupt on one replica, and another on all the others. The fault reports them as a scrub
+// would, and is undone only when every replica has both again.
+class corrupt_batches final : public fault {
+ public:
+  explicit corrupt_batches(const option_values& o) : is_only_closed_(o.word("where") == "closed") {}
+  bool strike(world& w, random_source& random) override {
+    if (!w.is_whole() || !is_undone(w)) return false;
+    log_ = static_cast<log_number>(random.below(w.log_count()));
+    offset end{INT64_MAX};
+    for (const auto& n : w.brokers()) {
+      const auto* p = partition_on(w, *n);
+      end = std::min(end, p != nullptr ? p->high_watermark() : offset{0});
+      if (is_only_closed_) end = std::min(end, end_of_synced_segments(w, *n));
+    }
+    if (end < offset{2}) return false;
+    const auto draw = [&] {
+      return offset{0} + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(end.value())));
+    };
+    const auto single = find(w, *w.brokers().front(), draw());
+    const auto shared = find(w, *w.brokers().front(), draw());
+    if (!single || !shared || single->first == shared->first) return false;
+    const auto* chosen = w.brokers()[random.below(w.brokers().size())].get();
+    for (const auto& n : w.brokers()) corrupt(w, *n, n.get() == chosen ? single->first : shared->first, random);
+    batches_ = {*single, *shared};
+    w.struck("corrupt batches");
+    next_look_ = {};
+    static_cast<void>(is_undone(w));
+    return true;
+  }
+  bool is_undone(world& w) override {
+    if (batches_.empty() || w.time().now() < next_look_) return batches_.empty();
+    next_look_ = w.time().now() + std::chrono::seconds(1);
+    bool are_intact = true;
+    for (const auto& n : w.brokers()) {
+      for (const auto& original : batches_) {
+        const auto now = find(w, *n, original.first);
+        are_intact = are_intact && now && now->is_intact && now->crc == original.crc;
+        if (auto* p = partition_on(w, *n); p != nullptr && now && !now->is_intact) p->report_corrupt(original.first);
+      }
+    }
+    if (are_intact) batches_.clear();
+    return are_intact;
+  }
+
+ private:
+  struct stored_batch {
+    std::string path;
+    batch_place place;
+    offset first;
+    std::uint32_t crc = 0;
+    bool is_intact = false;
+  };
+
+  broker::partition* partition_on(world& w, sim_node& n) const {
+    if (!n.is_up()) return nullptr;
+    const auto* topic = n.state(0).image->find_topic(w.topic_of(log_).name);
+    const partition_id partition{w.partition_of(log_).second};
+    // The simulator looks at logs only through const pointers.
+    return topic != nullptr ? const_cast<broker::partition*>(n.find_log(topic->id(), partition)) : nullptr;
+  }
+  // Recovery treats a corrupt batch after this offset as a torn write.
+  offset end_of_synced_segments(world& w, sim_node& n) const {
+    const auto& topic = w.topic_of(log_).name;
+    const auto partition = w.partition_of(log_).second;
+    const auto synced = checkpoint_of(n.disk(), "/data/recovery-point-offset-checkpoint", topic, partition);
+    offset end{0};
+    for (const auto& path : segments_of(n.disk(), n.path_of(topic, partition))) {
+      const offset base{std::stoll(path.substr(path.rfind('/') + 1))};
+      if (base <= synced) end = base;
+    }
+    return end;
+  }
+  std::optional<stored_batch> find(world& w, sim_node& n, offset from) const {
+    for (const auto& path : segments_of(n.disk(), n.path_of(w.topic_of(log_).name, w.partition_of(log_).second))) {
+      const auto bytes = n.disk().content(path);
+      for (const auto place : batches_from(bytes, offset{0})) {
+        const protocol::batch_view batch(bytes_view(bytes).subspan(place.begin, place.end - place.begin));
+        if (batch.base_offset() <= from && from <= batch.last_offset())
+          return stored_batch{path, place, batch.base_offset(), batch.crc(), batch.crc() == batch.computed_crc()};
+      }
+    }
+    return std::nullopt;
+  }
+  // Not in the header, by which find() identifies the batch.
+  void corrupt(world& w, sim_node& n, offset first, random_source& random) const {
+    const auto batch = find(w, n, first);
+    if (!batch) return;
+    const std::size_t records = batch->place.begin + protocol::batch_header_bytes;
+    n.say("its disk: the batch at offset " + std::to_string(first.value()) + " of " + batch->path + " is corrupt");
+    n.disk().flip_bit(batch->path, records + random.below(batch->place.end - records), 0);
+  }
+
+  bool is_only_closed_;
+  log_number log_ = 0;
+  std::vector<stored_batch> batches_;
+  duration next_look_{};
+};
+
 template <class Fault>
 std::unique_ptr<fault> made_disk(const option_values& o) {
   return std::make_unique<Fault>(o);
@@ -246,6 +347,7 @@ std::span<const fault_kind> disk_faults() {
   static const fault_kind kinds[] = {{{"slow_disk", slow_disk_options}, made_disk<slow_disk>},
                                      {{"bad_disk", disk_options}, made_disk<bad_disk>},
                                      {{"bit_rot", rot_options}, made_disk<bit_rot>},
+                                     {{"corrupt_batches", corruption_options}, made_disk<corrupt_batches>},
                                      {{"other_batch", rot_options}, made_disk<other_batch>}};
   return kinds;
 }

@@ -9,6 +9,7 @@
 
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/requests.hpp"
+#include "jackdaw/base/corrupt_replica.hpp"
 #include "jackdaw/base/store_problems.hpp"
 
 namespace jackdaw::admin {
@@ -42,6 +43,7 @@ struct broker_activity {
   std::vector<slow_request> slowest;
   std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
   store_problems store;
+  std::vector<corrupt_replica> corrupt;
 };
 
 // One look. Times are milliseconds of any steady clock.

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -25,6 +26,7 @@ struct partition_state {
   std::vector<broker_id> last_known_eligible{};  // the last that were, when nobody is any more
   std::vector<broker_id> adding{};               // being copied to by a reassignment
   std::int32_t min_in_sync = 1;                  // min.insync.replicas
+  std::optional<finding> corruption{};           // of the leader, without an intact copy
 };
 
 struct partition_finding : finding {

@@ -121,6 +121,8 @@ class compaction_job {
   // damaged; errc::not_found when the log has changed meanwhile; errc::too_large when not even one batch's keys fit
   // into the memory. After an error: clear().
   result<step> run(disk& d, std::uint64_t bytes_max);
+  // After an error: the corrupt batch, or no_offset.
+  offset corrupt_at() const noexcept;
   // The offset after the last tombstone or marker that the new segment lacks; 0 if it has them all. The removal
   // checkpoint (removals.hpp) must cover it before put_into().
   offset removed_end() const noexcept;

@@ -52,6 +52,12 @@ enum class open_mode {
   truncate,        // read and write; made if it isn't there, emptied if it is
 };
 
+// Where a scan gets its bytes.
+enum class scan_source : std::uint8_t {
+  device,           // even if they are cached, where the file system has direct I/O
+  cache_or_device,  // the page cache has priority
+};
+
 struct directory_entry {
   std::string name;
   bool is_directory = false;
@@ -78,6 +84,10 @@ class disk {
   virtual ~disk() = default;
 
   virtual result<std::shared_ptr<file>> open(const std::string& path, open_mode mode) = 0;
+  // For read_at() on one thread. Its reads neither add pages to the page cache nor evict any.
+  virtual result<std::shared_ptr<file>> open_for_scan(const std::string& path, scan_source /*source*/) {
+    return open(path, open_mode::read_existing);
+  }
   // A new file without a name on the directory's file system. It is deleted when it is closed, also by a crash.
   virtual result<std::shared_ptr<file>> create_unnamed(const std::string& /*directory*/) {
     return fail(errc::unsupported, "this disk has no unnamed files");

@@ -48,6 +48,8 @@ struct open_options {
   bool must_exist = false;      // true: errc::not_found when the directory isn't there, instead of a new one
   bool is_placeholder = false;  // true: an empty log without a directory, for reading only; opening it does no I/O
   bool has_remote_records = false;  // according to the cluster metadata
+  // Recovery keeps a synced batch that fails its CRC, and the records after it, because the caller can repair it.
+  bool keeps_corrupt_batches = false;
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.
@@ -57,6 +59,7 @@ struct recovery_report {
   std::vector<std::string> quarantined;       // files that damage in the middle was moved to
   bool damaged_below_recovery_point = false;  // synced records are lost, whatever cut them
   std::string detail;                         // what happened, in words
+  std::vector<offset> corrupt_batches;        // that were kept
 
   bool notable() const noexcept { return bytes_cut != 0 || !quarantined.empty() || !detail.empty(); }
 };

@@ -114,6 +114,8 @@ class timestamp_lookup {
 
   // Nothing if no record qualifies. errc::busy if the log was being truncated, errc::io, errc::corrupt.
   result<std::optional<timestamp_and_offset>> run();
+  // After errc::corrupt: an offset in that segment, at or before the corrupt batch.
+  offset failed_at() const noexcept;
 
  private:
   std::unique_ptr<candidates> looked_at_;

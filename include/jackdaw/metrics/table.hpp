@@ -105,9 +105,13 @@ enum class metric : std::uint16_t {
   compaction_read_bytes,
   compaction_freed_bytes,
   uncompactable_logs,
+  corrupt_ranges_found,
+  corrupt_ranges,
   offline_log_directories,
   log_directory_size,
   log_directory_free,
+  scrubbed_bytes,
+  scrub_completion_time,
   // Tiered storage
   remote_copy_bytes,
   remote_copy_requests,

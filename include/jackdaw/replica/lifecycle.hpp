@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <vector>
 
 #include "jackdaw/base/ids.hpp"
 
@@ -44,6 +45,7 @@ enum class operation : std::uint8_t {
   truncation,          // also a restart at another offset
   retention,           // deletes segments, and renames files
   compaction,          // replaces closed segments
+  repair,              // rewrites a segment that has corrupt batches
   removal_checkpoint,  // a write of that file
   move,                // to another data directory, until the copy has replaced the log
   directory_switch,    // the last step of a move
@@ -94,7 +96,8 @@ constexpr operation_set blockers_of(operation next) noexcept {
       return {batch_check, directory_switch, truncation, failed_sync, recovery, required_sync, retention};
     // A move copies segments by offset, so none may be deleted or replaced meanwhile.
     case retention: return {truncation, move, retention};
-    case compaction: return {truncation, move, compaction, failed_sync};
+    case compaction:
+    case repair: return {truncation, move, compaction, repair, failed_sync};
     case removal_checkpoint: return {removal_checkpoint};
     case directory_switch:
       return {batch_check, directory_switch, truncation, failed_sync, recovery, retention, directory_cleanup};
@@ -132,18 +135,37 @@ class running_operations {
   std::array<std::uint16_t, operation_count> counts_{};  // a cancelled move can overlap its successor
 };
 
+// Offsets that a replica cannot read until they are repaired.
+struct corrupt_records {
+  enum class copy_state : std::uint8_t { unknown, found, missing };
+
+  offset first;
+  offset end;
+  copy_state copy = copy_state::unknown;  // as of the last attempt
+};
+
 struct health {
   enum class fault : std::uint8_t { none, unusable, lost_records };
 
   // A fault that the controller has not yet recorded. The replica must not lead meanwhile.
   fault unreported = fault::none;
-  bool is_unwritable = false;      // the disk rejects writes, so other replicas take over where possible
-  bool is_move_announced = false;  // the metadata is to say that the log may be in any data directory
-  // The first batch that differs from what was written, or from most other replicas.
-  std::optional<offset> corrupt_at;
-  offset diverged_at = no_offset;  // equals `corrupt_at` in the second case
+  bool is_unwritable = false;            // the disk rejects writes, so other replicas take over where possible
+  bool is_move_announced = false;        // the metadata is to say that the log may be in any data directory
+  std::vector<corrupt_records> corrupt;  // in offset order
+  offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas
+  offset misread_at = no_offset;         // a corrupt header or marker here may have entered the transaction state
+  std::optional<offset> corrupt_at;      // the log is to be truncated here: an in-sync replica has the rest intact
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }
+  // The first range that must not be served and ends after `from`.
+  std::optional<corrupt_records> next_corrupt(offset from) const noexcept {
+    std::optional<corrupt_records> next;
+    if (diverged_at >= from) next = {diverged_at, diverged_at + 1};
+    for (const auto& range : corrupt) {
+      if (range.end > from) return next && next->first < range.first ? next : range;
+    }
+    return next;
+  }
 };
 
 }  // namespace jackdaw::replica

@@ -1,5 +1,5 @@
-// A backup is a copy of a partition whose whole log stays local. Only a restore reads it, and the cluster metadata does
-// not describe it.
+// A backup is a copy of a partition whose whole log stays local. Only a restore or a repair reads it, and the cluster
+// metadata does not describe it.
 //
 //   ROOT/backups/TOPIC-ID/PARTITION/CHAIN/END-BASE-EPOCH-UPLOAD.KIND
 //   ROOT/backups/TOPIC-ID/PARTITION/CHAIN/keep
@@ -61,6 +61,14 @@ result<std::vector<backup_chain>> load_backup_chains(object_store& store, const 
 // The segments that give the partition's exact contents in [start, end). Nothing if there is a gap, or if compaction
 // has removed a record from them because of one at or after `end`.
 std::optional<std::span<const segment_index>> segments_for(const backup_chain& chain, offset start, offset end);
+
+struct backup_batches {
+  std::vector<std::byte> records{};  // not verified
+  offset end{INT64_MAX};             // of their segment; without records, the backup has none before this offset
+};
+// Up to a chunk of batches that end above `from`, from the newest chain in which the first is intact. Blocks on the
+// store.
+result<backup_batches> read_backup(object_store& store, log_location where, offset from);
 
 // The contiguous offsets at the end of a chain.
 struct backup_extent {

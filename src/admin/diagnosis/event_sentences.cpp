@@ -95,6 +95,15 @@ constexpr event_pattern event_patterns[] = {
     {"log_truncated",
      "Broker {broker} truncated partition {partition} of topic {topic} from offset {old_end_offset} to "
      "{new_end_offset}[: {reason:}]"},
+    {"corrupt_records_found",
+     "Broker {broker} found corrupt records at offsets {first_offset} to {last_offset} in partition {partition} of "
+     "topic {topic}"},
+    {"corrupt_records_repaired",
+     "Broker {broker} repaired corrupt records at offsets {first_offset} to {last_offset} in partition {partition} of "
+     "topic {topic}"},
+    {"corrupt_records_discarded",
+     "Broker {broker} discarded corrupt records at offsets {first_offset} to {last_offset} in partition {partition} of "
+     "topic {topic}"},
     {"link_created", "Cluster link {link} was created"},
     {"link_changed", "Cluster link {link} was changed[ and is now {state}][: {keys}]"},
     {"link_deleted", "Cluster link {link} was deleted"},

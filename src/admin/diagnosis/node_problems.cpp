@@ -11,6 +11,7 @@
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cluster_events.hpp"
 #include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/corrupt_records.hpp"
 #include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/quorum.hpp"
 #include "jackdaw/admin/reassignments.hpp"
@@ -191,7 +192,9 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
   bool has_root_problem = false;
   bool has_dispute = false;
   bool has_restart_grace = false;
-  for (const auto& [id, activity] : read_activity(client, brokers, omitted)) {
+  const auto activities = read_activity(client, brokers, omitted);
+  std::ranges::move(corruption_problems(activities), std::back_inserter(out));
+  for (const auto& [id, activity] : activities) {
     for (const auto& [listener, until_ms] : activity.certificates)
       add(id, certificate_ends(id, listener, timestamp_ms{until_ms}, timestamp_ms{wall_clock_ms()}));
     const auto& store = activity.store;
@@ -219,7 +222,10 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
   const auto no_controller = controller_problem(client, {serving.begin(), serving.end()}, ignored);
   // Only the active controller can list reassignments.
   const auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
-  const auto partitions = partition_states(client, selection, moves);
+  auto partitions = partition_states(client, selection, moves);
+  const auto is_under_replicated = [](const partition_state& p) { return p.in_sync.size() < p.replicas.size(); };
+  if (!no_controller && std::ranges::any_of(partitions, is_under_replicated))
+    note_corrupt_leaders(read_activity(client, {serving.begin(), serving.end()}, ignored), partitions);
   const auto stale = no_controller ? std::set<broker_id>() : find_stale_brokers(client);
   auto running = brokers_up(client);
   running.insert(stale.begin(), stale.end());

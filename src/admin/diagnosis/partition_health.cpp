@@ -95,6 +95,9 @@ struct cause {
 
 // Why some replicas aren't in sync.
 cause why_missing(const partition_state& p, const std::set<broker_id>& up, const broker_ids& missing) {
+  if (p.corruption) {
+    return {"followers cannot replicate past corrupt records. " + p.corruption->what, p.corruption->way_out};
+  }
   const broker_ids down = select(missing, [&](broker_id b) { return !up.contains(b); });
   if (!down.empty()) {
     std::string ids;

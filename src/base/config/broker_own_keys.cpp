@@ -162,6 +162,9 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.schema.registry.listeners", list, "http://localhost:8081", items, read_only, medium, honoured,
      "`https://` uses the `ssl.*` settings, which the prefix `listener.name.registry.` overrides",
      "Listeners for the schema registry. An empty value disables them."},
+    {"jackdaw.scrub.bytes.per.second", int64, "4194304", at_least(0), cluster_wide, low, honoured, "",
+     "Rate at which the scrub verifies the checksums of stored batches, per log directory. The default covers 4 TB in "
+     "11 days. A pass starts at most once a day. 0 disables the scrub."},
     {"jackdaw.self.healing.disk.start.percent", int32, "85", between(2, 99), cluster_wide, medium, honoured, "",
      "Disk usage above which self-healing moves replicas off a log directory."},
     {"jackdaw.self.healing.disk.stop.percent", int32, "75", between(1, 98), cluster_wide, medium, honoured,

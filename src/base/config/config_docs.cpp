@@ -114,7 +114,8 @@ constexpr docs_section docs_sections[] = {
     {"Topic defaults",
      "auto.create.,create.topic.,delete.topic.,default.,num.partitions,compression.,message.,log.message.,max."
      "decompressed.,errors."},
-    {"Storage and retention", "log.,cordoned.,num.recovery.,num.replica.alter.,jackdaw.lazy.,jackdaw.orphans."},
+    {"Storage and retention",
+     "log.,cordoned.,num.recovery.,num.replica.alter.,jackdaw.lazy.,jackdaw.orphans.,jackdaw.scrub."},
     {"Log compaction", "log.cleaner."},
     {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last.,jackdaw.remote.,jackdaw.log.remote."},
     {"Replication and leader election",

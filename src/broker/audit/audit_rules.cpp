@@ -25,7 +25,8 @@ constexpr protocol::api_key updates_by_nodes[] = {
     update_raft_voter, write_share_group_state, alter_remote_logs, sample_logs, prepare_handover};
 constexpr protocol::api_key deletions[] = {
     delete_topics, delete_records, delete_acls, expire_delegation_token, delete_groups, offset_delete,
-    unregister_broker, remove_raft_voter, delete_share_group_offsets, unregister_controller, revoke_delegation_tokens};
+    unregister_broker, remove_raft_voter, delete_share_group_offsets, unregister_controller, revoke_delegation_tokens,
+    discard_corrupt_records};
 constexpr protocol::api_key routine[] = {
     api_versions, sasl_handshake, list_offsets, offset_for_leader_epoch, describe_producers, describe_quorum,
     describe_cluster, describe_statistics, describe_cluster_links, envelope, get_replica_log_info,

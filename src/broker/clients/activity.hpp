@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "jackdaw/base/corrupt_replica.hpp"
 #include "jackdaw/base/memory_use.hpp"
 #include "jackdaw/base/store_problems.hpp"
 #include "jackdaw/base/time.hpp"
@@ -102,6 +103,7 @@ struct activity_report {
   std::vector<slow_request> slowest;                            // the slowest first, at most `capacity`
   std::vector<shown_certificate> certificates;                  // of the process
   store_problems store;
+  std::vector<corrupt_replica> corrupt;
 
   void add(activity_report other);
 };

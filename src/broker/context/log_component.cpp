@@ -21,6 +21,7 @@ constexpr source_row sources[] = {
     {"/broker/coordinator/", log_component::quorum},
     {"/broker/member/", log_component::quorum},
     {"/partitions/storage/log_cleaner", log_component::compaction},
+    {"/partitions/storage/log_repairer", log_component::replication},
     {"/partitions/replication/follower_", log_component::replication},
     {"/partitions/replication/partition_roles", log_component::replication},
     {"/partitions/replication/replica_", log_component::replication},

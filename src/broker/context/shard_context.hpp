@@ -140,7 +140,7 @@ class shard_context {
   bool is_in_service = false;
 
  protected:
-  ~shard_context() = default;
+  virtual ~shard_context() = default;
 };
 
 }  // namespace jackdaw::broker

@@ -27,6 +27,7 @@
 #include "legacy_principals.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_store.hpp"
+#include "partitions/storage/log_scrub.hpp"
 #include "partitions/storage/recovery_progress.hpp"
 #include "refused_logins.hpp"
 #include "replica_reports.hpp"
@@ -63,7 +64,7 @@ class shard_state final : public shard_context, private partition_events {
   using find_api_function = const api_entry* (*)(std::int16_t key) noexcept;
 
   shard_state(shard_options given, environment& environment);
-  ~shard_state();
+  ~shard_state() override;
 
   shard_id telemetry_owner_of(const uuid& client_instance) const noexcept {
     return owner_of(client_instance, partition_id{0});
@@ -127,6 +128,7 @@ class shard_state final : public shard_context, private partition_events {
   recovery_progress recovery;                     // on shard 0
   std::unique_ptr<directory_watch> directories;   // on shard 0
   std::set<std::int32_t> cleaner_turns;           // on shard 0: those of log.cleaner.threads that are under way
+  std::map<std::size_t, scrub_status> scrubs;     // on shard 0, by data directory
   std::unique_ptr<transaction_markers> markers;   // on shard 0
   std::unique_ptr<metadata_publisher> publisher;  // on shard 0
   // Created on first use.

@@ -142,6 +142,8 @@ constexpr api_entry api_rows[] = {
     only_for(audience::tools, idempotent(by_controller(row(api_key::revoke_delegation_tokens, 0, 0,
                                                            handle_revoke_delegation_tokens, {{alter, cluster}})))),
     node_row(api_key::prepare_handover, 0, 0, spawned<handle_prepare_handover>),
+    only_for(audience::tools,
+             row(api_key::discard_corrupt_records, 0, 0, spawned<handle_discard_corrupt_records>, {{remove, topic}})),
 };
 
 }  // namespace api_notation

@@ -60,6 +60,7 @@ void answer_own_transactions(request& r, bytes_view answer);  // as answer_own_g
 task<> handle_list_offsets(request_ptr r);
 task<> handle_offset_for_leader_epoch(request_ptr r);
 task<> handle_delete_records(request_ptr r);
+task<> handle_discard_corrupt_records(request_ptr r);
 task<> handle_describe_producers(request_ptr r);
 task<> handle_describe_log_dirs(request_ptr r);
 task<> handle_alter_replica_log_dirs(request_ptr r);

@@ -96,6 +96,9 @@ void partition_metrics::add_sums() {
   out_.add(metric::under_replicated_partitions, sums_.under_replicated);
   out_.add(metric::under_min_isr_partitions, sums_.under_min_isr);
   out_.add(metric::uncompactable_logs, shard_.partitions.cleaner().uncleanable_count());
+  std::uint64_t corrupt_ranges = 0;
+  shard_.partitions.repairer().for_each_range([&](const partition&, const auto&) { ++corrupt_ranges; });
+  out_.add(metric::corrupt_ranges, corrupt_ranges);
   out_.add(metric::replica_max_lag, sums_.replica_lag, out_.keep({"Replica"}));
   out_.add(metric::delayed_operations, sums_.waiting_appends, out_.keep({"Produce"}));
   if (wants_lag_) gaps_.look_up_changed(shard_, ends_.size());

@@ -264,6 +264,12 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
     add_quorum(*control_shard.metadata->raft(), out);
   if (control_shard.metadata) add_quorum_activity(control_shard.metadata->activity(), control_shard.now.steady, out);
   out.add(metric::offline_log_directories, control_shard.storage().failed_count());
+  for (const auto& [directory, scrub] : control_shard.scrubs) {
+    const auto labels = out.keep({control_shard.storage().directory_path(directory)});
+    out.add(metric::scrubbed_bytes, scrub.bytes, labels);
+    if (scrub.progress && scrub.progress->completed.value != 0)
+      out.add(metric::scrub_completion_time, scrub.progress->completed.value / 1000, labels);
+  }
   out.add(metric::broker_state, control_shard.is_in_service ? 3 : 1);
   out.add(metric::build, 1, out.keep({control_shard.server().version, control_shard.server().commit}));
   if (const auto& certificates = control_shard.server().certificates) {

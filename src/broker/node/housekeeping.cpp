@@ -5,6 +5,7 @@
 #include "cleaner_turns.hpp"
 #include "context/waits.hpp"
 #include "coordinator/active_coordinator.hpp"
+#include "directory_scrub.hpp"
 #include "directory_watch.hpp"
 #include "entry/peer_messages.hpp"
 #include "entry/periodic_jobs.hpp"
@@ -64,10 +65,6 @@ void retry_log_starts(shard_state& control_shard) {
   }
 }
 
-void write_recovery_points(shard_state& control_shard) {
-  write_checkpoints(control_shard, &log::log_directory::recovery_points);
-}
-
 void write_cleaned(shard_state& control_shard) { write_checkpoints(control_shard, &log::log_directory::cleaned); }
 
 void write_high_watermarks(shard_state& control_shard) {
@@ -94,6 +91,7 @@ constexpr duration directories_watched_every = std::chrono::seconds(2);
 constexpr duration cleaners_counted_every = std::chrono::seconds(5);
 constexpr duration orphans_looked_for_every = std::chrono::hours(1);
 constexpr duration greeted_every = std::chrono::seconds(5);
+constexpr duration scrubs_started_every = std::chrono::seconds(30);
 constexpr duration compared_every = std::chrono::seconds(5);
 
 constexpr std::uint32_t compared_at_once = 2;
@@ -136,6 +134,10 @@ void start_shard_chores(shard_state& s) {
 
 }  // namespace
 
+void write_recovery_points(shard_state& control_shard) {
+  write_checkpoints(control_shard, &log::log_directory::recovery_points);
+}
+
 void write_log_starts(shard_state& control_shard) {
   for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i)
     control_shard.tasks.spawn(write_log_starts_of(control_shard, i));
@@ -160,6 +162,7 @@ void start_housekeeping(shard_state& s) {
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
+  if (c.is_broker) repeat(s, scrubs_started_every, scrubs_started_every, start_due_scrubs);
   for (const auto& feature : s.features) feature->start();
   s.tasks.spawn(elect_longest_logs(s));
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);

@@ -52,6 +52,7 @@ void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
     }
     // Else a crash would bring deleted records back on some replicas, and each new leader might tell another start.
     if (has_start_moved) write_log_starts(s.state());
+    if (std::ranges::any_of(rows, &checkpoint_row::is_urgent)) write_recovery_points(s.state());
   });
 }
 

@@ -11,6 +11,7 @@
 #include "jackdaw/log/local_retention.hpp"
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "jackdaw/log/verified_read.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -81,6 +82,10 @@ void partition::after_replay() {
   const auto end = log_->log_end_offset();
   high_watermark_ = std::min(high_watermark_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
+  // Other records will get the truncated offsets.
+  std::erase_if(health_.corrupt, [end](const auto& range) { return range.end > end; });
+  if (health_.diverged_at >= end) health_.diverged_at = no_offset;
+  if (health_.misread_at >= end) health_.misread_at = no_offset;
   readers_.unseen.clear();
   readers_.unstable.clear();
   readers_.counted_stable = last_stable_offset();
@@ -102,7 +107,7 @@ void partition::check() const {
 result<log::read_outcome> partition::read(offset from, std::uint32_t max_bytes, offset upper_bound,
                                           bool min_one_batch) {
   host_.use_files(*this);
-  return log_->read(from, max_bytes, upper_bound, min_one_batch);
+  return log::read_verified(*log_, host_.shard.now.wall, from, max_bytes, upper_bound, min_one_batch);
 }
 
 result<log::read_outcome> partition::read_checked(offset from, std::uint32_t max_bytes, offset upper_bound,
@@ -323,7 +328,7 @@ task<result<void>> partition::truncate(log_lease lease, log_truncation wanted) {
   auto& p = *lease;
   auto& shard = p.host_.shard;
   const auto quarantine = quarantine_directory(p, wanted, shard.now.wall);
-  const bool keeps_records = p.health_.corrupt_at && p.health_.corrupt_at == p.health_.diverged_at;
+  const bool keeps_records = p.health_.corrupt_at.has_value();
   auto job = p.begin_truncation(wanted);
   result<std::string> saved = std::string();
   const auto outcome = co_await on_worker(shard, work_class::sync, [&] {
@@ -361,9 +366,11 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
   }
   after_truncation(done);
   if (health_.corrupt_at && log_->log_end_offset() <= *health_.corrupt_at) health_.corrupt_at.reset();
-  // If the corrupt batch can't even be found in its file, nothing of the log is kept.
-  if (!done && done.error().code == errc::corrupt && health_.corrupt_at)
-    health_.corrupt_at = log_->local_log_start_offset();
+  // The truncation is retried, and succeeds once the repair has restored the batch headers.
+  if (!done && done.error().code == errc::corrupt) {
+    // At a segment's base, the truncation reads that segment and replays the one before it.
+    for (const offset at : {wanted.to - 1, wanted.to}) report_corrupt(std::min(at, log_->log_end_offset() - 1));
+  }
   return done;
 }
 

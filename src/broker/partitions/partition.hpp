@@ -41,6 +41,7 @@ class partition_host {
   // The log start offset or the recovery point changed, so the checkpoints are outdated.
   virtual void on_offsets_changed(partition& p) = 0;
   virtual void on_write_error(partition& p, errc code) = 0;
+  virtual void on_corrupt(partition& p, offset at) = 0;
   // Starts the flush or the recovery that the log needs.
   virtual void make_durable(partition& p) = 0;
   // Has partition::take_waiting() called in a later turn.
@@ -100,9 +101,11 @@ class partition {
 
   // ---- reading
   const log::partition_log& log() const noexcept { return *log_; }
-  // As in log::partition_log. Both may open files.
+  // As log::read_verified and partition_log::read_checked. Both may open files.
   result<log::read_outcome> read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
   result<log::read_outcome> read_checked(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
+  // The batch at that offset is corrupt or unreadable. The repair starts in a later turn.
+  void report_corrupt(offset at) { host_.on_corrupt(*this, at); }
   offset high_watermark() const noexcept {
     const auto* l = as_leading();
     return l != nullptr ? l->core.high_watermark() : high_watermark_;

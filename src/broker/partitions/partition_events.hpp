@@ -23,6 +23,7 @@ struct checkpoint_row {
   std::optional<offset> log_start;
   std::optional<offset> high_watermark;
   std::optional<offset> cleaned_to = std::nullopt;
+  bool is_urgent = false;  // the recovery point must not wait for the periodic write
 };
 
 // Whether a broker takes part in copying a partition as its leader or as a follower.

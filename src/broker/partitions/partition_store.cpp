@@ -31,6 +31,8 @@ partition_store::partition_store(shard_context& context, partition_events& event
       housekeeping_(shard, table_),
       mover_(shard, events, configs_, progress_),
       cleaner_(shard, table_, progress_, housekeeping_),
+      repairer_(shard, table_, roles_, {shard, sources_},
+                {shard, flushes_, progress_, housekeeping_, mover_, cleaner_}),
       changes_(shard, events, table_, configs_, roles_, lost_, opener_, flushes_, mover_, cleaner_),
       handovers_(shard, table_),
       appends_(shard, table_, roles_, progress_, opener_, extensions),
@@ -162,6 +164,7 @@ void partition_store::close(unique_function<void()> done) {
   opener_.close();
   mover_.close();
   cleaner_.close();
+  repairer_.close();
   steps_.close();
   unwritable_.close();
   flushes_.close();

@@ -2,7 +2,7 @@
 // back filled, and messages for other shards and the controller leave through partition_events.
 //
 //   partition.hpp  owns a log; the table has the open ones
-//   storage/       opening, flushes, retention, compaction, moves between data directories
+//   storage/       opening, flushes, retention, compaction, repairs, moves between data directories
 //   replication/   roles, the high watermark, followers and their fetchers, handovers
 //   requests/      Produce, Fetch and DeleteRecords
 //
@@ -31,6 +31,7 @@
 #include "partitions/storage/log_cleaner.hpp"
 #include "partitions/storage/log_housekeeping.hpp"
 #include "partitions/storage/log_mover.hpp"
+#include "partitions/storage/log_repairer.hpp"
 #include "partitions/storage/partition_opener.hpp"
 #include "partitions/storage/unwritable_logs.hpp"
 #include "topic_configs.hpp"
@@ -103,6 +104,7 @@ class partition_store final : private partition_host {
   }
   void flush(partition& p) { flushes_.want(p); }
   void report_corrupt(partition& p, offset at) { roles_.found_damage(p, at); }
+  log_repairer& repairer() noexcept { return repairer_; }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.
   // kafka_storage_error: the log is an older copy, which stays where it is until the newest one is back.
@@ -169,6 +171,7 @@ class partition_store final : private partition_host {
   void on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) override;
   void on_offsets_changed(partition& p) override;
   void on_write_error(partition& p, errc code) override { progress_.write_failed(p.key(), p.directory(), code); }
+  void on_corrupt(partition& p, offset at) override { repairer_.report(p, at); }
   void make_durable(partition& p) override;
   void resume_later(const partition_key& key) override;
   bool is_handing_over(const partition& p) const override { return handovers_.holds(p); }
@@ -194,6 +197,7 @@ class partition_store final : private partition_host {
   log_housekeeping housekeeping_;
   log_mover mover_;
   log_cleaner cleaner_;
+  log_repairer repairer_;
   partition_changes changes_;
   leader_handovers handovers_;
   partition_appends appends_;

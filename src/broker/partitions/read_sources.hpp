@@ -48,6 +48,11 @@ struct timestamp_query {
 };
 using timestamp_match = std::optional<log::timestamp_and_offset>;
 
+struct backed_up_records {
+  std::vector<std::byte> records{};  // committed, but not verified
+  offset end{INT64_MAX};             // at least theirs; without records, the backup has none before this offset
+};
+
 // Tiered storage: the offsets from the log start offset to the local log start offset.
 class remote_source {
  public:
@@ -55,6 +60,8 @@ class remote_source {
   virtual remote_records read(const partition& p, const remote_query& query, const read_job& job) = 0;
   // Returns the better of `local` and the remote match. errc::timed_out at the deadline.
   virtual task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) = 0;
+  // For a topic that is not tiered. Fails if it may have a backup that cannot be read.
+  virtual task<result<backed_up_records>> read_backup(partition_key key, offset from) = 0;
   // How a follower in `epoch` restarts its log at a remote segment boundary, at or above `earliest`. Empty after a
   // failure, which is logged.
   virtual task<std::optional<log_truncation>> find_restart(partition_key key, leader_epoch epoch, offset earliest) = 0;

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "backup_leaders.hpp"
+#include "jackdaw/tier/backup.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "leader_reconciler.hpp"
 #include "remote_leaders.hpp"
 #include "remote_reads.hpp"
 #include "restored_tails.hpp"
+#include "store_jobs.hpp"
 #include "tiered_logs.hpp"
 #include "tiering.hpp"
 
@@ -112,6 +115,25 @@ remote_records tiered_partitions::read(const partition& p, const remote_query& q
 task<result<timestamp_match>> tiered_partitions::search(timestamp_query query, timestamp_match local) {
   if (store_ == nullptr) co_return fail(errc::unreachable, "this broker has no remote store");
   co_return co_await store_->reads->search(query, local);
+}
+
+task<result<backed_up_records>> tiered_partitions::read_backup(partition_key key, offset from) {
+  const auto image = shard_.image;
+  const auto* topic = image->find_topic(key.topic_id);
+  if (topic == nullptr || image->remote_roots().empty() || !is_backed_up(*image, shard_.config(), *topic))
+    co_return backed_up_records{};
+  if (store_ == nullptr) co_return fail(errc::unreachable, "this broker has no remote store");
+  const tier::log_location where{image->remote_roots(), key.topic_id, {}, key.partition};
+  backed_up_records out;
+  const store_job job = [&](tier::object_store& store) -> result<void> {
+    auto found = tier::read_backup(store, where, from);
+    if (!found) return found.error();
+    out = {std::move(found->records), found->end};
+    return {};
+  };
+  const auto outcome = co_await run_read_job(shard_, job, backup_listing_headroom);
+  if (!outcome) co_return outcome.error();
+  co_return out;
 }
 
 task<std::optional<log_truncation>> tiered_partitions::find_restart(partition_key key, leader_epoch epoch,

@@ -43,12 +43,12 @@ result<log::upload_source_job> prepare_segment_copy(const partition* p, offset f
   if (p == nullptr || p->log().config().remote_log_copy_disable) return interrupted_upload();
   auto job = log::upload_source_job::prepare(p->log(), from, p->high_watermark());
   if (!job) return fail(errc::closed, job.error().detail);
-  if (!p->health().corrupt_at || *p->health().corrupt_at < from || *p->health().corrupt_at >= job->end()) return job;
-  return fail(
-      errc::corrupt,
-      fmt::format("the local batch at offset {} is corrupt, and no other replica is in sync. Uploads are blocked up to "
-                  "offset {}. See Corrupt or missing objects in docs/operations/tiered-storage.md",
-                  p->health().corrupt_at->value(), job->end().value()));
+  const auto corrupt = p->health().next_corrupt(from);
+  if (!corrupt || corrupt->first >= job->end()) return job;
+  return fail(errc::corrupt,
+              fmt::format("the local batch at offset {} is corrupt, and blocks uploads until it is repaired or "
+                          "discarded. See: jackdaw cluster explain",
+                          corrupt->first.value()));
 }
 
 void account_for_copy(const led_log& led, const segment_copy& copy, upload_slot& slot) {

@@ -128,6 +128,7 @@ void add_log(command app, context& ctx) {
       dump);
   add_log_explain(noun, ctx);
   add_log_orphans(noun, ctx);
+  add_log_discard_corrupt(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -45,6 +45,7 @@ result<void> each_record_of(const protocol::batch_view& batch, protocol::record_
                             const std::function<void(const protocol::record_view&)>& function);
 
 void add_log_explain(command noun, context& ctx);
+void add_log_discard_corrupt(command noun, context& ctx);
 void add_log_orphans(command noun, context& ctx);
 
 // Each fails when the file is damaged, after printing what is whole.

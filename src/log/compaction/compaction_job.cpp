@@ -49,45 +49,54 @@ result<compaction_job::step> compaction_job::run(disk& d, std::uint64_t bytes_ma
   return round_->run_slice(d, bytes_max);
 }
 
+offset compaction_job::corrupt_at() const noexcept {
+  return round_->rewrite ? round_->rewrite->corrupt_at() : round_->keys.corrupt_at();
+}
+
 offset compaction_job::removed_end() const noexcept { return round_->removed_end; }
 
-bool compaction_job::put_into(partition_log& log) {
-  round& r = *round_;
-  JD_ASSERT(r.ready && !r.replaced.empty(), r.directory);
+bool replace_segments(partition_log& log, segment made, std::span<const segment> replaced, timestamp_ms due) {
   auto* s = log_upkeep::state_of(log);
-  segment made = std::move(*r.ready);
-  r.ready.reset();
-  if (s == nullptr || log_upkeep::is_away(log) || log.truncations() != r.truncations) return false;
-  if (log.directory() != r.directory || has_unplaced_segment(log) || !still_holds(*r.config, log.config()))
-    return false;
+  if (s == nullptr || log_upkeep::is_away(log) || has_unplaced_segment(log)) return false;
   // Retention may have removed some segments.
   auto& all = s->segments;
   const auto same = [](const segment& a, const segment& b) {
     return a.base() == b.base() && a.size_bytes() == b.size_bytes();
   };
-  const auto first = std::search(all.begin(), all.end() - 1, r.replaced.begin(), r.replaced.end(), same);
+  const auto first = std::search(all.begin(), all.end() - 1, replaced.begin(), replaced.end(), same);
   if (first == all.end() - 1) return false;
 
   std::uint64_t before = 0;
   segment_swap swap;
-  swap.directory = r.directory;
-  swap.due = add_ms(r.now, r.config->file_delete_delay_ms);
-  for (const segment& old : r.replaced) {
+  swap.directory = log.directory();
+  swap.due = due;
+  for (const segment& old : replaced) {
     before += old.size_bytes();
     swap.replaced.push_back(old.base());
   }
   log_upkeep::replace_size(log, before, made.size_bytes());
   std::erase_if(s->snapshots, [&](offset at) {
     const bool is_inside = made.base() < at && at < made.end();
-    if (is_inside) log_upkeep::delete_later(log, segment_path(r.directory, at, ".snapshot"));
+    if (is_inside) log_upkeep::delete_later(log, segment_path(log.directory(), at, ".snapshot"));
     return is_inside;
   });
   if (s->old_in_use < all.size()) all[s->old_in_use].release_files();
   s->old_in_use = SIZE_MAX;
   *first = std::move(made);
-  all.erase(first + 1, first + static_cast<std::ptrdiff_t>(r.replaced.size()));
+  all.erase(first + 1, first + static_cast<std::ptrdiff_t>(replaced.size()));
   s->swap = std::move(swap);
   ++s->compactions;
+  return true;
+}
+
+bool compaction_job::put_into(partition_log& log) {
+  round& r = *round_;
+  JD_ASSERT(r.ready && !r.replaced.empty(), r.directory);
+  segment made = std::move(*r.ready);
+  r.ready.reset();
+  if (log.truncations() != r.truncations || log.directory() != r.directory || !still_holds(*r.config, log.config()))
+    return false;
+  if (!replace_segments(log, std::move(made), r.replaced, add_ms(r.now, r.config->file_delete_delay_ms))) return false;
   r.unfinished.reset();
   return true;
 }

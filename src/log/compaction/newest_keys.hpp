@@ -27,6 +27,7 @@ class newest_keys {
 
   // The map is complete for offsets below this: whole segments, if the keys of one fit.
   offset end() const noexcept { return end_; }
+  offset corrupt_at() const noexcept { return reader_.corrupt_at(); }
   const offset_map& map() const noexcept { return map_; }
   const key_hash& secret() const noexcept { return secret_; }
 

@@ -1,5 +1,7 @@
 #include "segment_reader.hpp"
 
+#include "jackdaw/log/partition_survey.hpp"
+
 namespace jackdaw::log {
 
 result<void> segment_reader::open(disk& d, const std::string& directory, segment& s, std::uint64_t position) {
@@ -13,10 +15,12 @@ result<void> segment_reader::open(disk& d, const std::string& directory, segment
 }
 
 result<const protocol::batch_view*> segment_reader::next() {
+  const std::uint64_t start = batches_->next_position();
   auto step = batches_->next();
   if (!step) return step.error();
   if (*step == scan_step::end) return nullptr;
-  const auto damaged = [this](const std::string& what) {
+  const auto damaged = [&](const std::string& what) {
+    if (const auto is_legacy = is_legacy_message(*file_, start); !is_legacy || !*is_legacy) corrupt_at_ = next_;
     return fail(errc::corrupt, "the segment with base offset " + std::to_string(base_.value()) +
                                    " is corrupt after offset " + std::to_string(next_.value()) + ": " + what);
   };

@@ -21,6 +21,7 @@ class segment_reader {
 
   // Null at the end; the batch lasts until the next call. errc::corrupt.
   result<const protocol::batch_view*> next();
+  offset corrupt_at() const noexcept { return corrupt_at_; }  // no_offset until next() finds a corrupt batch
   std::uint64_t position() const noexcept { return batches_->position(); }
   std::uint64_t next_position() const noexcept { return batches_->next_position(); }
 
@@ -29,6 +30,7 @@ class segment_reader {
   std::optional<batch_stream> batches_;
   offset base_;
   offset next_;
+  offset corrupt_at_ = no_offset;
 };
 
 }  // namespace jackdaw::log

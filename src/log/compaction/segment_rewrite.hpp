@@ -24,6 +24,7 @@ class segment_rewrite {
   result<bool> run_slice(disk& d, retention_filter& judge, std::uint64_t bytes_max, compaction_job::totals& totals);
   // After the end: whether there is a new segment.
   bool has_changed() const noexcept { return writer_ != nullptr; }
+  offset corrupt_at() const noexcept { return reader_.corrupt_at(); }
   segment take() { return writer_->take(); }
 
  private:

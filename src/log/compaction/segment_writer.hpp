@@ -2,12 +2,15 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "segment.hpp"
 
 namespace jackdaw::log {
+
+class partition_log;
 
 class segment_writer {
  public:
@@ -30,5 +33,9 @@ class segment_writer {
   std::vector<std::byte> unwritten_;
   std::uint64_t unsynced_bytes_ = 0;
 };
+
+// Readers get `made` at once, and a removal_job renames its files. The old files are removed at `due`. False if the log
+// no longer has those closed segments, or cannot start a swap now.
+bool replace_segments(partition_log& log, segment made, std::span<const segment> replaced, timestamp_ms due);
 
 }  // namespace jackdaw::log

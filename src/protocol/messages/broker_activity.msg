@@ -40,3 +40,10 @@ fields
   undecided_root: string tag 8
   root_dispute: string tag 10
   is_in_restart_grace: boolean tag 11
+  corrupt: [corrupt_range] tag 12
+    topic: string
+    partition: int32 as partition_id
+    first_offset: int64 as offset
+    last_offset: int64 as offset
+    is_leader: boolean
+    lacks_copy: boolean

@@ -332,5 +332,18 @@ TEST(no_authorization, acls_cant_be_set_where_nobody_asks_them) {
   EXPECT_EQ(told.results.at(0).error_message, "No Authorizer is configured.");
 }
 
+TEST_F(authorization, cluster_action_permits_the_fetch_of_a_repair_but_not_of_a_consumer) {
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  const auto fetch_as = [this](std::int32_t replica) {
+    auto request = fetch_request("t", 0, 0);
+    request.replica_id = broker_id{replica};
+    return as_alice<protocol::fetch_response>(fetch_version, request).responses.at(0).partitions.at(0).error_code;
+  };
+  EXPECT_EQ(fetch_as(-2), error_code::topic_authorization_failed);
+  allow(acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource);
+  EXPECT_EQ(fetch_as(-2), error_code::none);
+  EXPECT_EQ(fetch_as(-1), error_code::topic_authorization_failed);
+}
+
 }  // namespace
 }  // namespace jackdaw::testing

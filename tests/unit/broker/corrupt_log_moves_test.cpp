@@ -22,7 +22,7 @@ class corrupt_log_moves : public damaged_replicas {
 
   broker::partition_store& store() { return cluster.state(n3, shard_of(0)).partitions; }
   void move_to(std::size_t directory) { EXPECT_EQ(store().move(*at(n3), directory), error_code::none); }
-  void report_corruption() { store().report_corrupt(*at(n3), offset{0}); }
+  void report_corruption() { EXPECT_TRUE(store().report_lost_records(*at(n3))); }
   void end_batch() { cluster.shard(n3, shard_of(0)).end_of_batch({cluster.now(), cluster.wall_clock(n3)}); }
 
   void expect_report_and_repair_in(std::size_t directory) {

@@ -207,7 +207,7 @@ TEST_P(lost_records, a_broker_with_a_new_disk_stays_leader_after_an_immediate_un
 
 // ---- bit rot
 
-TEST_P(lost_records, a_leader_that_reads_damage_from_its_disk_gives_way_and_copies_it_anew) {
+TEST_P(lost_records, a_leader_that_reads_damage_from_its_disk_repairs_it) {
   ASSERT_NO_FATAL_FAILURE(begin(all_indexed));
   write(n1, "a");
   end_of_a = cluster.disk(n1).file_size(t0_records).value();
@@ -222,9 +222,11 @@ TEST_P(lost_records, a_leader_that_reads_damage_from_its_disk_gives_way_and_copi
   cluster.disk(n1).set_cached(false);
   EXPECT_EQ(read(n1, 0), "a");
   cluster.disk(n1).set_cached(true);
-  EXPECT_EQ(read(n1, 1), "NOT_LEADER_OR_FOLLOWER");
   EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("Corrupt log detected (partition=t-0 offset=1 ")));
-  ASSERT_TRUE(cluster.run_until([this] { return !at(n1)->health().corrupt_at && is_whole(3); }));
+  const auto intact = cluster.disk(n2).content(t0_records);
+  ASSERT_TRUE(cluster.run_until(
+      [&] { return cluster.disk(n1).exists(t0_records) && cluster.disk(n1).content(t0_records) == intact; }));
+  EXPECT_TRUE(leads(n1));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
 }
 
@@ -238,9 +240,8 @@ TEST_P(lost_records, a_replica_takes_no_damage_and_the_leader_finds_it) {
   ASSERT_TRUE(cluster.disk(n3).remove_all(t0_directory));
   cluster.disk(n1).flip_bit(t0_records, end_of_a + 65, 3);
   cluster.start(n3);
-  ASSERT_TRUE(cluster.run_until([this] { return state_at(n2)->leader == n2; }));
-  ASSERT_TRUE(cluster.run_until([this] { return is_whole(3); }));
-  EXPECT_THAT(cluster.said(n3), Contains(HasSubstr("Failed to append replicated records (leader=1 partition=t-0)")));
+  ASSERT_TRUE(cluster.run_until([this] { return end_at(n3) == offset{3} && is_whole(3); }));
+  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("Corrupt log detected (partition=t-0 offset=1 ")));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
 }
 
@@ -260,7 +261,7 @@ TEST_P(lost_records, where_nobody_else_has_it_all_but_the_damage_is_given) {
   EXPECT_EQ(read(n1, 1), "CORRUPT_MESSAGE");
   EXPECT_EQ(read(n1, 2), "c");
   write(n1, "d");
-  EXPECT_EQ(read(n1, 2), "cd");
+  EXPECT_EQ(read(n1, 3), "d");
 }
 
 // ---- connections

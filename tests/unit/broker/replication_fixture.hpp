@@ -31,6 +31,7 @@ struct written_by {
   producer_id id{};
   producer_epoch epoch{};
   std::int32_t sequence = -1;
+  int records = 1;
 };
 
 class replication_test : public ::testing::TestWithParam<std::uint64_t> {
@@ -165,7 +166,7 @@ class replication_test : public ::testing::TestWithParam<std::uint64_t> {
     protocol::new_record record;
     record.timestamp = cluster.wall_clock(to);
     record.value = as_bytes(value);
-    builder.add(record);
+    for (int i = 0; i < by.records; ++i) builder.add(record);
     const auto made = builder.finish();
     EXPECT_TRUE(made);
     return {made->bytes().begin(), made->bytes().end()};

@@ -25,8 +25,8 @@ std::set<running_set> reachable_states() {
   for (std::vector<running_set> open{{}}; !open.empty();) {
     const auto state = std::move(open.back());
     open.pop_back();
-    for (const auto one : {batch_check, sync, recovery, truncation, retention, compaction, removal_checkpoint, move,
-                           directory_switch, directory_cleanup}) {
+    for (const auto one : {batch_check, sync, recovery, truncation, retention, compaction, repair, removal_checkpoint,
+                           move, directory_switch, directory_cleanup}) {
       auto next = state;
       if (next.erase(one) == 0 && may_start(one, state)) next.insert(one);
       if (found.insert(next).second) open.push_back(std::move(next));
@@ -45,7 +45,7 @@ TEST(lifecycle, a_role_ends_before_another_starts) {
 
 TEST(lifecycle, operations_on_the_same_files_never_overlap) {
   const std::pair<operation, operation> conflicts[] = {
-      {truncation, retention}, {sync, recovery}, {batch_check, directory_switch}};
+      {truncation, retention}, {sync, recovery}, {compaction, repair}, {batch_check, directory_switch}};
   for (const auto& state : reachable_states()) {
     for (const auto& [a, b] : conflicts)
       EXPECT_FALSE(state.contains(a) && state.contains(b)) << static_cast<int>(a) << ' ' << static_cast<int>(b);

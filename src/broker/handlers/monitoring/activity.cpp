@@ -7,6 +7,8 @@
 namespace jackdaw::broker {
 namespace {
 
+constexpr std::size_t corrupt_ranges_per_shard = 100;
+
 activity_report report_of(shard_state& s) {
   activity_report r;
   const auto network = s.env.network();
@@ -19,6 +21,11 @@ activity_report report_of(shard_state& s) {
   r.memory = {{"connections", network.memory}, {"fetch_sessions", s.sessions.use()}};
   if (const auto* c = s.groups()) r.memory.emplace_back("groups", c->groups().use());
   r.slowest = s.activity.slowest.list(s.now.steady);
+  s.partitions.repairer().for_each_range([&r](const partition& p, const replica::corrupt_records& range) {
+    if (r.corrupt.size() == corrupt_ranges_per_shard) return;
+    r.corrupt.push_back({p.name().topic, p.name().partition, range.first, range.end - 1, p.as_leading() != nullptr,
+                         range.copy == replica::corrupt_records::copy_state::missing});
+  });
   for (const auto& feature : s.features) feature->describe_shard(r);
   return r;
 }
@@ -61,6 +68,8 @@ protocol::broker_activity to_message(const activity_report& report) {
     row.answer_bytes = number(r.answer_bytes);
   }
   for (const auto& c : report.certificates) m.certificates.push_back({c.listener, c.until.value, {}});
+  for (const auto& c : report.corrupt)
+    m.corrupt.push_back({c.topic, c.partition, c.first_offset, c.last_offset, c.is_leader, c.lacks_copy, {}});
   copy_store_problems(report.store, m);
   return m;
 }

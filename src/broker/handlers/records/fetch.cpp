@@ -64,9 +64,11 @@ bool fetch_operation::is_replica() const { return reader_of(request_, r_->versio
 // Asked for each read, so that a session stops reading a topic when its client loses the right. An unknown topic id has
 // no name to ask the ACLs about: every client hears that it is unknown.
 bool fetch_operation::may_read(std::string_view topic) const {
-  return is_replica()
-             ? authorize(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)
-             : topic.empty() || authorize(*r_, acl_operation::read, resource_type::topic, topic);
+  constexpr auto as_node = acl_operation::cluster_action;
+  // A broker repairs its log as a debugging client.
+  if (is_replica() || (!is_consumer() && is_allowed(*r_, as_node, resource_type::cluster, metadata::cluster_resource)))
+    return authorize(*r_, as_node, resource_type::cluster, metadata::cluster_resource);
+  return topic.empty() || authorize(*r_, acl_operation::read, resource_type::topic, topic);
 }
 
 // `wants_id`: the client knows the topic by nothing but its id.

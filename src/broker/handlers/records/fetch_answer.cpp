@@ -39,6 +39,7 @@ bool fetch_operation::sends_removal_mark(const read_item& item) const {
   // A lower mark confirms that the gaps held no tombstone or marker. A mark without an ID confirms nothing.
   const bool confirms = item.removals.id != 0 && item.records.size != 0;
   if (is_replica()) return is_below || (confirms && item.target.fetch_offset < item.high_watermark);
+  if (!is_consumer()) return is_below || confirms;  // for the repair of another replica
   const auto* from = r_->client();
   if (from == nullptr || from->software_name != protocol::own_software_name) return false;
   // A mirror's mark omits the removals of its own source.

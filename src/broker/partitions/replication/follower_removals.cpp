@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/range_copy.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
@@ -22,7 +23,9 @@ offset end_of_gaps(const protocol::fetch_response::partition_data& response, off
   protocol::batch_iterator batches(response.records->bytes());
   for (auto found = batches.next(); found && *found; found = batches.next()) {
     const offset next = (*found)->next_offset();
-    if (next - from > (*found)->record_count()) gaps_end = next;
+    // No replica has discarded offsets, so copying the log again would restore nothing.
+    const auto accounted = log::is_discarded(**found) ? next - (*found)->base_offset() : (*found)->record_count();
+    if (next - from > accounted) gaps_end = next;
     from = next;
   }
   return gaps_end;

@@ -351,10 +351,9 @@ task<> follower_steps::truncate(partition_key key, std::uint64_t role, replica::
 }
 
 void follower_steps::on_truncated(partition& p, following& f, const result<void>& outcome) {
-  const bool is_all_corrupt = !outcome && outcome.error().code == errc::corrupt && p.health().corrupt_at;
   if (outcome) {
     f.core.done(log_of(p));
-  } else if (!is_all_corrupt && f.core.log_end() == p.log().log_end_offset()) {
+  } else if (f.core.log_end() == p.log().log_end_offset()) {
     f.core.failed(shard_.now.steady);
   } else {
     const auto leader = f.leader;  // the log was truncated elsewhere, so the role's state is wrong

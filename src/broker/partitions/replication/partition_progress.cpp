@@ -328,11 +328,12 @@ void partition_progress::recovery_point_moved(partition& p) {
   if (!std::exchange(p.notes().checkpoints.recovery_point_due, true)) recovery_points_due_.push_back(p.key());
 }
 
-void partition_progress::note_checkpoints(partition& p) {
+void partition_progress::note_checkpoints(partition& p, bool is_urgent) {
   note_news(p, {.key = p.key()});
   checkpoint_row row{p.directory(),     p.name(), p.topic_id(), p.log().recovery_point(), p.log().log_start_offset(),
                      p.high_watermark()};
   if (p.log().config().cleanup_compact) row.cleaned_to = log::cleaned_to(p.log());
+  row.is_urgent = is_urgent;
   events_.checkpoints_moved({std::move(row)});
 }
 

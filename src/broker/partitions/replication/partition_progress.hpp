@@ -62,7 +62,7 @@ class partition_progress {
 
   // ---- checkpoints
   // All values that a checkpoint has: the log's start moved, among others.
-  void note_checkpoints(partition& p);
+  void note_checkpoints(partition& p, bool is_urgent = false);
   void note_high_watermark(partition& p);
   // Passes on the values that moved since the last call.
   void checkpoint_recovery_points();

@@ -247,16 +247,17 @@ void partition_roles::writable_again(partition& p) {
   if (std::exchange(p.health().is_unwritable, false)) lost_.can_write_again(p);
 }
 
-void partition_roles::found_damage(partition& p, offset at) {
-  if (p.health().corrupt_at && *p.health().corrupt_at <= at) return;
-  p.health().corrupt_at = at;
-  shard_.log(log_level::error, "Corrupt log detected (partition=" + log::directory_name(p.name()) +
-                                   " offset=" + std::to_string(at.value()) + " path=" + p.log().directory() +
-                                   "): the data on disk differs from what was written");
+void partition_roles::fetch_again(partition& p, offset from) {
+  p.health().corrupt_at = from;
   replace_damaged(p);
 }
 
-// While no other replica is in sync, this one stays as it is: all but the damaged batch can still be read.
+bool partition_roles::resign_as_corrupt(partition& p) {
+  if (p.as_leading() == nullptr || !lost_.mark_unwritable(p)) return false;
+  resign(p, error_code::not_leader_or_follower, "this replica is corrupt; leadership is moving to another replica");
+  return true;
+}
+
 void partition_roles::replace_damaged(partition& p) {
   if (!p.health().corrupt_at || p.health().has_unreported_fault()) return;
   if (*p.health().corrupt_at < p.log().local_log_start_offset())

@@ -83,6 +83,7 @@ struct replica_comparisons::piece {
   void read() {
     if (found.cold) {
       auto slice = found.cold->run();
+      if (!slice && slice.error().code == errc::corrupt) found.slice.damaged_at = at;
       if (!slice) return;
       found.slice = std::move(*slice);
     }
@@ -144,6 +145,10 @@ task<> replica_comparisons::compare(partition* p) {
   co_await on_worker(shard_, work_class::upkeep, [&] { mine.read(); });
   busy_until_ = {};
   if (!is_unchanged(mine)) co_return;
+  if (const offset corrupt = mine.found.slice.damaged_at; corrupt >= p->log().local_log_start_offset()) {
+    roles_.found_damage(*p, corrupt);
+    co_return;
+  }
   if (mine.compared.of[mine.compared.self].empty()) {  // a batch that is too large to be compared
     if (mine.at == compared_to) compared_to = std::max(compared_to, mine.found.slice.end);
     co_return;

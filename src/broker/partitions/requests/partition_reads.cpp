@@ -7,6 +7,7 @@
 #include "context/waits.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "jackdaw/log/verified_read.hpp"
 #include "partitions/replication/stale_replicas.hpp"
 
 namespace jackdaw::broker {
@@ -18,6 +19,26 @@ namespace {
 // Above the fetch offset if compaction left no records between that and the local log.
 offset local_read_offset(const partition& p, const read_item& item) {
   return std::max(item.target.fetch_offset, p.log().local_log_start_offset());
+}
+
+// Clients do not retry CORRUPT_MESSAGE, so they get it only if a repair is unlikely.
+error_code error_until_repaired(const shard_context& shard, const partition& p) {
+  if (p.as_leading() == nullptr) return error_code::not_leader_or_follower;
+  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
+  const bool has_source = (state != nullptr && state->replicas.size() > 1) || !shard.image->remote_roots().empty();
+  return has_source ? error_code::kafka_storage_error : error_code::corrupt_message;
+}
+
+std::nullopt_t reject_corrupt(const shard_context& shard, const partition& p, const replica::corrupt_records& range,
+                              const reader_identity& reader, read_item& item) {
+  const bool is_final = range.copy == replica::corrupt_records::copy_state::missing || reader.sees_all();
+  item.error = is_final ? error_code::corrupt_message : error_until_repaired(shard, p);
+  if (reader.sees_all() && !reader.is_replica()) {
+    // Another replica's repair learns where the range ends. Older brokers always return their high watermark.
+    item.high_watermark = no_offset;
+    item.last_stable_offset = range.end;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -173,11 +194,9 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
     if (item.is_watched) progress_.watch(item, job);
     return std::nullopt;
   }
-  if (p.health().corrupt_at && from == *p.health().corrupt_at) {
-    item.error = error_code::corrupt_message;
-    return std::nullopt;
-  }
-  if (p.health().corrupt_at && from < *p.health().corrupt_at) bound = std::min(bound, *p.health().corrupt_at);
+  const auto corrupt = p.health().next_corrupt(from);
+  if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
+  if (corrupt) bound = std::min(bound, corrupt->first);
   return read_records(p, item, job, bound, r);
 }
 
@@ -239,18 +258,18 @@ void partition_reads::refuse(partition& p, read_item& item, const error& why) {
   if (why.code == errc::corrupt) return found_damage(p, item, local_read_offset(p, item));
   item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
   if (why.code == errc::out_of_range || why.code == errc::busy) return;
+  if (why.code == errc::io) p.report_corrupt(local_read_offset(p, item));
   p.traffic().add<metrics::metric::failed_fetch_requests>();
   shard_.log(log_level::error,
              fmt::format("Log read failed (partition={} offset={}): {}", log::directory_name(p.name()),
                          item.target.fetch_offset.value(), to_string(why)));
 }
 
-// Records before the damaged batch are given. A client that asks for the batch itself is to look for another leader, if
-// there will be one.
+// The records before the corrupt batch are still returned.
 void partition_reads::found_damage(partition& p, read_item& item, offset at) {
   roles_.found_damage(p, at);
   if (at != local_read_offset(p, item)) return;
-  item.error = p.as_leading() != nullptr ? error_code::corrupt_message : error_code::not_leader_or_follower;
+  item.error = error_until_repaired(shard_, p);
 }
 
 // False: the log was cut or compacted during the read, whose records are dropped.
@@ -278,6 +297,7 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     if (read.slice->damaged_at != no_offset) found_damage(*p, item, read.slice->damaged_at);
     if (read.read.records) {
       item.removals = log::removals(p->log()).mark;  // for a cluster link: the cleaner may have raised it meanwhile
+      log::note_verified(p->log(), *read.slice);
       take_slice(item, std::move(*read.slice), limit);
       count(*p, item, job);
     }
@@ -343,6 +363,7 @@ bool partition_reads::read_remote(const partition& p, read_item& item, const rea
 task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
   for (auto* p = table_.find(query.key); p != nullptr;) {
     const auto compactions = log::compactions(p->log());
+    const auto truncations = p->log().truncations();
     const offset local_start = p->log().local_log_start_offset();
     auto lookup = query.target ? p->log().find_timestamp(*query.target, query.upper_bound)
                                : p->log().find_max_timestamp(query.upper_bound);
@@ -350,6 +371,8 @@ task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
     p = table_.find(query.key);
     // Compaction has replaced the files that were searched.
     if (p == nullptr || log::compactions(p->log()) != compactions) continue;
+    const bool is_corrupt = !found && found.error().code == errc::corrupt && p->log().truncations() == truncations;
+    if (is_corrupt && !p->health().next_corrupt(lookup.failed_at())) p->report_corrupt(lookup.failed_at());
     if (!found || p->log().local_log_start_offset() == p->log().log_start_offset()) co_return found;
     // The lookup skips segments that local retention deletes meanwhile.
     if (p->log().local_log_start_offset() != local_start) continue;

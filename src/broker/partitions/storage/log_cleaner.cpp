@@ -173,6 +173,8 @@ task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job
     if (is_closed_ || !lease->is_uncut() || !(*lease)->log().config().cleanup_compact) break;
     auto& p = **lease;
     if (!next) record_failure(p, next.error());
+    if (!next && job->corrupt_at() != no_offset)
+      p.report_corrupt(std::max(job->corrupt_at(), p.log().local_log_start_offset()));
     if (!next) break;
     if (*next == step::done) co_return true;
     if (*next == step::segment_ready) {

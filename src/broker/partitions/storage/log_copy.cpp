@@ -36,8 +36,11 @@ result<void> log_copy::add(log::disk& d, log::read_outcome piece) {
   if (piece.cold) {
     auto found = piece.cold->run();
     if (!found) return found.error();
+    if (found->empty() && found->damaged_at != no_offset)
+      return fail(errc::corrupt, "the batch at offset " + std::to_string(found->damaged_at.value()) + " is corrupt");
     piece.slice = std::move(*found);
   }
+  if (piece.slice.empty() && piece.slice.damaged_at != no_offset) return fail(errc::corrupt, "a batch is corrupt");
   if (piece.slice.empty()) return log_ ? result<void>() : open(d, how_.log_start_offset);
   if (auto read = read_fully(piece.slice, bytes_); !read) return read;
   // A batch may begin below the log's start; in a compacted log the first batch that is left lies behind it.
@@ -49,6 +52,7 @@ result<void> log_copy::add(log::disk& d, log::read_outcome piece) {
   options.now = how_.now;
   options.origin = log::append_origin::raft;  // batches keep what they have, and may be of any size
   const auto outcome = log_->append(bytes_, options, scratch_);
+  if (outcome.error == log::append_error::corrupt_message) return fail(errc::corrupt, outcome.message);
   if (!outcome.ok()) return fail(outcome.storage, outcome.message);
   unflushed_bytes_ += bytes_.size();
   return unflushed_bytes_ < flush_bytes ? result<void>() : flush(d);

@@ -161,16 +161,26 @@ task<duration> log_mover::copy_piece(log_move* m) {
   const auto size_before = std::exchange(m->size_bytes, m->copy->size_bytes());
   if (m->size_bytes > size_before)
     rate.charge(static_cast<std::int64_t>(m->size_bytes - size_before), shard_.now.steady);
-  if (m->is_cancelled) co_return duration::zero();
-  if (!outcome) {
-    shard_.log(log_level::error,
-               fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m->name),
-                           storage->directory_path(m->to), to_string(outcome.error())));
-    cancel(m->key);
-  } else if (m->copy->is_finished() && (is_stale(*m) || !m->switching->is_undisturbed())) {
-    begin_anew(*m);  // while the worker copied, the log was cut, or a flush of it failed
+  co_return m->is_cancelled ? duration::zero() : after_piece(*m, outcome);
+}
+
+duration log_mover::after_piece(log_move& m, const result<void>& outcome) {
+  // A repair restarts the move. The last piece holds appends back, so it cannot wait for one.
+  if (!outcome && outcome.error().code == errc::corrupt) {
+    if (m.source->health().corrupt.empty()) m.source->report_corrupt(m.next);
+    const auto lacks_copy = [](const auto& range) {
+      return range.copy == replica::corrupt_records::copy_state::missing;
+    };
+    if (!m.switching && std::ranges::none_of(m.source->health().corrupt, lacks_copy)) return retry_pause;
   }
-  co_return duration::zero();
+  if (!outcome) {
+    shard_.log(log_level::error, fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m.name),
+                                             shard_.storage().directory_path(m.to), to_string(outcome.error())));
+    cancel(m.key);
+  } else if (m.copy->is_finished() && (is_stale(m) || !m.switching->is_undisturbed())) {
+    begin_anew(m);  // while the worker copied, the log was cut, or a flush of it failed
+  }
+  return duration::zero();
 }
 
 // The copied records aren't the log's beginning any more.

@@ -67,6 +67,7 @@ class log_mover {
   void start_next();
   task<> run(move_ptr m);
   task<duration> copy_piece(log_move* m);
+  duration after_piece(log_move& m, const result<void>& outcome);
   static bool is_stale(const log_move& m);
   bool is_announced(partition& p);
   void begin_anew(log_move& m);

@@ -216,6 +216,7 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
+    o.how.keeps_corrupt_batches = true;
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
@@ -313,6 +314,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   p.readers().watchers = table_.take_unopened_watchers(key);
   if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.wake_watchers(p);
   if (p.log().needs_repair()) flushes_.recover(key);
+  for (const offset at : o.report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
   return &p;
 }
 

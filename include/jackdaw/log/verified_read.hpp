@@ -1,0 +1,17 @@
+// Reads for clients and other replicas. That bytes are in the page cache does not show that they are intact: read-ahead
+// or another program may have loaded them from the disk.
+#pragma once
+
+#include <cstdint>
+
+#include "jackdaw/log/partition_log.hpp"
+
+namespace jackdaw::log {
+
+// As partition_log::read, but also `cold` unless this process has recently written or verified the bytes.
+result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset from, std::uint32_t max_bytes,
+                                   offset upper_bound, bool min_one_batch);
+// `slice` is the result of a cold read of this log. Other readers of its bytes then need no verification.
+void note_verified(const partition_log& log, const read_slice& slice);
+
+}  // namespace jackdaw::log

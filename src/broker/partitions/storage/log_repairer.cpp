@@ -1,0 +1,349 @@
+#include "log_repairer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace jackdaw::broker {
+namespace {
+
+using copy_state = replica::corrupt_records::copy_state;
+
+constexpr backoff repair_backoff(std::chrono::milliseconds(50), std::chrono::seconds(10));
+// About 20 seconds, so that a failover or a short outage does not give consumers CORRUPT_MESSAGE.
+constexpr int attempts_for_unavailable_source = 9;
+// The next leader may be as corrupt, and hand the partition back.
+constexpr duration resignation_interval = std::chrono::minutes(10);
+constexpr duration rebuild_interval = std::chrono::hours(1);
+
+events::event corruption_event(events::event_type type, const partition& p, log::offset_range offsets) {
+  return events::event(type)
+      .with("topic", p.name().topic)
+      .with("partition", p.name().partition.value())
+      .with("first_offset", offsets.first.value())
+      .with("last_offset", offsets.end.value() - 1);
+}
+
+void set_copy_state(partition& p, const log::corrupt_range& range, copy_state state) {
+  for (auto& known : p.health().corrupt) {
+    if (known.first == range.offsets.first) known.copy = state;
+  }
+}
+
+std::vector<log::range_copy> empty_copies(const partition& p, const log::segment_damage& damage) {
+  std::vector<log::range_copy> copies;
+  copies.reserve(damage.ranges.size());
+  for (const auto& range : damage.ranges) copies.emplace_back(range, log::history_of(p.log()));
+  return copies;
+}
+
+offset earlier_of(offset a, offset b) { return a == no_offset || b == no_offset ? std::max(a, b) : std::min(a, b); }
+
+bool is_within(const log::corrupt_range& range, log::offset_range offsets) {
+  return offsets.first <= range.offsets.first && range.offsets.end <= offsets.end &&
+         range.offsets.first < range.offsets.end;
+}
+
+// Why a range without a copy must not be discarded.
+result<void> check_discard(const fetched_copy& fetched, const log::segment_damage& damage,
+                           const discard_request& request) {
+  if (!fetched.undecided.empty()) {
+    return fail(errc::unreachable,
+                fetched.undecided + " may have these records, but did not confirm or deny it. Try " +
+                    "again when it is available. If a broker is lost, first start to decommission it");
+  }
+  if (!damage.has_transactions || request.allows_partial_transactions) return {};
+  return fail(errc::unsupported,
+              "the range may contain transactional records or a marker. Consumers could then see a part of a "
+              "transaction, or the outcome of its producer's next one. To accept that, add "
+              "--allow-partial-transactions");
+}
+
+error other_range_at_risk(log::offset_range other, log::offset_range requested) {
+  return fail(
+      errc::invalid_argument,
+      fmt::format("offsets {} to {} of the same segment are unreadable, and rewriting it would lose them too. To "
+                  "give up both ranges, and keep the intact records between them, use --first {} --last {}",
+                  other.first.value(), other.end.value() - 1, std::min(other.first, requested.first).value(),
+                  std::max(other.end, requested.end).value() - 1));
+}
+
+void report_failed_repair(const shard_context& shard, const partition& p, offset at, const error& why) {
+  if (why.code == errc::busy || why.code == errc::out_of_range) return;
+  shard.log(log_level::error, fmt::format("Log repair failed (partition={} offset={}): {}",
+                                          log::directory_name(p.name()), at.value(), to_string(why)));
+}
+
+}  // namespace
+
+void log_repairer::close() {
+  is_closed_ = true;
+  rewriter_.close();
+}
+
+// ---- what is known
+
+// Starts the log's task if it has none, and has outdated segments scanned again.
+log_repairer::damaged_log& log_repairer::state_of(partition& p) {
+  const auto [found, is_new] = logs_.try_emplace(p.key());
+  damaged_log& state = found->second;
+  const bool is_same_log = state.scanned && state.scanned->is_uncut();
+  const offset start = p.log().local_log_start_offset();
+  for (auto i = state.segments.begin(); i != state.segments.end();) {
+    const auto& damage = i->second.damage;
+    const bool is_current = is_same_log && log::is_current(p.log(), damage);
+    if (!is_current && damage.offsets.end > start) state.to_scan.emplace(std::max(damage.offsets.first, start), false);
+    i = is_current ? std::next(i) : state.segments.erase(i);
+  }
+  if (!is_same_log) state.scanned.emplace(p, operation::read);
+  if (is_new) tasks_.spawn(run(p.key()));
+  return state;
+}
+
+void log_repairer::report(partition& p, offset at) {
+  const auto contains = [at](const auto& range) { return range.first <= at && at < range.end; };
+  if (is_closed_ || p.is_placeholder() || std::ranges::any_of(p.health().corrupt, contains)) return;
+  auto& state = state_of(p);
+  if (at == p.health().diverged_at || std::exchange(state.to_scan[at], true)) return;
+  shard_.log(log_level::error, fmt::format("Corrupt log detected (partition={} offset={} path={}): the data on disk is "
+                                           "unreadable or differs from what was written",
+                                           log::directory_name(p.name()), at.value(), p.log().directory()));
+}
+
+// Records the result of a scan or a rewrite.
+void log_repairer::note(partition& p, log::segment_damage damage) {
+  const auto offsets = damage.offsets;
+  auto& state = state_of(p);
+  damaged_segment segment{std::move(damage)};
+  for (auto i = state.to_scan.lower_bound(offsets.first); i != state.to_scan.end() && i->first < offsets.end;) {
+    const auto explains = [at = i->first](const log::corrupt_range& range) { return range.offsets.contains(at); };
+    segment.is_suspect = segment.is_suspect || (i->second && std::ranges::none_of(segment.damage.ranges, explains));
+    i = state.to_scan.erase(i);
+  }
+  std::erase_if(rebuilt_at_,
+                [this](const auto& entry) { return shard_.now.steady >= entry.second + rebuild_interval; });
+  if (rebuilt_at_.contains({p.key(), offsets.first})) segment.is_suspect = false;
+  state.segments.erase(offsets.first);
+  if (segment.is_suspect || !segment.damage.ranges.empty()) state.segments.emplace(offsets.first, std::move(segment));
+  publish(p, state);
+}
+
+void log_repairer::publish(partition& p, const damaged_log& state) {
+  const auto before = std::exchange(p.health().corrupt, {});
+  for (const auto& [base, segment] : state.segments) {
+    for (const auto& range : segment.damage.ranges) {
+      const log::offset_range offsets = range.offsets;
+      if (offsets.end <= std::max(offsets.first, p.log().local_log_start_offset())) continue;
+      const auto known = std::ranges::find_if(
+          before, [offsets](const auto& other) { return other.first < offsets.end && offsets.first < other.end; });
+      const bool is_new = known == before.end();
+      p.health().corrupt.push_back({offsets.first, offsets.end, is_new ? copy_state::unknown : known->copy});
+      if (!is_new) continue;
+      table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
+      shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
+    }
+  }
+}
+
+// ---- repairing
+
+// Where the log must be truncated and replicated again; otherwise no_offset.
+offset log_repairer::refetch_offset(partition& p) const {
+  auto& health = p.health();
+  const offset start = p.log().local_log_start_offset();
+  if (health.diverged_at < start) health.diverged_at = no_offset;
+  if (health.misread_at < start || fetcher_.other_replicas(p, false).empty()) health.misread_at = no_offset;
+  if (health.corrupt_at) return no_offset;
+  return earlier_of(health.diverged_at, health.misread_at);
+}
+
+task<> log_repairer::run(partition_key key) {
+  co_await next_turn(shard_);
+  for (auto retries = repair_backoff;;) {
+    auto* p = is_closed_ ? nullptr : table_.find(key);
+    if (p == nullptr) break;
+    const auto& state = state_of(*p);
+    const offset refetch_from = refetch_offset(*p);
+    if (state.to_scan.empty()) publish(*p, state);
+    if (state.to_scan.empty() && state.segments.empty() && refetch_from == no_offset) break;
+    const log_lease lease(*p, operation::read);
+    if (rewriter_.may_continue(lease)) co_await scan_reported(&lease);
+    const auto segments = state.segments;
+    for (const auto& entry : segments) {
+      if (rewriter_.may_continue(lease)) co_await repair(&lease, entry.second);
+    }
+    if (refetch_from != no_offset && rewriter_.may_continue(lease)) co_await fetch_again(&lease, refetch_from);
+    co_await pause(shard_, retries.next());
+  }
+  logs_.erase(key);
+}
+
+task<> log_repairer::scan_reported(const log_lease* lease) {
+  auto& to_scan = state_of(**lease).to_scan;
+  for (auto next = to_scan.begin(); next != to_scan.end();) {
+    const offset at = next->first;
+    auto damage = co_await rewriter_.scan(lease, at);
+    if (!rewriter_.may_continue(*lease)) break;
+    if (damage) {
+      note(**lease, std::move(*damage));
+    } else {
+      report_failed_repair(shard_, **lease, at, damage.error());
+      const errc code = damage.error().code;
+      // Without a scan there is no range to repair, so only another replica can serve these records.
+      if (code == errc::out_of_range || code == errc::unsupported) {
+        to_scan.erase(at);
+      } else if (code != errc::busy) {
+        co_await fetch_again(lease, at);
+      }
+      if (!rewriter_.may_continue(*lease)) break;
+    }
+    next = to_scan.upper_bound(at);
+  }
+}
+
+task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
+  if (!segment.damage.ranges.empty()) co_await rewriter_.make_durable(lease, &segment.damage);
+  if (!rewriter_.may_continue(*lease)) co_return;
+  auto copies = empty_copies(**lease, segment.damage);
+  std::size_t size_bytes = 0;
+  for (std::size_t i = 0; i < copies.size() && size_bytes < repair_bytes_max; ++i) {
+    auto fetched = co_await fetcher_.fetch(lease, segment.damage.ranges[i], false);
+    bool has_copy = fetched.copy.has_progress();
+    if (!fetched.copy.is_safe() && rewriter_.may_continue(*lease)) has_copy = co_await fetch_again(lease, offset(0));
+    if (!rewriter_.may_continue(*lease)) co_return;
+    if (!has_copy && !fetched.undecided.empty() && segment.failed_attempts == attempts_for_unavailable_source)
+      report_failed_repair(shard_, **lease, fetched.copy.range().offsets.first,
+                           fail(errc::unreachable, "cannot read from " + fetched.undecided));
+    if (has_copy || fetched.undecided.empty() || segment.failed_attempts >= attempts_for_unavailable_source)
+      set_copy_state(**lease, segment.damage.ranges[i], has_copy ? copy_state::found : copy_state::missing);
+    size_bytes += fetched.copy.size_bytes();
+    if (fetched.copy.is_safe()) copies[i] = std::move(fetched.copy);
+  }
+  bool could_not_write = false;
+  if (log::should_rewrite(copies, segment.is_suspect)) {
+    const auto rewritten = co_await rewrite(lease, &segment.damage, std::move(copies));
+    if (rewritten && segment.is_suspect)
+      rebuilt_at_[{(*lease)->key(), segment.damage.offsets.first}] = shard_.now.steady;
+    if (rewritten || rewritten.error().code == errc::busy) co_return;
+    could_not_write = rewritten.error().code != errc::corrupt;
+    if (rewritten.error().code == errc::unsupported) co_await fetch_again(lease, segment.damage.offsets.first);
+  }
+  if (rewriter_.may_continue(*lease)) on_failure(**lease, segment.damage, could_not_write);
+}
+
+task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segment_damage* damage,
+                                         std::vector<log::range_copy> copies) {
+  events::event_list repaired;
+  for (const auto& copy : copies) {
+    const auto offsets = copy.range().offsets;
+    if (copy.is_complete() && !copy.has_discarded() && offsets.first < offsets.end)
+      repaired.push_back(corruption_event(events::event_type::corrupt_records_repaired, **lease, offsets));
+  }
+  auto remaining = co_await rewriter_.rewrite(lease, damage, std::move(copies));
+  if (!rewriter_.may_continue(*lease)) co_return fail(errc::busy, "the log was truncated or closed");
+  auto& p = **lease;
+  auto& to_scan = state_of(p).to_scan;
+  if (!remaining) {
+    report_failed_repair(shard_, p, damage->offsets.first, remaining.error());
+    if (remaining.error().code == errc::corrupt)
+      to_scan.emplace(std::max(damage->offsets.first, p.log().local_log_start_offset()), false);
+    co_return remaining.error();
+  }
+  p.health().misread_at = earlier_of(p.health().misread_at, remaining->misread_at);
+  // These reports are about the old file.
+  to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
+  note(p, std::move(*remaining));
+  for (auto& event : repaired) shard_.report_event(std::move(event));
+  co_return result<void>{};
+}
+
+// Another leader helps if it has a copy that this one cannot store, or if the range is not committed: no follower can
+// fetch it then, and the high watermark stays below it.
+void log_repairer::on_failure(partition& p, const log::segment_damage& damage, bool could_not_write) {
+  auto& state = state_of(p);
+  const auto segment = state.segments.find(damage.offsets.first);
+  if (segment == state.segments.end() || ++segment->second.failed_attempts == 1) return;
+  // The disk may return those bytes later.
+  if (segment->second.failed_attempts > attempts_for_unavailable_source &&
+      std::ranges::any_of(damage.ranges, &log::corrupt_range::is_unreadable))
+    state.to_scan.emplace(std::max(damage.offsets.first, p.log().local_log_start_offset()), false);
+  const bool helps = std::ranges::any_of(p.health().corrupt, [&](const auto& range) {
+    return range.end > p.high_watermark() || (could_not_write && range.copy == copy_state::found);
+  });
+  if (helps && shard_.now.steady >= state.may_resign_at && roles_.resign_as_corrupt(p))
+    state.may_resign_at = shard_.now.steady + resignation_interval;
+}
+
+// A follower of a compacted log may have to restart after a truncation, so then the whole log is verified.
+task<bool> log_repairer::fetch_again(const log_lease* lease, offset from) {
+  if ((*lease)->health().corrupt_at) co_return true;
+  if (!state_of(**lease).verifications.try_attempt(shard_.now.steady)) co_return false;
+  const auto start = (*lease)->log().local_log_start_offset();
+  const offset verified_from = (*lease)->log().config().cleanup_compact ? start : std::max(from, start);
+  const bool is_safe = co_await fetcher_.has_intact_replica(lease, verified_from);
+  if (!is_safe || !rewriter_.may_continue(*lease)) co_return false;
+  roles_.fetch_again(**lease, std::max(from, (*lease)->log().local_log_start_offset()));
+  co_return true;
+}
+
+// ---- discarding
+
+task<result<void>> log_repairer::discard(partition* p, discard_request request) {
+  const auto offsets = request.offsets;
+  const auto not_corrupt = fail(
+      errc::invalid_argument,
+      fmt::format("offsets {} to {} are not a corrupt range on broker {}; jackdaw cluster explain lists the ranges",
+                  offsets.first.value(), offsets.end.value() - 1, shard_.node_id().value()));
+  const offset at = std::max(offsets.first, p->log().local_log_start_offset());
+  if (at >= offsets.end || offsets.end > p->log().log_end_offset()) co_return not_corrupt;
+  const log_lease lease(*p, operation::read);
+  const auto damage = co_await rewriter_.scan(&lease, at);
+  if (!damage) co_return damage.error();
+  note(*p, *damage);
+  const auto is_discarded = [&damage](offset one) {
+    return std::ranges::any_of(damage->discarded, [one](const auto& earlier) { return earlier.contains(one); });
+  };
+  const auto is_boundary = [&](offset one, offset log::offset_range::*side, offset value) {
+    const auto matches = [&](const log::corrupt_range& r) { return is_within(r, offsets) && r.offsets.*side == value; };
+    return is_discarded(one) || std::ranges::any_of(damage->ranges, matches);
+  };
+  if (!is_boundary(offsets.first, &log::offset_range::first, offsets.first) ||
+      !is_boundary(offsets.end - 1, &log::offset_range::end, offsets.end))
+    co_return not_corrupt;
+  if (std::ranges::none_of(damage->ranges, [offsets](const auto& r) { return is_within(r, offsets); }))
+    co_return result<void>{};
+  co_return co_await discard_ranges(&lease, &*damage, &request);
+}
+
+// For a requested range, a copy that is not safe is still better than none.
+task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const log::segment_damage* damage,
+                                                const discard_request* request) {
+  auto copies = empty_copies(**lease, *damage);
+  events::event_list discarded;
+  std::string source;
+  for (std::size_t i = 0; i < copies.size(); ++i) {
+    const auto& range = damage->ranges[i];
+    const bool is_requested = is_within(range, request->offsets);
+    if (!is_requested && !range.is_unreadable) continue;
+    auto one = co_await fetcher_.fetch(lease, range, true);
+    if (!rewriter_.may_continue(*lease)) co_return fail(errc::busy, "the log was truncated or closed");
+    if (!is_requested && !(one.copy.is_complete() && one.copy.is_safe()))
+      co_return other_range_at_risk(range.offsets, request->offsets);
+    if (!one.copy.has_progress()) {
+      if (auto allowed = check_discard(one, *damage, *request); !allowed) co_return allowed;
+      one.copy.discard();
+    }
+    if (is_requested && one.copy.is_complete() && one.copy.has_discarded())
+      discarded.push_back(corruption_event(events::event_type::corrupt_records_discarded, **lease, range.offsets));
+    if (is_requested) source = one.source;
+    copies[i] = std::move(one.copy);
+  }
+  const auto rewritten = co_await rewrite(lease, damage, std::move(copies));
+  if (!rewritten) co_return rewritten;
+  if (discarded.empty())
+    co_return fail(errc::invalid_argument, source + " has records of this range; they were repaired, not discarded");
+  for (auto& event : discarded) shard_.report_event(event.with(request->from));
+  co_return result<void>{};
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,96 @@
+// Repairs the corrupt logs of one shard. Each has a task that repeats, with a backoff, until nothing is left to do:
+//
+//   report --> scan the segment --> fetch and verify each range (copy_fetcher) --> rewrite it (segment_rewriter)
+//
+// Invariants:
+//   - Bytes leave a segment only for a verified copy of their offsets, or by discard().
+//   - A replica is truncated only if it has diverged, no copy can be written into its segment, or its producer state
+//     may be wrong, and only after one in-sync replica has served all the records intact.
+//   - health::corrupt has the ranges of the latest scans. Nothing is stored: after a restart, reads find them again.
+//
+// The replica keeps its role, unless another leader would help.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "jackdaw/base/backoff.hpp"
+#include "jackdaw/events/event.hpp"
+#include "partitions/replication/copy_fetcher.hpp"
+#include "partitions/replication/partition_roles.hpp"
+#include "segment_rewriter.hpp"
+
+namespace jackdaw::broker {
+
+struct discard_request {
+  log::offset_range offsets;
+  bool allows_partial_transactions = false;
+  events::origin from{};
+};
+
+class log_repairer {
+ public:
+  log_repairer(shard_context& shard, partition_table& table, partition_roles& roles, copy_fetcher fetcher,
+               segment_rewriter rewriter)
+      : shard_(shard), table_(table), roles_(roles), fetcher_(fetcher), rewriter_(rewriter) {}
+
+  // The batch at that offset is corrupt or unreadable, or `at` is health::diverged_at.
+  void report(partition& p, offset at);
+  // Replaces the corrupt ranges within the offsets, all of one segment, with empty batches, which the other replicas
+  // then copy. A range that has a copy is repaired instead. Succeeds if the ranges were discarded before.
+  //   errc::invalid_argument  the offsets do not match the ranges, or all of these have a copy
+  //   errc::unreachable       a range may have a copy
+  //   errc::unsupported       a range may contain a part of a transaction
+  task<result<void>> discard(partition* p, discard_request request);
+  // Calls f(partition, range) for each known corrupt range.
+  template <class F>
+  void for_each_range(F f) const {
+    for (const auto& entry : logs_) {
+      const auto* p = table_.find(entry.first);
+      if (p == nullptr) continue;
+      for (const auto& range : p->health().corrupt) f(*p, range);
+    }
+  }
+  void close();
+
+ private:
+  struct damaged_segment {
+    log::segment_damage damage;
+    bool is_suspect = false;  // see log::should_rewrite()
+    int failed_attempts = 0;
+  };
+  struct damaged_log {
+    std::optional<log_lease> scanned;  // `segments` holds until this log is truncated or replaced
+    std::map<offset, bool> to_scan;    // true: a reader failed there
+    std::map<offset, damaged_segment> segments;
+    time_point may_resign_at{};
+    backoff verifications{std::chrono::seconds(1), std::chrono::minutes(10)};  // each can read a replica's whole log
+  };
+
+  damaged_log& state_of(partition& p);
+  offset refetch_offset(partition& p) const;
+  task<> run(partition_key key);
+  task<> scan_reported(const log_lease* lease);
+  void note(partition& p, log::segment_damage damage);
+  void publish(partition& p, const damaged_log& state);
+  task<> repair(const log_lease* lease, damaged_segment segment);
+  task<result<void>> rewrite(const log_lease* lease, const log::segment_damage* damage,
+                             std::vector<log::range_copy> copies);
+  void on_failure(partition& p, const log::segment_damage& damage, bool could_not_write);
+  task<bool> fetch_again(const log_lease* lease, offset from);
+  task<result<void>> discard_ranges(const log_lease* lease, const log::segment_damage* damage,
+                                    const discard_request* request);
+
+  shard_context& shard_;
+  partition_table& table_;
+  partition_roles& roles_;
+  copy_fetcher fetcher_;
+  segment_rewriter rewriter_;
+  std::map<partition_key, damaged_log> logs_;  // an entry lives as long as its run()
+  // The segments that were recently rewritten only because a reader failed. A flaky disk would cause that endlessly.
+  std::map<std::pair<partition_key, offset>, time_point> rebuilt_at_;
+  bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
+};
+
+}  // namespace jackdaw::broker

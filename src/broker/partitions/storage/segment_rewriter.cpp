@@ -1,0 +1,103 @@
+#include "segment_rewriter.hpp"
+
+#include "jackdaw/base/backoff.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// Per worker job, so that other jobs, a truncation or a shutdown wait only milliseconds.
+constexpr std::uint64_t rewrite_step_bytes = 8 << 20;
+constexpr duration prerequisite_timeout = std::chrono::seconds(30);
+
+error interrupted_repair() { return fail(errc::busy, "the log changed during the repair"); }
+
+}  // namespace
+
+task<result<log::segment_damage>> segment_rewriter::scan(const log_lease* lease, offset at) {
+  auto job = log::corruption_scan::prepare((*lease)->log(), shard_.disk(), at);
+  if (!job) co_return job.error();
+  for (;;) {
+    const auto is_done = co_await on_worker(shard_, work_class::bulk, [&] { return job->run(rewrite_step_bytes); });
+    if (!may_continue(*lease) || !log::is_current((*lease)->log(), job->damage())) co_return interrupted_repair();
+    if (!is_done) co_return is_done.error();
+    if (*is_done) co_return job->damage();
+  }
+}
+
+task<result<void>> segment_rewriter::make_durable(const log_lease* lease, const log::segment_damage* damage) {
+  using enum log::repair_prerequisite;
+  auto retries = backoff::up_to(std::chrono::milliseconds(100));
+  const auto deadline = shard_.now.steady + prerequisite_timeout;
+  while (may_continue(*lease) && log::is_current((*lease)->log(), *damage) && shard_.now.steady < deadline) {
+    auto& p = **lease;
+    const auto needed = log::prerequisite_for(p.log(), *damage);
+    if (needed == none || needed == swap) {
+      progress_.note_checkpoints(p, true);
+      co_return result<void>{};
+    }
+    if (needed == roll && p.may_start(operation::roll)) {
+      auto rolled = p.maintain([this](log::partition_log& log) { return log.roll(shard_.now.wall); });
+      if (!rolled) co_return rolled;
+    }
+    if (needed == flush) flushes_.want(p);
+    co_await pause(shard_, retries.next());
+  }
+  co_return interrupted_repair();
+}
+
+task<result<log::segment_damage>> segment_rewriter::rewrite(const log_lease* lease, const log::segment_damage* damage,
+                                                            std::vector<log::range_copy> copies) {
+  std::optional<std::size_t> cancelled_move;
+  auto prepared = co_await make_durable(lease, damage);
+  if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
+  result<log::segment_damage> remaining = prepared ? interrupted_repair() : prepared.error();
+  if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
+  if (cancelled_move && *lease && !mover_.find(**lease)) mover_.move(**lease, *cancelled_move);
+  co_return remaining;
+}
+
+// Polls instead of waiting for the lease, because a move that starts meanwhile would never end.
+task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::segment_damage* damage,
+                                             std::optional<std::size_t>* cancelled_move) {
+  using enum log::repair_prerequisite;
+  auto retries = backoff::up_to(std::chrono::milliseconds(100));
+  const auto deadline = shard_.now.steady + prerequisite_timeout;
+  while (may_continue(*lease) && log::is_current((*lease)->log(), *damage) && shard_.now.steady < deadline) {
+    auto& p = **lease;
+    if (const auto moving = mover_.find(p)) {
+      *cancelled_move = moving->directory;
+      mover_.cancel(p.key());
+    }
+    const auto needed = log::prerequisite_for(p.log(), *damage);
+    if (needed == none && p.may_start(operation::repair)) co_return result<void>{};
+    if (needed == swap) co_await place_segment(p.key());
+    co_await pause(shard_, retries.next());
+  }
+  co_return interrupted_repair();
+}
+
+task<result<log::segment_damage>> segment_rewriter::write(partition* p, const log::segment_damage* damage,
+                                                          std::vector<log::range_copy> copies) {
+  const log_lease lease(*p, operation::repair);
+  log::segment_repair job(p->log(), *damage, std::move(copies));
+  auto& disk = shard_.disk();
+  result<bool> is_done = false;
+  while (is_done && !*is_done && may_continue(lease))
+    is_done = co_await on_worker(shard_, work_class::bulk, [&] { return job.run(disk, rewrite_step_bytes); });
+  const bool is_current = may_continue(lease) && lease.is_undisturbed();
+  const auto put = [&](log::partition_log& log) { return job.put_into(log, shard_.now.wall); };
+  if (is_current && is_done && *is_done && p->maintain(put)) {
+    cleaner_.forget(p->key());
+    co_await place_segment(p->key());
+    co_return job.remaining();
+  }
+  co_await on_worker(shard_, work_class::bulk, [&] { job.clear(disk); });
+  co_return is_current && !is_done ? is_done.error() : interrupted_repair();
+}
+
+task<> segment_rewriter::place_segment(partition_key key) {
+  const std::vector<partition_key> logs(1, key);
+  co_await housekeeping_.as_round(housekeeping_.drop_files(logs));
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,40 @@
+#include "jackdaw/log/verified_read.hpp"
+
+#include <utility>
+
+#include "log_upkeep.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+trusted_bytes::range range_of_slice(const log_upkeep::state& s, const read_slice& slice) {
+  return {s.segments[s.segment_of(slice.end - 1)].base(), slice.position, slice.position + slice.size_bytes};
+}
+
+}  // namespace
+
+result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset from, std::uint32_t max_bytes,
+                                   offset upper_bound, bool min_one_batch) {
+  auto found = log.read(from, max_bytes, upper_bound, min_one_batch);
+  auto* s = log_upkeep::state_of(log);
+  if (!found || s == nullptr) return found;
+  s->trusted.expire(now, log.log_end_offset());
+  if (s->trusted.was_written(from)) {
+    // The kernel has evicted recent appends, and its read-ahead would hide the next cache misses.
+    if (found->cold) s->trusted.forget_appends(log.log_end_offset());
+  } else if (!found->cold && !found->slice.empty() && !s->trusted.was_verified(range_of_slice(*s, found->slice))) {
+    auto checked = log.read_checked(from, max_bytes, upper_bound, min_one_batch);
+    if (checked) checked->slice = std::move(found->slice);
+    found = std::move(checked);
+  }
+  return found;
+}
+
+void note_verified(const partition_log& log, const read_slice& slice) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || slice.empty() || !log.is_current(slice)) return;
+  if (slice.end <= s->segments.front().base()) return;  // retention has deleted the segment
+  s->trusted.note_verified(range_of_slice(*s, slice));
+}
+
+}  // namespace jackdaw::log

@@ -1,0 +1,103 @@
+// No checksum covers base offsets, index entries or the size of a segment, so reads and scans compare them.
+#include <gmock/gmock.h>
+
+#include "jackdaw/log/corruption_scan.hpp"
+#include "jackdaw/log/scrub.hpp"
+#include "log_fixture.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+// A closed segment with batches of one record and one size, and an active one.
+class offset_checks : public log_fixture {
+ protected:
+  void fill(std::initializer_list<std::int64_t> offsets) {
+    for (const auto at : offsets) {
+      auto batch = make_batch(1, "v", 1000 + at);
+      protocol::mutable_batch(mutable_bytes(batch)).set_base_offset(offset{at});
+      batch_bytes = batch.size();
+      ASSERT_TRUE(append(batch, append_origin::replication).ok());
+    }
+    ASSERT_TRUE(log->roll(now));
+    put(1);
+    flush();
+  }
+  void overwrite(const std::string& path, std::uint64_t position, auto value) {
+    std::array<std::byte, sizeof(value)> bytes{};
+    store_be(bytes.data(), value);
+    const bytes_view parts[] = {bytes};
+    ASSERT_TRUE(disk.open(path, open_mode::write_existing).value()->write_at(parts, position));
+  }
+  // The offsets that a verified read returns; {-1} if it finds corruption at its start.
+  std::vector<std::int64_t> offsets_from(std::int64_t from, std::uint32_t max_bytes = 1 << 20) {
+    const auto slice = log->read_checked(offset{from}, max_bytes, log->log_end_offset(), true).value().cold->run();
+    if (!slice || slice->damaged_at == offset{from}) return {-1};
+    std::vector<std::int64_t> out;
+    for (const auto& record : records_in(bytes_of(*slice))) out.push_back(record.at);
+    return out;
+  }
+  std::vector<offset_range> scanned_ranges() {
+    auto scan = corruption_scan::prepare(*log, disk, offset{0}).value();
+    EXPECT_TRUE(scan.run(UINT64_MAX).value());
+    std::vector<offset_range> out;
+    for (const auto& range : scan.damage().ranges) out.push_back(range.offsets);
+    return out;
+  }
+
+  std::uint64_t batch_bytes = 0;
+};
+
+using ::testing::ElementsAre;
+
+TEST_F(offset_checks, a_batch_with_a_raised_base_offset_is_not_returned) {
+  fill({0, 1, 2, 3, 4, 5});
+  overwrite(first_log_path(), batch_bytes, std::int64_t{3});
+  EXPECT_THAT(offsets_from(0), ElementsAre(0));
+  EXPECT_THAT(offsets_from(1, 1), ElementsAre(-1));
+}
+
+TEST_F(offset_checks, a_batch_with_a_lowered_base_offset_is_not_skipped) {
+  fill({0, 1, 2, 3, 4, 5});
+  overwrite(first_log_path(), batch_bytes, std::int64_t{0});
+  EXPECT_THAT(offsets_from(0), ElementsAre(0));
+  EXPECT_THAT(offsets_from(1), ElementsAre(-1));
+  overwrite(first_log_path(), 4 * batch_bytes, std::int64_t{0});
+  EXPECT_THAT(offsets_from(4), ElementsAre(-1)) << "the search starts at this batch";
+}
+
+TEST_F(offset_checks, an_index_entry_that_points_to_a_later_batch_skips_nothing) {
+  fill({0, 1, 2, 3, 4, 5});
+  overwrite(dir + "/00000000000000000000.index", 4, static_cast<std::uint32_t>(5 * batch_bytes));
+  EXPECT_THAT(offsets_from(2), ElementsAre(-1));
+}
+
+TEST_F(offset_checks, both_overlapping_batches_after_a_gap_are_corrupt) {
+  fill({0, 2, 3, 4, 5});
+  overwrite(first_log_path(), 2 * batch_bytes, std::int64_t{2});
+  EXPECT_THAT(scanned_ranges(), ElementsAre(offset_range{offset{1}, offset{4}}));
+}
+
+TEST_F(offset_checks, a_segment_that_has_lost_its_last_batches_is_corrupt) {
+  fill({0, 1, 2, 3, 4, 5});
+  for (const std::int64_t kept : {3, 0}) {
+    close();
+    const auto file = disk.open(first_log_path(), open_mode::write_existing).value();
+    ASSERT_TRUE(file->truncate(static_cast<std::uint64_t>(kept) * batch_bytes));
+    open(false, true);
+    EXPECT_THAT(offsets_from(kept), ElementsAre(-1));
+    EXPECT_THAT(scanned_ranges(), ElementsAre(offset_range{offset{kept}, offset{6}}));
+    EXPECT_THAT(scrub_step::prepare(*log, {})->run(disk, 1 << 20).corrupt,
+                ElementsAre(scrub_finding{offset{kept}, offset{6}}));
+  }
+}
+
+TEST_F(offset_checks, a_lookup_by_time_skips_no_corrupt_batch) {
+  fill({0, 1, 2, 3, 4, 5});
+  overwrite(first_log_path(), batch_bytes + protocol::batch_field::max_timestamp, std::int64_t{7});
+  auto lookup = log->find_timestamp({1001}, offset{6});
+  EXPECT_EQ(lookup.run().error().code, errc::corrupt);
+  EXPECT_EQ(lookup.failed_at(), offset{1});
+}
+
+}  // namespace
+}  // namespace jackdaw::log
