@@ -20,6 +20,8 @@ class fault {
   virtual void heal(world&) {}
   // False while the cluster still has to undo something that only the cluster can.
   virtual bool is_undone(world&) { return true; }
+  // Whether bytes that it has corrupted are still in a replica. Only the periodic check of replicas waits for that.
+  virtual bool has_corrupt_bytes() const { return false; }
 };
 
 // Every line has these, too: how often it strikes, and with which odds a run has it at all.

@@ -281,6 +281,7 @@ class corrupt_batches final : public fault {
     if (are_intact) batches_.clear();
     return are_intact;
   }
+  bool has_corrupt_bytes() const override { return !batches_.empty(); }
 
  private:
   struct stored_batch {

@@ -177,6 +177,7 @@ void world::watch_node(sim_node& n) {
 
 void world::watch_replicas() {
   if (time_.now() < next_replica_look_ || !is_whole()) return;
+  if (std::ranges::any_of(troubles_, [](const auto& t) { return t.what->has_corrupt_bytes(); })) return;
   next_replica_look_ = time_.now() + look_at_replicas_every;
   look_at_replicas(*this);
 }
