@@ -153,7 +153,6 @@ offset log_repairer::refetch_offset(partition& p) const {
   const offset start = p.log().local_log_start_offset();
   if (health.diverged_at < start) health.diverged_at = no_offset;
   if (health.misread_at < start || fetcher_.other_replicas(p, false).empty()) health.misread_at = no_offset;
-  if (health.corrupt_at) return no_offset;
   return earlier_of(health.diverged_at, health.misread_at);
 }
 
