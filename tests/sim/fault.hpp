@@ -4,6 +4,7 @@
 #include <memory>
 #include <string_view>
 
+#include "jackdaw/base/bytes.hpp"
 #include "scenario.hpp"
 
 namespace jackdaw::sim {
@@ -20,8 +21,8 @@ class fault {
   virtual void heal(world&) {}
   // False while the cluster still has to undo something that only the cluster can.
   virtual bool is_undone(world&) { return true; }
-  // Whether bytes that it has corrupted are still in a replica. Only the periodic check of replicas waits for that.
-  virtual bool has_corrupt_bytes() const { return false; }
+  // Reverts, in a copy of a node's log, exactly the bits that this fault has flipped there and that await their repair.
+  virtual void revert_injected_bits(const sim_node&, mutable_bytes) const {}
 };
 
 // Every line has these, too: how often it strikes, and with which odds a run has it at all.

@@ -278,10 +278,18 @@ class corrupt_batches final : public fault {
         if (auto* p = partition_on(w, *n); p != nullptr && now && !now->is_intact) p->report_corrupt(original.first);
       }
     }
-    if (are_intact) batches_.clear();
+    if (are_intact) {
+      batches_.clear();
+      flips_.clear();
+    }
     return are_intact;
   }
-  bool has_corrupt_bytes() const override { return !batches_.empty(); }
+  void revert_injected_bits(const sim_node& n, mutable_bytes log) const override {
+    for (const auto& flip : flips_) {
+      const auto found = flip.node == n.id() ? std::ranges::search(log, flip.corrupt_batch).begin() : log.end();
+      if (found != log.end()) found[static_cast<std::ptrdiff_t>(flip.at)] ^= std::byte{1};
+    }
+  }
 
  private:
   struct stored_batch {
@@ -290,6 +298,11 @@ class corrupt_batches final : public fault {
     offset first;
     std::uint32_t crc = 0;
     bool is_intact = false;
+  };
+  struct flipped_bit {
+    broker_id node;
+    std::vector<std::byte> corrupt_batch;
+    std::size_t at = 0;  // in the batch
   };
 
   broker::partition* partition_on(world& w, sim_node& n) const {
@@ -323,17 +336,22 @@ class corrupt_batches final : public fault {
     return std::nullopt;
   }
   // Not in the header, by which find() identifies the batch.
-  void corrupt(world& w, sim_node& n, offset first, random_source& random) const {
+  void corrupt(world& w, sim_node& n, offset first, random_source& random) {
     const auto batch = find(w, n, first);
     if (!batch) return;
     const std::size_t records = batch->place.begin + protocol::batch_header_bytes;
     n.say("its disk: the batch at offset " + std::to_string(first.value()) + " of " + batch->path + " is corrupt");
-    n.disk().flip_bit(batch->path, records + random.below(batch->place.end - records), 0);
+    const std::size_t at = records + random.below(batch->place.end - records);
+    n.disk().flip_bit(batch->path, at, 0);
+    const auto content = n.disk().content(batch->path);
+    const auto bytes = bytes_view(content).subspan(batch->place.begin, batch->place.end - batch->place.begin);
+    flips_.push_back({n.id(), {bytes.begin(), bytes.end()}, at - batch->place.begin});
   }
 
   bool is_only_closed_;
   log_number log_ = 0;
   std::vector<stored_batch> batches_;
+  std::vector<flipped_bit> flips_;  // empty before the final check, which waits for is_undone()
   duration next_look_{};
 };
 

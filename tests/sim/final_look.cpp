@@ -100,10 +100,12 @@ void for_each_log(world& w, F f) {
   }
 }
 
-std::vector<std::byte> bytes_on(sim_node& n, const led_log& l) {
+std::vector<std::byte> bytes_on(world& w, sim_node& n, const led_log& l) {
   // A log that has just moved to another data directory is for a moment still where it was, without what came since.
   const auto* open = n.find_log(l.topic, partition_id{l.partition});
-  return bytes_of_log(n.disk(), open != nullptr ? open->log().directory() : n.path_of(l.name, l.partition));
+  auto bytes = bytes_of_log(n.disk(), open != nullptr ? open->log().directory() : n.path_of(l.name, l.partition));
+  w.revert_injected_bits(n, bytes);
+  return bytes;
 }
 
 std::vector<std::byte> with_tiered_batches(world& w, const uuid& topic, std::int32_t partition,
@@ -116,7 +118,7 @@ std::vector<std::byte> with_tiered_batches(world& w, const uuid& topic, std::int
 
 // Includes what the replica would read from tiered storage.
 std::vector<std::byte> whole_log_on(world& w, sim_node& n, const led_log& l) {
-  return with_tiered_batches(w, l.topic, l.partition, bytes_on(n, l));
+  return with_tiered_batches(w, l.topic, l.partition, bytes_on(w, n, l));
 }
 
 // Calls `f(batch, offset, record)` for what readers may see.
@@ -154,11 +156,11 @@ void look_at_transactions(world& w, sim_node& n, const led_log& l) {
   const auto& log = n.find_log(l.topic, partition_id{l.partition})->log();
   if (!log.config().cleanup_compact) return;
   replica_transactions found{n.id().value(), l.number};
-  const auto open = resolve_transactions(l, bytes_on(n, l), found);
+  const auto open = resolve_transactions(l, bytes_on(w, n, l), found);
   w.facts().add(found);
   if (open.empty() || log.log_end_offset() < l.end) return;
   replica_transactions at_leader;
-  const auto open_at_leader = resolve_transactions(l, bytes_on(l.leader, l), at_leader);
+  const auto open_at_leader = resolve_transactions(l, bytes_on(w, l.leader, l), at_leader);
   for (const auto& [producer, records] : open) {
     if (open_at_leader.contains(producer)) continue;
     w.violated("replicas agree on transactions", "record " + std::to_string(records.front()) + " of log " +
@@ -207,7 +209,7 @@ void look_at_disks(world& w) {
   for (auto& n : w.nodes()) look_at_metadata(w, *n);
   for_each_log(w, [&w](const led_log& l) {
     for (const auto replica : l.state.replicas)
-      add_batches(w, w.node(replica), l.number, bytes_on(w.node(replica), l), l.begin, l.end);
+      add_batches(w, w.node(replica), l.number, bytes_on(w, w.node(replica), l), l.begin, l.end);
     if (auto* audit = w.audit())
       add_batches(w, l.leader, l.number, audit->batches_before(l.topic, partition_id{l.partition}, {}), l.begin, l.end);
     for_each_record(w, l, whole_log_on(w, l.leader, l), [&](const auto& batch, offset at, std::uint64_t record) {

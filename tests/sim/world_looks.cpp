@@ -177,9 +177,12 @@ void world::watch_node(sim_node& n) {
 
 void world::watch_replicas() {
   if (time_.now() < next_replica_look_ || !is_whole()) return;
-  if (std::ranges::any_of(troubles_, [](const auto& t) { return t.what->has_corrupt_bytes(); })) return;
   next_replica_look_ = time_.now() + look_at_replicas_every;
   look_at_replicas(*this);
+}
+
+void world::revert_injected_bits(const sim_node& n, mutable_bytes log) const {
+  for (const auto& t : troubles_) t.what->revert_injected_bits(n, log);
 }
 
 void world::watch_leaders() {
