@@ -143,7 +143,7 @@ result<void> partition_log::repair_done(const repair_job& job, const repair_job:
     if (s.last().has_txn_index()) {
       auto cut = truncate_txn_index(disk_, segment_path(directory_, s.last().base(), ".txnindex"), log_end_);
       if (!cut) return cut.error();
-      if (*cut) s.must_sync(std::move(*cut));
+      if (cut->changed) s.must_sync(std::move(cut->changed));
     }
     return f ? (*f)->truncate(s.last().size_bytes()) : result<void>(f.error());
   }

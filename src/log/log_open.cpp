@@ -4,7 +4,6 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "log_opener.hpp"
-#include "txn_index.hpp"
 
 namespace jackdaw::log {
 
@@ -298,14 +297,6 @@ result<void> log_opener::finish_opening() {
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
   const offset rebuild_from = options.clean_shutdown ? log.log_end_ : log.recovery_point_;
-  for (auto& one : s.segments) {
-    // The index of a segment that ends exactly there may name markers that a crash took.
-    if (!one.has_txn_index() || one.end() < rebuild_from) continue;
-    const std::string path = segment_path(log.directory_, one.base(), ".txnindex");
-    auto cut = truncate_txn_index(d, path, rebuild_from);
-    if (!cut) return cut.error();
-    if (*cut) s.must_sync(std::move(*cut));
-  }
   if (auto loaded = log.reload_producers(options.now, rebuild_from); !loaded) return loaded;
   if (log.log_start_ > log.log_end_) {
     const offset start = log.log_start_;
@@ -315,9 +306,11 @@ result<void> log_opener::finish_opening() {
   log.drop_snapshots_below(s.segments.front().base());
   log.epochs_.truncate_from_start(log.log_start_);
   s.producers.synced_to(options.clean_shutdown ? log.log_end_ : log.recovery_point_);
-  s.wants_flush = !options.clean_shutdown && log.recovery_point_ < log.log_end_;
+  s.wants_flush = !s.unsynced_aborts.empty() || (!options.clean_shutdown && log.recovery_point_ < log.log_end_);
+  if (s.gap && std::ranges::count(report.corrupt_batches, s.gap->skipped.first) == 0)
+    report.corrupt_batches.push_back(s.gap->skipped.first);
   if (options.clean_shutdown) {
-    s.synced = s.sequence;
+    if (!s.wants_flush) s.synced = s.sequence;
     if (!report.notable() && !s.last().has_unwritten_entries()) s.clean_end = log.log_end_;
     log.recovery_point_ = log.log_end_;
   }

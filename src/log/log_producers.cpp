@@ -1,23 +1,56 @@
 // Producers' state after opening or truncating: the newest snapshot that can be read, then the batches behind it.
 #include <algorithm>
+#include <utility>
 
-#include "log_state.hpp"
 #include "log_tail_headers.hpp"
-#include "producer_replay.hpp"
+#include "log_upkeep.hpp"
+#include "txn_index.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+result<bool> has_intact_batch(const result<segment_view>& v, offset at) {
+  const auto place = v ? find_batch(*v, at, wait_mode::may_wait) : v.error();
+  if (!place) return place.error().code == errc::corrupt ? result<bool>(false) : place.error();
+  batch_stream batches(*v->log_file, (*place)->position, (*place)->position + (*place)->size_bytes);
+  const auto step = batches.next();
+  if (!step) return step.error();
+  return *step == scan_step::found && protocol::validate(batches.batch());
+}
+
+}  // namespace
 
 result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_from) {
   state& s = *state_;
-  s.producers.clear();
-  s.producers.segment_begins(s.last().base());
+  s.gap.reset();
   s.unwritten_aborts.clear();
-  while (!s.snapshots.empty()) {
+  s.producers.segment_begins(s.last().base());
+  const auto from = load_newest_snapshot(now);
+  if (!from) return from.error();
+  // A replay that skips batches has to be repeated from the same table.
+  producer_replay replay{*from, *from < log_end_ ? s.producers : std::move(s.producers), config_->foreign};
+  for (std::size_t i = s.segment_of(*from); *from < log_end_ && i < s.segments.size(); ++i) {
+    const auto v = s.segments[i].view(disk_, directory_);
+    if (!v) return v.error();
+    if (auto done = replay.apply(*v, local_log_start_offset(), now); !done) return done;
+  }
+  return log_upkeep::adopt(*this, std::move(replay), rebuild_from);
+}
+
+// Returns the offset at which the replay starts.
+result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
+  state& s = *state_;
+  const offset first = s.segments.front().base();
+  for (; !s.snapshots.empty(); s.snapshots.pop_back()) {
     const offset at = s.snapshots.back();
     const std::string path = segment_path(directory_, at, ".snapshot");
     // A snapshot from before the first segment lacks the batches that were deleted since: it is better to know nothing
-    // of a producer.
-    if (at <= log_end_ && at >= s.segments.front().base()) {
+    // of a producer. After a corrupt transaction index, only an earlier snapshot can restore the entries.
+    const segment& before = s.segments[s.segment_of(at - 1)];
+    const bool follows_corrupt_index =
+        at > first && at <= log_end_ && before.has_txn_index() &&
+        is_txn_index_corrupt(disk_, segment_path(directory_, before.base(), ".txnindex"));
+    if (at >= first && at <= log_end_ && !follows_corrupt_index) {
       auto bytes = read_whole(disk_, path);
       // No local records could replace the snapshot at the local log start offset.
       const bool is_irreplaceable = at == remote_until_ && at > log_start_;
@@ -25,27 +58,47 @@ result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_fr
       if (bytes && s.producers.decode_snapshot(*bytes, now, config_->producer_id_expiration_ms)) {
         s.producers.limit_transactions_end(at);
         if (auto done = recall_batches(at); !done) return done.error();
-        return at == log_end_ ? result<void>{} : replay_producers(at, now, rebuild_from);
+        return at;
       }
     }
-    // The snapshot is damaged, or of batches that aren't in the log.
     doom(path, now);
-    s.snapshots.pop_back();
   }
   s.producers.clear();
-  return replay_producers(s.segments.front().base(), now, rebuild_from);
+  return first;
 }
 
-result<void> partition_log::replay_producers(offset from, timestamp_ms now, offset rebuild_from) {
-  const auto on_abort = [&](const aborted_transaction& aborted) {
-    if (aborted.last_offset >= rebuild_from) note_aborted(aborted);
-  };
-  for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
-    auto v = state_->segments[i].view(disk_, directory_);
-    if (!v) return v.error();
-    if (auto done = replay_segment(*v, directory_, from, now, config_->foreign, state_->producers, on_abort); !done)
-      return done;
+result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offset rebuild_from) {
+  state& s = *log.state_;
+  // The stored entries can be better than those of a replay that lacks corrupt or remote batches.
+  const bool lacks_remote = log.remote_until_ > log.log_start_ && !std::ranges::binary_search(s.snapshots, replay.from);
+  const offset known_from = replay.skipped || lacks_remote ? rebuild_from : replay.from;
+  if (s.gap) s.gap->skipped.stable_end = offset{0};  // after a failure, the indexes can lack entries
+  std::vector<aborted_transaction> missing;
+  for (std::size_t i = s.segment_of(std::min(replay.from, rebuild_from - 1)); i < s.segments.size(); ++i) {
+    const segment& one = s.segments[i];
+    const auto from = [&replay](offset at) {
+      return std::ranges::lower_bound(replay.aborted, at, {}, &aborted_transaction::last_offset);
+    };
+    const auto end = i + 1 < s.segments.size() ? from(s.segments[i + 1].base()) : replay.aborted.end();
+    const auto known = std::min(from(std::max(known_from, one.base())), end);
+    auto cut = one.has_txn_index()
+                   ? truncate_txn_index(log.disk_, segment_path(log.directory_, one.base(), ".txnindex"), rebuild_from,
+                                        known_from, {known, end})
+                   : txn_index_cut{};
+    if (!cut) return cut.error();
+    if (cut->changed) s.must_sync(std::move(cut->changed));
+    std::erase_if(s.unsynced_aborts, [&](const state::unsynced_abort& a) {
+      return a.segment == one.base() && a.entry.aborted.last_offset > cut->last_marker;
+    });
+    missing.insert(missing.end(), std::min(from(std::max(cut->last_marker + 1, one.base())), end), end);
   }
+  s.unwritten_aborts = std::move(missing);
+  s.wants_flush = s.wants_flush || !s.unwritten_aborts.empty();
+  static_cast<void>(log.write_unwritten_aborts());  // tried again before each flush
+  auto before = std::exchange(s.producers, std::move(replay.producers));
+  if (s.gap) before = s.gap->from == replay.from ? std::move(s.gap->producers) : producer_table{};
+  s.gap = replay.skipped ? std::make_unique<replay_gap>(replay_gap{*replay.skipped, replay.from, std::move(before)})
+                         : nullptr;
   return {};
 }
 
@@ -62,7 +115,15 @@ result<void> partition_log::recall_batches(offset before) {
   for (const auto& stored : *tail) {
     const auto header = stored.view();
     if (header.last_offset() >= before) break;
-    if (header.has_producer_id() && !header.is_control()) state_->producers.recall(header, config_->foreign);
+    if (header.is_control() || !state_->producers.has_epoch(header.producer_id(), header.producer_epoch())) continue;
+    // A corrupt header with a future sequence would make a new batch look like a duplicate.
+    const auto next = state_->producers.progress_of(header.producer_id(), header.producer_epoch()).next_sequence;
+    const offset at = header.base_offset();
+    const auto is_intact = protocol::is_later_sequence(next, header.last_sequence())
+                               ? result<bool>(true)
+                               : has_intact_batch(state_->segments[state_->segment_of(at)].view(disk_, directory_), at);
+    if (!is_intact) return is_intact.error();
+    if (*is_intact) state_->producers.recall(header, config_->foreign);
   }
   return {};
 }
@@ -83,8 +144,10 @@ std::size_t partition_log::producer_count() const noexcept { return state_ ? sta
 
 // A transaction may have begun before the log's start: readers wait only for the records that are left.
 offset partition_log::last_stable_offset(offset high_watermark) const noexcept {
-  const auto unstable = state_ ? state_->producers.first_unstable() : std::nullopt;
-  return std::max(unstable ? std::min(*unstable, high_watermark) : high_watermark, log_start_);
+  offset stable = high_watermark;
+  if (state_) stable = std::min(stable, state_->producers.first_unstable().value_or(stable));
+  if (state_ && state_->gap) stable = std::min(stable, state_->gap->skipped.stable_end);
+  return std::max(stable, log_start_);
 }
 
 void partition_log::high_watermark_moved(offset high_watermark) {

@@ -186,9 +186,7 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
     if (!entries) return entries.error();
     if (!i.known && entries->empty() && !disk_->exists(path))
       return fail(errc::busy, path + " was deleted concurrently");
-    for (const auto& one : *entries) {
-      if (add(one)) return found;
-    }
+    if (std::ranges::any_of(*entries, add)) break;
   }
   for (const auto& one : unwritten_) add(one);
   return found;

@@ -56,8 +56,7 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
   return imported->is_exact ? end < imported->end : checked.damage.empty() || checked.has_invalid_offsets;
 }
 
-// Notes the batch at which the check stopped, unless it can be a torn write or nothing is known to follow it. A
-// producer snapshot must follow it too, because a replay would trust its header.
+// Notes the batch at which the check stopped, unless it can be a torn write or nothing is known to follow it.
 result<bool> log_opener::keep_corrupt_batch(std::size_t index, std::uint64_t file_size) {
   auto& segments = state().segments;
   segment& s = segments[index];
@@ -67,8 +66,7 @@ result<bool> log_opener::keep_corrupt_batch(std::size_t index, std::uint64_t fil
   if (*step != scan_step::found) return false;
   const appended_batch corrupt{headers.header().base_offset(), headers.header().last_offset(), headers.size_bytes(),
                                timestamp_ms{-1}};
-  const offset snapshot = state().snapshots.empty() ? no_offset : state().snapshots.back();
-  const offset limit = std::min({options.recovery_point, next_records(index), snapshot});
+  const offset limit = std::min(options.recovery_point, next_records(index));
   if (corrupt.base < s.end() || corrupt.last < corrupt.base || corrupt.last >= limit) return false;
   if (corrupt.last - s.base() > INT32_MAX) return false;
   step = headers.next();

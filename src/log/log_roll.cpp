@@ -92,6 +92,7 @@ result<void> partition_log::roll(timestamp_ms now) {
 // Recovery begins at the newest snapshot; if this one can't be written, it has more to replay.
 void partition_log::write_producer_snapshot() {
   if (!state_->snapshots.empty() && state_->snapshots.back() == log_end_) return;
+  if (state_->needs_replay(recovery_point_)) return;
   JD_ASSERT(state_->snapshots.empty() || state_->snapshots.back() < log_end_, log_end_.value(), directory_);
   auto opened = disk_.open(segment_path(directory_, log_end_, ".snapshot"), open_mode::truncate);
   if (!opened) return;

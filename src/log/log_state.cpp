@@ -54,6 +54,12 @@ std::size_t partition_log::state::segment_of(offset at) const noexcept {
   return after == segments.begin() ? 0 : static_cast<std::size_t>(after - segments.begin() - 1);
 }
 
+bool partition_log::state::needs_replay(offset recovery_point) const noexcept {
+  const auto is_trusted = [=](const aborted_transaction& one) { return one.last_offset < recovery_point; };
+  return gap != nullptr || std::ranges::any_of(unwritten_aborts, is_trusted) ||
+         std::ranges::any_of(unsynced_aborts, [&](const unsynced_abort& a) { return is_trusted(a.entry.aborted); });
+}
+
 void partition_log::state::take_times(const std::vector<segment>& copies) noexcept {
   for (const segment& copy : copies) {
     segment& own = segments[segment_of(copy.base())];

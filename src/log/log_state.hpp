@@ -12,7 +12,7 @@
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "newest_batch.hpp"
-#include "producer_table.hpp"
+#include "producer_replay.hpp"
 #include "segment.hpp"
 #include "trusted_bytes.hpp"
 
@@ -80,7 +80,8 @@ struct partition_log::state {
   batch_tail tail;
   trusted_bytes trusted;
   producer_table producers;
-  std::vector<offset> snapshots;  // offsets of the producer snapshots on the disk, rising
+  std::unique_ptr<replay_gap> gap;  // null unless `producers` lacks corrupt batches
+  std::vector<offset> snapshots;    // offsets of the producer snapshots on the disk, rising
   std::vector<doomed_file> doomed;
   bool is_removing = false;                           // a removal_job is under way
   std::vector<aborted_transaction> unwritten_aborts;  // not written to .txnindex yet
@@ -132,6 +133,8 @@ struct partition_log::state {
   void forget_aborts_from(offset end) {
     std::erase_if(unsynced_aborts, [end](const unsynced_abort& a) { return a.entry.aborted.last_offset >= end; });
   }
+  // Whether the next open must replay from the newest snapshot, so that no newer one may be written.
+  bool needs_replay(offset recovery_point) const noexcept;
   void names_changed() noexcept { directory_changed = ++sequence; }
   // A removal_job is back: a segment that got its final name needn't keep its files open.
   void swap_ended(segment_swap ended);

@@ -4,9 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "log_tiering.hpp"
-#include "producer_replay.hpp"
 #include "recovery.hpp"
-#include "txn_index.hpp"
 
 namespace jackdaw::log {
 
@@ -69,27 +67,7 @@ result<void> partition_log::truncate_to(offset end) {
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);
-  if (auto replayed = log_upkeep::try_replay(*this, keep, size, new_end); !replayed) return replayed;
   return log_upkeep::truncate_within(*this, keep, size, new_end);
-}
-
-// After the truncation, a corrupt header or marker would leave the log with a part of its producer state. Before it,
-// the log is unchanged and can be repaired.
-result<void> log_upkeep::try_replay(partition_log& log, std::size_t keep, std::uint64_t size, offset end) {
-  state& s = *log.state_;
-  const auto later = std::ranges::upper_bound(s.snapshots, end);
-  const offset first = s.segments.front().base();
-  const offset from = later == s.snapshots.begin() ? first : std::max(first, *std::prev(later));
-  producer_table unused;
-  for (std::size_t i = s.segment_of(from); from < end && i <= keep; ++i) {
-    auto v = s.segments[i].view(log.disk_, log.directory_);
-    if (!v) return v.error();
-    if (i == keep) v->size_bytes = size;
-    auto replayed = replay_segment(*v, log.directory_, from, timestamp_ms{0}, log.config_->foreign, unused,
-                                   [](const aborted_transaction&) {});
-    if (!replayed) return replayed;
-  }
-  return {};
 }
 
 // No local record stays. Remote ones do, and only the first segment's base has the producer state to continue them.
@@ -168,12 +146,6 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
     return checked ? fail(errc::corrupt, directory_ + ": " + checked->damage) : checked.error();
   }
   s.forget_aborts_from(end);
-  if (kept.has_txn_index()) {
-    const std::string path = segment_path(directory_, kept.base(), ".txnindex");
-    auto cut = truncate_txn_index(disk_, path, end);
-    if (!cut) return cut.error();
-    if (*cut) s.must_sync(std::move(*cut));
-  }
   JD_ASSERT(kept.end() <= end && kept.size_bytes() == size, kept.end().value(), end.value(), size, directory_);
   kept.set_end(end);
   s.must_sync(*f);
@@ -199,6 +171,7 @@ result<void> log_upkeep::drop_all_segments(partition_log& log, offset start) {
     for (const offset at : s.snapshots) log.doom(segment_path(log.directory_, at, ".snapshot"), timestamp_ms{0});
     s.snapshots.clear();
     s.producers.clear();
+    s.gap.reset();
     s.unwritten_aborts.clear();
     s.unsynced_aborts.clear();
     s.unsynced.clear();

@@ -17,6 +17,7 @@ struct log_upkeep {
   using state = partition_log::state;
 
   static state* state_of(const partition_log& log) noexcept { return log.state_.get(); }
+  static disk& disk_of(const partition_log& log) noexcept { return log.disk_; }
   // Whether a truncation job has the log, or it needs a repair.
   static bool is_away(const partition_log& log) noexcept { return log.away_ || log.needs_repair(); }
   static std::shared_ptr<const log_config> config_of(const partition_log& log) noexcept { return log.config_; }
@@ -30,9 +31,12 @@ struct log_upkeep {
   // Removes the file soon.
   static void delete_later(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
 
+  // Makes a replay that has reached the log end offset the producer state, and corrects the transaction indexes. Their
+  // entries from `rebuild_from` on are written again in any case.
+  static result<void> adopt(partition_log& log, producer_replay replay, offset rebuild_from);
+
   // Cutting (log_truncate.cpp).
   static result<void> drop_newest(partition_log& log, std::size_t keep);
-  static result<void> try_replay(partition_log& log, std::size_t keep, std::uint64_t size, offset end);
   static result<void> truncate_within(partition_log& log, std::size_t keep, std::uint64_t size, offset end);
   static result<void> truncate_all(partition_log& log, offset end);
   static result<void> drop_all_segments(partition_log& log, offset start);

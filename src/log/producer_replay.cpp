@@ -4,35 +4,41 @@
 
 #include "log_upkeep.hpp"
 #include "marker.hpp"
+#include "repair/segment_walk.hpp"
 
 namespace jackdaw::log {
 
-result<void> replay_segment(const segment_view& v, const std::string& directory, offset from, timestamp_ms now,
-                            const foreign_producers& foreign, producer_table& producers,
-                            const std::function<void(const aborted_transaction&)>& on_abort) {
-  protocol::record_reader reader;
-  std::vector<std::byte> buffer;
-  auto start = scan_start_for(v, std::max(from, v.base), wait_mode::may_wait);
+result<void> producer_replay::apply(const segment_view& v, offset log_start, timestamp_ms now) {
+  const auto start = scan_start_for(v, std::max(next, v.base), wait_mode::may_wait);
   if (!start) return start.error();
-  header_scanner headers(*v.log_file, **start, v.size_bytes, wait_mode::may_wait);
-  while (true) {
-    auto step = headers.next();
-    if (!step) return step.error();
-    if (*step == scan_step::end) return {};
-    if (*step != scan_step::found) return fail(errc::corrupt, directory + ": a segment is corrupt");
-    const auto& header = headers.header();
-    if (header.last_offset() < from || !header.has_producer_id()) continue;
-    if (!header.is_control()) {
-      producers.apply_data(header, now, foreign);
-      continue;
+  std::size_t seen = 0;
+  const auto skip = [&](std::span<const corrupt_range> ranges) {
+    for (; seen < ranges.size(); ++seen) {
+      const offset first = std::max({ranges[seen].offsets.first, next, log_start});
+      if (first >= ranges[seen].offsets.end) continue;
+      if (!skipped) skipped = {first};
+      skipped->stable_end = std::min(skipped->stable_end, producers.first_open().value_or(skipped->stable_end));
     }
-    auto batch = whole_batch(*v.log_file, headers, buffer);
-    if (!batch) return batch.error();
-    auto marker = parse_marker(*batch, reader);
-    if (!marker) return marker.error();
-    if (!*marker) continue;
-    if (const auto aborted = producers.apply_marker(**marker, now, foreign)) on_abort(*aborted);
-  }
+  };
+  const auto ranges = walk_segment(v, **start, [&](const auto& batch, std::span<const corrupt_range> before) {
+    skip(before);
+    if (batch.last_offset() >= next) apply(batch, now);
+  });
+  if (!ranges) return ranges.error();
+  // A failing disk could otherwise hide all recent batches, and their retries would be appended twice.
+  if (std::ranges::any_of(*ranges, [](const corrupt_range& r) { return r.is_unreadable && !r.is_framed; }))
+    return fail(errc::io, "batch headers of segment " + std::to_string(v.base.value()) + " are unreadable");
+  skip(*ranges);
+  next = std::max(next, v.end);
+  return {};
+}
+
+void producer_replay::apply(const protocol::batch_view& batch, timestamp_ms now) {
+  if (!batch.has_producer_id()) return;
+  if (!batch.is_control()) return producers.apply_data(batch, now, foreign);
+  const auto marker = parse_marker(batch, reader);
+  if (!marker || !*marker) return;  // an append ignores it too
+  if (const auto ended = producers.apply_marker(**marker, now, foreign)) aborted.push_back(*ended);
 }
 
 result<bool> load_snapshot(disk& d, const std::string& directory, offset at, producer_table& into) {
@@ -48,7 +54,7 @@ void add_snapshot(std::vector<offset>& snapshots, offset at) {
 }
 
 snapshot_lookup::snapshot_lookup(const partition_log& log, offset last)
-    : directory_(log.directory()), foreign_(log.config().foreign) {
+    : directory_(log.directory()), foreign_(log.config().foreign), log_start_(log.local_log_start_offset()) {
   const auto& s = *log_upkeep::state_of(log);
   snapshots_.assign(s.snapshots.begin(), std::upper_bound(s.snapshots.begin(), s.snapshots.end(), last));
   for (const segment& one : s.segments) {
@@ -68,17 +74,20 @@ result<snapshot_lookup::found> snapshot_lookup::find(disk& d, offset at) {
     if (!loaded) return loaded.error();
     if (*loaded) from = snapshots_[i];
   }
+  producer_replay replay{from, std::move(producers), foreign_};
   for (segment& s : segments_) {
     if (s.base() >= at) break;
     if (s.end() <= from) continue;
     const auto v = s.view(d, directory_);
     if (!v) return v.error();
-    const auto replayed =
-        replay_segment(*v, directory_, from, s.last_arrival(), foreign_, producers, [](const aborted_transaction&) {});
-    if (!replayed) return replayed.error();
+    if (const auto replayed = replay.apply(*v, log_start_, s.last_arrival()); !replayed) return replayed.error();
+    if (replay.skipped) {
+      return fail(errc::corrupt, directory_ + ": the batch at offset " + std::to_string(replay.skipped->first.value()) +
+                                     " is corrupt");
+    }
     s.release_files();
   }
-  return found{producers.encode_snapshot(), from != at};
+  return found{replay.producers.encode_snapshot(), from != at};
 }
 
 result<void> snapshot_lookup::persist(disk& d, offset at, bool is_flushed) {

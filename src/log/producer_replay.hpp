@@ -1,20 +1,47 @@
 // Producer state from a log's files.
 #pragma once
 
-#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "jackdaw/log/corruption_scan.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "producer_table.hpp"
 #include "segment.hpp"
 
 namespace jackdaw::log {
 
-// Applies the segment's batches from `from` on.
-result<void> replay_segment(const segment_view& v, const std::string& directory, offset from, timestamp_ms now,
-                            const foreign_producers& foreign, producer_table& producers,
-                            const std::function<void(const aborted_transaction&)>& on_abort);
+// The corrupt batches that a replay has left out.
+struct skipped_batches {
+  offset first;
+  // The start of the oldest transaction that was open at one of them, and whose marker may therefore be missing.
+  offset stable_end{INT64_MAX};
+};
+
+// Continues a producer table with the batches from an offset on. It applies only batches that it has verified.
+struct producer_replay {
+  offset from;
+  producer_table producers;
+  foreign_producers foreign;
+  offset next = from;
+  std::vector<aborted_transaction> aborted{};
+  std::optional<skipped_batches> skipped{};
+  protocol::record_reader reader{};
+
+  // Applies the segment's batches from `next` on. Corruption below `log_start` is ignored, since no repair covers it.
+  result<void> apply(const segment_view& v, offset log_start, timestamp_ms now);
+  // The caller has verified the batch. Only a control batch needs more than its header.
+  void apply(const protocol::batch_view& batch, timestamp_ms now);
+};
+
+// What a log keeps after an incomplete replay, to repeat it. See producer_rebuild.hpp.
+struct replay_gap {
+  skipped_batches skipped;
+  offset from;
+  producer_table producers;  // at `from`
+  bool is_repaired = false;  // a segment was rewritten since the replay
+};
 
 // Expires no producer. False, with an empty table, if the snapshot is missing or corrupt.
 result<bool> load_snapshot(disk& d, const std::string& directory, offset at, producer_table& into);
@@ -41,6 +68,7 @@ class snapshot_lookup {
  private:
   std::string directory_;
   foreign_producers foreign_;
+  offset log_start_;
   std::vector<offset> snapshots_;
   std::vector<segment> segments_;
 };

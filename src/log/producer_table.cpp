@@ -252,8 +252,7 @@ std::optional<offset> producer_table::first_open_besides(producer_id id) const n
 }
 
 std::optional<offset> producer_table::first_unstable() const noexcept {
-  std::optional<offset> first;
-  if (!open_.empty()) first = open_.begin()->first;
+  auto first = first_open();
   if (!unreplicated_.empty() && (!first || unreplicated_.begin()->first < *first)) first = unreplicated_.begin()->first;
   return first;
 }

@@ -127,6 +127,9 @@ class producer_table {
   // The first offset of a transaction that is open, or finished with a marker that isn't below the high watermark yet;
   // nothing if there is none.
   std::optional<offset> first_unstable() const noexcept;
+  std::optional<offset> first_open() const noexcept {
+    return open_.empty() ? std::nullopt : std::optional(open_.begin()->first);
+  }
   void high_watermark_moved(offset high_watermark);
   // The log's start has moved to `log_start`.
   void log_start_moved(offset log_start);

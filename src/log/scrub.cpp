@@ -6,6 +6,7 @@
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_upkeep.hpp"
+#include "repair/expected_aborts.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -86,6 +87,7 @@ class scrub_step::scan {
   scrub_result run() {
     // A segment that was rewritten needs no more steps: its writer has just verified it.
     const bool is_rewritten = at_.header_crc && *at_.header_crc != header_crc();
+    if (at_.aborts && !at_.aborts->load(disk_)) at_.aborts.reset();
     while (!is_rewritten && at_.position < stop_) advance();
     scrub_result out{cursor_at_segment(step_.segment_end_, at_.end), at_.position - step_.cursor_.position};
     if (!is_rewritten && at_.position < step_.size_bytes_ && at_.next < at_.end) {
@@ -94,6 +96,8 @@ class scrub_step::scan {
     }
     const bool is_at_end = !is_rewritten && !is_searching_ && at_.position == step_.size_bytes_;
     if (is_at_end && step_.has_lost_end(disk_, at_.next)) corrupt_.push_back({at_.next, step_.segment_end_});
+    if (is_at_end && at_.aborts && at_.aborts->contradict_index(disk_))
+      corrupt_.push_back({at_.segment, step_.segment_end_});
     out.corrupt = std::move(corrupt_);
     out.disk_error = window_.first_error();
     return out;
@@ -126,11 +130,21 @@ class scrub_step::scan {
     return framing{position + *size, header.base_offset(), header.next_offset(), header.crc()};
   }
 
+  // With the record, if it is a marker. The checksum can move the window past them.
+  void keep_header(const framing& batch) {
+    const bool is_control = protocol::batch_view(window_.at(at_.position, header_bytes)).is_control();
+    const auto size = is_control ? std::min(batch.end - at_.position, scrub_window::bytes_max) : header_bytes;
+    const bytes_view bytes = window_.at(at_.position, size);
+    header_.assign(bytes.begin(), bytes.end());
+  }
+
   void advance() {
     const auto batch = framing_at(at_.position);
+    if (batch && at_.aborts) keep_header(*batch);
     if (batch && window_.checksum(at_.position + protocol::batch_field::attributes, batch->end) == batch->crc) {
       if (is_searching_ && !corrupt_.empty()) corrupt_.back().end = std::min(corrupt_.back().end, batch->base);
       is_searching_ = false;
+      if (at_.aborts) at_.aborts->add(protocol::batch_view(header_));
       at_.position = batch->end;
       at_.next = batch->next;
       return;
@@ -155,6 +169,7 @@ class scrub_step::scan {
   std::uint64_t stop_;
   scrub_window window_;
   bool is_searching_;  // for the next intact batch
+  std::vector<std::byte> header_;
   std::vector<scrub_finding> corrupt_;
 };
 
@@ -181,6 +196,8 @@ std::optional<scrub_step> scrub_step::prepare(const partition_log& log, const sc
       step.closed_ = std::move(copy);
     }
     step.cursor_ = *at;
+    if (auto fresh = expected_aborts::prepare(log, i); !fresh || at->position == 0)
+      step.cursor_.aborts = std::move(fresh);
     step.size_bytes_ = found.size_bytes();
     step.segment_end_ = is_active ? log.log_end_offset() : s->segments[i + 1].base();
     // A direct read would force unflushed data to the disk, and hold a lock of the file that appends wait for.

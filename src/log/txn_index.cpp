@@ -1,6 +1,8 @@
 #include "txn_index.hpp"
 
+#include <algorithm>
 #include <array>
+#include <utility>
 
 #include "jackdaw/protocol/wire.hpp"
 
@@ -10,21 +12,33 @@ namespace {
 
 constexpr std::int16_t entry_version = 0;
 
-}  // namespace
-
-result<std::vector<aborted_transaction>> read_txn_index(disk& d, const std::string& path) {
-  auto content = read_whole(d, path);
-  if (!content && content.error().code == errc::not_found) return std::vector<aborted_transaction>{};
-  if (!content) return content.error();
+// Stops at an entry of another version.
+std::vector<aborted_transaction> decode_entries(bytes_view content) {
   std::vector<aborted_transaction> entries;
-  protocol::reader r(*content);
-  while (r.remaining() >= txn_index_entry_bytes) {
-    if (r.fixed<std::int16_t>() != entry_version) return fail(errc::corrupt, path + " has an entry of unknown version");
+  protocol::reader r(content);
+  while (r.remaining() >= txn_index_entry_bytes && r.fixed<std::int16_t>() == entry_version) {
     const producer_id id{r.fixed<std::int64_t>()};
     const offset first{r.fixed<std::int64_t>()};
     const offset last{r.fixed<std::int64_t>()};
     entries.push_back({id, first, last, offset{r.fixed<std::int64_t>()}});
   }
+  return entries;
+}
+
+result<std::vector<std::byte>> read_if_present(disk& d, const std::string& path) {
+  auto content = read_whole(d, path);
+  if (!content && content.error().code == errc::not_found) return std::vector<std::byte>{};
+  return content;
+}
+
+}  // namespace
+
+result<std::vector<aborted_transaction>> read_txn_index(disk& d, const std::string& path) {
+  const auto content = read_if_present(d, path);
+  if (!content) return content.error();
+  auto entries = decode_entries(*content);
+  if (entries.size() != content->size() / txn_index_entry_bytes)
+    return fail(errc::corrupt, path + " has an entry of unknown version");
   return entries;
 }
 
@@ -80,19 +94,37 @@ bool may_follow(const aborted_transaction& entry, offset last_marker) noexcept {
 
 }  // namespace
 
-result<std::shared_ptr<file>> truncate_txn_index(disk& d, const std::string& path, offset end) {
-  auto entries = read_txn_index(d, path);
-  if (!entries) return entries.error();
-  std::size_t kept = 0;
+bool is_txn_index_corrupt(disk& d, const std::string& path) {
+  const auto entries = read_txn_index(d, path);
+  if (!entries) return entries.error().code == errc::corrupt;
   offset last_marker = no_offset;
-  while (kept < entries->size() && (*entries)[kept].last_offset < end && may_follow((*entries)[kept], last_marker)) {
-    last_marker = (*entries)[kept++].last_offset;
+  return !std::ranges::all_of(*entries, [&last_marker](const aborted_transaction& entry) {
+    return may_follow(entry, std::exchange(last_marker, entry.last_offset));
+  });
+}
+
+result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offset end, offset known_from,
+                                         std::span<const aborted_transaction> known) {
+  const auto content = read_if_present(d, path);
+  if (!content) return content.error();
+  const auto entries = decode_entries(*content);
+  txn_index_cut cut;
+  std::size_t kept = 0;
+  for (auto expected = known.begin(); kept < entries.size(); ++kept) {
+    const auto& entry = entries[kept];
+    if (entry.last_offset >= end || !may_follow(entry, cut.last_marker)) break;
+    if (entry.last_offset >= known_from && (expected == known.end() || entry != *expected++)) break;
+    cut.last_marker = entry.last_offset;
   }
-  if (kept == entries->size()) return std::shared_ptr<file>();
+  if (kept == content->size() / txn_index_entry_bytes) return cut;
   auto opened = d.open(path, open_mode::write_existing);
   if (!opened) return opened.error();
-  if (auto cut = (*opened)->truncate(kept * txn_index_entry_bytes); !cut) return cut.error();
-  return opened;
+  cut.changed = std::move(*opened);
+  if (auto done = cut.changed->truncate(kept * txn_index_entry_bytes); !done) return done.error();
+  // No recovery would remove a wrong entry below `end` again.
+  const bool is_correction = kept == entries.size() || entries[kept].last_offset < end;
+  if (auto synced = is_correction ? cut.changed->sync() : result<void>(); !synced) return synced.error();
+  return cut;
 }
 
 }  // namespace jackdaw::log

@@ -1,6 +1,7 @@
 // .txnindex: the aborted transactions whose markers lie in a segment, in the order of the markers.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,17 @@ result<void> write_txn_entry(file& index, std::uint64_t position, const aborted_
 // Makes the file, with exactly these entries; it isn't synced.
 result<std::shared_ptr<file>> write_txn_index(disk& d, const std::string& path,
                                               const std::vector<aborted_transaction>& entries);
-// Keeps the entries whose marker lies below `end`, and none behind entries that a crash left unwritten. Returns the
-// file if that changed it: until it is synced a crash may bring back what was cut.
-result<std::shared_ptr<file>> truncate_txn_index(disk& d, const std::string& path, offset end);
+// Whether an entry is impossible. The file has no checksum, so only a replay shows that the others are right.
+bool is_txn_index_corrupt(disk& d, const std::string& path);
+
+struct txn_index_cut {
+  offset last_marker = no_offset;   // of the remaining entries
+  std::shared_ptr<file> changed{};  // until it is synced, a crash may bring back the entries from `end` on
+};
+// Truncates at the first entry that is impossible, or whose marker is at or above `end`. From the marker at
+// `known_from` on, the entries must also equal `known`.
+result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offset end,
+                                         offset known_from = offset{INT64_MAX},
+                                         std::span<const aborted_transaction> known = {});
 
 }  // namespace jackdaw::log

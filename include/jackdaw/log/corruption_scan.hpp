@@ -13,6 +13,7 @@
 namespace jackdaw::log {
 
 class partition_log;
+class segment_walk;
 
 struct offset_range {
   offset first;
@@ -40,8 +41,6 @@ struct segment_damage {
   bool has_transactions = false;  // a range may have held transactional records or a marker
   std::vector<corrupt_range> ranges{};
   std::vector<offset_range> discarded{};  // by an earlier range_copy::discard()
-  // After a rewrite: the first replaced batch whose corrupt header or marker may have entered the producer state.
-  offset misread_at = no_offset;
 };
 
 // Whether the log still has that segment. The caller also checks that the log was not truncated.
@@ -63,10 +62,9 @@ class corruption_scan {
   const segment_damage& damage() const noexcept;
 
  private:
-  class walk;
-  explicit corruption_scan(std::unique_ptr<walk> prepared) noexcept;
+  explicit corruption_scan(std::unique_ptr<segment_walk> prepared) noexcept;
 
-  std::unique_ptr<walk> walk_;
+  std::unique_ptr<segment_walk> walk_;
 };
 
 }  // namespace jackdaw::log

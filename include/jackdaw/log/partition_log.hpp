@@ -59,7 +59,7 @@ struct recovery_report {
   std::vector<std::string> quarantined;       // files that damage in the middle was moved to
   bool damaged_below_recovery_point = false;  // synced records are lost, whatever cut them
   std::string detail;                         // what happened, in words
-  std::vector<offset> corrupt_batches;        // that were kept
+  std::vector<offset> corrupt_batches;        // that were kept, and need a repair
 
   bool notable() const noexcept { return bytes_cut != 0 || !quarantined.empty() || !detail.empty(); }
 };
@@ -257,10 +257,10 @@ class partition_log {
   void drop_oldest_segments(std::size_t count, timestamp_ms now);
   void drop_snapshots_below(offset start);
   void start_moved(offset start);
-  // Producers, from the snapshot at or below the log's end and the batches behind it. Aborted transactions whose
-  // markers lie at or above `rebuild_from` are written to .txnindex again.
+  // Producers, from the newest valid snapshot and the batches after it. Aborted transactions whose markers are at or
+  // above `rebuild_from` are written to .txnindex again.
   result<void> reload_producers(timestamp_ms now, offset rebuild_from);
-  result<void> replay_producers(offset from, timestamp_ms now, offset rebuild_from);
+  result<offset> load_newest_snapshot(timestamp_ms now);
   result<void> recall_batches(offset before);
 
   disk& disk_;

@@ -1,5 +1,5 @@
-// One step of the scrub: verifies the framing and the checksums of some batches of one segment. A step keeps no file
-// open and uses no index, and the log may change at any time, also between two steps.
+// One step of the scrub: verifies the framing and the checksums of some batches of one segment, and after the last
+// batch its transaction index. A step keeps no file open, and the log may change at any time, also between two steps.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,8 @@
 
 namespace jackdaw::log {
 
+class expected_aborts;
+
 // Where the scrub of one log continues. The default is the start of the log.
 struct scrub_cursor {
   offset segment{0};  // a base offset; the next segment applies if that one is gone
@@ -21,6 +23,8 @@ struct scrub_cursor {
   // Nothing: `position` is 0, or inside a corrupt range that was already returned.
   std::optional<std::uint32_t> header_crc{};
   offset end = no_offset;  // the log end offset at the first step, so that a growing log does not delay the others
+  // Of the batches before `position`. Null if the segment's transaction index is not verified in this pass.
+  std::shared_ptr<expected_aborts> aborts{};
 
   bool operator==(const scrub_cursor&) const = default;
 };

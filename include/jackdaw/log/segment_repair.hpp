@@ -31,8 +31,8 @@ class segment_repair {
   ~segment_repair();
 
   // On any thread. Copies about `bytes_max`, and returns true when the new files are durable. errc::corrupt if the
-  // segment has corruption that the scan did not find, errc::unsupported if its transaction index is corrupt;
-  // errc::no_space, errc::io.
+  // segment has corruption that the scan did not find, errc::unsupported if its transaction index is corrupt and cannot
+  // be rebuilt; errc::no_space, errc::io.
   result<bool> run(disk& d, std::uint64_t bytes_max);
   // After run() has returned true. False if the log has lost the segment, or was truncated.
   bool put_into(partition_log& log, timestamp_ms now);

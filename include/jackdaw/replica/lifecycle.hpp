@@ -52,9 +52,10 @@ enum class operation : std::uint8_t {
   directory_cleanup,   // deletes the directory that the log has left
 
   // These are conditions that the partition derives from its state.
-  required_sync,  // the topic's flush settings require a sync of appended records
-  failed_sync,    // the log rejects writes until a recovery has succeeded
-  handover,       // the leader is about to be replaced
+  required_sync,   // the topic's flush settings require a sync of appended records
+  failed_sync,     // the log rejects writes until a recovery has succeeded
+  partial_replay,  // the producer state lacks corrupt batches
+  handover,        // the leader is about to be replaced
 };
 
 inline constexpr std::size_t operation_count = static_cast<std::size_t>(operation::handover) + 1;
@@ -96,15 +97,17 @@ constexpr operation_set blockers_of(operation next) noexcept {
       return {batch_check, directory_switch, truncation, failed_sync, recovery, required_sync, retention};
     // A move copies segments by offset, so none may be deleted or replaced meanwhile.
     case retention: return {truncation, move, retention};
-    case compaction:
+    case compaction: return {truncation, move, compaction, repair, failed_sync, partial_replay};
     case repair: return {truncation, move, compaction, repair, failed_sync};
     case removal_checkpoint: return {removal_checkpoint};
     case directory_switch:
-      return {batch_check, directory_switch, truncation, failed_sync, recovery, retention, directory_cleanup};
+      return {batch_check, directory_switch, truncation,        failed_sync,
+              recovery,    retention,        directory_cleanup, partial_replay};
     case move:
     case directory_cleanup:
     case required_sync:
     case failed_sync:
+    case partial_replay:
     case handover: return {};
   }
   return {};
@@ -153,7 +156,6 @@ struct health {
   bool is_move_announced = false;        // the metadata is to say that the log may be in any data directory
   std::vector<corrupt_records> corrupt;  // in offset order
   offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas
-  offset misread_at = no_offset;         // a corrupt header or marker here may have entered the transaction state
   std::optional<offset> corrupt_at;      // the log is to be truncated here: an in-sync replica has the rest intact
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }

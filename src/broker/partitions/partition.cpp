@@ -10,6 +10,7 @@
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/log/local_retention.hpp"
 #include "jackdaw/log/outlook.hpp"
+#include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "jackdaw/log/verified_read.hpp"
 
@@ -29,6 +30,10 @@ log::append_outcome claim_disk_space(const shard_context& shard, std::size_t dir
   out.storage = errc::no_space;
   out.message = "the disk is full, except for space that is reserved so that uploads to tiered storage can free it";
   return out;
+}
+
+void report_unreplayed(partition& p) {
+  if (const offset at = log::first_unreplayed(p.log()); at != no_offset) p.report_corrupt(at);
 }
 
 void report_truncation(shard_context& shard, const partition& p, const log_truncation& wanted) {
@@ -85,7 +90,6 @@ void partition::after_replay() {
   // Other records will get the truncated offsets.
   std::erase_if(health_.corrupt, [end](const auto& range) { return range.end > end; });
   if (health_.diverged_at >= end) health_.diverged_at = no_offset;
-  if (health_.misread_at >= end) health_.misread_at = no_offset;
   readers_.unseen.clear();
   readers_.unstable.clear();
   readers_.counted_stable = last_stable_offset();
@@ -211,6 +215,7 @@ replica::operation_set partition::active_operations() const noexcept {
   auto active = leases_ != nullptr ? leases_->running.all() : replica::operation_set{};
   active.set(operation::required_sync, awaits_sync());
   active.set(operation::failed_sync, log_->needs_repair());
+  active.set(operation::partial_replay, log::first_unreplayed(*log_) != no_offset);
   return active;
 }
 
@@ -368,7 +373,7 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
   if (health_.corrupt_at && log_->log_end_offset() <= *health_.corrupt_at) health_.corrupt_at.reset();
   // The truncation is retried, and succeeds once the repair has restored the batch headers.
   if (!done && done.error().code == errc::corrupt) {
-    // At a segment's base, the truncation reads that segment and replays the one before it.
+    // At a segment's base, the truncation reads that segment and the one before it.
     for (const offset at : {wanted.to - 1, wanted.to}) report_corrupt(std::min(at, log_->log_end_offset() - 1));
   }
   return done;
@@ -388,6 +393,7 @@ void partition::after_truncation(const result<void>& outcome) {
   if (!outcome && outcome.error().code != errc::corrupt && outcome.error().code != errc::invalid_argument)
     host_.on_write_error(*this, outcome.error().code);
   after_replay();
+  report_unreplayed(*this);
   unflushed_.unflushed_messages = std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point());
   host_.on_offsets_changed(*this);
   host_.make_durable(*this);
@@ -414,6 +420,7 @@ bool partition::end_recovery(const log::repair_job& job, const result<log::repai
   must_sync_to_ = offset{0};
   if (is_done) unflushed_ = {0, host_.shard.now.wall};
   after_replay();
+  report_unreplayed(*this);
   return is_done;
 }
 

@@ -38,7 +38,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
       appends_(shard, table_, roles_, progress_, opener_, extensions),
       deletions_(shard, table_, progress_, sources_),
       reads_(shard, table_, roles_, progress_, deletions_, throttle_, opener_, sources_),
-      comparisons_(shard, table_, roles_) {
+      comparisons_(shard, table_) {
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }

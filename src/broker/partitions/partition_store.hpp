@@ -103,7 +103,6 @@ class partition_store final : private partition_host {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
   void flush(partition& p) { flushes_.want(p); }
-  void report_corrupt(partition& p, offset at) { roles_.found_damage(p, at); }
   log_repairer& repairer() noexcept { return repairer_; }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.

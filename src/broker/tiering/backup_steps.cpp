@@ -193,7 +193,7 @@ task<result<void>> upload_backup_segment(led_backup* led) {
   p = led->partition();
   const auto corrupt_at = copy.output.corrupt_at;
   if (p != nullptr && corrupt_at >= p->log().log_start_offset() && log::compactions(p->log()) == copy.input.compactions)
-    led->partitions.report_corrupt(*p, *corrupt_at);
+    p->report_corrupt(*corrupt_at);
   co_return outcome;
 }
 

@@ -70,7 +70,7 @@ result<void> finish_segment_copy(led_log& led, pending_upload& upload, const log
   } else if (outcome.error().code != errc::closed) {
     count_upload<metrics::metric::remote_copy_errors>(led);
   }
-  if (copy.output.corrupt_at) led.partitions.report_corrupt(*lease, *copy.output.corrupt_at);
+  if (copy.output.corrupt_at) lease->report_corrupt(*copy.output.corrupt_at);
   return outcome;
 }
 

@@ -7,15 +7,19 @@
 #include "jackdaw/log/range_copy.hpp"
 #include "log_upkeep.hpp"
 #include "salvaging_reader.hpp"
+#include "segment_walk.hpp"
 
 namespace jackdaw::log {
 
-class corruption_scan::walk {
+class segment_walk {
  public:
-  walk(std::shared_ptr<file> f, std::unique_ptr<segment_view> indexes, segment_damage known)
+  segment_walk(std::shared_ptr<file> f, std::unique_ptr<segment_view> indexes, segment_damage known,
+               std::uint64_t position = 0, batch_visitor visit = {})
       : damage(std::move(known)),
         bytes_(std::move(f), damage.size_bytes),
         indexes_(std::move(indexes)),
+        visit_(std::move(visit)),
+        position_(position),
         next_(damage.offsets.first) {}
 
   result<bool> run(std::uint64_t bytes_max) {
@@ -52,7 +56,8 @@ class corruption_scan::walk {
 
   salvaging_reader bytes_;
   std::unique_ptr<segment_view> indexes_;  // null if they cannot be opened
-  std::uint64_t position_ = 0;
+  batch_visitor visit_;
+  std::uint64_t position_;
   offset next_;
   leader_epoch epoch_{};
   std::optional<corrupt_range> open_;  // its end is being searched for
@@ -60,7 +65,7 @@ class corruption_scan::walk {
   std::optional<corrupt_range> after_gap_;
 };
 
-auto corruption_scan::walk::frame_at(std::uint64_t position) -> result<maybe_frame> {
+auto segment_walk::frame_at(std::uint64_t position) -> result<maybe_frame> {
   const std::uint64_t left = damage.size_bytes - position;
   if (left < protocol::batch_header_bytes) return maybe_frame{};
   const auto head = bytes_.read(position, protocol::batch_header_bytes);
@@ -75,14 +80,14 @@ auto corruption_scan::walk::frame_at(std::uint64_t position) -> result<maybe_fra
   return maybe_frame{{{header.base_offset(), header.next_offset()}, size, header.leader_epoch()}};
 }
 
-result<std::optional<protocol::batch_view>> corruption_scan::walk::intact_batch(const frame& at) {
+result<std::optional<protocol::batch_view>> segment_walk::intact_batch(const frame& at) {
   const auto whole = bytes_.read(position_, at.size_bytes);
   if (!whole) return whole.error();
   const protocol::batch_view batch(*whole);
   return protocol::validate(batch) ? std::optional(batch) : std::nullopt;
 }
 
-result<void> corruption_scan::walk::step() {
+result<void> segment_walk::step() {
   const auto found = frame_at(position_);
   if (!found) return found.error();
   if (!*found) return open_range(*found);
@@ -97,7 +102,8 @@ result<void> corruption_scan::walk::step() {
   return {};
 }
 
-void corruption_scan::walk::accept(const frame& intact, const protocol::batch_view& batch) {
+void segment_walk::accept(const frame& intact, const protocol::batch_view& batch) {
+  if (visit_) visit_(batch, damage.ranges);
   damage.has_transactions = damage.has_transactions || batch.is_transactional();
   if (is_discarded(batch)) {
     auto& all = damage.discarded;
@@ -114,20 +120,20 @@ void corruption_scan::walk::accept(const frame& intact, const protocol::batch_vi
 }
 
 // No CRC covers the base offset, so either of two overlapping batches can be the corrupt one. The range has both.
-void corruption_scan::walk::open_overlap(const frame& intact) {
+void segment_walk::open_overlap(const frame& intact) {
   open_ = std::exchange(after_gap_, std::nullopt);
   next_ = open_->offsets.first;
   epoch_ = open_->epoch_before;
   position_ += intact.size_bytes;
 }
 
-bool corruption_scan::walk::has_lost_end() const {
+bool segment_walk::has_lost_end() const {
   if (next_ >= damage.offsets.end || !indexes_) return false;
   const auto is_indexed = is_indexed_from(*indexes_, next_, wait_mode::may_wait);
   return is_indexed && is_indexed->value_or(false);
 }
 
-result<void> corruption_scan::walk::open_range(const maybe_frame& found) {
+result<void> segment_walk::open_range(const maybe_frame& found) {
   // An unreadable message is no old one, as far as can be told.
   const auto is_legacy = is_legacy_message(bytes_.source(), position_);
   if (is_legacy && *is_legacy) return fail(errc::unsupported, "the segment has messages of format v0 or v1");
@@ -146,7 +152,7 @@ result<void> corruption_scan::walk::open_range(const maybe_frame& found) {
 }
 
 // A record's value can contain a valid batch, so a candidate counts only if a header or the segment's end follows it.
-result<void> corruption_scan::walk::search() {
+result<void> segment_walk::search() {
   const auto found = frame_at(position_);
   if (!found) return found.error();
   if (*found && (*found)->offsets.first >= next_) {
@@ -163,14 +169,20 @@ result<void> corruption_scan::walk::search() {
   return {};
 }
 
-void corruption_scan::walk::close_range(offset end) {
+void segment_walk::close_range(offset end) {
   open_->offsets.end = next_ = end;
   open_->size_bytes = position_ - open_->position;
   open_->is_unreadable = bytes_.has_failed_in(open_->position, open_->size_bytes);
   damage.ranges.push_back(*std::exchange(open_, std::nullopt));
 }
 
-corruption_scan::corruption_scan(std::unique_ptr<walk> prepared) noexcept : walk_(std::move(prepared)) {}
+result<std::vector<corrupt_range>> walk_segment(const segment_view& v, std::uint64_t position, batch_visitor visit) {
+  segment_walk walk(v.log_file, v.owned(), {{v.base, v.end}, v.size_bytes}, position, std::move(visit));
+  if (const auto done = walk.run(v.size_bytes); !done) return done.error();
+  return std::move(walk.damage.ranges);
+}
+
+corruption_scan::corruption_scan(std::unique_ptr<segment_walk> prepared) noexcept : walk_(std::move(prepared)) {}
 corruption_scan::corruption_scan(corruption_scan&&) noexcept = default;
 corruption_scan& corruption_scan::operator=(corruption_scan&&) noexcept = default;
 corruption_scan::~corruption_scan() = default;
@@ -192,9 +204,9 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
   };
   const bool has_transactions = copy.has_txn_index() || std::ranges::any_of(log.describe_producers(), is_transactional);
   const auto view = copy.view(d, log.directory());
-  return corruption_scan(
-      std::make_unique<walk>(std::move(*f), view ? view->owned() : nullptr,
-                             segment_damage{{copy.base(), end}, copy.size_bytes(), is_active, has_transactions}));
+  return corruption_scan(std::make_unique<segment_walk>(
+      std::move(*f), view ? view->owned() : nullptr,
+      segment_damage{{copy.base(), end}, copy.size_bytes(), is_active, has_transactions}));
 }
 
 result<bool> corruption_scan::run(std::uint64_t bytes_max) { return walk_->run(bytes_max); }

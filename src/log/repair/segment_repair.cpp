@@ -5,23 +5,13 @@
 
 #include "compaction/segment_writer.hpp"
 #include "compaction/swap_names.hpp"
+#include "expected_aborts.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "log_upkeep.hpp"
 #include "salvaging_reader.hpp"
 #include "txn_index.hpp"
 
 namespace jackdaw::log {
-namespace {
-
-// Recovery and truncation replay headers and markers without verifying them. They stop at bytes that are no header.
-bool can_mislead_replay(bytes_view corrupt, bytes_view intact) {
-  constexpr auto size = protocol::batch_header_bytes;
-  if (corrupt.size() < size || intact.size() < size) return false;
-  if (corrupt[protocol::batch_field::magic] != std::byte{protocol::batch_magic}) return false;
-  return !std::ranges::equal(corrupt.first(size), intact.first(size)) || protocol::batch_view(intact).is_control();
-}
-
-}  // namespace
 
 struct segment_repair::rewrite {
   std::string directory;
@@ -31,9 +21,9 @@ struct segment_repair::rewrite {
   std::vector<range_copy> copies;
   segment_damage remaining;
   segment_writer writer;
+  std::shared_ptr<expected_aborts> expected;  // can be null
 
   std::shared_ptr<file> in{};
-  std::vector<aborted_transaction> aborted{};
   std::optional<batch_stream> intact{};  // up to the next range
   std::uint64_t position = 0;
   std::size_t next_copy = 0;
@@ -51,12 +41,7 @@ struct segment_repair::rewrite {
 result<void> segment_repair::rewrite::open(disk& d) {
   if (const auto free = d.free_bytes(directory); free && *free < source.size_bytes() + source.size_bytes() / 4)
     return fail(errc::no_space, "the disk has no space for a copy of the segment");
-  if (source.has_txn_index()) {
-    auto entries = read_txn_index(d, segment_path(directory, source.base(), ".txnindex"));
-    if (!entries && entries.error().code == errc::busy) return entries.error();
-    if (!entries) return fail(errc::unsupported, "the transaction index is corrupt: " + entries.error().detail);
-    aborted = std::move(*entries);
-  }
+  if (auto loaded = expected ? expected->load(d) : result<void>(); !loaded) return loaded;
   auto opened = source.log_file(d, directory);
   if (!opened) return opened.error();
   in = std::move(*opened);
@@ -69,6 +54,7 @@ result<void> segment_repair::rewrite::add(disk& d, const protocol::batch_view& b
   // A replica that is less compacted can have far more in the same range.
   if (writer.size_bytes() > INT32_MAX) return fail(errc::too_large, "the repaired segment would exceed 2 GiB");
   next = batch.next_offset();
+  if (expected) expected->add(batch);
   return writer.add(d, batch);
 }
 
@@ -101,9 +87,6 @@ result<void> segment_repair::rewrite::replace_range(disk& d) {
   if (auto kept = copy.needs_quarantine() && !corrupt->empty() ? quarantine(d, range, *corrupt) : result<void>(); !kept)
     return kept;
   const auto replacement = copy.replacement(*corrupt, position == source.size_bytes());
-  if (remaining.has_transactions && remaining.misread_at == no_offset && can_mislead_replay(*corrupt, replacement) &&
-      copy.is_complete() && !copy.has_discarded())
-    remaining.misread_at = range.offsets.first;
   protocol::batch_iterator batches(replacement);
   for (auto batch = batches.next(); batch && *batch; batch = batches.next()) {
     const auto& one = **batch;
@@ -127,7 +110,13 @@ result<void> segment_repair::rewrite::quarantine(disk& d, const corrupt_range& r
 
 result<void> segment_repair::rewrite::finish(disk& d) {
   remaining.size_bytes = writer.size_bytes();
-  return writer.finish_segment(d, end, std::move(aborted), source.has_txn_index());
+  const auto* replayed = expected && remaining.ranges.empty() ? expected->entries() : nullptr;
+  auto aborted =
+      replayed != nullptr ? *replayed : read_txn_index(d, segment_path(directory, source.base(), ".txnindex"));
+  if (!aborted && aborted.error().code == errc::busy) return aborted.error();
+  if (!aborted) return fail(errc::unsupported, "the transaction index is corrupt: " + aborted.error().detail);
+  const bool has_txn_index = source.has_txn_index() || !aborted->empty();
+  return writer.finish_segment(d, end, std::move(*aborted), has_txn_index);
 }
 
 repair_prerequisite prerequisite_for(const partition_log& log, const segment_damage& damage) noexcept {
@@ -148,7 +137,8 @@ segment_repair::segment_repair(const partition_log& log, const segment_damage& d
   const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
   rewrite_ = std::make_unique<rewrite>(rewrite{log.directory(), log.truncations(), old, end, std::move(copies),
                                                segment_damage{{old.base(), end}, 0, false, damage.has_transactions},
-                                               segment_writer(log.directory(), old.base(), old.created(), interval)});
+                                               segment_writer(log.directory(), old.base(), old.created(), interval),
+                                               expected_aborts::prepare(log, index)});
 }
 
 segment_repair::~segment_repair() = default;
@@ -169,8 +159,15 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
   rewrite& r = *rewrite_;
   segment made = r.writer.take();
   made.note_arrival(r.source.last_arrival());
-  return log.truncations() == r.truncations && log.directory() == r.directory &&
-         replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms));
+  if (log.truncations() != r.truncations || log.directory() != r.directory ||
+      !replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms)))
+    return false;
+  // The skipped batches have become readable, but their transactions are still unknown.
+  if (auto& gap = log_upkeep::state_of(log)->gap; gap && gap->skipped.first < r.end) {
+    gap->skipped.stable_end = std::min(gap->skipped.stable_end, std::max(gap->from, r.source.base()));
+    gap->is_repaired = true;
+  }
+  return true;
 }
 
 const segment_damage& segment_repair::remaining() const noexcept { return rewrite_->remaining; }

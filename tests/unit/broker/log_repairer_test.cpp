@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "damaged_replicas.hpp"
+#include "jackdaw/log/producer_rebuild.hpp"
 #include "support/test_batch.hpp"
 
 namespace jackdaw::testing {
@@ -25,7 +26,7 @@ class corrupt_replicas : public damaged_replicas {
   void corrupt(broker_id id, std::size_t record, std::size_t byte = 65) {
     cluster.disk(id).flip_bit(path, record * original.size() / 4 + byte, 3);
   }
-  void report(broker_id id, std::int64_t record) { store(id).report_corrupt(*at(id), offset{record}); }
+  void report(broker_id id, std::int64_t record) { at(id)->report_corrupt(offset{record}); }
   bool is_repaired(broker_id id) { return cluster.disk(id).exists(path) && cluster.disk(id).content(path) == original; }
   bool lacks_copy(broker_id id) {
     const auto& ranges = at(id)->health().corrupt;
@@ -205,18 +206,24 @@ TEST_P(corrupt_replicas, a_source_that_lacks_records_is_no_reason_to_truncate) {
   EXPECT_EQ(at(n1)->log().truncations(), truncations);
 }
 
-TEST_P(corrupt_replicas, a_replica_with_a_corrupt_marker_rebuilds_its_transaction_state) {
+TEST_P(corrupt_replicas, a_replica_that_restarts_with_a_corrupt_marker_rebuilds_its_transaction_state) {
   ASSERT_NO_FATAL_FAILURE(fill());
+  auto data = make_batch(1, "x", 1000, from_producer(7, 0, 0, true));
   auto marker = make_marker(7, 0, true);
+  ASSERT_TRUE(at(n1)->append(data, at(n1)->options_for(log::append_origin::client)).ok());
   ASSERT_TRUE(at(n1)->append(marker, at(n1)->options_for(log::append_origin::coordinator)).ok());
   ASSERT_EQ(write(n1, "e").error_code, error_code::none);
-  ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{6}); }));
-  const auto truncations = at(n3)->log().truncations();
-  cluster.disk(n3).flip_bit(path, original.size() + protocol::batch_field::attributes + 1, 5);
-  report(n3, 4);
-  EXPECT_TRUE(cluster.run_until(
-      [&] { return at(n3)->log().truncations() != truncations && is_whole() && all_have(offset{6}); }, seconds(60)));
-  EXPECT_EQ(at(n3)->health().misread_at, no_offset);
+  ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{7}); }));
+  store(n3).flush(*at(n3));
+  cluster.run_for(seconds(200));  // until the recovery point is in its checkpoint
+  kill(n3);
+  cluster.disk(n3).flip_bit(path, original.size() + data.size() + protocol::batch_field::producer_id + 7, 3);
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return at(n3) != nullptr && is_whole(); }, seconds(60)));
+  EXPECT_TRUE(cluster.run_until([this] { return at(n3)->last_stable_offset() == offset{7}; }, seconds(60)));
+  EXPECT_EQ(log::first_unreplayed(at(n3)->log()), no_offset);
+  EXPECT_THAT(cluster.said(n3), Contains(HasSubstr("Corrupt log detected")));
+  EXPECT_EQ(at(n3)->log().truncations(), 0U);
 }
 
 TEST_P(corrupt_replicas, a_crash_does_not_truncate_at_a_known_range) {

@@ -231,15 +231,6 @@ TEST_F(segment_repair_test, an_outdated_scan_discards_nothing) {
   EXPECT_EQ(read_all(), written);
 }
 
-TEST_F(segment_repair_test, a_truncation_that_cannot_replay_the_producers_changes_nothing) {
-  corrupt(1, protocol::batch_field::length);
-  const auto truncated = log->truncate_to(offset{12});
-  EXPECT_TRUE(!truncated && truncated.error().code == errc::corrupt);
-  EXPECT_EQ(log->log_end_offset(), offset{16});
-  repair();
-  EXPECT_TRUE(log->truncate_to(offset{12}));
-}
-
 TEST_F(segment_repair_test, a_discard_keeps_the_offsets_the_epochs_and_the_bytes) {
   zero(3 * batch_bytes, 2 * batch_bytes - 5);
   const auto before = disk.content(first_log_path());
@@ -266,9 +257,6 @@ TEST_F(segment_repair_test, keeps_the_aborted_transactions) {
   repair();
   restart(crash_kind::worst);
   EXPECT_EQ(log->find_aborted(offset{0}).run(offset{18}).value().size(), 1U);
-  disk.flip_bit(dir + "/00000000000000000000.txnindex", 0, 0);
-  flush();
-  EXPECT_EQ(segment_repair(*log, scan(), {}).run(disk, 200).error().code, errc::unsupported);
 }
 
 TEST_F(segment_repair_test, a_crash_at_any_step_loses_no_intact_batch) {
@@ -311,19 +299,11 @@ TEST_F(segment_repair_test, a_truncation_cancels_a_rewrite_and_keeps_a_corrupt_b
 
 TEST_F(segment_repair_test, recovery_keeps_the_records_after_a_synced_corrupt_batch) {
   corrupt(4);
-  close_segment(scan());
   restart(crash_kind::process);
   EXPECT_THAT(report.corrupt_batches, ElementsAre(offset{8}));
   EXPECT_FALSE(report.damaged_below_recovery_point);
   EXPECT_EQ(log->end_offset_for(leader_epoch{1}).end_offset, offset{8});
   EXPECT_EQ(read_all(10), written_from(10));
-}
-
-TEST_F(segment_repair_test, recovery_never_replays_a_corrupt_batch) {
-  corrupt(4, protocol::batch_field::attributes + 1, 4);
-  restart(crash_kind::process);
-  EXPECT_EQ(log->log_end_offset(), offset{8});
-  EXPECT_TRUE(report.damaged_below_recovery_point);
 }
 
 TEST_F(segment_repair_test, recovery_still_truncates_at_an_unsynced_corrupt_batch) {

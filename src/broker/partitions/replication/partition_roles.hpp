@@ -76,8 +76,6 @@ class partition_roles {
   void log_was_recovered(partition& p, offset end_before);
   // Empties a leader's log, which then starts at `start`. Only if the partition may start a truncation.
   result<void> restart_log(partition& p, offset start);
-  // The batch with this offset is corrupt, or is health::diverged_at.
-  void found_damage(partition& p, offset at) { p.report_corrupt(at); }
   // Once another replica is in sync, this one gives up its role, truncates its log at `from` and fetches the rest.
   void fetch_again(partition& p, offset from);
   // False unless this replica leads, and another one is in sync.

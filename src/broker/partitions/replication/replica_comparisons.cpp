@@ -146,7 +146,7 @@ task<> replica_comparisons::compare(partition* p) {
   busy_until_ = {};
   if (!is_unchanged(mine)) co_return;
   if (const offset corrupt = mine.found.slice.damaged_at; corrupt >= p->log().local_log_start_offset()) {
-    roles_.found_damage(*p, corrupt);
+    p->report_corrupt(corrupt);
     co_return;
   }
   if (mine.compared.of[mine.compared.self].empty()) {  // a batch that is too large to be compared
@@ -198,7 +198,7 @@ void replica_comparisons::settle(partition& p, const piece& mine) {
                          log::directory_name(p.name()), from.value(),
                          p.as_leading() != nullptr ? "resigning leadership and " : ""));
   p.health().diverged_at = from;
-  roles_.found_damage(p, from);
+  p.report_corrupt(from);
 }
 
 // Once in each leader epoch, and by one broker.

@@ -1,7 +1,7 @@
 // Replicas in sync whose records are compared, one piece of one partition at a time. Leader and followers do the same:
 //
 //   idle --next()--> a worker reads a piece here --> the others in sync are asked for it --> idle
-//                                                      |--most have other records--> found_damage: copied again
+//                                                      |--most have other records--> report_corrupt: copied again
 //                                                      '--nobody can tell--> the leader's log says so
 //
 // replica::settle decides, so each replica knows its own part and nobody has to be told. The others are asked as by a
@@ -21,8 +21,7 @@ namespace jackdaw::broker {
 
 class replica_comparisons {
  public:
-  replica_comparisons(shard_context& shard, partition_table& table, partition_roles& roles)
-      : shard_(shard), table_(table), roles_(roles) {}
+  replica_comparisons(shard_context& shard, partition_table& table) : shard_(shard), table_(table) {}
 
   // Begins a comparison, unless the last is under way; called every few seconds.
   void next();
@@ -44,7 +43,6 @@ class replica_comparisons {
 
   shard_context& shard_;
   partition_table& table_;
-  partition_roles& roles_;
   std::vector<partition_key> turn_;  // partitions that are still to be compared in this turn
   time_point next_turn_{};
   time_point busy_until_{};  // at the latest: a broker may be silent

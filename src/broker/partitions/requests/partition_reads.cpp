@@ -267,7 +267,7 @@ void partition_reads::refuse(partition& p, read_item& item, const error& why) {
 
 // The records before the corrupt batch are still returned.
 void partition_reads::found_damage(partition& p, read_item& item, offset at) {
-  roles_.found_damage(p, at);
+  p.report_corrupt(at);
   if (at != local_read_offset(p, item)) return;
   item.error = error_until_repaired(shard_, p);
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/producer_rebuild.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -37,7 +39,13 @@ std::vector<log::range_copy> empty_copies(const partition& p, const log::segment
   return copies;
 }
 
-offset earlier_of(offset a, offset b) { return a == no_offset || b == no_offset ? std::max(a, b) : std::min(a, b); }
+// Whether a replay would get further than the last one.
+bool can_rebuild_producers(const partition& p) {
+  const offset skipped = log::first_unreplayed(p.log());
+  const auto contains = [skipped](const auto& range) { return range.first <= skipped && skipped < range.end; };
+  return skipped != no_offset &&
+         (log::is_replay_outdated(p.log()) || std::ranges::none_of(p.health().corrupt, contains));
+}
 
 bool is_within(const log::corrupt_range& range, log::offset_range offsets) {
   return offsets.first <= range.offsets.first && range.offsets.end <= offsets.end &&
@@ -147,31 +155,25 @@ void log_repairer::publish(partition& p, const damaged_log& state) {
 
 // ---- repairing
 
-// Where the log must be truncated and replicated again; otherwise no_offset.
-offset log_repairer::refetch_offset(partition& p) const {
-  auto& health = p.health();
-  const offset start = p.log().local_log_start_offset();
-  if (health.diverged_at < start) health.diverged_at = no_offset;
-  if (health.misread_at < start || fetcher_.other_replicas(p, false).empty()) health.misread_at = no_offset;
-  return earlier_of(health.diverged_at, health.misread_at);
-}
-
 task<> log_repairer::run(partition_key key) {
   co_await next_turn(shard_);
   for (auto retries = repair_backoff;;) {
     auto* p = is_closed_ ? nullptr : table_.find(key);
     if (p == nullptr) break;
     const auto& state = state_of(*p);
-    const offset refetch_from = refetch_offset(*p);
+    if (p->health().diverged_at < p->log().local_log_start_offset()) p->health().diverged_at = no_offset;
+    const offset diverged_at = p->health().diverged_at;
     if (state.to_scan.empty()) publish(*p, state);
-    if (state.to_scan.empty() && state.segments.empty() && refetch_from == no_offset) break;
+    const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
+    if (state.to_scan.empty() && state.segments.empty() && diverged_at == no_offset && has_producers) break;
     const log_lease lease(*p, operation::read);
     if (rewriter_.may_continue(lease)) co_await scan_reported(&lease);
     const auto segments = state.segments;
     for (const auto& entry : segments) {
       if (rewriter_.may_continue(lease)) co_await repair(&lease, entry.second);
     }
-    if (refetch_from != no_offset && rewriter_.may_continue(lease)) co_await fetch_again(&lease, refetch_from);
+    if (rewriter_.may_continue(lease)) co_await rebuild_producers(&lease);
+    if (diverged_at != no_offset && rewriter_.may_continue(lease)) co_await fetch_again(&lease, diverged_at);
     co_await pause(shard_, retries.next());
   }
   logs_.erase(key);
@@ -201,7 +203,10 @@ task<> log_repairer::scan_reported(const log_lease* lease) {
 }
 
 task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
-  if (!segment.damage.ranges.empty()) co_await rewriter_.make_durable(lease, &segment.damage);
+  if (!segment.damage.ranges.empty() && !segment.is_durable) {
+    const auto made = co_await rewriter_.make_durable(lease, &segment.damage);
+    segment.is_durable = made.has_value();
+  }
   if (!rewriter_.may_continue(*lease)) co_return;
   auto copies = empty_copies(**lease, segment.damage);
   std::size_t size_bytes = 0;
@@ -227,7 +232,7 @@ task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
     could_not_write = rewritten.error().code != errc::corrupt;
     if (rewritten.error().code == errc::unsupported) co_await fetch_again(lease, segment.damage.offsets.first);
   }
-  if (rewriter_.may_continue(*lease)) on_failure(**lease, segment.damage, could_not_write);
+  if (rewriter_.may_continue(*lease)) on_failure(**lease, segment, could_not_write);
 }
 
 task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segment_damage* damage,
@@ -248,7 +253,6 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
       to_scan.emplace(std::max(damage->offsets.first, p.log().local_log_start_offset()), false);
     co_return remaining.error();
   }
-  p.health().misread_at = earlier_of(p.health().misread_at, remaining->misread_at);
   // These reports are about the old file.
   to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
   note(p, std::move(*remaining));
@@ -256,12 +260,25 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
   co_return result<void>{};
 }
 
+task<> log_repairer::rebuild_producers(const log_lease* lease) {
+  if (!can_rebuild_producers(**lease)) co_return;
+  const offset skipped = log::first_unreplayed((*lease)->log());
+  if (state_of(**lease).to_scan.contains(skipped) && !log::is_replay_outdated((*lease)->log())) co_return;
+  const auto rebuilt = co_await rewriter_.rebuild_producers(lease);
+  if (!rewriter_.may_continue(*lease)) co_return;
+  if (!rebuilt) report_failed_repair(shard_, **lease, skipped, rebuilt.error());
+  if (const offset next = log::first_unreplayed((*lease)->log()); rebuilt && next != no_offset) report(**lease, next);
+}
+
 // Another leader helps if it has a copy that this one cannot store, or if the range is not committed: no follower can
 // fetch it then, and the high watermark stays below it.
-void log_repairer::on_failure(partition& p, const log::segment_damage& damage, bool could_not_write) {
+void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool could_not_write) {
   auto& state = state_of(p);
+  const auto& damage = tried.damage;
   const auto segment = state.segments.find(damage.offsets.first);
-  if (segment == state.segments.end() || ++segment->second.failed_attempts == 1) return;
+  if (segment == state.segments.end()) return;
+  segment->second.is_durable = tried.is_durable;
+  if (++segment->second.failed_attempts == 1) return;
   // The disk may return those bytes later.
   if (segment->second.failed_attempts > attempts_for_unavailable_source &&
       std::ranges::any_of(damage.ranges, &log::corrupt_range::is_unreadable))

@@ -1,11 +1,12 @@
 // Repairs the corrupt logs of one shard. Each has a task that repeats, with a backoff, until nothing is left to do:
 //
 //   report --> scan the segment --> fetch and verify each range (copy_fetcher) --> rewrite it (segment_rewriter)
+//          --> rebuild the producer state, if a replay had to skip the range (log/producer_rebuild.hpp)
 //
 // Invariants:
 //   - Bytes leave a segment only for a verified copy of their offsets, or by discard().
-//   - A replica is truncated only if it has diverged, no copy can be written into its segment, or its producer state
-//     may be wrong, and only after one in-sync replica has served all the records intact.
+//   - A replica is truncated only if it has diverged or no copy can be written into its segment, and only after one
+//     in-sync replica has served all the records intact.
 //   - health::corrupt has the ranges of the latest scans. Nothing is stored: after a restart, reads find them again.
 //
 // The replica keeps its role, unless another leader would help.
@@ -57,6 +58,7 @@ class log_repairer {
   struct damaged_segment {
     log::segment_damage damage;
     bool is_suspect = false;  // see log::should_rewrite()
+    bool is_durable = false;
     int failed_attempts = 0;
   };
   struct damaged_log {
@@ -68,7 +70,6 @@ class log_repairer {
   };
 
   damaged_log& state_of(partition& p);
-  offset refetch_offset(partition& p) const;
   task<> run(partition_key key);
   task<> scan_reported(const log_lease* lease);
   void note(partition& p, log::segment_damage damage);
@@ -76,7 +77,8 @@ class log_repairer {
   task<> repair(const log_lease* lease, damaged_segment segment);
   task<result<void>> rewrite(const log_lease* lease, const log::segment_damage* damage,
                              std::vector<log::range_copy> copies);
-  void on_failure(partition& p, const log::segment_damage& damage, bool could_not_write);
+  task<> rebuild_producers(const log_lease* lease);
+  void on_failure(partition& p, const damaged_segment& tried, bool could_not_write);
   task<bool> fetch_again(const log_lease* lease, offset from);
   task<result<void>> discard_ranges(const log_lease* lease, const log::segment_damage* damage,
                                     const discard_request* request);

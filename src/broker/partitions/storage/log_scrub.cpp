@@ -36,8 +36,7 @@ log::scrub_result run_and_confirm(const storage& data, const log::scrub_step& st
   return found;
 }
 
-void report_scrub_result(shard_context& shard, partition_store& store, const log_lease& lease,
-                         const log::scrub_result& found) {
+void report_scrub_result(shard_context& shard, const log_lease& lease, const log::scrub_result& found) {
   if (found.disk_error) {
     shard.log(log_level::error, fmt::format("Scrub failed to read a log (partition={}): {}",
                                             log::directory_name(lease->name()), to_string(*found.disk_error)));
@@ -45,7 +44,7 @@ void report_scrub_result(shard_context& shard, partition_store& store, const log
   for (const auto& range : found.corrupt) {
     if (!lease.is_uncut()) return;
     const offset start = lease->log().local_log_start_offset();
-    if (range.end > start) store.report_corrupt(*lease, std::max(range.from, start));
+    if (range.end > start) lease->report_corrupt(std::max(range.from, start));
   }
 }
 
@@ -76,7 +75,7 @@ task<std::optional<log::scrub_result>> scrub_log(shard_context& shard, partition
   if (found.corrupt.empty() && !found.disk_error) co_return found;
   if (store->is_closed() || !lease.is_undisturbed() || !step->is_current(lease->log())) co_return std::nullopt;
   if (found.disk_error && found.disk_error->code == errc::busy) co_return std::nullopt;  // no file descriptor
-  report_scrub_result(shard, *store, lease, found);
+  report_scrub_result(shard, lease, found);
   co_return found;
 }
 

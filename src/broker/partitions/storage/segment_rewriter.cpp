@@ -1,6 +1,7 @@
 #include "segment_rewriter.hpp"
 
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/log/producer_rebuild.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -93,6 +94,26 @@ task<result<log::segment_damage>> segment_rewriter::write(partition* p, const lo
   }
   co_await on_worker(shard_, work_class::bulk, [&] { job.clear(disk); });
   co_return is_current && !is_done ? is_done.error() : interrupted_repair();
+}
+
+task<result<void>> segment_rewriter::rebuild_producers(const log_lease* lease) {
+  log::producer_rebuild job((*lease)->log(), shard_.now.wall);
+  while (may_continue(*lease)) {
+    auto& p = **lease;
+    const auto is_done = p.maintain([&](log::partition_log& log) {
+      auto advanced = job.advance(log);
+      log.high_watermark_moved(p.high_watermark());
+      return advanced;
+    });
+    if (!is_done) co_return is_done.error();
+    if (*is_done) {
+      progress_.wake_watchers(p);  // the last stable offset can have moved
+      co_return result<void>{};
+    }
+    const auto ran = co_await on_worker(shard_, work_class::bulk, [&] { return job.run(shard_.disk()); });
+    if (!ran) co_return ran;
+  }
+  co_return interrupted_repair();
 }
 
 task<> segment_rewriter::place_segment(partition_key key) {

@@ -31,6 +31,8 @@ class segment_rewriter {
   // Returns the damage that remains.
   task<result<log::segment_damage>> rewrite(const log_lease* lease, const log::segment_damage* damage,
                                             std::vector<log::range_copy> copies);
+  // Only if the log has unreplayed batches.
+  task<result<void>> rebuild_producers(const log_lease* lease);
   void close() { is_closed_ = true; }
   bool may_continue(const log_lease& lease) const { return !is_closed_ && lease.is_uncut(); }
 

@@ -1,0 +1,206 @@
+// Corrupt batches and transaction indexes never change the outcome of a transaction.
+#include "jackdaw/log/producer_rebuild.hpp"
+
+#include <gmock/gmock.h>
+
+#include "jackdaw/log/scrub.hpp"
+#include "jackdaw/log/segment_repair.hpp"
+#include "log_fixture.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+using ::testing::ElementsAre;
+
+class producer_rebuild_test : public log_fixture {
+ protected:
+  producer_rebuild_test() { start(); }
+
+  // Producer 7 commits offset 0, aborts offsets 2 and 3, and leaves a transaction open at offset 6.
+  void start() {
+    log.reset();
+    ASSERT_TRUE(disk.remove_all(dir) && disk.sync_directory("/data"));
+    open(true);
+    positions = {0};
+    sequence = 0;
+    for (const char step : std::string_view("dcddapd")) write(step);
+    for (int i = 0; i < 6; ++i) write('p');
+    flush();
+    original = disk.content(first_log_path());
+  }
+  // Transactional data, a commit, an abort, or a plain batch.
+  void write(char step) {
+    const auto out = step == 'd'   ? append(make_batch(1, "v", 1000, from_producer(7, 0, sequence++, true)))
+                     : step == 'p' ? append(make_batch(1, "v", 1000))
+                                   : append(make_marker(7, 0, step == 'c'), append_origin::coordinator);
+    ASSERT_TRUE(out.ok()) << out.message;
+    positions.push_back(log->size_bytes());
+  }
+  // Replays batches that recovery does not scan, as a crash does in a large segment.
+  void open_without_snapshot() {
+    const auto snapshot = dir + "/000000000000000000" + std::to_string(log->log_end_offset().value()) + ".snapshot";
+    close();
+    static_cast<void>(disk.remove(snapshot));
+    open(false, true);
+  }
+  void restart(crash_kind kind) {
+    const offset synced = log->recovery_point();
+    log.reset();
+    disk.crash(kind);
+    open(false, false, synced);
+  }
+  void repair() {
+    ASSERT_TRUE(log->roll(now));
+    flush();
+    auto scan = corruption_scan::prepare(*log, disk, offset{0});
+    ASSERT_TRUE(scan->run(1 << 20).value());
+    std::vector<range_copy> copies;
+    for (const auto& range : scan->damage().ranges) {
+      const auto position = positions.at(static_cast<std::size_t>(range.offsets.first.value()));
+      copies.emplace_back(range, history_of(*log)).add({bytes_view(original).subspan(position), offset{13}});
+    }
+    segment_repair job(*log, scan->damage(), std::move(copies));
+    ASSERT_TRUE(job.run(disk, 1 << 20).value() && job.put_into(*log, now));
+    auto removal = log->prepare_removal(now);
+    ASSERT_TRUE(removal.run(disk));
+    log->removal_done(std::move(removal));
+  }
+  void rebuild() {
+    producer_rebuild job(*log, now);
+    while (!job.advance(*log).value()) ASSERT_TRUE(job.run(disk));
+  }
+  std::int64_t stable_end() {
+    log->high_watermark_moved(log->log_end_offset());
+    return log->last_stable_offset(log->log_end_offset()).value();
+  }
+  // Producer, first offset and marker of each aborted transaction.
+  std::vector<std::int64_t> aborted() {
+    std::vector<std::int64_t> out;
+    const auto found = log->find_aborted(offset{0}).run(log->log_end_offset());
+    for (const auto& one : found.value())
+      out.insert(out.end(), {one.id.value(), one.first_offset.value(), one.last_offset.value()});
+    return out;
+  }
+  bool scrub_finds_corruption() {
+    bool has_found = false;
+    for (std::optional<scrub_cursor> cursor = scrub_cursor{}; cursor;) {
+      const auto step = scrub_step::prepare(*log, *cursor);
+      const auto found = step ? step->run(disk, 150) : scrub_result{};
+      has_found = has_found || !found.corrupt.empty();
+      cursor = found.next;
+    }
+    return has_found;
+  }
+
+  const std::string index_path = dir + "/00000000000000000000.txnindex";
+  std::vector<std::size_t> positions;
+  std::vector<std::byte> original;
+  std::int32_t sequence = 0;
+};
+
+TEST_F(producer_rebuild_test, no_corrupt_byte_changes_a_transaction_whenever_the_broker_stops) {
+  for (std::size_t batch = 0; batch < 7; ++batch) {
+    for (std::size_t at = positions[batch]; at < positions[batch + 1]; ++at) {
+      const auto field = at - positions[batch];
+      if (field >= protocol::batch_field::leader_epoch && field < protocol::batch_field::magic) continue;
+      SCOPED_TRACE(std::to_string(batch) + " at " + std::to_string(field));
+      ASSERT_NO_FATAL_FAILURE(start());
+      disk.flip_bit(first_log_path(), at, 4);
+      open_without_snapshot();
+      ASSERT_EQ(log->log_end_offset(), offset{13});
+      ASSERT_THAT(report.corrupt_batches, ElementsAre(offset{0} + static_cast<std::int64_t>(batch)));
+      write('a');
+      ASSERT_NO_FATAL_FAILURE(repair());
+      ASSERT_LE(stable_end(), batch);
+      if (at % 3 == 0) rebuild();
+      if (at % 4 == 0) {
+        close();
+        open(false, true);
+      } else if (at % 12 != 3) {
+        ASSERT_TRUE(log->roll(now));
+        restart(crash_kind::worst);
+      }
+      ASSERT_EQ(first_unreplayed(*log), no_offset);
+      ASSERT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 6, 13));
+      ASSERT_EQ(stable_end(), 14);
+    }
+  }
+}
+
+TEST_F(producer_rebuild_test, readers_wait_only_for_a_transaction_that_may_lack_its_marker) {
+  write('c');
+  flush();
+  disk.flip_bit(first_log_path(), positions[5] + 65, 0);
+  open_without_snapshot();
+  EXPECT_EQ(stable_end(), 14);
+  disk.flip_bit(first_log_path(), positions[4] + 65, 0);
+  open_without_snapshot();
+  EXPECT_EQ(stable_end(), 2);
+  rebuild();
+  EXPECT_EQ(first_unreplayed(*log), offset{4});
+  EXPECT_EQ(stable_end(), 2);
+}
+
+TEST_F(producer_rebuild_test, a_rebuild_includes_the_batches_that_arrive_meanwhile) {
+  disk.flip_bit(first_log_path(), positions[1] + protocol::batch_field::length, 1);
+  ASSERT_TRUE(log->truncate_to(offset{12}));
+  EXPECT_EQ(first_unreplayed(*log), offset{1});
+  repair();
+  producer_rebuild job(*log, now);
+  ASSERT_FALSE(job.advance(*log).value());
+  write('a');
+  ASSERT_TRUE(job.run(disk));
+  write('d');
+  ASSERT_TRUE(job.advance(*log).value());
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 6, 12));
+  EXPECT_EQ(stable_end(), 13);
+}
+
+TEST_F(producer_rebuild_test, corruption_below_the_log_start_offset_needs_no_repair) {
+  disk.flip_bit(first_log_path(), positions[1] + 65, 0);
+  open_without_snapshot();
+  ASSERT_TRUE(log->move_log_start(offset{2}));
+  rebuild();
+  EXPECT_EQ(first_unreplayed(*log), no_offset);
+  EXPECT_EQ(stable_end(), 6);
+}
+
+TEST_F(producer_rebuild_test, opening_corrects_the_transaction_index_that_it_replays) {
+  for (std::size_t at = 0; at < 34; ++at) {
+    disk.flip_bit(index_path, at, 0);
+    restart(crash_kind::process);
+    ASSERT_THAT(aborted(), ElementsAre(7, 2, 4)) << at;
+  }
+  close();
+  disk.flip_bit(index_path, 0, 0);
+  open(false, true);
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
+TEST_F(producer_rebuild_test, the_scrub_finds_a_wrong_transaction_index_and_a_rewrite_corrects_it) {
+  ASSERT_TRUE(log->roll(now));
+  write('a');
+  ASSERT_TRUE(log->roll(now));
+  flush();
+  for (std::size_t at = 0; at < 33; ++at) {
+    ASSERT_FALSE(scrub_finds_corruption()) << at;
+    disk.flip_bit(index_path, at, 0);
+    ASSERT_TRUE(scrub_finds_corruption()) << at;
+    repair();
+    ASSERT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 6, 13)) << at;
+  }
+  disk.flip_bit(dir + "/00000000000000000013.txnindex", 17, 0);
+  EXPECT_TRUE(scrub_finds_corruption()) << "only the snapshot has this transaction's first offset";
+}
+
+TEST_F(producer_rebuild_test, a_corrupt_sequence_does_not_make_a_new_batch_a_duplicate) {
+  const auto position = log->size_bytes();
+  for (const std::int32_t i : {0, 1}) ASSERT_TRUE(append(make_batch(1, "v", 1000, from_producer(8, 0, i))).ok());
+  close();
+  disk.flip_bit(first_log_path(), position + protocol::batch_field::base_sequence + 3, 1);
+  open(false, true);
+  EXPECT_EQ(append(make_batch(1, "new", 1000, from_producer(8, 0, 2))).base_offset, offset{15});
+}
+
+}  // namespace
+}  // namespace jackdaw::log
