@@ -121,12 +121,12 @@ bool partition_log::admit(mutable_bytes bytes, const append_options& options, ap
                ", but the log end offset is " + std::to_string(log_end_.value()));
     return false;
   }
-  if (!state_ || state_->producers.empty()) return true;
+  if (!state_ || (state_->producers.empty() && !state_->gap)) return true;
   for_each_batch(bytes, [&](const mutable_batch& batch) {
     if (!out.ok() || !batch.has_producer_id()) return;
     producer_table::verdict verdict;
     if (!batch.is_control()) {
-      verdict = state_->producers.check_data(batch, options.original);
+      verdict = state_->check_data(batch, options.original);
     } else if (auto marker = parse_marker(batch, scratch.reader); marker && *marker) {
       verdict = state_->producers.check_marker(**marker, options.marker_epoch_rises);
       if (verdict.error == append_error::none && options.marker_epoch_rises &&
@@ -137,6 +137,7 @@ bool partition_log::admit(mutable_bytes bytes, const append_options& options, ap
         return;
       }
     }
+    if (verdict.error == append_error::kafka_storage_error) out.storage = errc::busy;
     if (verdict.error != append_error::none) refuse(out, verdict.error, std::move(verdict.message));
     if (verdict.duplicate && options.origin == append_origin::client) answer_duplicate(*verdict.duplicate, out);
   });

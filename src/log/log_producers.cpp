@@ -18,6 +18,14 @@ result<bool> has_intact_batch(const result<segment_view>& v, offset at) {
   return *step == scan_step::found && protocol::validate(batches.batch());
 }
 
+bool has_corrupt_txn_index(const partition_log& log, std::size_t index) {
+  const auto& segments = log_upkeep::state_of(log)->segments;
+  const offset end = index + 1 < segments.size() ? segments[index + 1].base() : log.log_end_offset();
+  return segments[index].has_txn_index() &&
+         is_txn_index_corrupt(log_upkeep::disk_of(log),
+                              segment_path(log.directory(), segments[index].base(), ".txnindex"), end);
+}
+
 }  // namespace
 
 result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_from) {
@@ -44,13 +52,16 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
   for (; !s.snapshots.empty(); s.snapshots.pop_back()) {
     const offset at = s.snapshots.back();
     const std::string path = segment_path(directory_, at, ".snapshot");
+    if (at > first && at <= log_end_ && has_corrupt_txn_index(*this, s.segment_of(at - 1))) {
+      // Only an earlier snapshot can restore the entries. This one must be gone before the index is changed.
+      auto removed = disk_.remove(path);
+      if (removed || removed.error().code == errc::not_found) removed = disk_.sync_directory(directory_);
+      if (!removed) return removed.error();
+      continue;
+    }
     // A snapshot from before the first segment lacks the batches that were deleted since: it is better to know nothing
-    // of a producer. After a corrupt transaction index, only an earlier snapshot can restore the entries.
-    const segment& before = s.segments[s.segment_of(at - 1)];
-    const bool follows_corrupt_index =
-        at > first && at <= log_end_ && before.has_txn_index() &&
-        is_txn_index_corrupt(disk_, segment_path(directory_, before.base(), ".txnindex"));
-    if (at >= first && at <= log_end_ && !follows_corrupt_index) {
+    // of a producer.
+    if (at >= first && at <= log_end_) {
       auto bytes = read_whole(disk_, path);
       // No local records could replace the snapshot at the local log start offset.
       const bool is_irreplaceable = at == remote_until_ && at > log_start_;
@@ -69,9 +80,9 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
 
 result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offset rebuild_from) {
   state& s = *log.state_;
-  // The stored entries can be better than those of a replay that lacks corrupt or remote batches.
+  // The stored entries can be better than those of a replay that lacks corrupt, discarded or remote batches.
   const bool lacks_remote = log.remote_until_ > log.log_start_ && !std::ranges::binary_search(s.snapshots, replay.from);
-  const offset known_from = replay.skipped || lacks_remote ? rebuild_from : replay.from;
+  const offset known_from = replay.skipped || replay.may_lack_marker || lacks_remote ? rebuild_from : replay.from;
   if (s.gap) s.gap->skipped.stable_end = offset{0};  // after a failure, the indexes can lack entries
   std::vector<aborted_transaction> missing;
   for (std::size_t i = s.segment_of(std::min(replay.from, rebuild_from - 1)); i < s.segments.size(); ++i) {
@@ -97,8 +108,9 @@ result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offse
   static_cast<void>(log.write_unwritten_aborts());  // tried again before each flush
   auto before = std::exchange(s.producers, std::move(replay.producers));
   if (s.gap) before = s.gap->from == replay.from ? std::move(s.gap->producers) : producer_table{};
-  s.gap = replay.skipped ? std::make_unique<replay_gap>(replay_gap{*replay.skipped, replay.from, std::move(before)})
-                         : nullptr;
+  s.gap = replay.skipped
+              ? std::make_unique<replay_gap>(replay_gap{std::move(*replay.skipped), replay.from, std::move(before)})
+              : nullptr;
   return {};
 }
 

@@ -54,6 +54,20 @@ std::size_t partition_log::state::segment_of(offset at) const noexcept {
   return after == segments.begin() ? 0 : static_cast<std::size_t>(after - segments.begin() - 1);
 }
 
+producer_table::verdict partition_log::state::check_data(const protocol::batch_view& batch,
+                                                         std::optional<offset> original) const {
+  auto verdict = producers.check_data(batch, original);
+  if (!gap || !gap->skipped.may_concern(batch)) return verdict;
+  const bool is_known =
+      verdict.error == append_error::none && producers.has_batch_from(batch.producer_id(), gap->skipped.end);
+  if (is_known || verdict.duplicate != nullptr) return verdict;
+  return {append_error::kafka_storage_error,
+          "the sequence of producer " + std::to_string(batch.producer_id().value()) +
+              " is unknown until the corrupt batch at offset " + std::to_string(gap->skipped.first.value()) +
+              " is repaired or discarded; run jackdaw cluster explain",
+          nullptr};
+}
+
 bool partition_log::state::needs_replay(offset recovery_point) const noexcept {
   const auto is_trusted = [=](const aborted_transaction& one) { return one.last_offset < recovery_point; };
   return gap != nullptr || std::ranges::any_of(unwritten_aborts, is_trusted) ||

@@ -133,6 +133,8 @@ struct partition_log::state {
   void forget_aborts_from(offset end) {
     std::erase_if(unsynced_aborts, [end](const unsynced_abort& a) { return a.entry.aborted.last_offset >= end; });
   }
+  // As producer_table::check_data(), but a retriable error while corrupt batches may hide the producer's sequences.
+  producer_table::verdict check_data(const protocol::batch_view& batch, std::optional<offset> original) const;
   // Whether the next open must replay from the newest snapshot, so that no newer one may be written.
   bool needs_replay(offset recovery_point) const noexcept;
   void names_changed() noexcept { directory_changed = ++sequence; }

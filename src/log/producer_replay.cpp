@@ -2,33 +2,53 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/range_copy.hpp"
 #include "log_upkeep.hpp"
 #include "marker.hpp"
 #include "repair/segment_walk.hpp"
 
 namespace jackdaw::log {
 
+bool skipped_batches::may_concern(const protocol::batch_view& batch) const noexcept {
+  return has_unknown_headers || std::ranges::any_of(identities, [&batch](const auto& one) {
+           return one.first == batch.producer_id() || one.second == batch.crc();
+         });
+}
+
+void producer_replay::skip(file& f, const corrupt_range& range, offset log_start) {
+  if (std::max(range.offsets.first, next) >= range.offsets.end) return;
+  // It may hide the marker of any open transaction, but their records are deleted. A later batch opens one again.
+  if (range.offsets.end <= log_start) return producers.forget_open_transactions();
+  if (!skipped) skipped = {std::max({range.offsets.first, next, log_start})};
+  skipped->stable_end = std::min(skipped->stable_end, producers.first_open().value_or(skipped->stable_end));
+  skipped->end = range.offsets.end;
+  header_scanner headers(f, range.position, range.position + range.size_bytes, wait_mode::may_wait);
+  if (const auto step = headers.next(); range.is_framed && step && *step == scan_step::found) {
+    skipped->identities.emplace_back(headers.header().producer_id(), headers.header().crc());
+  } else {
+    skipped->has_unknown_headers = true;
+  }
+}
+
 result<void> producer_replay::apply(const segment_view& v, offset log_start, timestamp_ms now) {
   const auto start = scan_start_for(v, std::max(next, v.base), wait_mode::may_wait);
   if (!start) return start.error();
   std::size_t seen = 0;
-  const auto skip = [&](std::span<const corrupt_range> ranges) {
-    for (; seen < ranges.size(); ++seen) {
-      const offset first = std::max({ranges[seen].offsets.first, next, log_start});
-      if (first >= ranges[seen].offsets.end) continue;
-      if (!skipped) skipped = {first};
-      skipped->stable_end = std::min(skipped->stable_end, producers.first_open().value_or(skipped->stable_end));
-    }
+  const auto skip_new = [&](std::span<const corrupt_range> ranges) {
+    for (; seen < ranges.size(); ++seen) skip(*v.log_file, ranges[seen], log_start);
   };
   const auto ranges = walk_segment(v, **start, [&](const auto& batch, std::span<const corrupt_range> before) {
-    skip(before);
-    if (batch.last_offset() >= next) apply(batch, now);
+    skip_new(before);
+    if (batch.last_offset() < next) return;
+    if (!is_discarded(batch)) return apply(batch, now);
+    if (batch.last_offset() < log_start) producers.forget_open_transactions();
+    may_lack_marker = may_lack_marker || producers.first_open();
   });
   if (!ranges) return ranges.error();
-  // A failing disk could otherwise hide all recent batches, and their retries would be appended twice.
+  // A failing disk could hide all recent batches. Another replica is then the better leader.
   if (std::ranges::any_of(*ranges, [](const corrupt_range& r) { return r.is_unreadable && !r.is_framed; }))
     return fail(errc::io, "batch headers of segment " + std::to_string(v.base.value()) + " are unreadable");
-  skip(*ranges);
+  skip_new(*ranges);
   next = std::max(next, v.end);
   return {};
 }

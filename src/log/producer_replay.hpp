@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/log/corruption_scan.hpp"
@@ -17,6 +18,13 @@ struct skipped_batches {
   offset first;
   // The start of the oldest transaction that was open at one of them, and whose marker may therefore be missing.
   offset stable_end{INT64_MAX};
+  offset end = first;  // of the last one
+  // From their headers. A retry has the same producer ID and CRC, and the corruption rarely covers both.
+  std::vector<std::pair<producer_id, std::uint32_t>> identities{};
+  bool has_unknown_headers = false;
+
+  // Whether this batch of a client may repeat or continue one of them.
+  bool may_concern(const protocol::batch_view& batch) const noexcept;
 };
 
 // Continues a producer table with the batches from an offset on. It applies only batches that it has verified.
@@ -27,12 +35,14 @@ struct producer_replay {
   offset next = from;
   std::vector<aborted_transaction> aborted{};
   std::optional<skipped_batches> skipped{};
+  bool may_lack_marker = false;  // a transaction was open at a discarded batch
   protocol::record_reader reader{};
 
-  // Applies the segment's batches from `next` on. Corruption below `log_start` is ignored, since no repair covers it.
+  // Applies the segment's batches from `next` on. Corruption below `log_start` needs no repair.
   result<void> apply(const segment_view& v, offset log_start, timestamp_ms now);
   // The caller has verified the batch. Only a control batch needs more than its header.
   void apply(const protocol::batch_view& batch, timestamp_ms now);
+  void skip(file& f, const corrupt_range& range, offset log_start);
 };
 
 // What a log keeps after an incomplete replay, to repeat it. See producer_rebuild.hpp.

@@ -142,6 +142,11 @@ producer_table::verdict producer_table::check_marker(const transaction_marker& m
   return {};
 }
 
+bool producer_table::has_batch_from(producer_id id, offset from) const noexcept {
+  const auto found = entries_.find(id);
+  return found != entries_.end() && found->second.has_batches() && found->second.last_batch().last_offset >= from;
+}
+
 bool producer_table::has_epoch(producer_id id, producer_epoch epoch) const noexcept {
   const auto found = entries_.find(id);
   return found != entries_.end() && epoch == found->second.epoch;
@@ -255,6 +260,10 @@ std::optional<offset> producer_table::first_unstable() const noexcept {
   auto first = first_open();
   if (!unreplicated_.empty() && (!first || unreplicated_.begin()->first < *first)) first = unreplicated_.begin()->first;
   return first;
+}
+
+void producer_table::forget_open_transactions() {
+  for (const auto& [start, id] : std::exchange(open_, {})) entries_.at(id).transaction_start = no_offset;
 }
 
 void producer_table::high_watermark_moved(offset high_watermark) {

@@ -105,6 +105,8 @@ class producer_table {
   // `must_rise`: the marker's epoch is above that of the records that it ends.
   verdict check_marker(const transaction_marker& marker, bool must_rise) const;
   transaction_progress progress_of(producer_id id, producer_epoch epoch) const noexcept;
+  // Whether the producer's last batch is at or after that offset.
+  bool has_batch_from(producer_id id, offset from) const noexcept;
   // Whether the last epoch of the producer, or of a marker for it, was this one here.
   bool has_epoch(producer_id id, producer_epoch epoch) const noexcept;
 
@@ -130,6 +132,7 @@ class producer_table {
   std::optional<offset> first_open() const noexcept {
     return open_.empty() ? std::nullopt : std::optional(open_.begin()->first);
   }
+  void forget_open_transactions();
   void high_watermark_moved(offset high_watermark);
   // The log's start has moved to `log_start`.
   void log_start_moved(offset log_start);

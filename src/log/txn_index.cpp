@@ -94,12 +94,12 @@ bool may_follow(const aborted_transaction& entry, offset last_marker) noexcept {
 
 }  // namespace
 
-bool is_txn_index_corrupt(disk& d, const std::string& path) {
+bool is_txn_index_corrupt(disk& d, const std::string& path, offset end) {
   const auto entries = read_txn_index(d, path);
   if (!entries) return entries.error().code == errc::corrupt;
   offset last_marker = no_offset;
-  return !std::ranges::all_of(*entries, [&last_marker](const aborted_transaction& entry) {
-    return may_follow(entry, std::exchange(last_marker, entry.last_offset));
+  return !std::ranges::all_of(*entries, [&](const aborted_transaction& entry) {
+    return entry.last_offset < end && may_follow(entry, std::exchange(last_marker, entry.last_offset));
   });
 }
 

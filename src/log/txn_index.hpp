@@ -20,8 +20,9 @@ result<void> write_txn_entry(file& index, std::uint64_t position, const aborted_
 // Makes the file, with exactly these entries; it isn't synced.
 result<std::shared_ptr<file>> write_txn_index(disk& d, const std::string& path,
                                               const std::vector<aborted_transaction>& entries);
-// Whether an entry is impossible. The file has no checksum, so only a replay shows that the others are right.
-bool is_txn_index_corrupt(disk& d, const std::string& path);
+// Whether an entry is impossible in a segment that ends at `end`. The file has no checksum, so only a replay shows that
+// the others are right.
+bool is_txn_index_corrupt(disk& d, const std::string& path, offset end);
 
 struct txn_index_cut {
   offset last_marker = no_offset;   // of the remaining entries

@@ -236,13 +236,13 @@ class other_batch final : public fault {
 };
 
 constexpr option_rule corruption_options[] = {
-    fault_every, fault_odds, {"where", option_type::word, "any", "any closed"}};
+    fault_every, fault_odds, {"where", option_type::word, "any", "any synced"}};
 
 // One committed batch is corrupt on one replica, and another on all the others. The fault reports them as a scrub
 // would, and is undone only when every replica has both again.
 class corrupt_batches final : public fault {
  public:
-  explicit corrupt_batches(const option_values& o) : is_only_closed_(o.word("where") == "closed") {}
+  explicit corrupt_batches(const option_values& o) : is_only_synced_(o.word("where") == "synced") {}
   bool strike(world& w, random_source& random) override {
     if (!w.is_whole() || !is_undone(w)) return false;
     log_ = static_cast<log_number>(random.below(w.log_count()));
@@ -250,7 +250,7 @@ class corrupt_batches final : public fault {
     for (const auto& n : w.brokers()) {
       const auto* p = partition_on(w, *n);
       end = std::min(end, p != nullptr ? p->high_watermark() : offset{0});
-      if (is_only_closed_) end = std::min(end, end_of_synced_segments(w, *n));
+      if (is_only_synced_) end = std::min(end, recovery_point(w, *n));
     }
     if (end < offset{2}) return false;
     const auto draw = [&] {
@@ -313,16 +313,9 @@ class corrupt_batches final : public fault {
     return topic != nullptr ? const_cast<broker::partition*>(n.find_log(topic->id(), partition)) : nullptr;
   }
   // Recovery treats a corrupt batch after this offset as a torn write.
-  offset end_of_synced_segments(world& w, sim_node& n) const {
-    const auto& topic = w.topic_of(log_).name;
-    const auto partition = w.partition_of(log_).second;
-    const auto synced = checkpoint_of(n.disk(), "/data/recovery-point-offset-checkpoint", topic, partition);
-    offset end{0};
-    for (const auto& path : segments_of(n.disk(), n.path_of(topic, partition))) {
-      const offset base{std::stoll(path.substr(path.rfind('/') + 1))};
-      if (base <= synced) end = base;
-    }
-    return end;
+  offset recovery_point(world& w, sim_node& n) const {
+    return checkpoint_of(n.disk(), "/data/recovery-point-offset-checkpoint", w.topic_of(log_).name,
+                         w.partition_of(log_).second);
   }
   std::optional<stored_batch> find(world& w, sim_node& n, offset from) const {
     for (const auto& path : segments_of(n.disk(), n.path_of(w.topic_of(log_).name, w.partition_of(log_).second))) {
@@ -348,7 +341,7 @@ class corrupt_batches final : public fault {
     flips_.push_back({n.id(), {bytes.begin(), bytes.end()}, at - batch->place.begin});
   }
 
-  bool is_only_closed_;
+  bool is_only_synced_;
   log_number log_ = 0;
   std::vector<stored_batch> batches_;
   std::vector<flipped_bit> flips_;  // empty before the final check, which waits for is_undone()

@@ -2,6 +2,7 @@
 // until a rebuild has completed its producer state:
 //   - It writes no producer snapshot, so a restart repeats the replay.
 //   - Its last stable offset stays below every transaction whose outcome may be wrong.
+//   - It rejects, with a retriable error, the batches of producers whose sequence may be unknown.
 //   - The caller must not compact it, or move it to another data directory.
 #pragma once
 

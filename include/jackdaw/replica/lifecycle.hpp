@@ -101,8 +101,7 @@ constexpr operation_set blockers_of(operation next) noexcept {
     case repair: return {truncation, move, compaction, repair, failed_sync};
     case removal_checkpoint: return {removal_checkpoint};
     case directory_switch:
-      return {batch_check, directory_switch, truncation,        failed_sync,
-              recovery,    retention,        directory_cleanup, partial_replay};
+      return {batch_check, directory_switch, truncation, failed_sync, recovery, retention, directory_cleanup};
     case move:
     case directory_cleanup:
     case required_sync:

@@ -28,6 +28,7 @@ struct segment_repair::rewrite {
   std::uint64_t position = 0;
   std::size_t next_copy = 0;
   offset next = source.base();
+  offset first_transactional{INT64_MAX};  // of the replacements
 
   result<void> open(disk& d);
   result<void> copy_intact_batch(disk& d);
@@ -90,6 +91,7 @@ result<void> segment_repair::rewrite::replace_range(disk& d) {
   protocol::batch_iterator batches(replacement);
   for (auto batch = batches.next(); batch && *batch; batch = batches.next()) {
     const auto& one = **batch;
+    if (one.is_transactional()) first_transactional = std::min(first_transactional, one.base_offset());
     if (!protocol::validate(one)) {
       const offset_range offsets{one.base_offset(), one.next_offset()};
       remaining.ranges.push_back(
@@ -164,7 +166,7 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
     return false;
   // The skipped batches have become readable, but their transactions are still unknown.
   if (auto& gap = log_upkeep::state_of(log)->gap; gap && gap->skipped.first < r.end) {
-    gap->skipped.stable_end = std::min(gap->skipped.stable_end, std::max(gap->from, r.source.base()));
+    gap->skipped.stable_end = std::min(gap->skipped.stable_end, std::max(gap->from, r.first_transactional));
     gap->is_repaired = true;
   }
   return true;

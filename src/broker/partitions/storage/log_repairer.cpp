@@ -257,6 +257,7 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
   to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
   note(p, std::move(*remaining));
   for (auto& event : repaired) shard_.report_event(std::move(event));
+  co_await rebuild_producers(lease);
   co_return result<void>{};
 }
 
