@@ -20,10 +20,25 @@ result<bool> has_intact_batch(const result<segment_view>& v, offset at) {
 
 bool has_corrupt_txn_index(const partition_log& log, std::size_t index) {
   const auto& segments = log_upkeep::state_of(log)->segments;
-  const offset end = index + 1 < segments.size() ? segments[index + 1].base() : log.log_end_offset();
+  // After a truncation, the last index still has the entries of the truncated markers.
+  const offset log_end = log.truncations() == 0 ? log.log_end_offset() : offset{INT64_MAX};
+  const offset end = index + 1 < segments.size() ? segments[index + 1].base() : log_end;
   return segments[index].has_txn_index() &&
          is_txn_index_corrupt(log_upkeep::disk_of(log),
                               segment_path(log.directory(), segments[index].base(), ".txnindex"), end);
+}
+
+result<void> recover_outcomes(const partition_log& log, producer_replay& replay, offset rebuild_from) {
+  if (replay.discarded.empty()) return {};
+  for (const segment& one : log_upkeep::state_of(log)->segments) {
+    if (!one.has_txn_index() || one.end() <= replay.from) continue;
+    auto stored = read_txn_index(log_upkeep::disk_of(log), segment_path(log.directory(), one.base(), ".txnindex"));
+    if (!stored && stored.error().code != errc::corrupt) return stored.error();
+    if (!stored) continue;
+    std::erase_if(*stored, [=](const aborted_transaction& entry) { return entry.last_offset >= rebuild_from; });
+    replay.recover_outcomes(*stored);
+  }
+  return {};
 }
 
 }  // namespace
@@ -80,9 +95,10 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
 
 result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offset rebuild_from) {
   state& s = *log.state_;
-  // The stored entries can be better than those of a replay that lacks corrupt, discarded or remote batches.
+  if (auto recovered = recover_outcomes(log, replay, rebuild_from); !recovered) return recovered;
+  // The stored entries can be better than those of a replay that lacks corrupt or remote batches.
   const bool lacks_remote = log.remote_until_ > log.log_start_ && !std::ranges::binary_search(s.snapshots, replay.from);
-  const offset known_from = replay.skipped || replay.may_lack_marker || lacks_remote ? rebuild_from : replay.from;
+  const offset known_from = replay.skipped || lacks_remote ? rebuild_from : replay.from;
   if (s.gap) s.gap->skipped.stable_end = offset{0};  // after a failure, the indexes can lack entries
   std::vector<aborted_transaction> missing;
   for (std::size_t i = s.segment_of(std::min(replay.from, rebuild_from - 1)); i < s.segments.size(); ++i) {

@@ -57,10 +57,11 @@ std::size_t partition_log::state::segment_of(offset at) const noexcept {
 producer_table::verdict partition_log::state::check_data(const protocol::batch_view& batch,
                                                          std::optional<offset> original) const {
   auto verdict = producers.check_data(batch, original);
-  if (!gap || !gap->skipped.may_concern(batch)) return verdict;
-  const bool is_known =
-      verdict.error == append_error::none && producers.has_batch_from(batch.producer_id(), gap->skipped.end);
-  if (is_known || verdict.duplicate != nullptr) return verdict;
+  if (!gap) return verdict;
+  const bool is_current = producers.has_batch_from(batch.producer_id(), gap->skipped.end);
+  const bool is_out_of_order = verdict.error == append_error::out_of_order_sequence_number;
+  if (!gap->skipped.may_concern(batch) && (is_current || !is_out_of_order)) return verdict;
+  if ((is_current && verdict.error == append_error::none) || verdict.duplicate != nullptr) return verdict;
   return {append_error::kafka_storage_error,
           "the sequence of producer " + std::to_string(batch.producer_id().value()) +
               " is unknown until the corrupt batch at offset " + std::to_string(gap->skipped.first.value()) +

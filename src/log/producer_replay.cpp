@@ -11,20 +11,35 @@ namespace jackdaw::log {
 
 bool skipped_batches::may_concern(const protocol::batch_view& batch) const noexcept {
   return has_unknown_headers || std::ranges::any_of(identities, [&batch](const auto& one) {
-           return one.first == batch.producer_id() || one.second == batch.crc();
+           return one.id == batch.producer_id() ||
+                  (one.timestamp == batch.base_timestamp() && one.sequence == batch.base_sequence());
          });
 }
 
+void producer_replay::recover_outcomes(std::span<const aborted_transaction> stored) {
+  const auto is_discarded_in = [this](offset first, offset end) {
+    return std::ranges::any_of(discarded,
+                               [=](offset_range r) { return std::max(r.first, first) < std::min(r.end, end); });
+  };
+  for (const auto& entry : stored) {
+    const auto at = std::ranges::lower_bound(aborted, entry.last_offset, {}, &aborted_transaction::last_offset);
+    if (at == aborted.end() || at->last_offset != entry.last_offset) {
+      if (is_discarded_in(entry.last_offset, entry.last_offset + 1)) aborted.insert(at, entry);
+    } else if (is_discarded_in(at->first_offset, entry.first_offset)) {
+      at->first_offset = entry.first_offset;  // the replay has joined two transactions
+    }
+  }
+}
+
 void producer_replay::skip(file& f, const corrupt_range& range, offset log_start) {
-  if (std::max(range.offsets.first, next) >= range.offsets.end) return;
-  // It may hide the marker of any open transaction, but their records are deleted. A later batch opens one again.
-  if (range.offsets.end <= log_start) return producers.forget_open_transactions();
+  if (std::max({range.offsets.first, next, log_start}) >= range.offsets.end) return;
   if (!skipped) skipped = {std::max({range.offsets.first, next, log_start})};
   skipped->stable_end = std::min(skipped->stable_end, producers.first_open().value_or(skipped->stable_end));
   skipped->end = range.offsets.end;
   header_scanner headers(f, range.position, range.position + range.size_bytes, wait_mode::may_wait);
   if (const auto step = headers.next(); range.is_framed && step && *step == scan_step::found) {
-    skipped->identities.emplace_back(headers.header().producer_id(), headers.header().crc());
+    const auto& header = headers.header();
+    skipped->identities.push_back({header.producer_id(), header.base_timestamp(), header.base_sequence()});
   } else {
     skipped->has_unknown_headers = true;
   }
@@ -37,17 +52,24 @@ result<void> producer_replay::apply(const segment_view& v, offset log_start, tim
   const auto skip_new = [&](std::span<const corrupt_range> ranges) {
     for (; seen < ranges.size(); ++seen) skip(*v.log_file, ranges[seen], log_start);
   };
+  // A repair drops deleted batches, with any markers. The earlier records of their transactions are deleted too.
+  offset end = next;
+  const auto continue_at = [&](offset at) {
+    if (at > end && end < log_start) producers.forget_open_transactions();
+  };
   const auto ranges = walk_segment(v, **start, [&](const auto& batch, std::span<const corrupt_range> before) {
+    if (batch.last_offset() >= next) continue_at(is_discarded(batch) ? batch.next_offset() : batch.base_offset());
     skip_new(before);
     if (batch.last_offset() < next) return;
-    if (!is_discarded(batch)) return apply(batch, now);
-    if (batch.last_offset() < log_start) producers.forget_open_transactions();
-    may_lack_marker = may_lack_marker || producers.first_open();
+    end = batch.next_offset();
+    if (is_discarded(batch) && producers.first_open()) discarded.push_back({batch.base_offset(), end});
+    apply(batch, now);
   });
   if (!ranges) return ranges.error();
   // A failing disk could hide all recent batches. Another replica is then the better leader.
   if (std::ranges::any_of(*ranges, [](const corrupt_range& r) { return r.is_unreadable && !r.is_framed; }))
     return fail(errc::io, "batch headers of segment " + std::to_string(v.base.value()) + " are unreadable");
+  continue_at(v.end);
   skip_new(*ranges);
   next = std::max(next, v.end);
   return {};

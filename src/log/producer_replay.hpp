@@ -2,8 +2,8 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "jackdaw/log/corruption_scan.hpp"
@@ -19,8 +19,13 @@ struct skipped_batches {
   // The start of the oldest transaction that was open at one of them, and whose marker may therefore be missing.
   offset stable_end{INT64_MAX};
   offset end = first;  // of the last one
-  // From their headers. A retry has the same producer ID and CRC, and the corruption rarely covers both.
-  std::vector<std::pair<producer_id, std::uint32_t>> identities{};
+  // From their headers. A retry has the same values, and the corruption rarely covers the producer ID and the others.
+  struct identity {
+    producer_id id;
+    timestamp_ms timestamp;
+    std::int32_t sequence;
+  };
+  std::vector<identity> identities{};
   bool has_unknown_headers = false;
 
   // Whether this batch of a client may repeat or continue one of them.
@@ -35,13 +40,15 @@ struct producer_replay {
   offset next = from;
   std::vector<aborted_transaction> aborted{};
   std::optional<skipped_batches> skipped{};
-  bool may_lack_marker = false;  // a transaction was open at a discarded batch
+  std::vector<offset_range> discarded{};  // where a transaction was open, which may have lost its marker
   protocol::record_reader reader{};
 
   // Applies the segment's batches from `next` on. Corruption below `log_start` needs no repair.
   result<void> apply(const segment_view& v, offset log_start, timestamp_ms now);
   // The caller has verified the batch. Only a control batch needs more than its header.
   void apply(const protocol::batch_view& batch, timestamp_ms now);
+  // Takes from a segment's stored entries what only the discarded markers could show.
+  void recover_outcomes(std::span<const aborted_transaction> stored);
   void skip(file& f, const corrupt_range& range, offset log_start);
 };
 

@@ -49,17 +49,17 @@ class producer_rebuild_test : public log_fixture {
     disk.crash(kind);
     open(false, false, synced);
   }
-  void repair(bool discards = false) {
+  void repair(offset discarded = no_offset) {
     ASSERT_TRUE(log->roll(now));
     flush();
-    auto scan = corruption_scan::prepare(*log, disk, offset{0});
+    auto scan = corruption_scan::prepare(*log, disk, log->log_start_offset());
     ASSERT_TRUE(scan->run(1 << 20).value());
     std::vector<range_copy> copies;
     for (const auto& range : scan->damage().ranges) {
       const auto position = positions.at(static_cast<std::size_t>(range.offsets.first.value()));
       auto& copy = copies.emplace_back(range, history_of(*log));
-      if (discards) copy.discard();
-      if (!discards) copy.add({bytes_view(original).subspan(position), offset{13}});
+      if (range.offsets.first == discarded) copy.discard();
+      if (!copy.is_done()) copy.add({bytes_view(original).subspan(position), offset{15}});
     }
     segment_repair job(*log, scan->damage(), std::move(copies));
     ASSERT_TRUE(job.run(disk, 1 << 20).value() && job.put_into(*log, now));
@@ -170,9 +170,11 @@ TEST_F(producer_rebuild_test, corruption_below_the_log_start_offset_needs_no_rep
 TEST_F(producer_rebuild_test, a_corrupt_marker_below_the_log_start_offset_leaves_no_transaction_open) {
   write('c');
   write('p');
+  original = disk.content(first_log_path());
   disk.flip_bit(first_log_path(), positions[13] + 65, 0);
   open_without_snapshot();
   ASSERT_TRUE(log->move_log_start(offset{14}));
+  repair();
   rebuild();
   EXPECT_EQ(stable_end(), 15);
 }
@@ -194,10 +196,21 @@ TEST_F(producer_rebuild_test, a_retry_of_a_corrupt_batch_waits_for_the_repair) {
 TEST_F(producer_rebuild_test, a_discarded_marker_keeps_its_entry_in_the_transaction_index) {
   disk.flip_bit(first_log_path(), positions[4] + 65, 0);
   open_without_snapshot();
-  repair(true);
+  repair(offset{4});
   rebuild();
   EXPECT_EQ(first_unreplayed(*log), no_offset);
   EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
+TEST_F(producer_rebuild_test, a_discard_keeps_no_entry_that_was_written_without_a_repaired_marker) {
+  for (const char step : std::string_view("cd")) write(step);
+  original = disk.content(first_log_path());
+  for (const std::size_t batch : {7U, 13U}) disk.flip_bit(first_log_path(), positions[batch] + 65, 0);
+  open_without_snapshot();
+  write('a');
+  repair(offset{7});
+  rebuild();
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 14, 15));
 }
 
 TEST_F(producer_rebuild_test, opening_corrects_the_transaction_index_that_it_replays) {

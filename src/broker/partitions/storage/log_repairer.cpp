@@ -228,6 +228,7 @@ task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
     const auto rewritten = co_await rewrite(lease, &segment.damage, std::move(copies));
     if (rewritten && segment.is_suspect)
       rebuilt_at_[{(*lease)->key(), segment.damage.offsets.first}] = shard_.now.steady;
+    if (rewritten) co_await rebuild_producers(lease);
     if (rewritten || rewritten.error().code == errc::busy) co_return;
     could_not_write = rewritten.error().code != errc::corrupt;
     if (rewritten.error().code == errc::unsupported) co_await fetch_again(lease, segment.damage.offsets.first);
@@ -257,7 +258,6 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
   to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
   note(p, std::move(*remaining));
   for (auto& event : repaired) shard_.report_event(std::move(event));
-  co_await rebuild_producers(lease);
   co_return result<void>{};
 }
 
@@ -360,6 +360,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   if (discarded.empty())
     co_return fail(errc::invalid_argument, source + " has records of this range; they were repaired, not discarded");
   for (auto& event : discarded) shard_.report_event(event.with(request->from));
+  co_await rebuild_producers(lease);
   co_return result<void>{};
 }
 
