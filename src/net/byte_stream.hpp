@@ -28,6 +28,8 @@ struct io_result {
   state what = state::some;
   int error = 0;
   std::size_t bytes = 0;
+  // Reading: during this call, the kernel reported that the socket has neither more bytes nor the end of the stream.
+  bool is_drained = false;
 };
 
 // A certificate of the peer that was refused.

@@ -34,14 +34,46 @@ bool is_unsupported(int error) noexcept {
   return error == EINVAL || error == ENOSYS || error == EOPNOTSUPP || error == EPERM;
 }
 
+// With TCP_INQ, each read also returns the number of unread bytes. Since Linux 5.1, an unread FIN counts as one byte.
+bool tcp_inq_counts_fin() noexcept {
+  utsname system{};
+  if (::uname(&system) != 0) return false;
+  char* rest = nullptr;
+  const long first = std::strtol(system.release, &rest, 10);
+  return first > 5 || (first == 5 && *rest == '.' && std::strtol(rest + 1, nullptr, 10) >= 1);
+}
+
+// False also if the kernel did not report the number.
+bool has_empty_receive_queue(const msghdr& message) noexcept {
+  const cmsghdr* header = CMSG_FIRSTHDR(&message);
+  if (header == nullptr || header->cmsg_level != IPPROTO_TCP || header->cmsg_type != TCP_CM_INQ) return false;
+  int unread = 0;
+  std::memcpy(&unread, CMSG_DATA(header), sizeof unread);
+  return unread == 0;
+}
+
 }  // namespace
 
+void enable_drain_reports(int fd) noexcept {
+  static const bool is_reliable = tcp_inq_counts_fin();
+  const int on = 1;
+  // Without the option, each wait polls the socket.
+  if (is_reliable) ::setsockopt(fd, IPPROTO_TCP, TCP_INQ, &on, sizeof on);
+}
+
 io_result read_plain(int fd, mutable_bytes into) {
-  for (;;) {
-    const auto n = ::recv(fd, into.data(), into.size(), 0);
-    if (n == 0) return {io_result::state::end};
-    if (n > 0 || errno != EINTR) return outcome_of(n);
-  }
+  iovec part{into.data(), into.size()};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))]{};
+  msghdr message{};
+  message.msg_iov = &part;
+  message.msg_iovlen = 1;
+  message.msg_control = control;
+  message.msg_controllen = sizeof control;
+  auto n = ::recvmsg(fd, &message, 0);
+  while (n < 0 && errno == EINTR) n = ::recvmsg(fd, &message, 0);
+  auto outcome = n == 0 ? io_result{io_result::state::end} : outcome_of(n);
+  outcome.is_drained = n > 0 ? has_empty_receive_queue(message) : outcome.what == io_result::state::full;
+  return outcome;
 }
 
 io_result write_plain(int fd, std::span<const iovec> parts, bool more_follows) {
@@ -69,48 +101,18 @@ io_result write_file_plain(int fd, int file, std::uint64_t position, std::size_t
 
 namespace {
 
-// With TCP_INQ, each read also returns the number of unread bytes. Since Linux 5.1, an unread FIN counts as one byte.
-bool tcp_inq_counts_fin() noexcept {
-  utsname system{};
-  if (::uname(&system) != 0) return false;
-  char* rest = nullptr;
-  const long first = std::strtol(system.release, &rest, 10);
-  return first > 5 || (first == 5 && *rest == '.' && std::strtol(rest + 1, nullptr, 10) >= 1);
-}
-
-// False also if the kernel did not report the number.
-bool has_empty_receive_queue(const msghdr& message) noexcept {
-  const cmsghdr* header = CMSG_FIRSTHDR(&message);
-  if (header == nullptr || header->cmsg_level != IPPROTO_TCP || header->cmsg_type != TCP_CM_INQ) return false;
-  int unread = 0;
-  std::memcpy(&unread, CMSG_DATA(header), sizeof unread);
-  return unread == 0;
-}
-
 class plain_stream final : public byte_stream {
  public:
   explicit plain_stream(socket_set& sockets) : socket_(sockets) {}
 
   int adopt(unique_fd socket) {
-    static const bool is_reliable = tcp_inq_counts_fin();
-    const int on = 1;
-    // Without the option, each wait polls the socket.
-    if (is_reliable) ::setsockopt(socket.get(), IPPROTO_TCP, TCP_INQ, &on, sizeof on);
+    enable_drain_reports(socket.get());
     return socket_.adopt(std::move(socket));
   }
 
   io_result read(mutable_bytes into) override {
-    iovec part{into.data(), into.size()};
-    alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))]{};
-    msghdr message{};
-    message.msg_iov = &part;
-    message.msg_iovlen = 1;
-    message.msg_control = control;
-    message.msg_controllen = sizeof control;
-    auto n = ::recvmsg(socket_.fd(), &message, 0);
-    while (n < 0 && errno == EINTR) n = ::recvmsg(socket_.fd(), &message, 0);
-    const auto outcome = n == 0 ? io_result{io_result::state::end} : outcome_of(n);
-    socket_.set_drained(n > 0 ? has_empty_receive_queue(message) : outcome.what == io_result::state::full);
+    const auto outcome = read_plain(socket_.fd(), into);
+    socket_.set_drained(outcome.is_drained);
     return outcome;
   }
   io_result write(std::span<const iovec> parts, bool more_follows) override {

@@ -1,7 +1,5 @@
 #include "socket_bio.hpp"
 
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -12,8 +10,6 @@
 
 namespace jackdaw::net {
 namespace {
-
-bool is_for_later(int error) { return error == EAGAIN || error == EWOULDBLOCK || error == EINTR; }
 
 // No room for all of it: OpenSSL keeps the record until it is asked again.
 int gather(BIO* bio, socket_end& end, const char* data, int size) {
@@ -42,22 +38,27 @@ int write_socket(BIO* bio, const char* data, int size) {
 
 constexpr std::size_t ahead_bytes = 64 * 1024;
 
-// "Nothing now" comes from the socket alone, so whoever waits for it then misses nothing that lies here.
+io_result read_ahead(socket_end& end) {
+  if (end.is_drained) return {io_result::state::full};
+  if (!end.ahead) end.ahead = std::make_unique_for_overwrite<std::byte[]>(ahead_bytes);
+  const auto got = read_plain(end.fd, {end.ahead.get(), ahead_bytes});
+  end.is_over = end.is_over || got.what == io_result::state::end;
+  end.is_drained = got.is_drained;
+  end.ahead_at = 0;
+  end.ahead_end = got.bytes;
+  return got;
+}
+
+// Asks for a retry only if both the buffer and the socket are empty, so a wait for the socket misses nothing.
 int read_socket(BIO* bio, char* data, int size) {
   BIO_clear_retry_flags(bio);
   auto& end = *static_cast<socket_end*>(BIO_get_data(bio));
   if (end.ahead_at == end.ahead_end) {
-    if (!end.ahead) end.ahead = std::make_unique_for_overwrite<char[]>(ahead_bytes);
-    const auto n = ::recv(end.fd, end.ahead.get(), ahead_bytes, 0);
-    if (n < 0 && is_for_later(errno)) BIO_set_retry_read(bio);
-    end.is_over = end.is_over || n == 0;
-    end.ahead_at = 0;
-    end.ahead_end = static_cast<std::size_t>(std::max<ssize_t>(n, 0));
-    if (n <= 0) {
-      const int error = errno;  // free() may change it
+    if (const auto got = read_ahead(end); got.what != io_result::state::some) {
+      if (got.what == io_result::state::full) BIO_set_retry_read(bio);
       end.ahead.reset();
-      errno = error;
-      return static_cast<int>(n);
+      errno = got.error;
+      return got.what == io_result::state::end ? 0 : -1;
     }
   }
   const auto given = std::min(static_cast<std::size_t>(size), end.ahead_end - end.ahead_at);

@@ -16,9 +16,12 @@ namespace jackdaw::net {
 struct socket_end {
   int fd = -1;
   bool is_over = false;  // the peer sends no more
+  // The last read emptied the socket, so OpenSSL is told to retry without a system call. The owner must clear this
+  // before it calls OpenSSL after a wait.
+  bool is_drained = false;
   // Received, and not asked for yet: OpenSSL asks for the head of a record, then for the rest, and some clients send
   // records of a kilobyte. There is a buffer only until the socket has nothing more.
-  std::unique_ptr<char[]> ahead = {};
+  std::unique_ptr<std::byte[]> ahead = {};
   std::size_t ahead_at = 0;
   std::size_t ahead_end = 0;
   // Where records wait for others, so that one call sends them. Empty: each is sent at once.

@@ -133,6 +133,7 @@ tls_session::~tls_session() {
 
 io_result tls_session::greet() {
   if (is_broken_) return wait_for_end();
+  socket_.is_drained = false;
   ERR_clear_error();
   const int done = SSL_do_handshake(ssl_.get());
   if (done == 1) {
@@ -191,6 +192,13 @@ std::string tls_session::peer_subject() const {
 }
 
 io_result tls_session::read(mutable_bytes into) {
+  socket_.is_drained = false;
+  auto outcome = decrypt(into);
+  outcome.is_drained = socket_.is_drained;
+  return outcome;
+}
+
+io_result tls_session::decrypt(mutable_bytes into) {
   std::size_t total = 0;
   while (total < into.size()) {
     std::size_t n = 0;
@@ -215,6 +223,7 @@ io_result tls_session::read(mutable_bytes into) {
 io_result tls_session::write(std::span<const iovec> parts, bool more_follows) {
   if (kernel_encrypts_) return write_plain(socket_.fd, parts, more_follows);
   thread_local record_area area;  // no session needs it between two calls
+  socket_.is_drained = false;     // OpenSSL first reads the rest of a partial handshake message
   parts_reader rest(parts);
   std::size_t total = 0;
   auto state = send_rest(socket_);

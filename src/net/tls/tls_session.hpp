@@ -56,6 +56,7 @@ class tls_session {
   static std::unique_ptr<tls_session> begin(std::shared_ptr<const tls_context> context, int fd);
 
   class parts_reader;
+  io_result decrypt(mutable_bytes into);
   io_result encrypt(parts_reader& from);
   io_result after(int done);
   io_result wait_for_end();

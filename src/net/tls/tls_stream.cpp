@@ -37,6 +37,7 @@ class tls_stream final : public byte_stream {
 
   // Null `host`: this is the server's side. Returns 0, or an errno.
   int adopt(unique_fd socket, std::shared_ptr<const tls_context> tls, const std::string* host) {
+    enable_drain_reports(socket.get());
     if (const int error = socket_.adopt(std::move(socket)); error != 0) return error;
     session_ = host == nullptr ? tls_session::accept(std::move(tls), socket_.fd())
                                : tls_session::connect(std::move(tls), socket_.fd(), *host);
@@ -55,7 +56,9 @@ class tls_stream final : public byte_stream {
   }
   std::string peer_subject() const override { return session_->peer_subject(); }
   io_result read(mutable_bytes into) override {
-    return is_plain_ ? read_plain(socket_.fd(), into) : session_->read(into);
+    const auto outcome = is_plain_ ? read_plain(socket_.fd(), into) : session_->read(into);
+    socket_.set_drained(outcome.is_drained);
+    return outcome;
   }
   io_result write(std::span<const iovec> parts, bool more_follows) override {
     return is_plain_ ? write_plain(socket_.fd(), parts, more_follows) : session_->write(parts, more_follows);

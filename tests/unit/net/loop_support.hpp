@@ -29,6 +29,22 @@ class counting_user final : public batch_loop::user {
   std::atomic<int> ended{0};
 };
 
+struct polled_context {
+  boost::asio::io_context context;
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
+};
+
+struct polled_sockets : polled_context, socket_set {
+  polled_sockets() : socket_set([] {}) { use(context); }
+};
+
+// Whether there was an event.
+inline bool look_once(polled_sockets& sockets) {
+  const bool has_event = sockets.context.poll() != 0;
+  sockets.notify_watchers();
+  return has_event;
+}
+
 // What a stream tells, in order.
 class recording_watcher final : public stream_watcher {
  public:

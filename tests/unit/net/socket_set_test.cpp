@@ -13,22 +13,6 @@
 namespace jackdaw::net::loop_support {
 namespace {
 
-struct polled_context {
-  boost::asio::io_context context;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
-};
-
-struct polled_sockets : polled_context, socket_set {
-  polled_sockets() : socket_set([] {}) { use(context); }
-};
-
-// Whether there was an event.
-bool look_once(polled_sockets& sockets) {
-  const bool has_event = sockets.context.poll() != 0;
-  sockets.notify_watchers();
-  return has_event;
-}
-
 TEST(plain_stream, tells_bytes_nothing_the_end_and_a_break_apart) {
   polled_sockets sockets;
   connected c(sockets);

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 
+#include <array>
 #include <condition_variable>
 #include <cstring>
 #include <functional>
@@ -260,6 +262,23 @@ class client {
   unique_fd fd_;
   bool connected_ = false;
 };
+
+// The accepted and the connecting end of a TCP connection. Neither blocks.
+inline std::array<int, 2> tcp_ends() {
+  const unique_fd listening(::socket(AF_INET, SOCK_STREAM, 0));
+  sockaddr_in at{};
+  at.sin_family = AF_INET;
+  at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof at;
+  auto* const address = reinterpret_cast<sockaddr*>(&at);
+  EXPECT_EQ(::bind(listening.get(), address, size), 0);
+  EXPECT_EQ(::listen(listening.get(), 1), 0);
+  EXPECT_EQ(::getsockname(listening.get(), address, &size), 0);
+  const int reading = ::socket(AF_INET, SOCK_STREAM, 0);
+  EXPECT_EQ(::connect(reading, address, size), 0);
+  EXPECT_EQ(::fcntl(reading, F_SETFL, O_NONBLOCK), 0);
+  return {::accept4(listening.get(), nullptr, nullptr, SOCK_NONBLOCK), reading};
+}
 
 // One server, started; stopped at the end.
 class running_server {

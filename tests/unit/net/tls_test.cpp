@@ -1,8 +1,6 @@
 // Encrypted listeners: who gets in, as whom, and that bytes come through whole whatever the socket takes at a time.
 #include "jackdaw/net/tls.hpp"
 
-#include <fcntl.h>
-#include <netinet/in.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 
@@ -25,6 +23,7 @@ using testing::fake_handler;
 using testing::framed;
 using testing::reply_of;
 using testing::running_server;
+using testing::tcp_ends;
 
 using tls_pointer = std::shared_ptr<const tls_context>;
 
@@ -111,22 +110,6 @@ std::array<int, 2> local_ends(int type) {
   std::array<int, 2> ends{};
   EXPECT_EQ(::socketpair(AF_UNIX, type | SOCK_NONBLOCK, 0, ends.data()), 0);
   return ends;
-}
-
-std::array<int, 2> tcp_ends() {
-  const unique_fd listening(::socket(AF_INET, SOCK_STREAM, 0));
-  sockaddr_in at{};
-  at.sin_family = AF_INET;
-  at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof at;
-  auto* const address = reinterpret_cast<sockaddr*>(&at);
-  EXPECT_EQ(::bind(listening.get(), address, size), 0);
-  EXPECT_EQ(::listen(listening.get(), 1), 0);
-  EXPECT_EQ(::getsockname(listening.get(), address, &size), 0);
-  const int reading = ::socket(AF_INET, SOCK_STREAM, 0);
-  EXPECT_EQ(::connect(reading, address, size), 0);
-  EXPECT_EQ(::fcntl(reading, F_SETFL, O_NONBLOCK), 0);
-  return {::accept4(listening.get(), nullptr, nullptr, SOCK_NONBLOCK), reading};
 }
 
 // Two sessions that talk through one pair of sockets, neither of which waits.
