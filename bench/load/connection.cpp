@@ -62,4 +62,11 @@ bytes_view connection::next_frame() {
   return frame;
 }
 
+bytes_view connection::wait_for_frame() {
+  for (;;) {
+    if (const bytes_view frame = next_frame(); !frame.empty()) return frame;
+    receive();
+  }
+}
+
 }  // namespace jackdaw::bench

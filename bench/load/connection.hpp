@@ -25,6 +25,8 @@ class connection {
   void receive();
   // The next whole frame without its size, empty when there is none. Valid until receive().
   bytes_view next_frame();
+  // The same, but receives until there is one.
+  bytes_view wait_for_frame();
 
  private:
   int descriptor_;

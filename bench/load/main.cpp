@@ -1,5 +1,5 @@
 // Produce or OffsetCommit requests of one shape, as many at once as asked, and how long each took: until its answer, or
-// until a consumer has its records. One thread, one epoll.
+// until a consumer has its records. One thread, one epoll. For --cluster, see cluster_load.hpp.
 #include <fmt/format.h>
 #include <sys/epoll.h>
 #include <sys/timerfd.h>
@@ -10,7 +10,9 @@
 #include <chrono>
 #include <deque>
 #include <memory>
+#include <numeric>
 
+#include "cluster_load.hpp"
 #include "commit_template.hpp"
 #include "connection.hpp"
 #include "request_template.hpp"
@@ -48,7 +50,7 @@ class load {
     connection first(o.port);
     do {
       first.send(metadata_frame(o.shape.topic));
-    } while (!all_led(one_frame(first), o.partitions));
+    } while (!all_led(first.wait_for_frame(), o.partitions));
     for (int i = 0; i < o.connections; ++i) {
       lane& added = lanes_.emplace_back();
       added.partition = i % o.partitions;
@@ -58,8 +60,10 @@ class load {
       watch(added.socket->descriptor(), static_cast<std::uint64_t>(i));
     }
     if (!o.reads) return;
-    reader_ = std::make_unique<topic_reader>(o.port, o.shape.topic, o.partitions);
     unread_.resize(static_cast<std::size_t>(o.partitions));
+    std::vector<std::int32_t> partitions(unread_.size());
+    std::iota(partitions.begin(), partitions.end(), 0);
+    reader_ = std::make_unique<topic_reader>(o.port, o.shape.topic, partitions, false);
     watch(reader_->descriptor(), reader_event());
   }
 
@@ -93,7 +97,7 @@ class load {
     const auto group = fmt::format("{}-{}", options_.shape.topic, number);
     do {
       on.send(coordinator_frame(group));
-    } while (!is_coordinated(one_frame(on)));
+    } while (!is_coordinated(on.wait_for_frame()));
     return commit_frame({group, options_.shape.topic, number % options_.partitions});
   }
 
@@ -107,16 +111,9 @@ class load {
     for (;;) {
       set_correlation_id(on.frame, on.next_id++);
       on.socket->send(on.frame);
-      const request_outcome outcome = read(one_frame(*on.socket));
+      const request_outcome outcome = read(on.socket->wait_for_frame());
       if (outcome.error.empty()) return;
       if (clock::now() > deadline) give_up(outcome.error);
-    }
-  }
-
-  static bytes_view one_frame(connection& from) {
-    for (;;) {
-      if (const bytes_view frame = from.next_frame(); !frame.empty()) return frame;
-      from.receive();
     }
   }
 
@@ -230,7 +227,7 @@ class load {
 int main(int argc, char** argv) {
   jackdaw::bench::options o;
   CLI::App app{"Sends Produce or OffsetCommit requests to a broker on 127.0.0.1 and prints rate and latency as JSON."};
-  app.add_option("--port", o.port)->required();
+  auto* port = app.add_option("--port", o.port);
   app.add_option("--topic", o.shape.topic)->required();
   app.add_flag("--commits", o.commits, "Send OffsetCommit instead of Produce, with one group per connection");
   app.add_flag("--read", o.reads, "Consume the topic and measure end-to-end latency")->excludes("--commits");
@@ -243,6 +240,24 @@ int main(int argc, char** argv) {
   app.add_option("--in-flight", o.in_flight, "Requests in flight per connection (ignored with --rate)");
   app.add_option("--rate", o.rate, "Total requests per second (0: unlimited)");
   app.add_option("--seconds", o.seconds);
+  jackdaw::bench::cluster_options c;
+  auto* cluster = app.add_option("--cluster", c.ports,
+                                 "Ports of the brokers that lead the partitions in turn. Runs --connections producers "
+                                 "until the end of standard input, and prints counters for each input line");
+  cluster->excludes(port, "--commits", "--read", "--acks", "--in-flight", "--seconds");
+  app.add_option("--groups", c.groups, "Consumer groups, each with --connections consumers")->needs(cluster);
+  app.add_option("--batches", c.batches, "Partitions per request")->needs(cluster)->check(CLI::PositiveNumber);
+  app.add_option("--sticky", c.sticky, "Requests per partition choice")->needs(cluster)->check(CLI::PositiveNumber);
   CLI11_PARSE(app, argc, argv);
-  jackdaw::bench::load(o).run();
+  if (*cluster) {
+    c.shape = o.shape;
+    c.partitions = o.partitions;
+    c.clients = o.connections;
+    c.rate = o.rate;
+    jackdaw::bench::run_cluster_load(c);
+  } else if (*port) {
+    jackdaw::bench::load(o).run();
+  } else {
+    return app.exit(CLI::RequiredError("--port or --cluster"));
+  }
 }

@@ -13,7 +13,7 @@ constexpr std::size_t correlation_id_at = 8;  // after size, api key and version
 
 }  // namespace
 
-std::vector<std::byte> produce_frame(const produce_shape& shape) {
+std::vector<std::byte> batch_of(const produce_shape& shape) {
   // As rdkafka_performance fills its records, so that codecs and caches see the same.
   std::string value;
   while (value.size() < static_cast<std::size_t>(shape.record_bytes))
@@ -22,20 +22,32 @@ std::vector<std::byte> produce_frame(const produce_shape& shape) {
   protocol::batch_builder builder;
   for (std::int32_t i = 0; i < shape.records; ++i) {
     protocol::new_record record;
-    record.timestamp = timestamp_ms{1'700'000'000'000};
+    record.timestamp = shape.timestamp;
     if (!shape.key.empty()) record.key = as_bytes(shape.key);
     record.value = as_bytes(value);
     builder.add(record);
   }
-  const auto batch = builder.finish().value();
+  const bytes_view batch = builder.finish().value().bytes();
+  return {batch.begin(), batch.end()};
+}
+
+std::vector<std::byte> produce_frame(const produce_shape& shape) {
+  const auto batch = batch_of(shape);
+  const partition_batch only{shape.partition, batch};
+  return produce_frame(shape, {&only, 1});
+}
+
+std::vector<std::byte> produce_frame(const produce_shape& shape, std::span<const partition_batch> batches) {
   protocol::produce_request request;
   request.acks = shape.acks;
   request.timeout_ms = 30'000;
   auto& topic = request.topic_data.emplace_back();
   topic.name = shape.topic;
-  auto& partition = topic.partition_data.emplace_back();
-  partition.index = partition_id{shape.partition};
-  partition.records = protocol::records_view::of(batch.bytes());
+  for (const auto& [index, batch] : batches) {
+    auto& partition = topic.partition_data.emplace_back();
+    partition.index = partition_id{index};
+    partition.records = protocol::records_view::of(batch);
+  }
   return frame_of(request, produce_version);
 }
 

@@ -2,10 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/time.hpp"
 #include "jackdaw/protocol/frames.hpp"
 
 namespace jackdaw::bench {
@@ -17,10 +20,15 @@ struct produce_shape {
   std::int32_t record_bytes = 100;
   std::string key;  // of every record; none when empty
   std::int16_t acks = -1;
+  timestamp_ms timestamp{1'700'000'000'000};
 };
+
+std::vector<std::byte> batch_of(const produce_shape& shape);
+using partition_batch = std::pair<std::int32_t, bytes_view>;
 
 // The frame with its size field, of the newest version that names topics.
 std::vector<std::byte> produce_frame(const produce_shape& shape);
+std::vector<std::byte> produce_frame(const produce_shape& shape, std::span<const partition_batch> batches);
 void set_correlation_id(std::vector<std::byte>& frame, std::int32_t id);
 
 // What one response frame (without its size) says; an error when the broker refused.

@@ -1,8 +1,10 @@
-// A consumer that reads a topic's partitions at their ends, with one fetch under way and without a fetch session, as
-// librdkafka does.
+// A consumer that reads a topic's partitions at their ends, with one fetch in flight: in a fetch session, as Java
+// clients do, or without one, as librdkafka does.
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,7 +16,7 @@ namespace jackdaw::bench {
 class topic_reader {
  public:
   // Reads what the partitions hold already, then begins to wait for more. Ends the program when the broker refuses.
-  topic_reader(int port, std::string topic, std::int32_t partitions);
+  topic_reader(int port, std::string topic, std::span<const std::int32_t> partitions, bool uses_session);
 
   int descriptor() const noexcept { return socket_.descriptor(); }
   // Once the socket is readable: the partition of each batch that has come. The next fetch is under way afterwards.
@@ -28,6 +30,7 @@ class topic_reader {
   connection socket_;
   std::string topic_;
   protocol::fetch_request request_;
+  std::map<std::int32_t, offset> positions_;  // by partition
   std::vector<std::int32_t> delivered_;
 };
 
