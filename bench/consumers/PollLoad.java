@@ -21,10 +21,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Producers that share a fixed rate, and a consumer group:
- * TOPIC PARTITIONS PRODUCERS CONSUMERS RATE auto|async round-robin|default CLIENT_KEY=VALUE...
+ * TOPIC PARTITIONS PRODUCERS CONSUMERS RATE auto|async round-robin|default|keyed CLIENT_KEY=VALUE...
  *
- * `auto` uses auto-commit, and `async` calls commitAsync after every poll that returns records. Records have no key.
+ * `auto` uses auto-commit, and `async` calls commitAsync after every poll that returns records.
  * `round-robin` sends each record to the next partition, and `default` leaves the choice to the producer's partitioner.
+ * Both use linger.ms=1 and no key. `keyed` gives each record another key, and keeps the producer's default settings.
  *
  * Once every consumer has received a record, each line on standard input prints JSON with the counters and with the latencies
  * since the previous line. Exits at the end of standard input.
@@ -45,7 +46,7 @@ public class PollLoad {
     int consumers = Integer.parseInt(arguments[3]);
     double rate = Double.parseDouble(arguments[4]);
     boolean isAsync = arguments[5].equals("async");
-    boolean isRoundRobin = arguments[6].equals("round-robin");
+    String partitioning = arguments[6];
     for (String setting : Arrays.copyOfRange(arguments, 7, arguments.length)) {
       String[] keyAndValue = setting.split("=", 2);
       CLIENT_CONFIG.put(keyAndValue[0], keyAndValue[1]);
@@ -58,7 +59,7 @@ public class PollLoad {
     long origin = System.nanoTime();
     for (int i = 0; i < producers; i++) {
       long phase = origin + (long) (i * 1e9 / rate);
-      new Thread(() -> produce(topic, partitions, isRoundRobin, producers * 1e9 / rate, phase)).start();
+      new Thread(() -> produce(topic, partitions, partitioning, producers * 1e9 / rate, phase)).start();
     }
     for (int i = 0; i < consumers; i++) new Thread(() -> consume(topic, isAsync, receiving)).start();
     var input = new BufferedReader(new InputStreamReader(System.in));
@@ -73,11 +74,12 @@ public class PollLoad {
   }
 
   /** Sends at `phase` plus multiples of `intervalNs`, so that the producers are evenly staggered in every run. */
-  private static void produce(String topic, int partitions, boolean isRoundRobin, double intervalNs, long phase) {
+  private static void produce(String topic, int partitions, String partitioning, double intervalNs, long phase) {
     Properties config = new Properties();
     config.putAll(CLIENT_CONFIG);
-    config.put("acks", "all");
-    config.put("linger.ms", "1");
+    boolean isRoundRobin = partitioning.equals("round-robin");
+    boolean isKeyed = partitioning.equals("keyed");
+    if (!isKeyed) config.putAll(Map.of("acks", "all", "linger.ms", "1"));
     byte[] value = new byte[RECORD_BYTES];
     try (var producer = new KafkaProducer<byte[], byte[]>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       producer.partitionsFor(topic);
@@ -86,7 +88,8 @@ public class PollLoad {
         while (System.nanoTime() < due) LockSupport.parkNanos(due - System.nanoTime());
         ByteBuffer.wrap(value).putLong(due);   // send() copies the value before it returns
         Integer partition = isRoundRobin ? Integer.valueOf((int) (slot % partitions)) : null;
-        producer.send(new ProducerRecord<byte[], byte[]>(topic, partition, null, value), (metadata, error) -> {
+        byte[] key = isKeyed ? ByteBuffer.allocate(Long.BYTES).putLong(due).array() : null;
+        producer.send(new ProducerRecord<byte[], byte[]>(topic, partition, key, value), (metadata, error) -> {
           if (error == null) PUBLISH.add(System.nanoTime() - due);
           else ERRORS.incrementAndGet();
         });

@@ -5,14 +5,17 @@ import http.client
 import os
 import pathlib
 import re
+import struct
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 
 import servers   # puts tests/system on the path
 import apache_kafka
 import dependencies
 import encryption
+import kafka
 import three_nodes
 from broker import Broker, free_port
 
@@ -98,6 +101,18 @@ class Cluster(three_nodes.Cluster, contextlib.ExitStack):
             client.create_topic(name, partitions, replicas=replicas)
         for node in self.brokers:
             self.ask(lambda client: len(client.metadata([name])[1][name][1]) == partitions or None, [node])
+
+    def add_round_robin_topic(self, name: str, partitions: int) -> None:
+        """Every broker has a replica, and the brokers lead the partitions in turn."""
+        replicas = [struct.pack('>i', node) for node in self.brokers]
+        assignments = [struct.pack('>i', partition) + kafka.array(replicas[first:] + replicas[:first])
+                       for partition in range(partitions) for first in [partition % len(replicas)]]
+        topic = kafka.string(name) + struct.pack('>ih', -1, -1) + kafka.array(assignments) + kafka.array([])
+        with self.client(self.brokers[0]) as client:
+            response = client.call(kafka.CREATE_TOPICS, 2, kafka.array([topic]) + struct.pack('>ib', 30_000, 0))
+        response.unpack('>ii')
+        if error := (response.string(), response.unpack('>h'))[1]:
+            sys.exit(f'CreateTopics failed: error code {error} (topic={name})')
 
     def coordinators(self, groups: Sequence[str]) -> list[int]:
         return self.ask(lambda client: [client.coordinator(group) for group in groups], self.brokers)
@@ -200,6 +215,27 @@ class Jackdaw(Cluster):
 class Before(Jackdaw):
     """An earlier jackdawd: set `program`."""
     name = 'before'
+
+
+class Floor(Cluster):
+    """The baseline: bench_floor, where each node replicates to the others. It has no settings, topics or controller."""
+    name = 'floor'
+
+    def start(self, settings: Sequence[str] = (), secure: bool = False) -> None:
+        for node in self.nodes:
+            directory = self.enter_context(tempfile.TemporaryDirectory(prefix='jackdaw-floor-'))
+            followers = [str(port) for other, port in self.ports.items() if other != node]
+            process = self.enter_context(subprocess.Popen([servers.BIN / 'bench_floor', str(self.ports[node]), directory, *followers]))
+            self.callback(process.kill)
+            self.pids[node] = process.pid
+        for node in self.nodes:
+            self.ask(lambda client: True, [node])
+
+    def add_round_robin_topic(self, name: str, partitions: int) -> None:
+        pass
+
+    def quorum_epoch(self) -> int:
+        return 0
 
 
 class Kafka(Cluster):

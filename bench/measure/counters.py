@@ -1,12 +1,14 @@
 """Counts the work of processes with /proc, perf and a preloaded library."""
 import contextlib
 import functools
+import os
 import pathlib
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Callable, Iterable, Iterator
 
 import dependencies
@@ -17,6 +19,14 @@ PERF_EVENTS = {'raw_syscalls:sys_enter': 'system_calls', 'instructions': 'instru
 def cpu_ticks(pids: Iterable[int]) -> dict[str, int]:
     fields = [pathlib.Path(f'/proc/{pid}/stat').read_text().rpartition(')')[2].split() for pid in pids]
     return {'user': sum(int(each[11]) for each in fields), 'system': sum(int(each[12]) for each in fields)}
+
+
+def machine_times() -> dict[str, float]:
+    """The elapsed time, and the mean idle time of the cores that this process may use, in seconds. The kernel measures idle time
+    exactly, but only samples busy time, and so can miss a periodic load."""
+    names = {f'cpu{core}' for core in os.sched_getaffinity(0)}
+    cores = [fields for line in pathlib.Path('/proc/stat').read_text().splitlines() if (fields := line.split())[0] in names]
+    return {'elapsed': time.monotonic(), 'idle': sum(int(core[4]) + int(core[5]) for core in cores) / len(cores) / os.sysconf('SC_CLK_TCK')}
 
 
 def context_switches(pids: Iterable[int]) -> dict[str, int]:

@@ -17,6 +17,18 @@ BROKER_SETTINGS = ('min.insync.replicas=2', 'group.initial.rebalance.delay.ms=50
 Counters = Callable[[], dict[str, float]]
 
 
+def counters_of(process: subprocess.Popen[bytes], name: str) -> Counters:
+    """For a load generator that prints JSON for each line on its standard input."""
+    def counters() -> dict[str, float]:
+        assert process.stdin and process.stdout
+        with contextlib.suppress(BrokenPipeError):
+            process.stdin.write(b'\n')
+        if not select.select([process.stdout], [], [], CLIENT_TIMEOUT_S)[0] or not (line := process.stdout.readline()):
+            sys.exit(f'Load generator failed: {name} exited, or a consumer received no record within {CLIENT_TIMEOUT_S} s')
+        return json.loads(line)
+    return counters
+
+
 @dataclasses.dataclass(frozen=True)
 class PollLoad:
     """The fields are the arguments of PollLoad.java, in order."""
@@ -24,9 +36,9 @@ class PollLoad:
     partitions: int
     producers: int
     consumers: int
-    rate: int
+    rate: float
     commits: str        # auto or async
-    partitioning: str   # round-robin or default
+    partitioning: str   # round-robin, default or keyed
 
     @contextlib.contextmanager
     def running(self, cluster: Cluster) -> Iterator[Counters]:
@@ -38,13 +50,7 @@ class PollLoad:
                    '-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', f'{dependencies.java_client_jars(JAVA_CLIENT)}/*', str(SOURCE),
                    *map(str, dataclasses.astuple(self)), *cluster.client_settings()]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as process:
-            def counters() -> dict[str, float]:
-                assert process.stdin and process.stdout
-                process.stdin.write(b'\n')
-                if not select.select([process.stdout], [], [], CLIENT_TIMEOUT_S)[0] or not (line := process.stdout.readline()):
-                    sys.exit(f'Load generator failed: PollLoad exited, or a consumer received no record within {CLIENT_TIMEOUT_S} s')
-                return json.loads(line)
             try:
-                yield counters
+                yield counters_of(process, 'PollLoad')
             finally:
                 process.kill()

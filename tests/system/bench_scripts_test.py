@@ -15,10 +15,12 @@ from unittest import mock
 BENCH = pathlib.Path(__file__).resolve().parents[2] / 'bench'
 sys.path.append(str(BENCH / 'measure'))
 
+import comparison     # noqa: E402
 import counters       # noqa: E402
 import dependencies   # noqa: E402
 import report         # noqa: E402
 import scenarios      # noqa: E402
+import servers        # noqa: E402
 
 
 def load(script):
@@ -111,6 +113,19 @@ class Reports(unittest.TestCase):
         result = bench('startup --rounds 1 --without kafka', KAFKA_HOME='/nonexistent')
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout, r'\| Startup time \(ms\) \| [\d.,]+ \|\n')
+
+    def test_warns_of_a_full_machine_and_of_queueing(self):
+        rounds = [{'kafka': {'machine': 97, 'publish_p50': 8}, 'jackdaw': {'machine': 40, 'publish_p50': 6}},
+                  {'kafka': {'machine': 70, 'publish_p50': 8}, 'jackdaw': {'machine': 40, 'publish_p50': 300}}, {'kafka': {'cpu': 1}}]
+        self.assertEqual([warning.partition(' (')[0] for warning in comparison.saturation_warnings(rounds)],
+                         ['Warning: Kafka was saturated in round 1', 'Warning: Jackdaw was saturated in round 2'])
+
+    @unittest.skipUnless(all((servers.BIN / name).exists() for name in ('bench_floor', 'bench_load')), 'the benchmarks are not built')
+    def test_compares_with_the_replicated_baseline(self):
+        result = bench('wide-1-shard --rate-factor 0.2 --warm 0.2 --seconds 1 --without kafka --no-counts')
+        self.assertEqual(result.returncode, 0, result.stderr)   # so every batch was consumed
+        self.assertIn('| Metric | Baseline | Jackdaw | Jackdaw / Baseline |', result.stdout)
+        self.assertRegex(result.stdout, r'\| CPU of all nodes \(us/request\)( \| [\d.,]+){3} \|\n')
 
     def test_commit_cost_reads_the_log_and_the_traffic(self):
         result = bench('commit-cost scale --brokers 2 --groups 20 --rate 100 --warm 0.2 --seconds 0.5 --without kafka')
