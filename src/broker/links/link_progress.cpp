@@ -24,16 +24,13 @@ bool is_reported(const metadata::mirror_topic& mirror, const std::optional<std::
 }
 
 void add_owned(shard_state& shard, const metadata::topic& topic, shard_progress& out) {
-  const auto stride = static_cast<std::int32_t>(data_shard_count(shard.shard_count()));
-  for (std::int32_t first = 0; first < std::min(stride, topic.partition_count()); ++first) {
-    if (shard.owner_of(topic.id(), partition_id{first}) != shard.id()) continue;
-    for (std::int32_t i = first; i < topic.partition_count(); i += stride) {
-      const auto at = mirrors_of(shard).position({topic.id(), partition_id{i}});
-      if (!at) continue;
-      link::partition_progress p{
-          shard.node_id(), at->high_watermark, at->log_end, at->last_stable, no_offset, -1, -1, {}};
-      out.owned.emplace_back(link::mirror_key{topic.id(), partition_id{i}}, std::move(p));
-    }
+  for (std::int32_t i = 0; i < topic.partition_count(); ++i) {
+    if (shard.owner_of(topic.id(), partition_id{i}) != shard.id()) continue;
+    const auto at = mirrors_of(shard).position({topic.id(), partition_id{i}});
+    if (!at) continue;
+    link::partition_progress p{
+        shard.node_id(), at->high_watermark, at->log_end, at->last_stable, no_offset, -1, -1, {}};
+    out.owned.emplace_back(link::mirror_key{topic.id(), partition_id{i}}, std::move(p));
   }
 }
 

@@ -24,6 +24,20 @@ TEST(partition_owner, spreads_partitions_and_topics_evenly_over_the_data_shards)
   }
 }
 
+TEST(partition_owner, spreads_the_partitions_that_one_broker_leads) {
+  random_source random(1);
+  for (const std::uint32_t shards : {2U, 4U, 7U, 16U, 64U}) {
+    for (const std::int32_t brokers : {2, 3, 4, 6, 30}) {
+      const auto owners = broker::data_shard_count(shards);
+      const auto topic = random_uuid(random);
+      std::vector<int> led(shards);
+      for (std::int32_t i = 0; i < 1000 * static_cast<std::int32_t>(owners); ++i)
+        ++led.at(broker::partition_owner(topic, partition_id{i * brokers}, shards).value());
+      for (auto i = shards - owners; i < shards; ++i) EXPECT_NEAR(led[i], 1000, 150) << shards << ' ' << brokers;
+    }
+  }
+}
+
 class shard_isolation : public group_test {
  protected:
   static constexpr std::uint32_t shard_total = 8;
