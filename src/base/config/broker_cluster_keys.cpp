@@ -150,7 +150,7 @@ constexpr key_row broker_cluster_table[] = {
     {"num.partitions", &broker_config::num_partitions, "1", at_least(1), read_only, medium, honoured, "",
      "Partition count of topics that are created without one."},
     {"num.replica.fetchers", int32, "1", at_least(1), cluster_wide, high, honoured,
-     "if unset, 4 are used; never more than the number of shards that host partitions",
+     "if unset, up to 4 are used; never more than the number of shards that host partitions",
      "Number of replication connections to each leader."},
     {"process.roles", list, "broker,controller", some_items_of("broker,controller"), read_only, high, honoured, "",
      "Roles of this node: broker, controller, or both."},

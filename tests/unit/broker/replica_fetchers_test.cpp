@@ -13,8 +13,12 @@ TEST(fetcher_placement, bounds_the_hosts_per_leader_and_uses_every_data_shard) {
     std::set<shard_id> all;
     for (std::int32_t leader = 1; leader <= 30; ++leader) {
       std::set<shard_id> hosts;
-      for (auto owner = shards - owners; owner < shards; ++owner)
-        hosts.insert(placement.host_of(broker_id{leader}, shard_id{owner}));
+      std::set<shard_id> quiet_hosts;
+      for (auto owner = shards - owners; owner < shards; ++owner) {
+        hosts.insert(placement.host_of(broker_id{leader}, shard_id{owner}, true));
+        quiet_hosts.insert(placement.host_of(broker_id{leader}, shard_id{owner}, false));
+      }
+      EXPECT_EQ(quiet_hosts.size(), owners > 4 ? 1 : owners);
       EXPECT_EQ(hosts.size(), std::min(owners, 4U));
       all.merge(hosts);
     }
@@ -67,8 +71,10 @@ class shared_fetchers : public replication_test {
 
 TEST_P(shared_fetchers, follow_num_replica_fetchers_while_records_arrive) {
   ASSERT_NO_FATAL_FAILURE(begin());
-  EXPECT_EQ(hosts().size(), 4U);
-  offset end{0};
+  EXPECT_EQ(hosts().size(), 1U);
+  write_all();
+  EXPECT_EQ(hosts().size(), 4U) << "under a backlog";
+  offset end{1};
   for (const auto count : {1U, 7U, 100U, 2U}) {
     write_all(duration::zero());
     configure("num.replica.fetchers", std::to_string(count));
@@ -97,6 +103,8 @@ TEST_P(shared_fetchers, a_stalled_owner_delays_only_its_partitions_and_holds_bou
 
 TEST_P(shared_fetchers, move_away_from_a_stalled_host_and_back) {
   ASSERT_NO_FATAL_FAILURE(begin());
+  configure("num.replica.fetchers", "4");
+  cluster.run_for(std::chrono::seconds(3));
   const auto usual = hosts();
   cluster.stalled_shards = {{n2, *usual.begin()}};
   cluster.state(n2).monitor().begin_event(shard_id{*usual.begin()}, cluster.now());
@@ -110,6 +118,8 @@ TEST_P(shared_fetchers, move_away_from_a_stalled_host_and_back) {
 
 TEST_P(shared_fetchers, replace_a_silent_connection_before_the_socket_timeout) {
   ASSERT_NO_FATAL_FAILURE(begin());
+  configure("num.replica.fetchers", "4");
+  cluster.run_for(std::chrono::seconds(3));
   cluster.deafen(n2, n1);
   cluster.run_for(std::chrono::seconds(1));
   write_all(std::chrono::seconds(8));

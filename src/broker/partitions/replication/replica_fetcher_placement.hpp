@@ -1,7 +1,8 @@
 // Which shard fetches an owner's partitions from a leader. Pure.
 //
 // The data shards form one group per fetcher. One member fetches for the whole group, a different one for each leader.
-// With at least as many fetchers as data shards, every owner fetches for itself.
+// With at least as many fetchers as data shards, every owner fetches for itself. Otherwise, the default is one
+// group while there is no backlog, because each group repeats the messages that small batches cost.
 #pragma once
 
 #include <algorithm>
@@ -23,8 +24,9 @@ struct fetcher_placement {
     return std::min(configured != 0 ? configured : default_fetchers, data_shard_count(shards));
   }
 
-  shard_id host_of(broker_id leader, shard_id owner) const {
-    const auto groups = fetchers_per_leader();
+  shard_id host_of(broker_id leader, shard_id owner, bool has_backlog) const {
+    const bool is_shared = configured == 0 && !has_backlog && default_fetchers < data_shard_count(shards);
+    const auto groups = is_shared ? 1 : fetchers_per_leader();
     const auto first_owner = shards - data_shard_count(shards);
     const auto first_member = first_owner + (owner.value() - first_owner) % groups;
     const auto members = (shards - first_member + groups - 1) / groups;

@@ -4,6 +4,13 @@
 #include <utility>
 
 namespace jackdaw::broker {
+namespace {
+
+// From this size on, a response's bytes cost more than its messages.
+constexpr std::size_t backlog_response_bytes = std::size_t{128} * 1024;
+constexpr duration backlog_duration = std::chrono::seconds(10);
+
+}  // namespace
 
 replica_fetchers::replica_fetchers(shard_context& shard, partition_events& events,
                                    unique_function<void(const fetched_partition&)> on_fetched,
@@ -13,6 +20,11 @@ replica_fetchers::replica_fetchers(shard_context& shard, partition_events& event
       on_fetched_(std::move(on_fetched)),
       on_moved_(std::move(on_moved)),
       placement_{shard.shard_count(), shard.dynamic.replica_fetchers} {}
+
+shard_id replica_fetchers::host_of(broker_id leader) const {
+  const auto found = backlog_until_.find(leader);
+  return placement_.host_of(leader, shard_.id(), found != backlog_until_.end() && shard_.now.steady < found->second);
+}
 
 replica_fetcher& replica_fetchers::fetcher_for(broker_id leader) {
   const auto to_owner = [this](shard_id owner, fetch_delivery delivery) { deliver(owner, std::move(delivery)); };
@@ -41,6 +53,9 @@ void replica_fetchers::deliver(shard_id owner, fetch_delivery delivery) {
 
 void replica_fetchers::on_delivery(shard_id host, const fetch_delivery& delivery) {
   if (is_closed_) return;
+  const auto size_max = static_cast<std::size_t>(shard_.config().replica_fetch_response_max_bytes);
+  if (delivery.response->frame->size() >= std::min(backlog_response_bytes, size_max / 2))
+    backlog_until_[delivery.leader] = shard_.now.steady + backlog_duration;
   for (const auto& partition : delivery.partitions) on_fetched_(partition);
   if (host != shard_.id()) reports_[host].released.emplace_back(delivery.leader, delivery.response->frame->size());
 }

@@ -20,8 +20,9 @@ class replica_fetchers {
   replica_fetchers(shard_context& shard, partition_events& events,
                    unique_function<void(const fetched_partition&)> on_fetched, unique_function<void()> on_moved);
 
-  // The shard that fetches this shard's partitions from `leader`.
-  shard_id host_of(broker_id leader) const { return placement_.host_of(leader, shard_.id()); }
+  // The shard that fetches this shard's partitions from `leader`. A backlog changes that without `on_moved`, so that
+  // each partition moves between two of its fetches.
+  shard_id host_of(broker_id leader) const;
   // Without `fetch`, stops fetching the partition.
   void update(shard_id host, broker_id leader, const partition_key& key, const std::optional<partition_fetch>& fetch);
   // Fetchers move away from these shards, and back when they are no longer listed.
@@ -54,6 +55,7 @@ class replica_fetchers {
   unique_function<void()> on_moved_;
   fetcher_placement placement_;
   std::map<broker_id, replica_fetcher> hosted_;
+  std::map<broker_id, time_point> backlog_until_;
   std::map<shard_id, owner_report> reports_;  // by host
   bool is_closed_ = false;
 };
