@@ -179,9 +179,7 @@ offset partition_log::last_stable_offset(offset high_watermark) const noexcept {
 }
 
 void partition_log::high_watermark_moved(offset high_watermark) {
-  if (!state_) return;
-  state_->producers.high_watermark_moved(high_watermark);
-  if (high_watermark >= log_end_) state_->tail.newest.release();
+  if (state_) state_->producers.high_watermark_moved(high_watermark);
 }
 
 }  // namespace jackdaw::log

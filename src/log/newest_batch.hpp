@@ -1,4 +1,4 @@
-// A copy of a leader's newest batch, kept until it is replicated. It saves one read system call per follower.
+// A copy of a leader's newest batch, kept until it is committed. It saves each reader that keeps up a system call.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +10,10 @@ namespace jackdaw::log {
 
 class newest_batch {
  public:
-  // Copies only a small batch, and only if its predecessor was read before the high watermark passed it. A log without
-  // followers that keep up therefore copies nothing.
+  // Copies only a small batch, and only if its predecessor was read before its release. A log without
+  // readers that keep up therefore copies nothing.
   void appended(bytes_view batch, std::uint64_t position);
-  // The batch is replicated or truncated.
+  // The batch is committed and delivered, or truncated.
   void release() noexcept {
     copy_.reset();
     is_unreplicated_ = false;

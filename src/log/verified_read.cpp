@@ -37,4 +37,8 @@ void note_verified(const partition_log& log, const read_slice& slice) {
   s->trusted.note_verified(range_of_slice(*s, slice));
 }
 
+void release_newest_batch(const partition_log& log) noexcept {
+  if (auto* s = log_upkeep::state_of(log)) s->tail.newest.release();
+}
+
 }  // namespace jackdaw::log

@@ -33,6 +33,7 @@ struct connection {
   // Fetches that wait for data; they go when the connection goes.
   std::vector<std::uint64_t> parked_fetches{};
   std::vector<std::uint64_t> sessions{};  // fetch sessions that were begun on it and end with it, by number
+  std::uint64_t unlisted_session = 0;     // the one for fetches without a session ID
   caller_ptr from = std::make_shared<const caller>();
   std::unique_ptr<known_rights> rights{};   // null until an ACL was asked
   std::unique_ptr<quota_binding> quotas{};  // null until a quota is asked for

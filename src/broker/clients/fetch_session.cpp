@@ -3,89 +3,120 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/bytes.hpp"
 
 namespace jackdaw::broker {
+namespace {
 
-// A place and an entry of the index, with what they point at, and what the partition's owner notes.
-std::size_t fetch_session::cost_of(const fetch_target& target) noexcept {
-  return sizeof(place) + sizeof(key) + 2 * target.topic_name.size() + 120;
+constexpr std::size_t session_entry_bytes = sizeof(fetch_session::entry) + 200;
+std::size_t bytes_of(const fetch_session::topic& t) noexcept { return 400 + 3 * t.key.size(); }
+
+}  // namespace
+
+// ---- partitions
+
+std::string_view fetch_session::key_of(const uuid& id, std::string_view name) const noexcept {
+  return by_topic_id_ ? as_text(std::as_bytes(std::span(&id, 1))) : name;
 }
 
-void fetch_session::put(fetch_target target, bool by_replica) {
-  const auto [found, is_new] =
-      index_.try_emplace(key_of(target.topic_id, target.topic_name, target.partition), slot{0});
+fetch_session::topic& fetch_session::topic_of(const uuid& id, std::string_view name) {
+  const auto key = key_of(id, name);
+  auto found = topics_.find(key);
+  if (found == topics_.end()) {
+    found = topics_.emplace(key, topic{std::string(key), {}}).first;
+    bytes_ += bytes_of(found->second);
+  }
+  if (found->second.name != name) found->second.name = name;
+  return found->second;
+}
+
+fetch_session::entry& fetch_session::put(topic& of, fetch_target target, bool by_replica) {
+  const auto [found, is_new] = of.entries.try_emplace(target.partition);
   if (is_new) {
     if (free_.empty()) {
-      found->second = static_cast<slot>(places_.size());
-      places_.emplace_back();
-    } else {
-      found->second = free_.back();
-      free_.pop_back();
+      free_.push_back(static_cast<std::uint32_t>(entries_.size()));
+      entries_.emplace_back().slot = free_.back();
     }
-    places_[found->second].value = {};
-    places_[found->second].is_used = true;
-  } else {
-    const auto before = cost_of(places_[found->second].value.target);
-    JD_ASSERT(bytes_ >= before, id_, bytes_);
-    bytes_ -= before;
+    found->second = free_.back();
+    free_.pop_back();
+    bytes_ += session_entry_bytes;
   }
-  bytes_ += cost_of(target);
-  auto& value = places_[found->second].value;
-  value.target = std::move(target);
+  auto& e = entries_[found->second];
+  if (!is_new) target.topic_id = e.target.topic_id;  // a read has looked up the name
+  if (!is_new && id_ == 0 && target == e.target) return e;
+  e.of = &of;
+  e.target = target;
   // A follower that restarts a fetch ignores the responses in flight, which may have carried the high watermark.
-  if (by_replica && !value.was_given) value.high_watermark_sent = no_offset;
-  value.was_given = false;
-  set_due(found->second);
+  if (by_replica && !e.was_given) e.high_watermark_sent = no_offset;
+  e.was_given = e.is_armed = false;
+  queue(e);
+  return e;
 }
 
-std::optional<fetch_target> fetch_session::forget(const uuid& topic_id, const std::string& topic_name,
-                                                  partition_id partition) {
-  const auto found = index_.find(key_of(topic_id, topic_name, partition));
-  if (found == index_.end()) return std::nullopt;
-  auto& p = places_[found->second];
-  JD_ASSERT(p.is_used, id_, found->second);
-  bytes_ -= cost_of(p.value.target);
-  p.is_used = false;
-  free_.push_back(found->second);
-  index_.erase(found);
-  JD_ASSERT(index_.size() + free_.size() == places_.size() && bytes_ >= sizeof(fetch_session), id_, index_.size());
-  return std::move(p.value.target);
+fetch_session::entry* fetch_session::find(const uuid& topic_id, std::string_view topic_name, partition_id partition) {
+  const auto t = topics_.find(key_of(topic_id, topic_name));
+  if (t == topics_.end()) return nullptr;
+  const auto found = t->second.entries.find(partition);
+  return found != t->second.entries.end() ? &entries_[found->second] : nullptr;
 }
 
-fetch_session::entry* fetch_session::find(slot at, const fetch_target& target) {
-  if (at >= places_.size() || !places_[at].is_used) return nullptr;
-  auto& value = places_[at].value;
-  const bool same = value.target.partition == target.partition && value.target.topic_name == target.topic_name &&
-                    (!by_topic_id_ || value.target.topic_id == target.topic_id);
-  return same ? &value : nullptr;
+void fetch_session::forget(entry& e) {
+  topic& of = *e.of;
+  of.entries.erase(e.target.partition);
+  bytes_ -= session_entry_bytes;
+  if (of.entries.empty()) {
+    bytes_ -= bytes_of(of);
+    topics_.erase(topics_.find(of.key));
+  }
+  free_.push_back(static_cast<std::uint32_t>(e.slot));
+  e = {.slot = e.slot + (session_slot{1} << 32), .target = {}, .is_due = e.is_due};
 }
 
-void fetch_session::set_due(slot at) {
-  if (at < places_.size() && places_[at].is_used && !std::exchange(places_[at].is_due, true)) due_.push_back(at);
-}
+// ---- what must be read
 
-void fetch_session::want_bytes(std::int64_t bytes) {
-  if (bytes <= wanted_bytes_) return;
-  wanted_bytes_ = bytes;
+void fetch_session::set_terms(const read_terms& terms) {
+  if (terms == terms_) return;
+  terms_ = terms;
   set_all_due();
 }
 
-void fetch_session::want_committed(bool read_committed) {
-  if (std::exchange(read_committed_, read_committed) != read_committed) set_all_due();
+void fetch_session::queue(entry& e) {
+  if (!std::exchange(e.is_due, true)) due_.push_back(static_cast<std::uint32_t>(e.slot));
+}
+
+bool fetch_session::set_due(session_slot slot) {
+  auto* e = find(slot);
+  if (e == nullptr || e->of == nullptr) return false;
+  e->given_end = no_offset;
+  e->is_armed = false;
+  if (!e->was_given) queue(*e);
+  return !e->was_given;
 }
 
 void fetch_session::set_all_due() {
-  for (slot s = 0; s < places_.size(); ++s) set_due(s);
+  for (const auto& e : entries_) set_due(e.slot);
 }
 
-std::vector<fetch_session::slot> fetch_session::take_due() {
-  auto out = std::exchange(due_, {});
-  std::erase_if(out, [this](slot s) {
-    places_[s].is_due = false;
-    return !places_[s].is_used || places_[s].value.was_given;
-  });
-  return out;
+void fetch_session::set_changes_due() {
+  for (const auto slot : changed_) set_due(slot);
+  changed_.clear();
 }
+
+void fetch_session::refresh(time_point now) {
+  if (now < refresh_at_) return;
+  refresh_at_ = now + std::chrono::milliseconds(500);
+  if (id_ == 0) set_all_due();
+  set_changes_due();
+}
+
+// A consumer gets the same records again unless it sends another offset.
+void fetch_session::gave(entry& e, offset end, bool to_replica) {
+  e.given_end = e.is_due ? no_offset : end;
+  e.was_given = to_replica;
+  if (!to_replica) queue(e);
+}
+
+// ---- the cache
 
 std::shared_ptr<fetch_session> fetch_session_cache::find(std::int32_t id, time_point now) {
   const auto found = sessions_.find(id);
@@ -131,6 +162,27 @@ bool fetch_session_cache::keep(const fetch_session& session, time_point now) {
   return true;
 }
 
+std::shared_ptr<fetch_session> fetch_session_cache::create_unlisted(bool by_topic_id, std::uint64_t number) {
+  auto session = std::make_shared<fetch_session>(0, by_topic_id, number);
+  unlisted_.emplace(number, unlisted{session, pools_.consumers.bytes.force_lease(0)});
+  by_number_.emplace(number, session.get());
+  return session;
+}
+
+std::shared_ptr<fetch_session> fetch_session_cache::find_unlisted(std::uint64_t number) const {
+  const auto found = unlisted_.find(number);
+  return found != unlisted_.end() ? found->second.session : nullptr;
+}
+
+bool fetch_session_cache::keep_unlisted(const fetch_session& session) {
+  auto& held = unlisted_.at(session.number()).bytes;
+  const auto& pool = pools_.consumers.bytes;
+  if (session.bytes() > held.amount() && pool.used() + session.bytes() - held.amount() > pool.limit() / 2) return false;
+  use_.used_bytes = use_.used_bytes - held.amount() + session.bytes();
+  held.resize(session.bytes());
+  return true;
+}
+
 budget_lease fetch_session_cache::acquire(shared_budget& from, std::size_t amount, time_point now) {
   auto lease = from.try_lease(amount);
   while (!lease && evict_oldest_if_idle(now)) lease = from.try_lease(amount);
@@ -157,7 +209,13 @@ void fetch_session_cache::evict_idle(time_point now) {
 }
 
 void fetch_session_cache::remove_numbered(std::uint64_t number) {
-  if (const auto* session = find_numbered(number)) remove(session->id());
+  if (const auto removed = unlisted_.extract(number)) {
+    by_number_.erase(number);
+    use_.used_bytes -= removed.mapped().bytes.amount();
+    notify_.ended(*removed.mapped().session);
+  } else if (const auto* session = find_numbered(number)) {
+    remove(session->id());
+  }
 }
 
 void fetch_session_cache::remove(std::int32_t id) {
@@ -168,7 +226,7 @@ void fetch_session_cache::remove(std::int32_t id) {
   by_number_.erase(session->number());
   use_.used_bytes -= found->second.bytes.amount();
   sessions_.erase(found);
-  JD_ASSERT(sessions_.empty() == (use_.used_bytes == 0), sessions_.size(), use_.used_bytes);
+  JD_ASSERT(!by_number_.empty() || use_.used_bytes == 0, use_.used_bytes);
   notify_.ended(*session);
 }
 

@@ -1,16 +1,21 @@
-// Incremental fetch sessions (KIP-227): what a client fetches is remembered, so that a request names only what
-// changed and an answer only what is new. Pure state; one cache per shard.
+// The partitions that a client fetches, with what it last saw of each. Pure state; one cache per shard.
 //
-// A fetch looks only at partitions that are *due*: the client named them, it hasn't seen or got all that there was, or
-// their owners say that there is news. So a fetch costs what changed, whatever the size of the session.
+// A session with an ID is incremental (KIP-227). Any other fetch has a session with ID 0, which its connection keeps
+// for the next one if there is memory.
+//
+// A fetch reads only the partitions that are *due*: the client has changed them or lacks some of their data, or their
+// cursors report news. So a fetch costs what changed, whatever the size of the session.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <list>
+#include <map>
 #include <memory>
-#include <optional>
 #include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -29,101 +34,110 @@ class fetch_session {
  public:
   static constexpr std::int32_t epoch_final = -1;   // no session wanted; ends the one named
   static constexpr std::int32_t epoch_initial = 0;  // start one
-  // A partition's place in the session; a forgotten partition's place is given to another one.
-  using slot = std::uint32_t;
-
-  // What the client last saw of a partition: an incremental answer leaves out what didn't change.
+  struct topic {
+    std::string key;   // its ID or its name, as in the requests
+    std::string name;  // empty for an unknown ID
+    std::unordered_map<partition_id, std::uint32_t> entries{};
+  };
   struct entry {
+    topic* of = nullptr;  // null while the entry is free
+    session_slot slot = 0;
     fetch_target target;
-    offset high_watermark_sent{-1};
-    offset log_start_sent{-1};
-    // A follower got records of this partition, and hasn't named its next offset since.
-    bool was_given = false;
+    // As in the last response that had this partition.
+    offset high_watermark_sent = no_offset;
+    offset last_stable_sent = no_offset;
+    offset log_start_sent = no_offset;
+    // The end of the records in that response, while the cursor has reported no later ones.
+    offset given_end = no_offset;
+    std::uint32_t rank = 0;  // its position in the last full request
+    bool is_due = false;
+    bool is_armed = false;   // the cursor is, so its row can be used
+    bool was_given = false;  // a follower got records, and has not sent its next offset
   };
 
-  // `number` names it for the owners of its partitions.
+  // `number` identifies it for the owners of its partitions.
   fetch_session(std::int32_t id, bool by_topic_id, std::uint64_t number)
       : id_(id), by_topic_id_(by_topic_id), number_(number) {}
 
   std::int32_t id() const noexcept { return id_; }
   bool by_topic_id() const noexcept { return by_topic_id_; }
   std::uint64_t number() const noexcept { return number_; }
-  std::size_t size() const noexcept { return index_.size(); }
-  // About what it takes of memory.
+  std::size_t size() const noexcept { return entries_.size() - free_.size(); }
+  // An estimate of its memory, with that of its cursors.
   std::size_t bytes() const noexcept { return bytes_; }
   // The epoch that the client's next request must carry.
   std::int32_t next_epoch() const noexcept { return next_epoch_; }
   void advance_epoch() noexcept { next_epoch_ = next_epoch_ == INT32_MAX ? 1 : next_epoch_ + 1; }
 
-  // Its newest fetch that isn't answered yet, 0 if none. A follower that wants more asks again before it is answered.
+  // Its newest fetch that has no response yet, or 0. A follower can send another one meanwhile.
   std::uint64_t fetch = 0;
   bool had_late_read = false;  // a read returned after its fetch had been completed
   duration linger{};           // jackdaw.replica.linger.ms for a follower, else zero
   time_point records_sent_at{};
+  std::set<shard_id> owners;  // the shards that may have its cursors
 
-  // The shards that watch partitions for this session.
-  std::set<shard_id> owners;
+  // ---- partitions. References to entries are valid until the next put().
+  // The caller then puts at least one partition.
+  topic& topic_of(const uuid& id, std::string_view name);
+  // The partition is then due, unless a full request has repeated it.
+  entry& put(topic& of, fetch_target target, bool by_replica);
+  entry* find(const uuid& topic_id, std::string_view topic_name, partition_id partition);
+  // Null if the partition was forgotten meanwhile.
+  entry* find(session_slot slot) noexcept {
+    const auto index = static_cast<std::uint32_t>(slot);
+    return index < entries_.size() && entries_[index].slot == slot ? &entries_[index] : nullptr;
+  }
+  // Has free entries too.
+  std::span<entry> entries() noexcept { return entries_; }
+  void forget(entry& e);
 
-  // The partition is due then.
-  void put(fetch_target target, bool by_replica = false);
-  // Returns what the session had of the partition, if it had it.
-  std::optional<fetch_target> forget(const uuid& topic_id, const std::string& topic_name, partition_id partition);
-  // Null when the partition was forgotten meanwhile.
-  entry* find(slot at, const fetch_target& target);
-
-  // Puts the partition behind those that are due already.
-  void set_due(slot at);
-  // The session's fetches wait for so many bytes. Owners of partitions know the most that was ever wanted; when it
-  // grows they have to hear of it, so all partitions are due.
-  void want_bytes(std::int64_t bytes);
-  // Owners of partitions also know which records the session waits for: when that changes, all partitions are due.
-  void want_committed(bool read_committed);
-  std::int64_t wanted_bytes() const noexcept { return wanted_bytes_; }
-  // Returns the partitions that are due, in their order. They aren't due afterwards.
-  std::vector<slot> take_due();
-  const entry& at(slot s) const { return places_[s].value; }
-
- private:
-  void set_all_due();
-
-  struct key {
-    uuid topic_id;
-    std::string topic_name;  // only when fetched by name
-    partition_id partition;
-    bool operator==(const key&) const = default;
-  };
-  struct key_hash {
-    std::size_t operator()(const key& k) const noexcept {
-      return std::hash<uuid>{}(k.topic_id) * 31 + std::hash<std::string>{}(k.topic_name) * 7 +
-             std::hash<partition_id>{}(k.partition);
+  // ---- what must be read
+  const read_terms& terms() const noexcept { return terms_; }
+  // The cursors have a copy, so a change makes all partitions due.
+  void set_terms(const read_terms& terms);
+  // False if no fetch can read the partition now.
+  bool set_due(session_slot slot);
+  // New offsets without records can wait for a refresh.
+  void set_changed(session_slot slot) { changed_.push_back(slot); }
+  void set_changes_due();
+  // Does that twice a second. A session without an ID then reads all partitions, because its responses repeat old rows.
+  void refresh(time_point now);
+  // A response has records of the partition, up to `end` if a cursor listens there.
+  void gave(entry& e, offset end, bool to_replica);
+  bool has_due() const noexcept { return !due_.empty(); }
+  // Calls `f(entry)` for the due partitions, in the order in which they became due, or else by their rank.
+  template <class F>
+  void take_due(bool by_rank, F f) {
+    if (by_rank) std::ranges::sort(due_, {}, [this](std::uint32_t i) { return entries_[i].rank; });
+    for (const auto index : due_) {
+      auto& e = entries_[index];
+      e.is_due = false;
+      if (e.of != nullptr && !e.was_given) f(e);
     }
-  };
-  struct place {
-    entry value;
-    bool is_used = false;
-    bool is_due = false;  // in due_, perhaps for an earlier partition of this place
-  };
-  key key_of(const uuid& topic_id, const std::string& topic_name, partition_id partition) const {
-    return by_topic_id_ ? key{topic_id, {}, partition} : key{{}, topic_name, partition};
+    due_.clear();
   }
 
-  static std::size_t cost_of(const fetch_target& target) noexcept;
+ private:
+  std::string_view key_of(const uuid& id, std::string_view name) const noexcept;
+  void queue(entry& e);
+  void set_all_due();
 
   std::int32_t id_;
   bool by_topic_id_;
   std::uint64_t number_;
   std::int32_t next_epoch_ = 1;
-  bool read_committed_ = false;
-  std::int64_t wanted_bytes_ = 1;
+  read_terms terms_;
+  time_point refresh_at_{};
   std::size_t bytes_ = sizeof(fetch_session);
-  std::vector<place> places_;
-  std::vector<slot> free_;
-  std::vector<slot> due_;
-  std::unordered_map<key, slot, key_hash> index_;
+  std::map<std::string, topic, std::less<>> topics_;
+  std::vector<entry> entries_;  // a slot has the index in its lower half, and counts reuses in the upper
+  std::vector<std::uint32_t> free_;
+  std::vector<std::uint32_t> due_;
+  std::vector<session_slot> changed_;
 };
 
 // One shard's sessions, within the node's pools. If a pool is full, a new session replaces one that was unused for
-// `idle`; otherwise the fetch is served without a session, as in Kafka. Idle sessions on other shards are evicted
+// `idle`; otherwise the fetch gets no session ID, as in Kafka. Idle sessions on other shards are evicted
 // asynchronously, so the client gets its session with a later fetch.
 class fetch_session_cache {
  public:
@@ -151,6 +165,11 @@ class fetch_session_cache {
   // Called after partitions were put into a session or forgotten. False when all sessions together are too large, and
   // none can make room: then this one is removed.
   bool keep(const fetch_session& session, time_point now);
+  // Sessions without an ID. They take no slot and are never evicted, so they get only half of the consumers' memory.
+  std::shared_ptr<fetch_session> create_unlisted(bool by_topic_id, std::uint64_t number);
+  std::shared_ptr<fetch_session> find_unlisted(std::uint64_t number) const;
+  // False if there is no memory for it. The caller then removes it after its fetch.
+  bool keep_unlisted(const fetch_session& session);
   void evict_idle(time_point now);
   void remove(std::int32_t id);
   void remove_numbered(std::uint64_t number);
@@ -178,6 +197,11 @@ class fetch_session_cache {
   memory_use use_;
   std::uint64_t evicted_ = 0;
   std::unordered_map<std::int32_t, slot> sessions_;
+  struct unlisted {
+    std::shared_ptr<fetch_session> session;
+    budget_lease bytes;
+  };
+  std::unordered_map<std::uint64_t, unlisted> unlisted_;
   std::list<std::int32_t> by_use_;  // least recently used first
   std::unordered_map<std::uint64_t, fetch_session*> by_number_;
   callbacks notify_;

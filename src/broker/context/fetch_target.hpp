@@ -1,6 +1,7 @@
-// What a fetch asks of one partition: remembered by sessions, answered by the partition's owner.
+// What a fetch requests: its session remembers it, and the owners of its partitions read by it.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string>
 
@@ -8,16 +9,60 @@
 
 namespace jackdaw::broker {
 
-// One partition of a fetch, as the client asked for it.
+// One partition of a fetch.
 struct fetch_target {
-  uuid topic_id;           // zero when the client fetches by a name that no topic has here
-  std::string topic_name;  // empty when the client fetches by an id that isn't known here
+  uuid topic_id;  // zero while the client fetches by a name that no topic has
   partition_id partition;
   leader_epoch current_leader_epoch;
   leader_epoch last_fetched_epoch;
+  std::int32_t max_bytes = 0;
   offset fetch_offset;
   offset log_start{-1};  // of the follower's own log
-  std::int32_t max_bytes = 0;
+
+  bool operator==(const fetch_target&) const = default;
+};
+
+// Identifies a fetch session or a share fetch for the owners of its partitions. One counter numbers both.
+struct fetch_key {
+  shard_id home;
+  std::uint64_t fetch_id = 0;
+  auto operator<=>(const fetch_key&) const noexcept = default;
+};
+
+// Identifies a partition within its session. A session never reuses one.
+using session_slot = std::uint64_t;
+
+// A replica sees uncommitted records, and its fetch offset acknowledges the earlier ones.
+struct reader_identity {
+  broker_id replica{-1};   // negative: a client; -2: a debugging client, which reads any replica up to the log's end
+  broker_epoch epoch{-1};  // of the replica's registration; -1: the request has none
+
+  bool is_replica() const noexcept { return replica.value() >= 0; }
+  bool sees_all() const noexcept { return replica != broker_id{-1}; }
+  bool operator==(const reader_identity&) const = default;
+};
+
+// How much of a slice its reader uses, which tells the remote cache when it can evict a chunk.
+enum class read_pattern : std::uint8_t {
+  whole,    // a consumer
+  partial,  // a share group, which reads the rest again
+  sample,   // the console, which rarely continues
+};
+
+// What all partitions of a reader have in common.
+struct read_terms {
+  fetch_key watcher;
+  reader_identity reader;
+  bool read_committed = false;
+  read_pattern pattern = read_pattern::whole;
+  bool only_from_leader = true;  // replicas, and clients that cannot read from followers
+  bool is_session = false;       // each partition that is read to its end keeps a cursor
+  std::int64_t min_bytes = 1;    // a cursor reports new records until it has counted so many bytes
+  std::string client_rack;       // empty: the client needs no preferred replica
+
+  // Whether cursors hand over new records instead of reporting them.
+  bool pushes() const noexcept { return is_session && min_bytes <= 1; }
+  bool operator==(const read_terms&) const = default;
 };
 
 }  // namespace jackdaw::broker

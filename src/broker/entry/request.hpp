@@ -3,7 +3,7 @@
 #pragma once
 
 #include <algorithm>
-#include <deque>
+#include <forward_list>
 #include <memory>
 #include <string>
 #include <utility>
@@ -182,7 +182,7 @@ class request {
   fenced_request& fencing() noexcept { return fencing_; }
 
   // Keeps text alive until the answer is written; messages only hold views.
-  std::string_view keep(std::string text) { return kept_.emplace_back(std::move(text)); }
+  std::string_view keep(std::string text) { return kept_.emplace_front(std::move(text)); }
   // The sender's client id; empty when it gave none.
   std::string_view client_id() const noexcept { return header_.client_id.value_or(std::string_view{}); }
 
@@ -234,7 +234,7 @@ class request {
   std::size_t body_at_;
   reply_sink sink_;
   std::unique_ptr<audit_notes> notes_;
-  std::deque<std::string> kept_;
+  std::forward_list<std::string> kept_;
   std::string_view last_words_;                 // why the connection ends after the answer; empty: it doesn't
   error_counts errors_;                         // of its answer
   std::shared_ptr<const struck_names> struck_;  // null: none

@@ -108,6 +108,7 @@ class shard_state final : public shard_context, private partition_events {
   broker::activity activity;
   client_telemetry telemetry;  // of the client instances that telemetry_owner_of() gives to this shard
   std::unordered_map<std::uint64_t, std::unique_ptr<fetch_operation>> fetches;  // parked or being read, by id
+  std::vector<std::uint64_t> woken_fetches;  // they resume when the batch of events ends
   std::uint64_t last_fetch_id = 0;
   producer_id_block producer_ids;
   internal_writer no_writer;
@@ -141,7 +142,7 @@ class shard_state final : public shard_context, private partition_events {
 
  private:
   // What the partitions here tell others (partition_news.cpp).
-  void data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) override;
+  void cursors_found(fetch_key reader, cursor_news& news) override;
   void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) override;
   void checkpoints_moved(std::vector<checkpoint_row> rows) override;
   void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) override;

@@ -100,7 +100,7 @@ void mirror_appends::advance_log_start(partition& p, offset source_log_start) {
   const offset before = p.log().log_start_offset();
   static_cast<void>(p.set_log_start(std::min(source_log_start, p.high_watermark()), start_reason::source));
   // Otherwise followers learn of it only when their fetch times out.
-  if (p.log().log_start_offset() != before) partitions_.wake_watchers(p);
+  if (p.log().log_start_offset() != before) partitions_.cursors().wake(p);
 }
 
 bool mirror_appends::abort_mirrored_transactions(partition& p) {

@@ -8,25 +8,11 @@
 #include "metadata_publisher.hpp"
 
 namespace jackdaw::broker {
-namespace {
 
-void tell_here(shard_state& here, std::uint64_t watcher, std::int64_t bytes, const std::vector<std::uint32_t>& slots) {
-  auto fetch_id = watcher;
-  if (auto* session = here.sessions.find_numbered(watcher)) {
-    for (const auto slot : slots) session->set_due(slot);
-    fetch_id = session->fetch;
-  }
-  if (const auto found = here.fetches.find(fetch_id); found != here.fetches.end())
-    return found->second->data_arrived(bytes);
-  for (auto* listener : here.fetch_listeners) listener->data_arrived(fetch_id);
-}
-
-}  // namespace
-
-void shard_state::data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) {
-  if (watcher.home == id()) return tell_here(*this, watcher.fetch_id, bytes, slots);
-  env.post(watcher.home, [watcher, bytes, slots = std::move(slots)](broker::shard& s) {
-    tell_here(s.state(), watcher.fetch_id, bytes, slots);
+void shard_state::cursors_found(fetch_key reader, cursor_news& news) {
+  if (reader.home == id()) return take_cursor_news(*this, reader.fetch_id, news);
+  env.post(reader.home, [number = reader.fetch_id, sent = std::move(news)](broker::shard& s) mutable {
+    take_cursor_news(s.state(), number, sent);
   });
 }
 

@@ -57,7 +57,8 @@ void shard::close_connection(connection_id id, now_t now) {
   if (found->second.is_for_controller) close_peer_route(*state_, id);
   state_->activity.connections[found->second.info.listener].closed.add(1, now.steady);
   const auto fetches = std::move(found->second.parked_fetches);
-  const auto sessions = std::move(found->second.sessions);
+  auto sessions = std::move(found->second.sessions);
+  sessions.push_back(found->second.unlisted_session);
   state_->forwarding->closed(found->second);
   state_->connections.erase(found);
   for (auto* listener : state_->fetch_listeners) listener->connection_closed(id);
@@ -168,7 +169,9 @@ void shard::on_wake(now_t now) {
 
 void shard::end_of_batch(now_t now) {
   set_now(now);
-  state_->partitions.end_of_batch();
+  do {
+    state_->partitions.end_of_batch();
+  } while (resume_fetches(*state_));
   for (auto* listener : state_->fetch_listeners) listener->end_of_batch();
   state_->isr.end_of_batch();
   state_->reports.end_of_batch();

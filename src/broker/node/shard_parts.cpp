@@ -59,7 +59,7 @@ void note_leaving(lost_leaders& leaders, const metadata::delta& change) {
 
 fetch_session_cache::callbacks session_callbacks(shard_state& shard) {
   const auto unwatch = [&shard](const fetch_session& ended) {
-    for (const auto owner : ended.owners) post_unwatch(shard, owner, {shard.id(), ended.number()});
+    for (const auto owner : ended.owners) post_close_cursors(shard, owner, {shard.id(), ended.number()});
   };
   const auto evict = [&shard] {
     post_to_each_shard(shard, [](shard_state& s) { s.sessions.evict_idle(s.now.steady); });

@@ -75,7 +75,7 @@ void partition_changes::apply_partitions(const metadata::delta& change) {
   const auto& unexpected = shard_.storage().unexpected_logs();
   // Only the active controller's node counts elections, so that the cluster counts each once.
   const bool counts = shard_.controller.is_here;
-  const bool needs_all = counts || table_.has_unopened_watchers() || !unexpected.empty();
+  const bool needs_all = counts || table_.has_unopened_cursors() || !unexpected.empty();
   const metadata::topic* topic = nullptr;
   const metadata::topic* old_topic = nullptr;
   for (const auto& [topic_id, partition] : needs_all ? change.partitions : change.allocated_partitions) {

@@ -33,9 +33,8 @@ enum class replication_side : std::uint8_t { leader, follower, balancing };
 // Called on the shard's thread.
 class partition_events {
  public:
-  // Bytes came to partitions that a fetch, or a fetch session, of any shard watches. `slots` are the partitions' places
-  // in the session; some may have other news than bytes.
-  virtual void data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) = 0;
+  // To the reader's home shard. May move from `news`.
+  virtual void cursors_found(fetch_key reader, cursor_news& news) = 0;
   // Between the owners of followed partitions and the hosts of their fetchers.
   virtual void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) = 0;
   // To shard 0, which keeps the checkpoints; rows of one partition keep their order, removals included.

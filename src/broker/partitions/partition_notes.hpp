@@ -1,9 +1,9 @@
 // Bookkeeping that one component keeps in each partition, to save a lookup. None of it affects the log.
 #pragma once
 
+#include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <optional>
-#include <vector>
 
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/timer_queue.hpp"
@@ -12,23 +12,24 @@
 
 namespace jackdaw::broker {
 
-// A fetch, or a fetch session, that is told of new records in a partition: a replica's when the log's end moves, a
-// client's when the high watermark does, or the last stable offset if it reads committed records. A fetch is told as
-// long as it waits; a session until it heard of `wanted_bytes`, and anew when it has read to the end.
-struct partition_watcher {
-  fetch_key fetch;
-  bool is_replica = false;
-  bool read_committed = false;
-  bool is_session = false;
-  bool is_due = false;     // the session was told that it has to read the partition again
-  std::uint32_t slot = 0;  // the partition's place in the session
-  std::int64_t wanted_bytes = 0;
-  bool is_remote = false;  // waits for tiered storage, not for new records
-};
+struct cursor_reader;
 
-// The fetches that wait, and how many bytes each kind of reader has not been told about (partition_progress).
+// A reader's position in a partition (read_cursors.hpp). It gets news only while it is in the partition's list.
+struct read_cursor : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+  cursor_reader* reader = nullptr;
+  session_slot slot = 0;
+  fetch_target target;
+  offset read_to = no_offset;  // the reader has the records below this, if it has reached the end
+  std::int64_t wanted_bytes = 0;
+  bool is_armed = false;     // `target` is the reader's position, so new records are read from there
+  bool is_remote = false;    // it waits for tiered storage, not for new records
+  bool has_changed = false;  // was reported in cursor_news::changed since the last request
+};
+using cursor_list = boost::intrusive::list<read_cursor, boost::intrusive::constant_time_size<false>>;
+
+// The readers that wait, and the bytes that each kind of reader cannot see yet (partition_progress).
 struct partition_readers {
-  std::vector<partition_watcher> watchers;
+  cursor_list cursors;
   pending_bytes unseen;               // above the high watermark
   pending_bytes unstable;             // between the last stable offset and the high watermark
   offset counted_stable = no_offset;  // the last stable offset when the high watermark last moved

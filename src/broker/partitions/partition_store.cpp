@@ -107,7 +107,7 @@ void partition_store::isr_refused(const partition_key& key, leader_epoch epoch, 
 
 void partition_store::end_of_batch() {
   unwritable_.end_of_batch();
-  progress_.tell_watchers();
+  reads_.end_of_batch();
   files_.keep([this](partition& p) { flushes_.want(p); });
   flushes_.begin();
   steps_.end_of_batch();

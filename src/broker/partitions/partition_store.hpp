@@ -57,7 +57,6 @@ class partition_store final : private partition_host {
   // Starts to open or allocate the log, if this broker leads the partition.
   void open_if_led(const partition_key& key);
   result<void> restart_log(partition& p, offset start) { return roles_.restart_log(p, start); }
-  void wake_watchers(partition& p) { progress_.wake_watchers(p); }
   // True if other replicas may have the records, so that this one must not lead.
   bool report_lost_records(partition& p) { return lost_.lost_records(p); }
   bool is_closed() const noexcept { return is_closed_; }
@@ -67,9 +66,7 @@ class partition_store final : private partition_host {
   void read(read_job_ptr job) { reads_.read(std::move(job)); }
   leader_handovers& handovers() noexcept { return handovers_; }
   partition_reads& reads() noexcept { return reads_; }
-  void wake_remote_watchers(const partition_key& key) { progress_.wake_remote_watchers(key); }
-  void unwatch(fetch_key key) { progress_.unwatch(key); }
-  void unwatch(fetch_key session, const partition_key& key) { progress_.unwatch(session, key); }
+  read_cursors& cursors() noexcept { return progress_.cursors(); }
   // Since the start, how many partitions fetches have looked at.
   std::uint64_t looked_at() const noexcept { return reads_.looked_at(); }
   // partition_opener says when `then` is called. Neither allocates a partition: `then` may get a placeholder.
@@ -122,7 +119,7 @@ class partition_store final : private partition_host {
   }
   bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
   // Requests wait for unallocated partitions, whose changes don't otherwise wake a shard.
-  bool awaits_metadata() { return !opener_.allocations().is_empty() || table_.has_unopened_watchers(); }
+  bool awaits_metadata() { return !opener_.allocations().is_empty() || table_.has_unopened_cursors(); }
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
   void set_transaction_lookup(fenced_transactions::lookup_functions f) { appends_.fenced().set_lookup(std::move(f)); }

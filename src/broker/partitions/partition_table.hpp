@@ -11,8 +11,6 @@
 #include "partition.hpp"
 #include "partition_activity.hpp"
 
-#include <vector>
-
 namespace jackdaw::broker {
 
 class partition_table {
@@ -51,25 +49,23 @@ class partition_table {
     }
   }
 
-  // The fetches that wait for a partition. An unallocated partition has no other state on its shard.
-  using watcher_list = std::vector<partition_watcher>;
-  watcher_list& watchers_of(const partition_key& key) {
+  // An unallocated partition has no other state on its shard.
+  cursor_list& cursors_of(const partition_key& key) {
     auto* p = find(key);
-    return p != nullptr ? p->readers().watchers : unopened_watchers_[key];
+    return p != nullptr ? p->readers().cursors : unopened_cursors_[key];
   }
-  void remove_watcher(const partition_key& key, fetch_key fetch) {
-    auto& all = watchers_of(key);
-    std::erase_if(all, [fetch](const auto& w) { return w.fetch == fetch; });
-    if (all.empty()) unopened_watchers_.erase(key);
+  void cursor_closed(const partition_key& key) {
+    const auto found = unopened_cursors_.find(key);
+    if (found != unopened_cursors_.end() && found->second.empty()) unopened_cursors_.erase(found);
   }
-  bool has_unopened_watchers() const noexcept { return !unopened_watchers_.empty(); }
-  watcher_list take_unopened_watchers(const partition_key& key) {
-    auto node = unopened_watchers_.extract(key);
-    return node ? std::move(node.mapped()) : watcher_list{};
+  bool has_unopened_cursors() const noexcept { return !unopened_cursors_.empty(); }
+  cursor_list take_unopened_cursors(const partition_key& key) {
+    auto node = unopened_cursors_.extract(key);
+    return node ? std::move(node.mapped()) : cursor_list{};
   }
 
  private:
-  std::unordered_map<partition_key, watcher_list, partition_key_hash> unopened_watchers_;
+  std::unordered_map<partition_key, cursor_list, partition_key_hash> unopened_cursors_;
   std::unordered_map<partition_key, std::unique_ptr<partition>, partition_key_hash> open_;
   partition_activity activity_;
 };

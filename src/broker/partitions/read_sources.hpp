@@ -56,8 +56,8 @@ struct backed_up_records {
 // Tiered storage: the offsets from the log start offset to the local log start offset.
 class remote_source {
  public:
-  // Never waits. After a miss, partition_progress::wake_remote_watchers() is called when another attempt is useful.
-  virtual remote_records read(const partition& p, const remote_query& query, const read_job& job) = 0;
+  // Never waits. After a miss, read_cursors::wake_remote() is called when another attempt is useful.
+  virtual remote_records read(const partition& p, const remote_query& query, const read_terms& terms) = 0;
   // Returns the better of `local` and the remote match. errc::timed_out at the deadline.
   virtual task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) = 0;
   // For a topic that is not tiered. Fails if it may have a backup that cannot be read.

@@ -169,7 +169,7 @@ void share_partitions::finish_fetch(share_fetch_job_ptr job) {
 }
 
 void share_partitions::unwatch(fetch_key watcher) {
-  store_.unwatch(watcher);
+  store_.cursors().close(watcher);
   to_wake_.erase(watcher);
   const auto found = watched_.extract(watcher);
   if (!found) return;

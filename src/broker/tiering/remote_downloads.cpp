@@ -88,13 +88,13 @@ void remote_downloads::stop() {
 void remote_downloads::wake(const partition_key& key) {
   const auto waiting = waiting_.extract(key);
   if (!waiting) return;
-  partitions_.wake_remote_watchers(key);
+  partitions_.cursors().wake_remote(key);
   waiting.mapped().wake_all();
 }
 
 void remote_downloads::wake_all() {
   for (auto& [key, searches] : std::exchange(waiting_, {})) {
-    partitions_.wake_remote_watchers(key);
+    partitions_.cursors().wake_remote(key);
     searches.wake_all();
   }
 }

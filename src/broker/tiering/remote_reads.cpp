@@ -36,7 +36,7 @@ void remote_reads::report_gap(const partition& p, offset from) {
                   shard_.image->is_tiered(p.topic_id()) ? "" : ". Set remote.storage.enable=true on the topic again"));
 }
 
-remote_records remote_reads::read(const partition& p, const remote_query& query, const read_job& job) {
+remote_records remote_reads::read(const partition& p, const remote_query& query, const read_terms& terms) {
   const auto key = p.key();
   downloads_.schedule();
   const auto* remote = shard_.image->find_remote_log(key.topic_id, key.partition);
@@ -50,7 +50,7 @@ remote_records remote_reads::read(const partition& p, const remote_query& query,
     cache->set_time(shard_.now.steady);
     found = readers.reader.seek(*cache, remote->ranges, query.from, query.local_start, query.earlier_misses);
   }
-  if (found.content) return serve(readers, found, query, job);
+  if (found.content) return serve(readers, found, query, terms);
   if (found.is_past_end()) {
     if (remote != nullptr && remote->end >= query.local_start) return {.continues_locally = true};
     report_gap(p, query.from);
@@ -59,7 +59,7 @@ remote_records remote_reads::read(const partition& p, const remote_query& query,
 }
 
 remote_records remote_reads::serve(partition_readers& readers, const tier::located_chunk& found,
-                                   const remote_query& query, const read_job& job) {
+                                   const remote_query& query, const read_terms& terms) {
   remote_records out;
   out.slice.more = true;
   if (query.max_bytes == 0 && !query.min_one_batch) return out;
@@ -80,10 +80,10 @@ remote_records remote_reads::serve(partition_readers& readers, const tier::locat
   }
   out.slice = std::move(*slice);
   if (out.slice.empty()) return out;
-  if (job.read_committed) out.aborted = found.aborted(query.from, out.slice.end);
+  if (terms.read_committed) out.aborted = found.aborted(query.from, out.slice.end);
   readers.reader.served(found.ref, out.slice);
   const bool is_last = out.slice.end >= std::min(found.ref.end(), query.local_start);
-  if (job.pattern == read_pattern::sample || (job.pattern == read_pattern::whole && is_last))
+  if (terms.pattern == read_pattern::sample || (terms.pattern == read_pattern::whole && is_last))
     cache_.lock()->deactivate(found.ref);
   partitions_.tiering_counters().events.add<metrics::metric::remote_cache_hits>();
   return out;

@@ -16,7 +16,7 @@ class remote_reads {
   remote_reads(shard_context& shard, partition_store& partitions);
 
   // As in remote_source.
-  remote_records read(const partition& p, const remote_query& query, const read_job& job);
+  remote_records read(const partition& p, const remote_query& query, const read_terms& terms);
   task<result<timestamp_match>> search(timestamp_query query, timestamp_match local);
   void stop() { downloads_.stop(); }
 
@@ -29,7 +29,7 @@ class remote_reads {
   };
 
   remote_records serve(partition_readers& readers, const tier::located_chunk& found, const remote_query& query,
-                       const read_job& job);
+                       const read_terms& terms);
   remote_records miss(const partition_key& key, remote_status status);
   void report_gap(const partition& p, offset from);
   task<> reload(tier::object_ref ref, tier::cached_ptr content);

@@ -108,8 +108,8 @@ void tiered_partitions::limit(const partition& p, deletion_limits& limits) const
 
 // ---- the bucket
 
-remote_records tiered_partitions::read(const partition& p, const remote_query& query, const read_job& job) {
-  return store_ != nullptr ? store_->reads->read(p, query, job) : remote_records{remote_status::failed};
+remote_records tiered_partitions::read(const partition& p, const remote_query& query, const read_terms& terms) {
+  return store_ != nullptr ? store_->reads->read(p, query, terms) : remote_records{remote_status::failed};
 }
 
 task<result<timestamp_match>> tiered_partitions::search(timestamp_query query, timestamp_match local) {

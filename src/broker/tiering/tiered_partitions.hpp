@@ -38,7 +38,7 @@ class tiered_partitions final : private partition_extension, private remote_sour
   void before_retention() override;
   void limit(const partition& p, deletion_limits& limits) const override;
 
-  remote_records read(const partition& p, const remote_query& query, const read_job& job) override;
+  remote_records read(const partition& p, const remote_query& query, const read_terms& terms) override;
   task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) override;
   task<result<backed_up_records>> read_backup(partition_key key, offset from) override;
   task<std::optional<log_truncation>> find_restart(partition_key key, leader_epoch epoch, offset earliest) override;

@@ -78,8 +78,8 @@ task<> internal_topic_writer::wait_until_readable(partition_key key) {
 bool internal_topic_writer::is_in_use(const view& v) const {
   if (!v.waiting.empty() || shard_.now.steady < v.looked_at + follows_for) return true;
   const auto* p = partitions_.find_open(v.key);
-  return p != nullptr && std::any_of(p->readers().watchers.begin(), p->readers().watchers.end(),
-                                     [](const auto& w) { return !w.is_replica; });
+  return p != nullptr && std::ranges::any_of(p->readers().cursors,
+                                             [](const read_cursor& c) { return !c.reader->terms.reader.is_replica(); });
 }
 
 void internal_topic_writer::release(view& v, std::uint64_t up_to, time_point now) {

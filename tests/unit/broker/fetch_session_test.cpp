@@ -191,13 +191,13 @@ TEST_F(fetch_session, a_fetch_looks_only_at_what_changed) {
   EXPECT_EQ(before, 100U);
   EXPECT_TRUE(rows_of(fetch(b, in_session(first.session_id, 1))).empty());
   EXPECT_EQ(looked_at(), before);
-  produce(b, "t", 7, {"x"});
+  produce(b, "t", 7, {"x"});  // no fetch waits for the pushed row
   EXPECT_EQ(rows_of(fetch(b, in_session(first.session_id, 2))), rows{"t 7"});
   EXPECT_EQ(rows_of(fetch(b, in_session(first.session_id, 3))), rows{"t 7"}) << "until the client says that it has it";
   EXPECT_TRUE(rows_of(fetch(b, in_session(first.session_id, 4, {{"t", 7, 1}}))).empty());
-  EXPECT_EQ(looked_at(), before + 3);
+  EXPECT_EQ(looked_at(), before + 4);
   EXPECT_TRUE(rows_of(fetch(b, in_session(first.session_id, 5))).empty());
-  EXPECT_EQ(looked_at(), before + 3);
+  EXPECT_EQ(looked_at(), before + 4);
 }
 
 TEST_F(fetch_session, ends_with_its_connection_and_leaves_nobody_watching) {
@@ -207,7 +207,7 @@ TEST_F(fetch_session, ends_with_its_connection_and_leaves_nobody_watching) {
     std::size_t sum = 0;
     for (std::int32_t p = 0; p < 4; ++p) {
       const auto owner = b.state(0).owner_of(id, partition_id{p}).value();
-      sum += b.state(owner).partitions.find_open({id, partition_id{p}})->readers().watchers.size();
+      sum += b.state(owner).partitions.find_open({id, partition_id{p}})->readers().cursors.size();
     }
     return sum;
   };

@@ -139,7 +139,7 @@ TEST_F(share_groups, a_fetch_whose_connection_ends_during_a_read_leaves_no_watch
   b.release_workers();
   const broker::partition_key key{asked.topics[0].topic_id, partition_id{0}};
   auto& owner = b.state(b.state(0).owner_of(key.topic_id, key.partition).value());
-  EXPECT_TRUE(owner.partitions.find_open(key)->readers().watchers.empty());
+  EXPECT_TRUE(owner.partitions.find_open(key)->readers().cursors.empty());
 }
 
 TEST_F(share_groups, a_session_that_is_replaced_during_a_read_acquires_nothing) {

@@ -99,11 +99,14 @@ TEST_F(unallocated_partitions, waiting_fetches_and_sessions_receive_the_first_re
   EXPECT_FALSE(has_waiting_requests());
 }
 
-TEST_F(unallocated_partitions, an_expired_fetch_leaves_no_state) {
-  const auto fetch = lazy.send(lazy.connection(), fetch_version, fetch_request("t", 0, 0, 500));
+TEST_F(unallocated_partitions, an_expired_fetch_leaves_no_state_beyond_its_connection) {
+  const auto connection = lazy.connect(0);
+  const auto fetch = lazy.send(connection, fetch_version, fetch_request("t", 0, 0, 500));
   EXPECT_TRUE(has_waiting_requests());
   lazy.advance(500);
   EXPECT_TRUE(fetch->arrived);
+  lazy.disconnect(connection);
+  lazy.run();
   EXPECT_FALSE(has_waiting_requests());
 }
 

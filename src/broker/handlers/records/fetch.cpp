@@ -39,9 +39,9 @@ void fetch_operation::begin() {
   deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
   min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
-  if (session_ && request_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
-  if (session_) session_->want_committed(request_.isolation_level == 1);
-  collect_targets();
+  terms_ = terms();
+  session_->set_terms(terms_);
+  if (!wants_to_wait()) session_->set_changes_due();
   read(request_.max_wait_ms > 0);
 }
 
@@ -71,71 +71,60 @@ bool fetch_operation::may_read(std::string_view topic) const {
   return topic.empty() || authorize(*r_, acl_operation::read, resource_type::topic, topic);
 }
 
-// `wants_id`: the client knows the topic by nothing but its id.
-error_code fetch_operation::why_not_read(const metadata::topic* topic, const fetch_target& target, bool wants_id) {
+error_code fetch_operation::why_not_read(fetch_session::entry& e) {
   if (!is_isolation_level(request_.isolation_level)) return error_code::invalid_request;
-  if (!may_read(topic != nullptr ? std::string_view(topic->name()) : std::string_view(target.topic_name))) {
+  const auto& shard = r_->home();
+  const bool by_id = session_->by_topic_id();
+  const auto* topic = by_id ? shard.image->find_topic(e.target.topic_id) : shard.image->find_topic(e.of->name);
+  if (!may_read(topic != nullptr ? topic->name() : e.of->name)) {
     is_urgent_ = true;
     return error_code::topic_authorization_failed;
   }
-  if (topic == nullptr && wants_id) return error_code::unknown_topic_id;
-  if (topic == nullptr || !topic->has(target.partition)) return error_code::unknown_topic_or_partition;
+  // A topic that is deleted while the fetch waits is an unknown partition, not an unknown ID: observed with Kafka.
+  if (topic == nullptr && by_id && (!has_read_ || e.of->name.empty())) return error_code::unknown_topic_id;
+  if (topic == nullptr || !topic->has(e.target.partition)) return error_code::unknown_topic_or_partition;
+  // A session by name follows the name to a topic that was created again.
+  if (e.target.topic_id != topic->id()) {
+    close_cursor(e.target);
+    e.target.topic_id = topic->id();
+    e.given_end = no_offset;
+  }
   // The follower retries this partition after a backoff, and continues with the others.
-  const auto& shard = r_->home();
-  const bool is_stalled = is_replica() && shard.is_stalled(shard.owner_of(topic->id(), target.partition));
+  const bool is_stalled = is_replica() && shard.is_stalled(shard.owner_of(topic->id(), e.target.partition));
   return is_stalled ? error_code::kafka_storage_error : error_code::none;
 }
 
+read_terms fetch_operation::terms() const {
+  const auto& shard = r_->home();
+  read_terms t;
+  t.watcher = {shard.id(), session_->number()};
+  t.reader = reader_of(request_, r_->version());
+  t.read_committed = request_.isolation_level == 1;
+  if (r_->is_delegated()) t.pattern = read_pattern::sample;
+  t.only_from_leader = t.reader.is_replica() || (!t.reader.sees_all() && r_->version() < 11);
+  if (!t.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
+    t.client_rack = request_.rack_id;
+  t.is_session = is_session_kept_ || wants_to_wait();
+  // It never falls, since each change reads all partitions. A cursor must outlast a small batch, so that a large one
+  // after it ends the linger time.
+  t.min_bytes = std::max<std::int64_t>({session_->terms().min_bytes, request_.max_wait_ms > 0 ? min_bytes_ : 0,
+                                        session_->linger > duration::zero() ? lingering_bytes_max + 1 : 0});
+  return t;
+}
+
 void fetch_operation::read(bool may_wait) {
-  JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
-  auto& shard = r_->home();
+  JD_ASSERT(reading_.empty() && !waiting_ && items_.empty(), id_, reading_.size());
   available_bytes_ = arrived_bytes_ = 0;
   is_urgent_ = has_remote_miss_ = false;
   try_again_after_ = {};
-  was_metadata_stale_ = shard.forwarding->currency().may_be_stale();
   passes_ = 0;
-  const bool by_id = r_->version() >= 13;
-  // A topic that is deleted while the fetch waits is an unknown partition, not an unknown id: observed with Kafka.
-  const bool is_first = !std::exchange(has_read_, true);
-  for (std::size_t i = 0; i < items_.size(); ++i) {
-    const auto& target = items_[i].target;
-    const auto* topic = by_id ? shard.image->find_topic(target.topic_id) : shard.image->find_topic(target.topic_name);
-    const bool was_known = !is_first && !target.topic_name.empty();
-    items_[i].records = {};
-    items_[i].available_bytes = 0;
-    items_[i].remote = remote_status::none;
-    items_[i].error = why_not_read(topic, target, by_id && !was_known);
-    items_[i].is_deferred = items_[i].error == error_code::none;
-    if (items_[i].error != error_code::none) continue;
-    // A session made by name follows the name: the topic may have been deleted and made again.
-    items_[i].target.topic_id = topic->id();
-  }
+  collect_targets();
+  has_read_ = true;
   const bool has_reads = std::ranges::any_of(items_, &read_item::is_deferred);
-  may_wait_ = may_wait && (has_reads || (session_ && session_->size() > items_.size()));
-  if (has_reads && is_replica()) return read_for_follower();
-  next_pass();
-}
-
-// Adds what the partitions' owner has to know besides the partitions.
-void fetch_operation::complete(read_job& job, bool may_wait) const {
-  const auto& shard = r_->home();
-  job.max_bytes = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
-  job.reader = reader_of(request_, r_->version());
-  job.read_committed = request_.isolation_level == 1;
-  if (r_->is_delegated()) job.pattern = read_pattern::sample;
-  job.only_from_leader = job.reader.is_replica() || (!job.reader.sees_all() && r_->version() < 11);
-  if (!job.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
-    job.client_rack = request_.rack_id;
-  job.watch_below_bytes = may_wait ? min_bytes_ : 0;
-  job.watcher = {shard.id(), id_};
-  // A session that has ended meanwhile doesn't watch partitions: nothing would end the watch.
-  if (session_ && shard.sessions.find_numbered(session_->number()) != nullptr) {
-    job.session = fetch_key{shard.id(), session_->number()};
-    job.session_min_bytes = session_->wanted_bytes();
-    // The watch must outlast a small batch, so that a large one after it ends the linger time.
-    if (session_->linger > duration::zero())
-      job.session_min_bytes = std::max(job.session_min_bytes, lingering_bytes_max + 1);
-  }
+  may_wait_ = may_wait && (has_reads || session_->size() > items_.size());
+  if (!has_reads) return round_done();
+  was_metadata_stale_ = r_->home().forwarding->currency().may_be_stale();
+  is_replica() ? read_for_follower() : next_pass();
 }
 
 void fetch_operation::superseded() {
@@ -159,9 +148,10 @@ void fetch_operation::note(const read_item& item) {
   has_remote_miss_ = has_remote_miss_ || item.remote != remote_status::none;
   // The console retries with its own backoff.
   is_urgent_ = is_urgent_ || (item.remote == remote_status::failed && r_->is_delegated());
-  if (is_urgent_ || !session_ || !is_replica()) return;
-  const auto* sent = session_->find(item.slot, item.target);
+  auto* sent = session_->find(item.slot);
   if (sent == nullptr) return;
+  sent->is_armed = item.is_watched && item.records.size == 0;
+  if (is_urgent_ || !is_replica()) return;
   is_urgent_ = sent->log_start_sent.value() >= 0 && sent->log_start_sent != item.log_start_offset;
   if (r_->home().config().replicas_serve_clients)
     is_urgent_ = is_urgent_ || sent->high_watermark_sent != item.high_watermark;
@@ -198,7 +188,6 @@ void fetch_operation::round_done() {
 
 void fetch_operation::read_again(bool may_wait) {
   settle();
-  if (session_) collect_targets();
   read(may_wait);
 }
 
@@ -218,6 +207,7 @@ void fetch_operation::wait_until(time_point end) {
   timer_ = r_->home().timers.schedule(end, [this] {
     timer_ = {};
     end_wait();
+    session_->set_changes_due();
     read_again();
   });
 }
@@ -232,7 +222,7 @@ void fetch_operation::end_wait() {
 // Shortens the wait to the end of the session's linger time, during which small batches collect for one response.
 bool fetch_operation::lingers() {
   auto& shard = r_->home();
-  if (!session_ || arrived_bytes_ > lingering_bytes_max) return false;
+  if (arrived_bytes_ > lingering_bytes_max) return false;
   const time_point end = session_->records_sent_at + session_->linger;
   if (end <= shard.now.steady) return false;
   if (end < timer_.when) {
@@ -242,22 +232,85 @@ bool fetch_operation::lingers() {
   return true;
 }
 
+// ---- cursors
+
+bool fetch_operation::take_row(read_item& row) {
+  auto* e = session_->find(row.slot);
+  if (!waiting_ || e == nullptr || !e->is_armed || e->target != row.target) return false;
+  e->is_armed = false;
+  data_arrived(row.records.size);
+  items_.push_back(std::move(row));
+  return true;
+}
+
 void fetch_operation::data_arrived(std::int64_t bytes) {
-  arrived_bytes_ += bytes;
-  if (!waiting_ || !has_enough_arrived()) return;  // round_done() asks again when the last read is back
-  if (lingers()) return;
+  arrived_bytes_ += bytes;  // if it is reading, round_done() finds them
+  if (!waiting_ || std::exchange(is_woken_, true)) return;
+  auto& shard = r_->home();
+  if (session_->owners.size() <= 2) return shard.woken_fetches.push_back(id_);
+  // One Produce request can have records for many owners. Those that wait for this thread get their turn first.
+  shard.env.post(shard.id(), [id = id_](broker::shard& s) { s.state().woken_fetches.push_back(id); });
+}
+
+// Only a read divides max.bytes among the partitions, and reports errors.
+bool fetch_operation::can_use_pushed_rows() {
+  session_->refresh(r_->home().now.steady);
+  if (items_.empty() || session_->has_due()) return false;
+  available_bytes_ = 0;
+  for (const auto& item : items_) {
+    auto* e = session_->find(item.slot);
+    if (e == nullptr || why_not_read(*e) != error_code::none || e->target != item.target) return false;
+    available_bytes_ += item.records.size;
+  }
+  return available_bytes_ <= std::min(request_.max_bytes, r_->home().config().fetch_max_bytes);
+}
+
+void fetch_operation::resume() {
+  is_woken_ = false;
+  if (!waiting_ || !has_enough_arrived() || lingers()) return;
   end_wait();
-  r_->home().timers.cancel(timer_);
-  timer_ = {};
-  read_again();
+  r_->home().timers.cancel(std::exchange(timer_, {}));
+  if (!can_use_pushed_rows()) return read_again();
+  if (!incremental_) std::ranges::sort(items_, {}, [this](const read_item& i) { return session_->find(i.slot)->rank; });
+  answer();
 }
 
 void fetch_operation::stop_waiting() {
   auto& shard = r_->home();
   shard.timers.cancel(timer_);
-  for (const auto owner : std::exchange(watching_, {})) post_unwatch(shard, owner, {shard.id(), id_});
+  if (!session_) return;
   give_back();
-  if (session_ && session_->fetch == id_) session_->fetch = 0;
+  if (session_->fetch == id_) session_->fetch = 0;
+  if (!is_session_kept_) shard.sessions.remove_numbered(session_->number());
+}
+
+void take_cursor_news(shard_state& shard, std::uint64_t number, cursor_news& news) {
+  auto* session = shard.sessions.find_numbered(number);
+  if (session == nullptr) {
+    for (auto* listener : shard.fetch_listeners) listener->data_arrived(number);
+    return;
+  }
+  const auto found = shard.fetches.find(session->fetch);
+  auto* fetch = found != shard.fetches.end() ? found->second.get() : nullptr;
+  for (const auto slot : news.changed) session->set_changed(slot);
+  for (auto& row : news.rows) {
+    if (fetch != nullptr && fetch->take_row(row)) continue;
+    news.due.push_back(row.slot);
+    news.bytes += row.records.size;
+  }
+  bool is_readable = false;
+  for (const auto slot : news.due) is_readable = session->set_due(slot) || is_readable;
+  if (fetch != nullptr && is_readable) fetch->data_arrived(news.is_urgent ? INT32_MAX : news.bytes);
+}
+
+bool resume_fetches(shard_state& shard) {
+  auto& woken = shard.woken_fetches;
+  if (woken.empty()) return false;
+  for (std::size_t i = 0; i < woken.size(); ++i) {
+    if (const auto found = shard.fetches.find(woken[i]); found != shard.fetches.end()) found->second->resume();
+  }
+  woken.clear();
+  return true;
 }
 
 }  // namespace jackdaw::broker

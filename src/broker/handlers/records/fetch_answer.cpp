@@ -25,15 +25,6 @@ bool fetch_operation::is_news(const read_item& item, const fetch_session::entry&
          item.log_start_offset != sent.log_start_sent;
 }
 
-// Whether an incremental answer (KIP-227) leaves out the partition's row.
-bool fetch_operation::leave_out(const read_item& item, fetch_session::entry& sent) const {
-  const bool changed = is_news(item, sent);
-  // An error is told in every answer until it is gone, and then the first row without it, too.
-  sent.high_watermark_sent = item.error == error_code::none ? item.high_watermark : offset{-1};
-  sent.log_start_sent = item.log_start_offset;
-  return incremental_ && !changed;
-}
-
 bool fetch_operation::sends_removal_mark(const read_item& item) const {
   const bool is_below = item.target.fetch_offset < item.removals.end;
   // A lower mark confirms that the gaps held no tombstone or marker. A mark without an ID confirms nothing.
@@ -46,28 +37,39 @@ bool fetch_operation::sends_removal_mark(const read_item& item) const {
   return is_below || (confirms && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
 }
 
-void fetch_operation::add_row(read_item& item) {
-  const bool by_id = r_->version() >= 13;
-  auto& topics = answer_.responses;
-  const bool same = !topics.empty() && (by_id ? topics.back().topic_id == item.target.topic_id
-                                              : topics.back().topic == item.target.topic_name);
-  auto& topic = same ? topics.back() : topics.emplace_back();
-  if (!same) {
-    topic.topic = item.target.topic_name;
-    topic.topic_id = item.target.topic_id;
+// The partition as the client last saw it.
+protocol::fetch_response::partition_data& fetch_operation::add_row(const fetch_session::entry& e) {
+  if (std::exchange(last_topic_, e.of) != e.of) {
+    auto& topic = answer_.responses.emplace_back();
+    topic.topic = e.of->name;
+    topic.topic_id = e.target.topic_id;
+    if (e.of->entries.size() == order_.size()) topic.partitions.reserve(order_.size());
   }
-  auto& row = topic.partitions.emplace_back();
-  row.partition_index = item.target.partition;
+  auto& row = answer_.responses.back().partitions.emplace_back();
+  row.partition_index = e.target.partition;
+  row.high_watermark = e.high_watermark_sent;
+  row.last_stable_offset = e.last_stable_sent;
+  row.log_start_offset = e.log_start_sent;
+  row.preferred_read_replica = -1;
+  row.records = protocol::records_view::external(0);
+  if (terms_.read_committed) {
+    row.aborted_transactions.emplace();
+  } else {
+    row.aborted_transactions.reset();
+  }
+  return row;
+}
+
+void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
+  auto& row = add_row(e);
   row.error_code = item.error;
   row.high_watermark = item.high_watermark;
-  row.last_stable_offset = item.last_stable_offset;
-  row.log_start_offset = item.log_start_offset;
   row.diverging_epoch.epoch = item.diverging_epoch;
   row.diverging_epoch.end_offset = item.diverging_end_offset;
   row.preferred_read_replica = item.preferred_replica.value();
   if (item.error == error_code::none && sends_removal_mark(item))
     row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
-  row.aborted_transactions.reset();
+  if (item.error != error_code::none) row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
     auto& aborted = row.aborted_transactions.emplace();
     for (const auto& a : item.aborted) aborted.push_back({a.id, a.first_offset, {}});
@@ -87,7 +89,7 @@ void fetch_operation::add_row(read_item& item) {
   if (is_consumer() && !r_->is_delegated())
     r_->home().partitions.count_sent(item.target.topic_id, item.records.size,
                                      item.records_end - item.target.fetch_offset);
-  slices_.push_back(std::move(item.records));
+  slices_.push_back({std::move(item.records.file), item.records.position, item.records.size});
 }
 
 // The client's quota limits what is read at once, and what is waited for.
@@ -113,6 +115,7 @@ void fetch_operation::trim() {
       if (item.is_charged)
         r_->home().pools().leader_replication.charge(-std::int64_t{item.records.size}, r_->home().now.steady);
       item.records = {};
+      item.is_watched = false;
       continue;
     }
     item.records.size = std::min(item.records.size, truncate_at_);
@@ -136,11 +139,8 @@ bool fetch_operation::is_over_quota() {
 void fetch_operation::answer_throttled() {
   give_back();
   items_.clear();
-  if (session_ && !incremental_) {
-    r_->home().sessions.remove(session_->id());
-    session_.reset();
-  }
-  answer_.session_id = session_ ? session_->id() : 0;
+  if (!incremental_ && session_->id() != 0) is_session_kept_ = false;
+  answer_.session_id = incremental_ ? session_->id() : 0;
   r_->respond(answer_);
   finish_fetch();
 }
@@ -165,32 +165,48 @@ void fetch_operation::report_remote_misses() {
   }
 }
 
+// An incremental response has only the partitions with news (KIP-227), and a full one has all, in the request's order.
+void fetch_operation::add_rows() {
+  std::size_t next = 0;
+  const auto add_unread_before = [&](std::size_t rank) {
+    for (; next < std::min(rank, order_.size()); ++next) {
+      const auto* e = session_->find(order_[next]);
+      if (e != nullptr && e->high_watermark_sent != no_offset) add_row(*e);
+    }
+    ++next;
+  };
+  for (auto& item : items_) {
+    auto* e = session_->find(item.slot);
+    if (e == nullptr) continue;
+    add_unread_before(e->rank);
+    const bool is_needed = !incremental_ || is_news(item, *e);
+    // Every response has an error until it is gone, and the next one has the partition too.
+    e->high_watermark_sent = item.error == error_code::none ? item.high_watermark : no_offset;
+    e->last_stable_sent = item.last_stable_offset;
+    e->log_start_sent = item.log_start_offset;
+    if (item.records.size == 0 && !item.is_watched) session_->set_due(item.slot);
+    if (is_needed) add_row(*e, item);
+  }
+  add_unread_before(order_.size());
+}
+
 void fetch_operation::answer() {
   JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
   trim();
   if (is_over_quota()) return answer_throttled();
   report_remote_misses();
-  const bool by_replica = is_replica();
-  std::vector<fetch_session::slot> gave;  // partitions that gave records are due after the others
-  for (auto& item : items_) {
-    const bool has_data = item.records.size != 0;
-    auto* sent = session_ ? session_->find(item.slot, item.target) : nullptr;
-    if (sent == nullptr || !leave_out(item, *sent)) add_row(item);
-    if (sent == nullptr) continue;
-    if (has_data && by_replica) {
-      sent->was_given = true;
-      session_->records_sent_at = r_->home().now.steady;
-    } else if (has_data) {
-      gave.push_back(item.slot);
-    } else if (!item.is_watched) {
-      session_->set_due(item.slot);
-    }
+  add_rows();
+  // Partitions that gave records are due after the others.
+  for (const auto& item : items_) {
+    auto* e = item.records.size != 0 ? session_->find(item.slot) : nullptr;
+    if (e == nullptr) continue;
+    session_->gave(*e, item.is_watched ? item.records_end : no_offset, terms_.reader.is_replica());
+    session_->records_sent_at = r_->home().now.steady;
   }
-  for (const auto slot : gave) session_->set_due(slot);
-  answer_.session_id = session_ ? session_->id() : 0;
+  items_.clear();
+  answer_.session_id = session_->id();
   charge_answer();
   r_->respond(answer_, std::move(slices_));
-  items_.clear();  // not before: the answer has views of their topics' names
   finish_fetch();
 }
 

@@ -1,6 +1,5 @@
-// Which partitions a fetch reads: those that it names, or in a session those that are due there.
+// A fetch's session, and which of its partitions the fetch reads.
 #include "fetch_operation.hpp"
-#include "handlers/cluster_view.hpp"
 #include "handlers/handlers.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 
@@ -8,16 +7,18 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-// False when the request was answered with an error.
+// False after a response with an error.
 bool fetch_operation::open_session() {
   auto& shard = r_->home();
   const bool by_id = r_->version() >= 13;
   if (request_.session_epoch == fetch_session::epoch_final || request_.session_epoch == fetch_session::epoch_initial) {
     if (request_.session_id != 0) shard.sessions.remove(request_.session_id);
-    if (request_.session_epoch == fetch_session::epoch_final) return true;
-    begin_session(by_id);
+    if (request_.session_epoch == fetch_session::epoch_initial) begin_session(by_id);
+    if (!session_) use_unlisted_session(by_id);
+    session_->fetch = id_;
     return true;
   }
+  incremental_ = true;
   session_ = shard.sessions.find(request_.session_id, shard.now.steady);
   auto problem = error_code::none;
   if (!session_) {
@@ -26,17 +27,18 @@ bool fetch_operation::open_session() {
     problem = error_code::invalid_fetch_session_epoch;
   } else if (session_->by_topic_id() != by_id) {
     problem = error_code::fetch_session_topic_id_error;
+  } else {
+    update_session();
+    // A session that has grown too large is dropped: the client begins a new one, or fetches without.
+    if (!shard.sessions.keep(*session_, shard.now.steady)) problem = error_code::fetch_session_id_not_found;
   }
-  // A session that has grown too large is dropped: the client begins a new one, or fetches without.
-  if (problem == error_code::none && !update_session(*session_)) problem = error_code::fetch_session_id_not_found;
   if (problem != error_code::none) {
     session_.reset();
     answer_error(problem);
     return false;
   }
-  incremental_ = true;
   session_->advance_epoch();
-  follow_on(*session_);
+  follow_on();
   return true;
 }
 
@@ -45,9 +47,9 @@ void fetch_operation::begin_session(bool by_id) {
   // An unauthorized client must not use the slots of followers.
   const bool is_follower = is_replica() && may_read({});
   session_ = shard.sessions.create({by_id, is_follower, ++shard.last_fetch_id}, shard.random, shard.now.steady);
-  if (session_ && !update_session(*session_)) session_.reset();
   if (!session_) return;
-  session_->fetch = id_;
+  update_session();
+  if (!shard.sessions.keep(*session_, shard.now.steady)) return session_.reset();
   if (is_follower)
     session_->linger = duration_of_ms(setting<std::int32_t>(shard.config(), "jackdaw.replica.linger.ms"));
   auto* c = shard.find_connection(r_->connection());
@@ -56,92 +58,113 @@ void fetch_operation::begin_session(bool by_id) {
   c->sessions.push_back(session_->number());
 }
 
-namespace {
-
-template <class Partition>
-fetch_target target_of(const metadata::image& image, const protocol::fetch_request::fetch_topic& topic,
-                       const Partition& p) {
-  fetch_target t;
-  t.topic_id = topic.topic_id;
-  t.topic_name = topic.topic;
-  const auto* known = topic_of(image, topic.topic_id, topic.topic);
-  if (known != nullptr) {
-    t.topic_id = known->id();
-    t.topic_name = known->name();
-  }
-  t.partition = p.partition;
-  t.current_leader_epoch = p.current_leader_epoch;
-  t.last_fetched_epoch = p.last_fetched_epoch;
-  t.fetch_offset = p.fetch_offset;
-  t.log_start = p.log_start_offset;
-  t.max_bytes = p.partition_max_bytes;
-  return t;
-}
-
-// Tells the partition's owner that the session doesn't want the partition's news.
-void post_forgotten(shard_state& shard, fetch_key session, const partition_key& key) {
-  const auto owner = shard.owner_of(key.topic_id, key.partition);
-  if (owner == shard.id()) return shard.partitions.unwatch(session, key);
-  shard.env.post(owner, [session, key](broker::shard& s) { s.state().partitions.unwatch(session, key); });
-}
-
-}  // namespace
-
-// False when there is no memory for all partitions of the session.
-bool fetch_operation::update_session(fetch_session& session) {
+// A fetch that does not wait must not miss records whose news is in flight, so it starts with a new session.
+void fetch_operation::use_unlisted_session(bool by_id) {
   auto& shard = r_->home();
-  const auto& image = *shard.image;
+  auto* c = wants_to_wait() && is_consumer() && r_->came_directly() ? r_->client() : nullptr;
+  if (c != nullptr) session_ = shard.sessions.find_unlisted(c->unlisted_session);
+  if (session_ && (session_->fetch != 0 || session_->by_topic_id() != by_id)) c = nullptr;
+  if (!session_ || c == nullptr) session_ = shard.sessions.create_unlisted(by_id, ++shard.last_fetch_id);
+  update_session();
+  is_session_kept_ = c != nullptr && shard.sessions.keep_unlisted(*session_);
+  if (is_session_kept_) c->unlisted_session = session_->number();
+}
+
+void fetch_operation::update_session() {
+  const auto& image = *r_->home().image;
+  const bool by_replica = is_replica();
+  order_.clear();
+  if (!incremental_) order_.reserve(session_->size());
+  const auto is_named = [this](const auto& e) { return e.rank < order_.size() && order_[e.rank] == e.slot; };
   for (const auto& topic : request_.topics) {
-    for (const auto& p : topic.partitions) session.put(target_of(image, topic, p), is_replica());
-  }
-  for (const auto& topic : request_.forgotten_topics_data) {
-    const auto* now = image.find_topic(topic.topic);  // a topic that is fetched by name may have been created anew
-    for (const auto p : topic.partitions) {
-      if (const auto was = session.forget(topic.topic_id, std::string(topic.topic), p))
-        post_forgotten(shard, {shard.id(), session.number()}, {now != nullptr ? now->id() : was->topic_id, p});
+    if (topic.partitions.empty()) continue;
+    const auto* known = session_->by_topic_id() ? image.find_topic(topic.topic_id) : nullptr;
+    auto& of = session_->topic_of(topic.topic_id, known != nullptr ? std::string_view(known->name()) : topic.topic);
+    for (const auto& p : topic.partitions) {
+      const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
+                                p.partition_max_bytes, p.fetch_offset, p.log_start_offset};
+      auto& e = session_->put(of, target, by_replica);
+      if (incremental_ || is_named(e)) continue;
+      e.rank = static_cast<std::uint32_t>(order_.size());
+      order_.push_back(e.slot);
     }
   }
-  return shard.sessions.keep(session, shard.now.steady);
+  if (incremental_) {
+    for (const auto& topic : request_.forgotten_topics_data) {
+      for (const auto p : topic.partitions) {
+        if (auto* e = session_->find(topic.topic_id, topic.topic, p)) forget(*e);
+      }
+    }
+  } else if (order_.size() != session_->size()) {
+    for (auto& e : session_->entries()) {
+      if (e.of != nullptr && !is_named(e)) forget(e);
+    }
+  }
 }
 
-// A follower may send the next fetch of its session before the last one is answered. The last one then stops waiting,
-// and a partition that gave it records is read again only when the follower names its next offset.
-void fetch_operation::follow_on(fetch_session& session) {
-  const auto before = std::exchange(session.fetch, id_);
+void fetch_operation::forget(fetch_session::entry& e) {
+  close_cursor(e.target);
+  session_->forget(e);
+}
+
+void fetch_operation::close_cursor(const fetch_target& target) {
+  if (target.topic_id.is_zero()) return;
+  auto& shard = r_->home();
+  const fetch_key reader{shard.id(), session_->number()};
+  const partition_key key{target.topic_id, target.partition};
+  const auto owner = shard.owner_of(key.topic_id, key.partition);
+  if (owner == shard.id()) return shard.partitions.cursors().close(reader, key);
+  shard.env.post(owner, [reader, key](broker::shard& s) { s.state().partitions.cursors().close(reader, key); });
+}
+
+// A follower may send the next fetch of its session before the last one has a response. The last one then stops
+// waiting, and a partition that gave it records is read again only when the follower sends its next offset.
+void fetch_operation::follow_on() {
+  const auto before = std::exchange(session_->fetch, id_);
   if (!is_replica()) return;
   if (const auto found = r_->home().fetches.find(before); found != r_->home().fetches.end())
     found->second->superseded();
 }
 
+// A partition whose cursor waits at the new fetch offset needs no read, so the fetch does not wait for its owner.
 void fetch_operation::collect_targets() {
-  if (session_) {
-    const auto due = session_->take_due();
-    items_.reserve(due.size());
-    for (const auto slot : due) {
-      auto& item = items_.emplace_back();
-      item.target = session_->at(slot).target;
-      item.slot = slot;
+  using moves = std::vector<std::pair<session_slot, fetch_target>>;
+  auto& shard = r_->home();
+  const auto reader = terms_.watcher;
+  const bool may_advance = !has_read_ && wants_to_wait() && terms_.pushes();
+  std::map<shard_id, moves> remote;
+  session_->refresh(shard.now.steady);
+  session_->take_due(!incremental_, [&](fetch_session::entry& e) {
+    const auto error = why_not_read(e);
+    const offset end = std::exchange(e.given_end, no_offset);
+    e.is_armed = may_advance && error == error_code::none && end != no_offset && end == e.target.fetch_offset;
+    if (!e.is_armed) {
+      items_.push_back({.target = e.target, .slot = e.slot, .error = error, .is_deferred = error == error_code::none});
+    } else if (const auto owner = shard.owner_of(e.target.topic_id, e.target.partition); owner != shard.id()) {
+      remote[owner].emplace_back(e.slot, e.target);
+    } else {
+      shard.partitions.reads().advance(reader, e.slot, e.target);
     }
-    return;
-  }
-  const auto& image = *r_->home().image;
-  for (const auto& topic : request_.topics) {
-    for (const auto& p : topic.partitions) items_.emplace_back().target = target_of(image, topic, p);
+  });
+  for (auto& entry : remote) {
+    shard.env.post(entry.first, [reader, all = std::move(entry.second)](broker::shard& s) {
+      for (const auto& [slot, target] : all) s.state().partitions.reads().advance(reader, slot, target);
+    });
   }
 }
 
 // The session's next fetch reads the partitions of this one.
 void fetch_operation::give_back() {
-  if (!session_) return;
   for (const auto& item : items_) session_->set_due(item.slot);
 }
 
-// The same for partitions that have news. The session hears of the others when they change.
+// The same for partitions that have news. The cursors of the others report when they change.
 void fetch_operation::settle() {
-  if (!session_) return;
   for (const auto& item : items_) {
-    const auto* sent = session_->find(item.slot, item.target);
-    if (sent != nullptr && (!item.is_watched || is_news(item, *sent))) session_->set_due(item.slot);
+    auto* sent = session_->find(item.slot);
+    if (sent == nullptr) continue;
+    if (!item.is_watched || is_news(item, *sent)) session_->set_due(item.slot);
+    sent->last_stable_sent = item.last_stable_offset;  // alone, it is no reason for a row
   }
   items_.clear();
 }

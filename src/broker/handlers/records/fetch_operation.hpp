@@ -1,11 +1,12 @@
-// One fetch from its request to its answer: reads what is there, and waits when that is too little.
+// One fetch, from its request to its response.
 //
-//   reading --enough, an error, or nothing to wait for--> answered
-//   reading --too little--> waiting --enough arrived, or max.wait.ms over--> reading again --> answered
+//   reading --enough, an error, or nothing to wait for--> responded
+//   reading --too little--> waiting --cursors push rows--> responded
+//   waiting --partitions are due, or max.wait.ms is over--> reading again --> responded
 //   reading --nothing but records in tiered storage--> waiting, until remote.fetch.max.wait.ms is over as well
-//   reading, waiting --a replica's next fetch of that session--> answered, with nothing
+//   reading, waiting --a replica's next fetch of that session--> responded, with nothing
 //
-// A fetch of a session reads the partitions that are due there; those that it read and didn't answer for are due again.
+// A fetch reads the partitions that are due in its session. Those that it reads and does not return are due again.
 #pragma once
 
 #include <cstdint>
@@ -30,24 +31,33 @@ class fetch_operation {
 
   // A read came back from the owner of some of the partitions.
   void on_read(read_job_ptr filled, shard_id owner);
-  // Bytes that arrived at a watched partition.
+  // False if the fetch cannot use this pushed row.
+  bool take_row(read_item& row);
+  // Has resume() called when the batch of events ends, so that one response has the news of all owners.
   void data_arrived(std::int64_t bytes);
+  void resume();
   // The follower has sent its session's next fetch, which reads what this one waits for.
   void superseded();
-  // Ends the watches at the partitions' owners. Called when the fetch is answered or its connection closes.
+  // Called after the response, or when the connection closes.
   void stop_waiting();
 
  private:
   void begin();
   bool open_session();
   void begin_session(bool by_id);
-  bool update_session(fetch_session& session);
-  void follow_on(fetch_session& session);
+  void use_unlisted_session(bool by_id);
+  void update_session();
+  void forget(fetch_session::entry& e);
+  void close_cursor(const fetch_target& target);
+  void follow_on();
+  read_terms terms() const;
+  bool wants_to_wait() const { return request_.max_wait_ms > 0 && request_.min_bytes > 0; }
   bool is_replica() const;
   bool is_consumer() const;  // neither a follower nor a replica comparison
   bool may_read(std::string_view topic) const;
-  protocol::error_code why_not_read(const metadata::topic* topic, const fetch_target& target, bool wants_id);
+  protocol::error_code why_not_read(fetch_session::entry& e);
   void collect_targets();
+  bool can_use_pushed_rows();
   void give_back();
   void settle();
   void read_again(bool may_wait = false);
@@ -58,7 +68,6 @@ class fetch_operation {
   void arm_read_deadline();
   void watch_for_stalled_owners();
   void abandon_reads();
-  void complete(read_job& job, bool may_wait) const;
   void note(const read_item& item);
   void round_done();
   void adjust_out_of_range(read_item& item) const;
@@ -78,8 +87,9 @@ class fetch_operation {
   void answer();
   void answer_error(protocol::error_code code);
   static bool is_news(const read_item& item, const fetch_session::entry& sent);
-  bool leave_out(const read_item& item, fetch_session::entry& sent) const;
-  void add_row(read_item& item);
+  void add_rows();
+  protocol::fetch_response::partition_data& add_row(const fetch_session::entry& e);
+  void add_row(const fetch_session::entry& e, read_item& item);
   bool sends_removal_mark(const read_item& item) const;
   void finish_fetch();  // destroys *this
 
@@ -87,15 +97,18 @@ class fetch_operation {
   request_ptr r_;
   std::uint32_t truncate_at_ = UINT32_MAX;  // for an oversized first batch
   protocol::fetch_request request_;
+  read_terms terms_;
   protocol::fetch_response answer_;
   std::vector<file_slice> slices_;                            // in the order of the answer's rows
   std::forward_list<protocol::removal_mark::encoded> marks_;  // the response has views of them
   std::shared_ptr<fetch_session> session_;
-  bool incremental_ = false;  // the answer names only what changed
+  bool incremental_ = false;                          // the answer names only what changed
+  bool is_session_kept_ = true;                       // otherwise it ends with this fetch
+  std::vector<session_slot> order_;                   // of a full request
+  const fetch_session::topic* last_topic_ = nullptr;  // of the response
   std::vector<read_item> items_;
-  std::vector<shard_id> watching_;  // shards that will tell of new data
-  std::vector<shard_id> reading_;   // shards whose read is in flight
-  timer_queue::handle timer_;       // ends the wait, or a follower's reads
+  std::vector<shard_id> reading_;  // shards whose read is in flight
+  timer_queue::handle timer_;      // ends the wait, or a follower's reads
   time_point deadline_;
   int passes_ = 0;  // of the current read (fetch_plan.hpp)
   bool has_sole_owner_ = false;
@@ -110,13 +123,15 @@ class fetch_operation {
   bool has_read_ = false;
   bool may_wait_ = false;
   bool waiting_ = false;
+  bool is_woken_ = false;
   time_point waits_since_;
   bool is_superseded_ = false;
 };
 
-// Sends a read to the shard that owns its partitions; it comes back to the fetch, if that still waits for it.
-void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer);
-// Ends the watches of this fetch or session at `owner`.
-void post_unwatch(shard_state& shard, shard_id owner, fetch_key key);
+// For the session or the share fetch with that number.
+void take_cursor_news(shard_state& shard, std::uint64_t number, cursor_news& news);
+// False if no fetch was woken.
+bool resume_fetches(shard_state& shard);
+void post_close_cursors(shard_state& shard, shard_id owner, fetch_key reader);
 
 }  // namespace jackdaw::broker

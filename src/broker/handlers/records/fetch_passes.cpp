@@ -25,6 +25,45 @@ void redirect_to_leader(const shard_state& shard, read_item& item, bool has_rack
   }
 }
 
+void retry_late_read(shard_state& shard, fetch_session& session, const read_job& late) {
+  session.had_late_read = true;
+  for (const auto& item : late.items) session.set_due(item.slot);
+  if (const auto found = shard.fetches.find(session.fetch); found != shard.fetches.end())
+    found->second->data_arrived(INT32_MAX);
+}
+
+// The fetch and its session may be gone when the read returns.
+void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
+  auto* session = shard.sessions.find_numbered(filled->watcher.fetch_id);
+  if (filled->is_session || filled->watch_below_bytes > 0) {
+    if (session != nullptr) session->owners.insert(owner);
+    if (session == nullptr) post_close_cursors(shard, owner, filled->watcher);
+  }
+  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
+    found->second->on_read(std::move(filled), owner);
+  } else if (session != nullptr) {
+    retry_late_read(shard, *session, *filled);
+  }
+}
+
+void post_read(shard_state& shard, shard_id owner, std::uint64_t id, read_job_ptr job, const quota_payer& payer) {
+  if (owner == shard.id()) {
+    job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
+    return shard.partitions.read(std::move(job));
+  }
+  shard.env.post(owner, [job = std::move(job), payer, id, owner](broker::shard& s) mutable {
+    auto& there = s.state();
+    const paid_time paid(there.quotas, std::move(payer));
+    job->done = [id, owner, &there](read_job_ptr filled) {
+      const auto home = filled->watcher.home;
+      there.env.post(home, [id, owner, filled = std::move(filled)](broker::shard& back) mutable {
+        take_back(back.state(), id, std::move(filled), owner);
+      });
+    };
+    there.partitions.read(std::move(job));
+  });
+}
+
 }  // namespace
 
 void fetch_operation::next_pass() {
@@ -55,18 +94,20 @@ void fetch_operation::next_pass() {
     for (auto& item : jobs.begin()->second->items) item.is_speculative = false;
   }
   for (auto& [owner, job] : jobs) {
-    complete(*job, may_wait_);
+    static_cast<read_terms&>(*job) = terms_;
+    job->max_bytes = max_bytes;
+    job->watch_below_bytes = may_wait_ ? min_bytes_ : 0;
     job->speculative_bytes = speculative_share(max_bytes, jobs.size());
     reading_.push_back(owner);
   }
   const auto payer = r_->payer();
-  for (auto& [owner, job] : jobs) post_read(shard, owner, std::move(job), payer);  // the last may destroy *this
+  const auto id = id_;
+  for (auto& [owner, job] : jobs) post_read(shard, owner, id, std::move(job), payer);  // the last may destroy *this
 }
 
 void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
   const bool was_reading = std::erase(reading_, owner) == 1;
-  JD_ASSERT(was_reading && filled->watcher.fetch_id == id_, owner.value(), filled->watcher.fetch_id, id_);
-  if (filled->is_watched && std::ranges::find(watching_, owner) == watching_.end()) watching_.push_back(owner);
+  JD_ASSERT(was_reading, owner.value(), id_);
   // No other pass could get more from the first partition, and the passes must end.
   if (filled->allows_oversized_batch) filled->items.front().is_deferred = false;
   for (auto& item : filled->items) {
@@ -140,57 +181,9 @@ void fetch_operation::abandon_reads() {
   end_reads();
 }
 
-namespace {
-
-void retry_late_read(shard_state& shard, fetch_session& session, const read_job& late) {
-  session.had_late_read = true;
-  for (const auto& item : late.items) session.set_due(item.slot);
-  if (const auto found = shard.fetches.find(session.fetch); found != shard.fetches.end())
-    found->second->data_arrived(INT32_MAX);
-}
-
-// The fetch and its session may be gone when the read comes back: their connection closed.
-void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
-  auto* session = filled->session ? shard.sessions.find_numbered(filled->session->fetch_id) : nullptr;
-  if (session != nullptr) session->owners.insert(owner);
-  if (filled->session && session == nullptr) post_unwatch(shard, owner, *filled->session);
-  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
-    found->second->on_read(std::move(filled), owner);
-  } else if (session != nullptr) {
-    retry_late_read(shard, *session, *filled);
-  } else if (filled->is_watched) {
-    post_unwatch(shard, owner, {shard.id(), id});
-  }
-}
-
-}  // namespace
-
-void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer) {
-  const auto id = job->watcher.fetch_id;
-  if (owner == shard.id()) {
-    job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
-    shard.partitions.read(std::move(job));
-    return;
-  }
-  shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
-    auto& there = s.state();
-    for (const auto& item : job->items) {
-      const auto& t = item.target;
-      JD_ASSERT(there.owner_of(t.topic_id, t.partition) == there.id(), t.topic_name, t.partition.value());
-    }
-    const paid_time paid(there.quotas, std::move(payer));
-    job->done = [id, owner, to, &there](read_job_ptr filled) {
-      there.env.post(to, [id, owner, filled = std::move(filled)](broker::shard& back) mutable {
-        take_back(back.state(), id, std::move(filled), owner);
-      });
-    };
-    there.partitions.read(std::move(job));
-  });
-}
-
-void post_unwatch(shard_state& shard, shard_id owner, fetch_key key) {
-  if (owner == shard.id()) return shard.partitions.unwatch(key);
-  shard.env.post(owner, [key](broker::shard& s) { s.state().partitions.unwatch(key); });
+void post_close_cursors(shard_state& shard, shard_id owner, fetch_key reader) {
+  if (owner == shard.id()) return shard.partitions.cursors().close(reader);
+  shard.env.post(owner, [reader](broker::shard& s) { s.state().partitions.cursors().close(reader); });
 }
 
 }  // namespace jackdaw::broker

@@ -123,8 +123,8 @@ task<copy_fetcher::response> copy_fetcher::read_bucket(const log_lease* lease, o
   const auto key = (*lease)->key();
   if (sources_.remote != nullptr && shard_.image->find_remote_log(key.topic_id, key.partition) == nullptr)
     co_return co_await read_backup(key, from);
-  read_job job;
-  job.pattern = read_pattern::sample;
+  read_terms terms;
+  terms.pattern = read_pattern::sample;
   response out;
   for (const auto deadline = shard_.now.steady + copy_fetch_timeout; *lease && shard_.now.steady < deadline;) {
     const auto* remote = shard_.image->find_remote_log(key.topic_id, key.partition);
@@ -132,7 +132,7 @@ task<copy_fetcher::response> copy_fetcher::read_bucket(const log_lease* lease, o
     if (out.is_conclusive) out.resumes_at = remote != nullptr && from < remote->start ? remote->start : never;
     if (out.is_conclusive || sources_.remote == nullptr) break;
     out.committed = remote->end;
-    const auto found = sources_.remote->read(**lease, {from, remote->end, remote->end, copy_fetch_bytes, true}, job);
+    const auto found = sources_.remote->read(**lease, {from, remote->end, remote->end, copy_fetch_bytes, true}, terms);
     if (found.status == remote_status::pending) {
       co_await pause(shard_, std::chrono::milliseconds(20));
       continue;

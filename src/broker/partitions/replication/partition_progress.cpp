@@ -39,7 +39,7 @@ void partition_progress::appended(partition& p, std::int64_t bytes, bool is_held
     note_visible(p, bytes, true);
     return release(p, l);
   }
-  note_news(p, {.key = p.key(), .bytes = bytes, .end_moved = true});
+  cursors_.note(p, {.key = p.key(), .bytes = bytes, .end_moved = true});
   p.readers().unseen.add(end, bytes);
   if (moved_up) moved(p);
 }
@@ -70,7 +70,7 @@ void partition_progress::became_visible(partition& p, leading& l) {
 void partition_progress::note_visible(partition& p, std::int64_t bytes, bool end_moved) {
   note_high_watermark(p);
   // One byte at least: records that the log had when it was opened were never counted.
-  note_news(p, {p.key(), std::max<std::int64_t>(bytes, 1), end_moved, true, count_stable(p, bytes)});
+  cursors_.note(p, {p.key(), std::max<std::int64_t>(bytes, 1), end_moved, true, count_stable(p, bytes)});
 }
 
 void partition_progress::follower_appended(partition& p, std::int64_t bytes) {
@@ -170,154 +170,7 @@ void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
   }
 }
 
-// ---- fetches that wait
-
-namespace {
-
-partition_watcher watcher_of(const read_item& item, const read_job& job) {
-  return {.fetch = job.session.value_or(job.watcher),
-          .is_replica = job.reader.is_replica(),
-          .read_committed = job.read_committed && !job.reader.sees_all(),
-          .is_session = job.session.has_value(),
-          .is_remote = item.remote != remote_status::none};
-}
-
-auto find_watcher(partition_table::watcher_list& all, fetch_key fetch) {
-  return std::find_if(all.begin(), all.end(), [fetch](const auto& w) { return w.fetch == fetch; });
-}
-
-}  // namespace
-
-void partition_progress::watch(read_job& job) {
-  if (job.session) {
-    // These items have too few bytes. Items that were read to the end are watched already.
-    for (const auto& item : job.items) {
-      if (!item.is_watched && item.error == error_code::none) watch(item, job);
-    }
-    return;
-  }
-  job.is_watched = true;
-  auto& watched = watched_[job.watcher];
-  const bool has_read_before = !watched.empty();  // a share fetch reads on past records that aren't for members
-  for (const auto& item : job.items) {
-    const partition_key key{item.target.topic_id, item.target.partition};
-    auto& watchers = table_.watchers_of(key);
-    if (const auto known = has_read_before ? find_watcher(watchers, job.watcher) : watchers.end();
-        known != watchers.end()) {
-      *known = watcher_of(item, job);
-      continue;
-    }
-    watchers.push_back(watcher_of(item, job));
-    watched.push_back(key);
-  }
-}
-
-void partition_progress::watch(const read_item& item, const read_job& job) {
-  const partition_key key{item.target.topic_id, item.target.partition};
-  JD_ASSERT(job.session, key.partition.value());
-  auto& watchers = table_.watchers_of(key);
-  auto w = watcher_of(item, job);
-  w.slot = item.slot;
-  w.wanted_bytes = std::max<std::int64_t>(job.session_min_bytes, 1);
-  if (insert_key(watched_by_sessions_[w.fetch], key)) return watchers.push_back(w);
-  const auto known = find_watcher(watchers, w.fetch);
-  if (known == watchers.end()) return watchers.push_back(w);
-  *known = w;
-}
-
-void partition_progress::unwatch(fetch_key key) {
-  const auto end = [this, key](const partition_key& partition) { table_.remove_watcher(partition, key); };
-  if (const auto fetch = watched_.extract(key)) std::for_each(fetch.mapped().begin(), fetch.mapped().end(), end);
-  if (const auto session = watched_by_sessions_.extract(key))
-    std::for_each(session.mapped().begin(), session.mapped().end(), end);
-}
-
-void partition_progress::unwatch(fetch_key session, const partition_key& key) {
-  const auto found = watched_by_sessions_.find(session);
-  if (found == watched_by_sessions_.end() || found->second.erase(key) == 0) return;
-  table_.remove_watcher(key, session);
-}
-
-// Returns false if the set already had the key.
-bool partition_progress::insert_key(partition_set& into, const partition_key& key) {
-  if (spare_nodes_.empty()) return into.insert(key).second;
-  spare_nodes_.back().value() = key;
-  auto outcome = into.insert(std::move(spare_nodes_.back()));
-  spare_nodes_.pop_back();
-  if (!outcome.inserted) spare_nodes_.push_back(std::move(outcome.node));
-  return outcome.inserted;
-}
-
-void partition_progress::forget_watcher(const partition_watcher& w, const partition_key& key) {
-  constexpr std::size_t spare_nodes_max = 1024;
-  const auto found = watched_by_sessions_.find(w.fetch);
-  JD_ASSERT(found != watched_by_sessions_.end(), w.fetch.fetch_id, w.slot);
-  auto node = found->second.extract(key);
-  JD_ASSERT(!node.empty(), w.fetch.fetch_id, w.slot);
-  if (spare_nodes_.size() < spare_nodes_max) spare_nodes_.push_back(std::move(node));
-}
-
-// The watchers are told at the end of the batch: that ends fetches and starts others, which must not happen while this
-// partition changes.
-void partition_progress::wake_watchers(const partition_key& key, partition_table::watcher_list& watchers) {
-  std::erase_if(watchers, [this, &key](const partition_watcher& w) {
-    auto& t = to_wake_[w.fetch];
-    t.bytes = INT32_MAX;
-    if (!w.is_session) return false;
-    t.slots.push_back(w.slot);
-    forget_watcher(w, key);
-    return true;
-  });
-}
-
-void partition_progress::wake_remote_watchers(const partition_key& key) {
-  const auto* p = table_.find(key);
-  if (p == nullptr) return;
-  for (const auto& w : p->readers().watchers) {
-    if (w.is_remote) wake(w.fetch);
-  }
-}
-
-void partition_progress::note_news(const partition& p, const news& n) {
-  if (!p.readers().watchers.empty()) news_.push_back(n);
-}
-
-// Whether the watcher has heard of as many bytes as it wanted.
-bool partition_progress::tell(partition_watcher& w, const news& n, wake_ups& to) const {
-  if (w.is_remote) return false;
-  const bool is_data = w.is_replica ? n.end_moved : n.high_watermark_moved;
-  const auto readable = !is_data ? 0 : w.read_committed ? n.stable_bytes : n.bytes;
-  if (!w.is_session) {
-    if (readable > 0) to[w.fetch].bytes += readable;
-    return false;
-  }
-  if (!is_data && !w.is_replica && n.end_moved) return false;  // clients don't see these records yet
-  // Where clients read from followers, the followers need the new high watermark at once.
-  const bool is_urgent = w.is_replica && n.high_watermark_moved && shard_.config().replicas_serve_clients;
-  const auto bytes = is_urgent ? INT32_MAX : readable;
-  if (std::exchange(w.is_due, true) && bytes == 0) return false;
-  auto& t = to[w.fetch];
-  t.bytes += bytes;
-  t.slots.push_back(w.slot);
-  w.wanted_bytes -= bytes;
-  return w.wanted_bytes <= 0;
-}
-
-void partition_progress::tell_watchers() {
-  if (news_.empty() && to_wake_.empty()) return;
-  // Telling may end fetches and start others here, which change all these lists.
-  auto to = std::exchange(to_wake_, {});
-  for (const auto& n : std::exchange(news_, {})) {
-    auto* p = table_.find(n.key);
-    if (p == nullptr) continue;
-    std::erase_if(p->readers().watchers, [&](partition_watcher& w) {
-      if (!tell(w, n, to)) return false;
-      forget_watcher(w, n.key);
-      return true;
-    });
-  }
-  for (auto& [watcher, t] : to) events_.data_arrived(watcher, t.bytes, std::move(t.slots));
-}
+// ---- checkpoints
 
 void partition_progress::note_high_watermark(partition& p) {
   p.trail_of_high_watermark().moved(p.high_watermark(), shard_.now.wall);
@@ -329,7 +182,7 @@ void partition_progress::recovery_point_moved(partition& p) {
 }
 
 void partition_progress::note_checkpoints(partition& p, bool is_urgent) {
-  note_news(p, {.key = p.key()});
+  cursors_.note(p, {.key = p.key()});
   checkpoint_row row{p.directory(),     p.name(), p.topic_id(), p.log().recovery_point(), p.log().log_start_offset(),
                      p.high_watermark()};
   if (p.log().config().cleanup_compact) row.cleaned_to = log::cleaned_to(p.log());

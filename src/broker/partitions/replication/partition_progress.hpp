@@ -4,9 +4,7 @@
 //   appended --held here (synced where asked)--> core --all in sync have it--> high watermark --> readers, acks
 #pragma once
 
-#include <map>
 #include <string>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -14,6 +12,7 @@
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_table.hpp"
 #include "partitions/requests/partition_jobs.hpp"
+#include "partitions/requests/read_cursors.hpp"
 
 namespace jackdaw::broker {
 
@@ -38,22 +37,7 @@ class partition_progress {
   // Refuses all appends that wait for this partition.
   void refuse_waiting(leading& l, protocol::error_code code, const std::string& why);
 
-  // ---- fetches that wait
-  void watch(read_job& job);
-  // The same for the job's session and one partition, until the session heard of as many bytes as its fetches wait for.
-  void watch(const read_item& item, const read_job& job);
-  void unwatch(fetch_key key);
-  // The session has forgotten this partition.
-  void unwatch(fetch_key session, const partition_key& key);
-  // Ends the wait of the partition's watchers: they learn of its new state when they read again.
-  void wake_watchers(partition& p) { wake_watchers(p.key(), p.readers().watchers); }
-  void wake_watchers(const partition_key& key, partition_table::watcher_list& watchers);
-  // The same for those that wait for tiered storage. They remain watchers.
-  void wake_remote_watchers(const partition_key& key);
-  // Ends the wait of one fetch, which then reads again.
-  void wake(fetch_key fetch) { to_wake_[fetch].bytes = INT32_MAX; }
-  // After a batch of events: tells the watchers which data came.
-  void tell_watchers();
+  read_cursors& cursors() noexcept { return cursors_; }
 
   // ---- a followed partition's log
   void follower_appended(partition& p, std::int64_t bytes);
@@ -83,28 +67,10 @@ class partition_progress {
   void when_write_fails(write_failed_function f) { write_failed_ = std::move(f); }
 
  private:
-  struct news {
-    partition_key key;
-    std::int64_t bytes = 0;
-    bool end_moved = false;             // for replicas
-    bool high_watermark_moved = false;  // for clients
-    std::int64_t stable_bytes = 0;      // for clients that read committed records
-  };
-  struct wake_up {
-    std::int64_t bytes = 0;
-    std::vector<std::uint32_t> slots;
-  };
-  using wake_ups = std::map<fetch_key, wake_up>;
-  using partition_set = std::unordered_set<partition_key, partition_key_hash>;
-
   void note_disk_error(std::size_t directory, errc code) {
     if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);
   }
-  void note_news(const partition& p, const news& n);
   void note_visible(partition& p, std::int64_t bytes, bool end_moved);
-  bool tell(partition_watcher& w, const news& n, wake_ups& to) const;
-  bool insert_key(partition_set& into, const partition_key& key);
-  void forget_watcher(const partition_watcher& w, const partition_key& key);
   void became_visible(partition& p, leading& l);
   void release(partition& p, leading& l);
   void timed_out(const std::shared_ptr<waiting_append>& append);
@@ -113,12 +79,7 @@ class partition_progress {
   shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
-  std::map<fetch_key, std::vector<partition_key>> watched_;
-  std::map<fetch_key, partition_set> watched_by_sessions_;  // an entry remains until its session closes
-  // Each wake-up removes a session's watch and its next fetch adds it again, so the nodes are reused.
-  std::vector<partition_set::node_type> spare_nodes_;
-  std::vector<news> news_;
-  wake_ups to_wake_;
+  read_cursors cursors_{shard_, events_, table_};
   write_failed_function write_failed_;
   std::vector<partition_key> recovery_points_due_;
   std::vector<partition_key> high_watermarks_due_;

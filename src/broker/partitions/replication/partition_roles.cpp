@@ -172,7 +172,7 @@ void partition_roles::lead(partition& p, const metadata::topic& topic, const met
   p.update_log_start();
   p.readers().counted_stable = p.last_stable_offset();
   note_sync(p);
-  progress_.wake_watchers(p);  // fetches of an earlier epoch
+  progress_.cursors().wake(p);  // fetches of an earlier epoch
   if (p.high_watermark() > known) progress_.moved(p);
   p.as_leading()->is_recovering = state.leader_recovering;
   if (state.leader_recovering) propose_isr(p);
@@ -188,7 +188,7 @@ void partition_roles::resign(partition& p, error_code code, const std::string& w
     note_sync(p);
     progress_.refuse_waiting(*l, code, why);
   }
-  progress_.wake_watchers(p);
+  progress_.cursors().wake(p);
 }
 
 result<void> partition_roles::restart_log(partition& p, offset start) {
@@ -314,7 +314,7 @@ bool partition_roles::fetched(partition& p, const reader_identity& reader, offse
   JD_ASSERT(l != nullptr && from <= p.log().log_end_offset(), from.value(), p.log().log_end_offset().value());
   const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
   // This may be a delayed fetch from a replaced connection. The current session then reports its offset again.
-  if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.wake_watchers(p);
+  if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.cursors().wake(p);
   if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
   propose_isr(p);
   return again;

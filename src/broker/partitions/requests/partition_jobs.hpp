@@ -102,28 +102,21 @@ struct append_job : append_terms {
 };
 using append_job_ptr = std::unique_ptr<append_job>;
 
-// Names a fetch that waits, or a fetch session, for the shards that own its partitions: one count numbers both.
-struct fetch_key {
-  shard_id home;
-  std::uint64_t fetch_id = 0;
-  auto operator<=>(const fetch_key&) const noexcept = default;
-};
-
 // Why records in tiered storage were not returned. Neither case ends a fetch's wait.
 enum class remote_status : std::uint8_t { none, pending, failed };
 
-// How much of a slice its reader uses, which tells the remote cache when it can evict a chunk.
-enum class read_pattern : std::uint8_t {
-  whole,    // a consumer
-  partial,  // a share group, which reads the rest again
-  sample,   // the console, which rarely continues
+enum class read_cause : std::uint8_t {
+  request,  // a read_job
+  advance,  // the reader has fetched from the end of its last row
+  news,     // the partition has new records, and the reader has sent nothing
 };
 
 // One partition's part of a fetch, and what was read.
 struct read_item {
   fetch_target target;
   std::size_t answer_at = 0;
-  std::uint32_t slot = 0;  // the partition's place in the fetch session
+  session_slot slot = 0;
+  read_cause cause = read_cause::request;
   // The response may have no space for this partition: it is read only from memory, within read_job::speculative_bytes.
   bool is_speculative = false;
 
@@ -132,12 +125,12 @@ struct read_item {
   offset last_stable_offset{-1};
   offset log_start_offset{-1};
   // Where the reader's log and this one part (KIP-595); -1: they don't.
-  leader_epoch diverging_epoch;
+  leader_epoch diverging_epoch{};
   offset diverging_end_offset{-1};
-  protocol::removal_mark removals;                // of the log that `records` were read from
-  file_slice records;                             // size 0: nothing to read
-  offset records_end{-1};                         // as log::read_slice::end
-  std::vector<log::aborted_transaction> aborted;  // that a reader of committed records must leave out of them
+  protocol::removal_mark removals{};                // of the log that `records` were read from
+  file_slice records{};                             // size 0: nothing to read
+  offset records_end{-1};                           // as log::read_slice::end
+  std::vector<log::aborted_transaction> aborted{};  // that a reader of committed records must leave out of them
   // The bytes that the limits would let through, if batches could be cut: counts for min.bytes, as in Kafka. At least
   // what `records` has; more when a limit keeps the next batch out.
   std::int64_t available_bytes = 0;
@@ -146,42 +139,28 @@ struct read_item {
   bool is_deferred = false;         // there are records, but the limits of this read allowed none
   bool is_charged = false;          // to the leader's replication quota
   bool is_doubted = false;          // the replica may have got damaged records: they are checked
-  // The partition was read to its end, and the fetch session hears of later records.
-  bool is_watched = false;
+  bool is_watched = false;          // read to its end, where a cursor of the session waits
   remote_status remote = remote_status::none;
 };
 
-// The reader of a fetch. A replica sees records that aren't committed yet, and tells by its fetch offset which it has.
-struct reader_identity {
-  broker_id replica{-1};   // negative: a client; -2: a debugging client, which reads any replica up to the log's end
-  broker_epoch epoch{-1};  // of the replica's registration; -1: the request has none
-
-  bool is_replica() const noexcept { return replica.value() >= 0; }
-  bool sees_all() const noexcept { return replica != broker_id{-1}; }
-};
-
-struct read_job {
+struct read_job : read_terms {
   std::vector<read_item> items;
-  reader_identity reader;
   std::int64_t max_bytes = 0;  // of all items together, except the speculative ones
   std::int64_t speculative_bytes = 0;
   bool allows_oversized_batch = true;  // the first batch is returned even if it exceeds the limits (KIP-74)
-  bool read_committed = false;
-  read_pattern pattern = read_pattern::whole;
-  bool only_from_leader = true;  // replicas, and clients that know nothing of reading from followers
-  std::string client_rack;       // empty: the client needs no preferred replica
-  // When less than this is available in the items together and none fails, the owner tells the fetch on its home shard
-  // of data that arrives later, until the home shard calls unwatch(); a read that needs a worker is watched in any
-  // case. 0: never.
+  // If the items have fewer bytes together and none fails, or if one needs a worker, all get cursors. 0: never.
   std::int64_t watch_below_bytes = 0;
-  fetch_key watcher;
-  bool is_watched = false;  // set by the owner
-  // The fetch session, if there is one: it hears of each partition that was read to its end, and the fetch itself
-  // watches nothing.
-  std::optional<fetch_key> session;
-  std::int64_t session_min_bytes = 1;  // that the session's fetches wait for
   unique_function<void(std::unique_ptr<read_job>)> done;
 };
 using read_job_ptr = std::unique_ptr<read_job>;
+
+// What one reader's cursors on one shard have found during a batch of events.
+struct cursor_news {
+  std::vector<read_item> rows;
+  std::vector<session_slot> due;      // these must be read
+  std::int64_t bytes = 0;             // about how much `due` has
+  bool is_urgent = false;             // the fetch must read again, whatever its min.bytes
+  std::vector<session_slot> changed;  // only their offsets
+};
 
 }  // namespace jackdaw::broker

@@ -88,7 +88,7 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
     std::vector<slow_item> slow;
   };
   // A watch tells only of what comes after it, so it can't wait for the worker's count of bytes.
-  if (job->watch_below_bytes > 0) progress_.watch(*job);
+  if (job->watch_below_bytes > 0) watch(*job);
   auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow)});
   shard_.env.run_on_worker(
       work_class::read,
@@ -99,7 +99,7 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
         for (auto& s : w->slow) {
           const bool is_current = apply_slow_read(w->job->items[s.item], *w->job, s);
           s.read.quota = {};
-          if (!is_current && w->job->watch_below_bytes > 0) progress_.wake(w->job->watcher);
+          if (!is_current && w->job->watch_below_bytes > 0) cursors_.wake(w->job->watcher, w->job->items[s.item].slot);
         }
         auto done = std::move(w->job->done);
         done(std::move(w->job));
@@ -151,17 +151,11 @@ std::nullopt_t defer_read(read_item& item) {
   return std::nullopt;
 }
 
-// A replica reads records that aren't committed yet: they become so when the replicas have them.
-offset bound_of(const partition& p, const read_job& job) {
-  if (job.reader.sees_all()) return p.log().log_end_offset();
-  return job.read_committed ? p.last_stable_offset() : p.high_watermark();
-}
-
 }  // namespace
 
 // How many bytes the replication quota lets a replica have. A replica in sync isn't held up, since acknowledgements
 // wait for it.
-shared_rate::reservation partition_reads::allowed(const partition& p, const read_item& item, const read_job& job,
+shared_rate::reservation partition_reads::allowed(const partition& p, const read_item& item, const read_terms& job,
                                                   const room& r) {
   const auto wanted = r.grant(item);
   if (!job.reader.is_replica() || !throttle_.concerns(replication_side::leader, p)) return {wanted};
@@ -170,13 +164,13 @@ shared_rate::reservation partition_reads::allowed(const partition& p, const read
   return throttle_.reserve(replication_side::leader, wanted);
 }
 
-void partition_reads::count(const partition& p, read_item& item, const read_job& job) {
+void partition_reads::count(const partition& p, read_item& item, const read_terms& job) {
   item.is_charged = job.reader.is_replica() && throttle_.concerns(replication_side::leader, p);
   if (item.is_charged) throttle_.used(replication_side::leader, item.records.size);
 }
 
-std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p, read_item& item, const read_job& job,
-                                                                    room& r) {
+std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p, read_item& item,
+                                                                    const read_terms& job, room& r) {
   // The item may have been read before, while another log wasn't open yet.
   item.is_watched = item.is_deferred = false;
   item.throttled_for = {};
@@ -187,21 +181,23 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   item.error = admit(p, item.target, job);
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset from = local_read_offset(p, item);
-  offset bound = bound_of(p, job);
+  const offset bound = bound_of(p, job);
   if (item.target.fetch_offset < std::min(from, bound) && read_remote(p, item, job, bound, r)) return std::nullopt;
   if (from >= bound) {
-    item.is_watched = job.session.has_value();
-    if (item.is_watched) progress_.watch(item, job);
+    item.is_watched = job.is_session;
+    if (item.is_watched) cursors_.listen(item, job, from);
     return std::nullopt;
   }
   const auto corrupt = p.health().next_corrupt(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
-  if (corrupt) bound = std::min(bound, corrupt->first);
-  return read_records(p, item, job, bound, r);
+  auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
+  item.is_watched = job.pushes() && !slow && item.records.size != 0 && item.records_end >= bound;
+  if (item.is_watched) cursors_.listen(item, job, bound);
+  return slow;
 }
 
 std::optional<partition_reads::slow_part> partition_reads::read_records(partition& p, read_item& item,
-                                                                        const read_job& job, offset bound, room& r) {
+                                                                        const read_terms& job, offset bound, room& r) {
   const offset from = local_read_offset(p, item);
   if (item.is_speculative) r.is_first = false;
   auto quota = allowed(p, item, job, r);
@@ -230,7 +226,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_records(partitio
 }
 
 std::optional<partition_reads::slow_part> partition_reads::take_at_once(partition& p, read_item& item,
-                                                                        const read_job& job, log::read_slice slice,
+                                                                        const read_terms& job, log::read_slice slice,
                                                                         std::uint32_t max_bytes, room& r) {
   const offset end = slice.end;
   take_slice(item, std::move(slice), max_bytes);
@@ -317,9 +313,43 @@ void partition_reads::finish_read(read_job_ptr job) {
     if (!item.is_deferred) total += item.available_bytes;  // a later pass may find fewer bytes
     failed = failed || item.error != error_code::none || item.diverging_end_offset.value() >= 0;
   }
-  if (!failed && total < job->watch_below_bytes) progress_.watch(*job);
+  if (!failed && total < job->watch_below_bytes) watch(*job);
   auto done = std::move(job->done);
   done(std::move(job));
+}
+
+// ---- cursors
+
+void partition_reads::watch(const read_job& job) {
+  for (const auto& item : job.items) {
+    if (!item.is_watched && item.error == error_code::none) cursors_.listen(item, job, no_offset);
+  }
+}
+
+void partition_reads::advance(fetch_key session, session_slot slot, const fetch_target& target) {
+  const auto* terms = cursors_.terms_of(session);
+  if (terms == nullptr) return;
+  auto* p = table_.find({target.topic_id, target.partition});
+  if (p == nullptr) return cursors_.set_due(session, slot);
+  push(*p, *terms, {.target = target, .slot = slot, .cause = read_cause::advance});
+}
+
+void partition_reads::end_of_batch() {
+  cursors_.end_of_batch([this](partition& p, const read_cursor& cursor) {
+    push(p, cursor.reader->terms, {.target = cursor.target, .slot = cursor.slot, .cause = read_cause::news});
+  });
+}
+
+// The reader may drop the row, so only a request uses the disk, tiered storage or a replication quota.
+void partition_reads::push(partition& p, const read_terms& terms, read_item item) {
+  ++looked_at_;
+  p.traffic().add<metrics::metric::fetch_requests>();
+  item.is_speculative = true;
+  if (terms.reader.is_replica() && throttle_.concerns(replication_side::leader, p)) item.target.max_bytes = 0;
+  room r{.is_first = false, .speculative_left = 1};
+  const bool needs_worker = read_one(p, item, terms, r).has_value();
+  if (!needs_worker && item.records.size != 0) return cursors_.add_row(terms.watcher, std::move(item));
+  if (!item.is_watched) cursors_.set_due(terms.watcher, item.slot);
 }
 
 // ---- the source of a read: the local log, an internal topic, or tiered storage
@@ -339,7 +369,7 @@ void partition_reads::read(read_job_ptr job) {
 
 // False: the next records are in the local log. The cache is consulted even if the response is full, which starts the
 // download for the next fetch and keeps the chunk from being evicted.
-bool partition_reads::read_remote(const partition& p, read_item& item, const read_job& job, offset bound,
+bool partition_reads::read_remote(const partition& p, read_item& item, const read_terms& job, offset bound,
                                   room& r) const {
   if (item.is_speculative) r.is_first = false;
   // A speculative read could be dropped after the cache has released its chunk.
@@ -422,7 +452,7 @@ bool find_parting(const partition& p, read_item& item, const reader_identity& re
 }
 
 // The client's last record may be of an epoch that this log doesn't know: then its position can't be found here.
-bool is_lost(const partition& p, const read_item& item, const read_job& job) {
+bool is_lost(const partition& p, const read_item& item, const read_terms& job) {
   const auto last = item.target.last_fetched_epoch;
   return !job.reader.is_replica() && last.value() >= 0 && p.end_of_epoch(last).end_offset.value() < 0;
 }
@@ -439,7 +469,7 @@ offset first_replicable_offset(const partition& p, leader_epoch last_fetched) {
 
 }  // namespace
 
-error_code partition_reads::admit(const partition& p, const fetch_target& target, const read_job& job) const {
+error_code partition_reads::admit(const partition& p, const fetch_target& target, const read_terms& job) const {
   const bool is_leader = p.as_leading() != nullptr;
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
   if (!job.reader.is_replica() && is_stale_replica(shard_, p.key(), &p)) return error_code::not_leader_or_follower;
@@ -450,7 +480,7 @@ error_code partition_reads::admit(const partition& p, const fetch_target& target
 }
 
 // False: there is nothing to read, and the item says why.
-bool partition_reads::find_place(partition& p, read_item& item, const read_job& job) {
+bool partition_reads::find_place(partition& p, read_item& item, const read_terms& job) {
   const offset from = item.target.fetch_offset;
   // A replica has the records before its fetch offset, unless its log and this one part before.
   const bool parts = from >= p.log().log_start_offset() && find_parting(p, item, job.reader);
@@ -470,7 +500,7 @@ bool partition_reads::find_place(partition& p, read_item& item, const read_job& 
     item.last_stable_offset = first_replicable_offset(p, item.target.last_fetched_epoch);
     return false;
   }
-  if (!parts && job.reader.is_replica()) {
+  if (!parts && job.reader.is_replica() && item.cause != read_cause::news) {
     item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
   }

@@ -26,7 +26,7 @@ class partition_reads {
       : shard_(shard),
         table_(table),
         roles_(roles),
-        progress_(progress),
+        cursors_(progress.cursors()),
         deletions_(deletions),
         throttle_(throttle),
         opener_(opener),
@@ -36,6 +36,9 @@ class partition_reads {
   void read(read_job_ptr job);
   // The same, without first bringing internal topics up to date.
   void read_logs(read_job_ptr job);
+  // The session has fetched from the end of its last row. It gets cursor_news once there is anything to read.
+  void advance(fetch_key session, session_slot slot, const fetch_target& target);
+  void end_of_batch();
   // Finds a record by timestamp in both tiers. errc::not_leader if the partition is closed meanwhile.
   task<result<timestamp_match>> search(timestamp_query query);
   // Partitions that reads have looked at since the start.
@@ -69,15 +72,17 @@ class partition_reads {
   struct slow_item;
 
   static void take_slice(read_item& item, log::read_slice&& s, std::int64_t limit);
-  bool read_remote(const partition& p, read_item& item, const read_job& job, offset bound, room& r) const;
-  protocol::error_code admit(const partition& p, const fetch_target& target, const read_job& job) const;
-  bool find_place(partition& p, read_item& item, const read_job& job);
-  shared_rate::reservation allowed(const partition& p, const read_item& item, const read_job& job, const room& r);
-  void count(const partition& p, read_item& item, const read_job& job);
-  std::optional<slow_part> read_one(partition& p, read_item& item, const read_job& job, room& r);
-  std::optional<slow_part> read_records(partition& p, read_item& item, const read_job& job, offset bound, room& r);
-  std::optional<slow_part> take_at_once(partition& p, read_item& item, const read_job& job, log::read_slice slice,
+  bool read_remote(const partition& p, read_item& item, const read_terms& job, offset bound, room& r) const;
+  protocol::error_code admit(const partition& p, const fetch_target& target, const read_terms& job) const;
+  bool find_place(partition& p, read_item& item, const read_terms& job);
+  shared_rate::reservation allowed(const partition& p, const read_item& item, const read_terms& job, const room& r);
+  void count(const partition& p, read_item& item, const read_terms& job);
+  std::optional<slow_part> read_one(partition& p, read_item& item, const read_terms& job, room& r);
+  std::optional<slow_part> read_records(partition& p, read_item& item, const read_terms& job, offset bound, room& r);
+  std::optional<slow_part> take_at_once(partition& p, read_item& item, const read_terms& job, log::read_slice slice,
                                         std::uint32_t max_bytes, room& r);
+  void push(partition& p, const read_terms& terms, read_item item);
+  void watch(const read_job& job);
   void read_when_open(read_job_ptr job);
   void read_on_worker(read_job_ptr job, std::vector<slow_item> slow);
   bool apply_slow_read(read_item& item, const read_job& job, slow_item& read);
@@ -89,7 +94,7 @@ class partition_reads {
   shard_context& shard_;
   partition_table& table_;
   partition_roles& roles_;
-  partition_progress& progress_;
+  read_cursors& cursors_;
   record_deletions& deletions_;
   replication_throttle& throttle_;
   partition_opener& opener_;

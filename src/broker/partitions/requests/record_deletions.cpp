@@ -60,7 +60,7 @@ void record_deletions::begin(partition& p, offset before, duration at_most, dele
   if (const auto reached = low_watermark(p); !commit && reached >= start) return done(reached);
   const auto deadline = shard_.now.steady + std::max(at_most, duration::zero());
   tasks_.spawn(then_call(wait_for_replicas(p.key(), start, deadline, std::move(commit)), std::move(done)));
-  progress_.wake_watchers(p);  // replicas learn of the new start at once, not when their fetch ends
+  progress_.cursors().wake(p);  // replicas learn of the new start at once, not when their fetch ends
 }
 
 // The commit continues after the request has timed out.

@@ -311,8 +311,8 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
     lost_.lost_while_closed(p);
   roles_.follow(p, topic);
   // Fetches that found the partition unallocated continue to wait for its first record.
-  p.readers().watchers = table_.take_unopened_watchers(key);
-  if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.wake_watchers(p);
+  p.readers().cursors = table_.take_unopened_cursors(key);
+  if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.cursors().wake(p);
   if (p.log().needs_repair()) flushes_.recover(key);
   for (const offset at : o.report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
   return &p;
@@ -542,8 +542,8 @@ bool partition_opener::leads(const partition_key& key, leader_epoch epoch) const
 }
 
 void partition_opener::wake_unopened(const partition_key& key) {
-  auto watchers = table_.take_unopened_watchers(key);
-  progress_.wake_watchers(key, watchers);
+  auto cursors = table_.take_unopened_cursors(key);
+  progress_.cursors().wake(cursors);
 }
 
 }  // namespace jackdaw::broker

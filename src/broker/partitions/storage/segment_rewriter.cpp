@@ -107,7 +107,7 @@ task<result<void>> segment_rewriter::rebuild_producers(const log_lease* lease) {
     });
     if (!is_done) co_return is_done.error();
     if (*is_done) {
-      progress_.wake_watchers(p);  // the last stable offset can have moved
+      progress_.cursors().wake(p);  // the last stable offset can have moved
       co_return result<void>{};
     }
     const auto ran = co_await on_worker(shard_, work_class::bulk, [&] { return job.run(shard_.disk()); });
