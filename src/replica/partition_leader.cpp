@@ -60,6 +60,10 @@ bool partition_leader::fetched(broker_id follower, offset fetch_offset, time_poi
   } else if (f->end != no_offset && fetch_offset >= f->leader_end_then) {
     f->caught_up_at = std::max(f->caught_up_at, f->fetched_at);
   }
+  if (f->sent_end != no_offset && fetch_offset >= f->sent_end) {
+    f->caught_up_at = std::max(f->caught_up_at, f->sent_at);
+    f->sent_end = no_offset;
+  }
   if (f->end != fetch_offset) f->moved_at = now;
   f->end = fetch_offset;
   f->epoch = epoch;
@@ -201,6 +205,13 @@ acks_all partition_leader::check(offset end) const noexcept {
 bool partition_leader::is_replicated(offset end) const noexcept {
   const auto lacks_records = [end](const follower_state& f) { return (f.in_isr || f.proposed) && f.end < end; };
   return high_watermark_ >= end || (log_end_ >= end && std::ranges::none_of(followers_, lacks_records));
+}
+
+void partition_leader::sent_all(broker_id follower, time_point now) noexcept {
+  follower_state* f = find(follower);
+  if (f == nullptr || f->sent_end != no_offset) return;
+  f->sent_end = log_end_;
+  f->sent_at = now;
 }
 
 bool partition_leader::asks_again(broker_id follower, offset fetch_offset, time_point now) const noexcept {

@@ -1,9 +1,12 @@
 // Mistakes of replication.
+#include <map>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "entry/shard_state.hpp"
 #include "files_of_logs.hpp"
+#include "jackdaw/protocol/fetch_window.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/protocol/messages/delete_records.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
@@ -185,6 +188,61 @@ class hidden_removals final : public mistake {
   }
 };
 
+using follower_offsets = std::map<std::tuple<broker_id, broker_id, uuid, partition_id>, offset>;  // leader first
+
+// Leaders take each acknowledgement for one of all the records that they have sent.
+class counted_unacknowledged_rows final : public mistake {
+ public:
+  frame_ptr request(sim_node& n, const link_ptr&, frame_ptr frame) override {
+    protocol::request_header header;
+    auto request = as<protocol::fetch_request>(frame, header);
+    if (!request) return frame;
+    for (auto& t : request->topics) {
+      for (auto& p : t.partitions) {
+        auto& sent = sent_[{n.id(), request->replica_state.replica_id, t.topic_id, p.partition}];
+        if (p.unknown_tags.find(protocol::acknowledgement_tag) == nullptr) sent = p.fetch_offset;
+        p.fetch_offset = std::max(p.fetch_offset, sent);
+      }
+    }
+    return unsized_copy(*protocol::encode_request_frame(header, *request));
+  }
+  frame_ptr answered(sim_node& n, const frame_ptr& request, frame_ptr frame) override {
+    const auto note = [&](const protocol::fetch_request& from, const protocol::fetch_response& response) {
+      for (const auto& t : response.responses) {
+        for (const auto& p : t.partitions) {
+          protocol::batch_iterator batches(p.records ? p.records->bytes() : bytes_view{});
+          for (auto batch = batches.next(); batch && *batch; batch = batches.next())
+            sent_[{n.id(), from.replica_state.replica_id, t.topic_id, p.partition_index}] = (*batch)->next_offset();
+        }
+      }
+    };
+    return changed_answer<protocol::fetch_request, protocol::fetch_response>(request, std::move(frame), note);
+  }
+
+ private:
+  follower_offsets sent_;
+};
+
+// A follower's cursor does not move back when the follower truncates its log.
+class stale_cursor final : public mistake {
+ public:
+  frame_ptr request(sim_node& n, const link_ptr& l, frame_ptr frame) override {
+    protocol::request_header header;
+    auto request = l->from < first_client ? as<protocol::fetch_request>(frame, header) : std::nullopt;
+    if (!request) return frame;
+    for (auto& t : request->topics) {
+      for (auto& p : t.partitions) {
+        auto& at = cursors_[{n.id(), request->replica_state.replica_id, t.topic_id, p.partition}];
+        p.fetch_offset = at = std::max(at, p.fetch_offset);
+      }
+    }
+    return unsized_copy(*protocol::encode_request_frame(header, *request));
+  }
+
+ private:
+  follower_offsets cursors_;
+};
+
 template <class Mistake>
 std::unique_ptr<mistake> made_replica_mistake() {
   return std::make_unique<Mistake>();
@@ -193,6 +251,10 @@ std::unique_ptr<mistake> made_replica_mistake() {
 constexpr plant replica_plants[] = {
     {"early-acknowledgement", "acks=all is acknowledged before it is replicated", "replicas",
      made_replica_mistake<early_acknowledgement>},
+    {"count-unacknowledged-rows", "records count as replicated when the leader has sent them", "distant",
+     made_replica_mistake<counted_unacknowledged_rows>},
+    {"stale-cursor", "a follower is served from the offset that it had before a truncation", "distant",
+     made_replica_mistake<stale_cursor>},
     {"forget-high-watermark", "the checkpoint of high watermarks is gone after a restart", "outages",
      made_replica_mistake<forgotten_high_watermarks>},
     {"truncate-by-high-watermark", "followers cut their logs by the high watermark instead of by epochs", "replicas",

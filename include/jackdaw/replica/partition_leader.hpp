@@ -111,6 +111,9 @@ class partition_leader {
   // Whether the follower asks for records that it got some time ago: perhaps it couldn't append them. Called before
   // fetched().
   bool asks_again(broker_id follower, offset fetch_offset, time_point now) const noexcept;
+  // The follower is being sent the log's last records. Once it has acknowledged them, it counts as caught up at `now`,
+  // however many of its fetches were in flight.
+  void sent_all(broker_id follower, time_point now) noexcept;
   // The broker epoch in the follower's last fetch; -1 if it had none.
   broker_epoch follower_epoch(broker_id follower) const noexcept;
 
@@ -125,6 +128,8 @@ class partition_leader {
     offset log_start = no_offset;
     offset leader_end_then;  // the leader's end at its last fetch
     time_point fetched_at{};
+    offset sent_end = no_offset;  // of the oldest sent_all() that is not acknowledged
+    time_point sent_at{};
     time_point moved_at{};  // when `end` last changed
     // The last time when the follower had all of the leader's records.
     time_point caught_up_at{};

@@ -49,6 +49,7 @@ fetch_session::entry& fetch_session::put(topic& of, fetch_target target, bool by
   // A follower that restarts a fetch ignores the responses in flight, which may have carried the high watermark.
   if (by_replica && !e.was_given) e.high_watermark_sent = no_offset;
   e.was_given = e.is_armed = false;
+  e.acknowledged.reset();
   queue(e);
   return e;
 }
@@ -110,10 +111,17 @@ void fetch_session::refresh(time_point now) {
 }
 
 // A consumer gets the same records again unless it sends another offset.
-void fetch_session::gave(entry& e, offset end, bool to_replica) {
+void fetch_session::gave(entry& e, offset end, bool holds) {
   e.given_end = e.is_due ? no_offset : end;
-  e.was_given = to_replica;
-  if (!to_replica) queue(e);
+  e.was_given = holds;
+  if (!holds) queue(e);
+}
+
+void fetch_session::move_ahead(entry& e, offset end) {
+  if (!e.acknowledged) e.acknowledged = std::make_unique<fetch_target>(e.target);
+  e.target.fetch_offset = end;
+  e.target.last_fetched_epoch = {};
+  e.target.is_ahead = true;
 }
 
 // ---- the cache

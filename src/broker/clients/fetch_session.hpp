@@ -22,6 +22,7 @@
 
 #include "context/fetch_target.hpp"
 #include "context/session_pools.hpp"
+#include "follower_window.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/memory_use.hpp"
 #include "jackdaw/base/random.hpp"
@@ -49,6 +50,8 @@ class fetch_session {
     offset log_start_sent = no_offset;
     // The end of the records in that response, while the cursor has reported no later ones.
     offset given_end = no_offset;
+    // The follower's own position, from the first row that `target` has moved past until the follower seeks.
+    std::unique_ptr<fetch_target> acknowledged{};
     std::uint32_t rank = 0;  // its position in the last full request
     bool is_due = false;
     bool is_armed = false;   // the cursor is, so its row can be used
@@ -69,8 +72,8 @@ class fetch_session {
   std::int32_t next_epoch() const noexcept { return next_epoch_; }
   void advance_epoch() noexcept { next_epoch_ = next_epoch_ == INT32_MAX ? 1 : next_epoch_ + 1; }
 
-  // Its newest fetch that has no response yet, or 0. A follower can send another one meanwhile.
-  std::uint64_t fetch = 0;
+  std::uint64_t fetch = 0;  // the one that gets the next records, or 0
+  follower_window window;
   bool had_late_read = false;  // a read returned after its fetch had been completed
   duration linger{};           // jackdaw.replica.linger.ms for a follower, else zero
   time_point records_sent_at{};
@@ -102,8 +105,10 @@ class fetch_session {
   void set_changes_due();
   // Does that twice a second. A session without an ID then reads all partitions, because its responses repeat old rows.
   void refresh(time_point now);
-  // A response has records of the partition, up to `end` if a cursor listens there.
-  void gave(entry& e, offset end, bool to_replica);
+  // A response has records of the partition, up to `end` if a cursor listens there. `holds`: until it is put again.
+  void gave(entry& e, offset end, bool holds);
+  // The partition's next row starts at `end`.
+  static void move_ahead(entry& e, offset end);
   bool has_due() const noexcept { return !due_.empty(); }
   // Calls `f(entry)` for the due partitions, in the order in which they became due, or else by their rank.
   template <class F>

@@ -17,7 +17,8 @@ struct fetch_target {
   leader_epoch last_fetched_epoch;
   std::int32_t max_bytes = 0;
   offset fetch_offset;
-  offset log_start{-1};  // of the follower's own log
+  offset log_start{-1};   // of the follower's own log
+  bool is_ahead = false;  // the leader has chosen the fetch offset, so it acknowledges nothing
 
   bool operator==(const fetch_target&) const = default;
 };

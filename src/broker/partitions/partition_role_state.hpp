@@ -32,6 +32,7 @@ struct following {
   timer_queue::handle pause{};
   shard_id fetch_host{0};
   std::optional<partition_fetch> fetch{};  // as last sent to `fetch_host`; its ID is 0 once a response has ended it
+  std::uint64_t continued_fetch = 0;       // the ID for the next fetch, if the leader is already reading from there
   bool has_appended = false;
   leader_epoch unlisted_epoch{};  // an epoch of replicated batches that the leader's history lacks
 };

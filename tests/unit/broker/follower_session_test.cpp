@@ -90,7 +90,7 @@ TEST(follower_session, a_new_log_start_keeps_the_response_in_flight) {
   at.log_start = offset{2};
   s.follow(key(0), at);
   EXPECT_EQ(said(asked(s).request), words{"0@5"});
-  EXPECT_EQ(s.awaited_fetch(key(0), first.number), at.fetch_id);
+  EXPECT_EQ(s.awaited_fetch(key(0), first.number)->fetch_id, at.fetch_id);
 }
 
 TEST(follower_session, a_new_session_does_not_refetch_records_that_the_owner_holds) {

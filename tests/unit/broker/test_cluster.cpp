@@ -142,7 +142,7 @@ void test_cluster::send(packet p) {
   const auto delay = std::chrono::microseconds(100 + random_.below(random_.one_in(20) ? 20'000 : 1'000));
   // In order within a lane, as over one connection.
   auto& last = last_due_[{p.from.node, p.from.shard, p.to, p.lane, p.is_answer}];
-  last = std::max(last, now_ + delay);
+  last = std::max(last, now_ + delay + (p.lane == broker::peer_lane::replication ? replication_delay : duration{}));
   network_.emplace(last, std::move(p));
 }
 

@@ -35,9 +35,9 @@ class test_cluster {
     }
   }
 
-  // Odds of the network, in percent.
   std::uint64_t lost_percent = 0;
   std::uint64_t doubled_percent = 0;
+  duration replication_delay{};                                // added in each direction
   std::set<std::pair<broker_id, std::size_t>> stalled_shards;  // they run no messages or timers
 
   // Settings of one node, which win over those of all; before it starts.

@@ -32,15 +32,23 @@ void fetch_operation::begin() {
     r_->skip_quotas();
     r_->home().quotas.end_request();
   }
+  is_windowed_ =
+      is_replica() && request_.session_epoch > 0 && request_.unknown_tags.find(protocol::windowed_fetch_tag) != nullptr;
+  if (is_replica() && !is_windowed_) end_windows();
   if (!open_session()) return;
   // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
   if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
   limit_by_quota();
-  deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
   min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
   terms_ = terms();
   session_->set_terms(terms_);
+  send_acknowledgements();
+  is_windowed_ ? enter_window() : start_reading();
+}
+
+void fetch_operation::start_reading() {
+  deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
   if (!wants_to_wait()) session_->set_changes_due();
   read(request_.max_wait_ms > 0);
 }
@@ -130,8 +138,8 @@ void fetch_operation::read(bool may_wait) {
 void fetch_operation::superseded() {
   is_superseded_ = true;
   give_back();
-  if (!waiting_) return;  // the read that is out comes back
-  end_wait();
+  if (!waiting_ && !is_queued_) return;  // the read that is out comes back
+  waiting_ ? end_wait() : r_->did_wait(r_->home().now.steady - waits_since_);
   round_done();
 }
 
@@ -280,7 +288,7 @@ void fetch_operation::stop_waiting() {
   shard.timers.cancel(timer_);
   if (!session_) return;
   give_back();
-  if (session_->fetch == id_) session_->fetch = 0;
+  leave_window();
   if (!is_session_kept_) shard.sessions.remove_numbered(session_->number());
 }
 

@@ -69,6 +69,10 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
   row.preferred_read_replica = item.preferred_replica.value();
   if (item.error == error_code::none && sends_removal_mark(item))
     row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
+  if (is_windowed_ || e.acknowledged) {
+    const protocol::stream_position position{item.target.fetch_offset, streams(item)};
+    row.unknown_tags.add({protocol::stream_position::tag, positions_.emplace_front(position.encode())});
+  }
   if (item.error != error_code::none) row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
     auto& aborted = row.aborted_transactions.emplace();
@@ -200,8 +204,14 @@ void fetch_operation::answer() {
   for (const auto& item : items_) {
     auto* e = item.records.size != 0 ? session_->find(item.slot) : nullptr;
     if (e == nullptr) continue;
-    session_->gave(*e, item.is_watched ? item.records_end : no_offset, terms_.reader.is_replica());
+    if (streams(item)) fetch_session::move_ahead(*e, item.records_end);
+    session_->gave(*e, item.is_watched ? item.records_end : no_offset, terms_.reader.is_replica() && !streams(item));
     session_->records_sent_at = r_->home().now.steady;
+    session_->window.sent(item.slot, item.target.fetch_offset, session_->records_sent_at);
+  }
+  if (const auto& window = session_->window; is_windowed_ || window.is_offered()) {
+    window_status_ = protocol::window_status{window.requests - request_number_, window.is_offered()}.encode();
+    answer_.unknown_tags.add({protocol::window_status::tag, window_status_});
   }
   items_.clear();
   answer_.session_id = session_->id();

@@ -34,11 +34,13 @@ bool fetch_operation::open_session() {
   }
   if (problem != error_code::none) {
     session_.reset();
+    if (std::exchange(is_windowed_, false)) end_windows();
     answer_error(problem);
     return false;
   }
   session_->advance_epoch();
-  follow_on();
+  request_number_ = ++session_->window.requests;
+  if (!is_windowed_) follow_on();
   return true;
 }
 
@@ -83,7 +85,11 @@ void fetch_operation::update_session() {
     for (const auto& p : topic.partitions) {
       const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
                                 p.partition_max_bytes, p.fetch_offset, p.log_start_offset};
+      if (p.unknown_tags.find(protocol::acknowledgement_tag) != nullptr && take_acknowledgement(topic, target))
+        continue;
       auto& e = session_->put(of, target, by_replica);
+      moves_partitions_ = true;
+      if (by_replica) session_->window.fetched(e.slot, p.fetch_offset, r_->home().now.steady);
       if (incremental_ || is_named(e)) continue;
       e.rank = static_cast<std::uint32_t>(order_.size());
       order_.push_back(e.slot);
@@ -136,6 +142,9 @@ void fetch_operation::collect_targets() {
   session_->refresh(shard.now.steady);
   session_->take_due(!incremental_, [&](fetch_session::entry& e) {
     const auto error = why_not_read(e);
+    // As any read, one that is ahead reports the follower's position again.
+    if (e.target.is_ahead && e.given_end == no_offset && error == error_code::none)
+      acknowledgements_.emplace_back(e.slot, *e.acknowledged);
     const offset end = std::exchange(e.given_end, no_offset);
     e.is_armed = may_advance && error == error_code::none && end != no_offset && end == e.target.fetch_offset;
     if (!e.is_armed) {
@@ -146,6 +155,7 @@ void fetch_operation::collect_targets() {
       shard.partitions.reads().advance(reader, e.slot, e.target);
     }
   });
+  send_acknowledgements();
   for (auto& entry : remote) {
     shard.env.post(entry.first, [reader, all = std::move(entry.second)](broker::shard& s) {
       for (const auto& [slot, target] : all) s.state().partitions.reads().advance(reader, slot, target);

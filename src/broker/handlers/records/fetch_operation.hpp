@@ -5,6 +5,7 @@
 //   waiting --partitions are due, or max.wait.ms is over--> reading again --> responded
 //   reading --nothing but records in tiered storage--> waiting, until remote.fetch.max.wait.ms is over as well
 //   reading, waiting --a replica's next fetch of that session--> responded, with nothing
+//   queued --the earlier fetches of a follower's window have responded--> reading
 //
 // A fetch reads the partitions that are due in its session. Those that it reads and does not return are due again.
 #pragma once
@@ -17,6 +18,7 @@
 #include "clients/fetch_session.hpp"
 #include "entry/request.hpp"
 #include "jackdaw/base/timer_queue.hpp"
+#include "jackdaw/protocol/fetch_window.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 
@@ -43,6 +45,7 @@ class fetch_operation {
 
  private:
   void begin();
+  void start_reading();
   bool open_session();
   void begin_session(bool by_id);
   void use_unlisted_session(bool by_id);
@@ -50,6 +53,13 @@ class fetch_operation {
   void forget(fetch_session::entry& e);
   void close_cursor(const fetch_target& target);
   void follow_on();
+  bool take_acknowledgement(const protocol::fetch_request::fetch_topic& topic, const fetch_target& target);
+  void send_acknowledgements();
+  void enter_window();
+  void take_turn();
+  void leave_window();
+  void end_windows();
+  bool streams(const read_item& item) const { return is_windowed_ && item.can_stream && item.records.size != 0; }
   read_terms terms() const;
   bool wants_to_wait() const { return request_.max_wait_ms > 0 && request_.min_bytes > 0; }
   bool is_replica() const;
@@ -99,8 +109,15 @@ class fetch_operation {
   protocol::fetch_request request_;
   read_terms terms_;
   protocol::fetch_response answer_;
-  std::vector<file_slice> slices_;                            // in the order of the answer's rows
-  std::forward_list<protocol::removal_mark::encoded> marks_;  // the response has views of them
+  std::vector<file_slice> slices_;                                       // in the order of the answer's rows
+  std::forward_list<protocol::removal_mark::encoded> marks_;             // the response has views of them
+  std::forward_list<protocol::stream_position::encoded> positions_;      // the same
+  protocol::window_status::encoded window_status_{};                     // the same
+  std::vector<std::pair<session_slot, fetch_target>> acknowledgements_;  // not yet sent to their owners
+  std::uint32_t request_number_ = 0;                                     // in its session
+  bool is_windowed_ = false;
+  bool is_queued_ = false;
+  bool moves_partitions_ = false;  // the request does more than acknowledge
   std::shared_ptr<fetch_session> session_;
   bool incremental_ = false;                          // the answer names only what changed
   bool is_session_kept_ = true;                       // otherwise it ends with this fetch

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/protocol/fetch_window.hpp"
 
 namespace jackdaw::broker {
 
@@ -15,7 +16,10 @@ void follower_session::follow(const partition_key& key, const fetch_position& at
   auto& e = entries_[key];
   const bool is_same_fetch = e.is_wanted && e.at.fetch_id == at.fetch_id;
   if (is_same_fetch && (e.is_held || e.at == at)) return;
-  if (!is_same_fetch) e.requested_in = never;
+  if (!is_same_fetch || (!e.is_streaming && e.at.from != at.from)) {
+    e.requested_in = never;
+    e.is_streaming = false;
+  }
   e.is_held = false;
   if (!std::exchange(e.is_wanted, true)) ++wanted_;
   e.at = at;
@@ -30,6 +34,8 @@ void follower_session::leave(const partition_key& key) {
 }
 
 void follower_session::hold(const partition_key& key) { entries_.at(key).is_held = true; }
+
+void follower_session::stream(const partition_key& key) { entries_.at(key).is_streaming = true; }
 
 follower_session::positions follower_session::leave_if(unique_function<bool(const partition_key&)> matches) {
   positions left;
@@ -83,7 +89,8 @@ void follower_session::name(protocol::fetch_request& request, std::vector<partit
   auto& topics = request.topics;
   for (const auto& key : wanted) {
     if (topics.empty() || topics.back().topic_id != key.topic_id) topics.emplace_back().topic_id = key.topic_id;
-    const auto& at = entries_.at(key).at;
+    const auto& e = entries_.at(key);
+    const auto& at = e.at;
     auto& row = topics.back().partitions.emplace_back();
     row.partition = key.partition;
     row.current_leader_epoch = at.epoch;
@@ -91,6 +98,7 @@ void follower_session::name(protocol::fetch_request& request, std::vector<partit
     row.last_fetched_epoch = at.last_fetched;
     row.log_start_offset = at.log_start;
     row.partition_max_bytes = partition_max_bytes;
+    if (e.is_streaming) row.unknown_tags.add({protocol::acknowledgement_tag, {}});
   }
 }
 
@@ -101,20 +109,19 @@ void follower_session::answered(std::int32_t session_id) {
   epoch_ = 1;
 }
 
-std::optional<std::uint64_t> follower_session::awaited_fetch(const partition_key& key,
-                                                             request_number number) const noexcept {
+const fetch_position* follower_session::awaited_fetch(const partition_key& key, request_number number) const noexcept {
   const auto found = entries_.find(key);
-  if (found == entries_.end()) return std::nullopt;
+  if (found == entries_.end()) return nullptr;
   const auto& e = found->second;
-  if (!e.is_wanted || e.is_held || e.requested_in > number) return std::nullopt;
-  return e.at.fetch_id;
+  if (!e.is_wanted || e.is_held || e.requested_in > number) return nullptr;
+  return &e.at;
 }
 
 void follower_session::lost() {
   id_ = epoch_ = 0;
   for (auto at = entries_.begin(); at != entries_.end();) {
     auto& e = at->second;
-    e.is_known = false;
+    e.is_known = e.is_streaming = false;
     e.requested_in = never;
     if (e.is_held && std::exchange(e.is_wanted, false)) --wanted_;
     if (e.is_wanted) list(at->first, e);

@@ -11,7 +11,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -33,6 +32,9 @@ class follower_session {
   void leave(const partition_key& key);
   // The owner has records to append. The partition is not named again until it has a new fetch ID.
   void hold(const partition_key& key);
+  // The leader continues after the records that the owner has to append, so this fetch's next positions only
+  // acknowledge them.
+  void stream(const partition_key& key);
   // Leaves the matching partitions that are not held, and returns their positions.
   using positions = std::vector<std::pair<partition_key, fetch_position>>;
   positions leave_if(unique_function<bool(const partition_key&)> matches);
@@ -48,8 +50,8 @@ class follower_session {
   request_number next(protocol::fetch_request& request, std::int32_t partition_max_bytes);
   // An answer without an error was handled. The answers of one session come in the order of its requests.
   void answered(std::int32_t session_id);
-  // The ID of the partition's current fetch, if the response to that request applies to it.
-  std::optional<std::uint64_t> awaited_fetch(const partition_key& key, request_number number) const noexcept;
+  // The partition's current fetch, if the leader knew of it after that request; otherwise null.
+  const fetch_position* awaited_fetch(const partition_key& key, request_number number) const noexcept;
   // The leader has forgotten the session, or may know another state of it: the next request begins a new one.
   void lost();
 
@@ -58,6 +60,7 @@ class follower_session {
     fetch_position at;
     bool is_wanted = false;
     bool is_held = false;
+    bool is_streaming = false;
     bool is_known = false;                // to the leader, perhaps with another position
     bool is_listed = false;               // in news_
     request_number requested_in = never;  // the first request that named `at.fetch_id`

@@ -104,9 +104,10 @@ void follower_steps::fetch(partition& p, following& f) {
   const auto last = f.fetch.value_or(partition_fetch{}).at;
   const auto last_fetched = f.out.epoch == f.unlisted_epoch ? leader_epoch{} : f.out.epoch;
   const bool is_new = last.fetch_id == 0 || last.from != f.out.at || last.last_fetched != last_fetched;
-  const partition_fetch wanted{
-      {p.epoch(), f.out.at, last_fetched, p.log().log_start_offset(), is_new ? ++last_fetch_id_ : last.fetch_id},
-      quotas_of(p, f, is_new)};
+  const auto continued = std::exchange(f.continued_fetch, 0);
+  const auto id = !is_new ? last.fetch_id : continued != 0 ? continued : ++last_fetch_id_;
+  const partition_fetch wanted{{p.epoch(), f.out.at, last_fetched, p.log().log_start_offset(), id},
+                               quotas_of(p, f, is_new)};
   // The replica may join the ISR, or its throttle may be removed, while it is queued.
   if (wanted.quotas.any()) resume_at(p, f, shard_.now.steady + std::chrono::seconds(1));
   if (f.fetch == wanted) return;
@@ -116,6 +117,7 @@ void follower_steps::fetch(partition& p, following& f) {
 }
 
 void follower_steps::stop_fetching(const partition& p, following& f) {
+  f.continued_fetch = 0;
   if (std::exchange(f.fetch, std::nullopt)) fetchers_.update(f.fetch_host, f.leader, p.key(), std::nullopt);
 }
 
@@ -176,6 +178,14 @@ std::optional<offset> end_of(bytes_view records, leader_epoch epoch) {
 
 bytes_view records_of(const protocol::fetch_response::partition_data& answer) {
   return answer.records ? answer.records->bytes() : bytes_view{};
+}
+
+// A leader that is ahead may read from inside the next batch. Anything else could skip records, or be about an offset
+// that this log has passed.
+bool is_read_from(const fetched_partition& fetched, offset from) {
+  if (fetched.position.read_from == from || !fetched.ends_fetch) return true;
+  const auto records = records_of(*fetched.data);
+  return records.size() >= protocol::batch_header_bytes && protocol::batch_view(records).base_offset() == from;
 }
 
 bool copies_kafka_epochs(const shard_context& shard, const partition& p) {
@@ -248,6 +258,10 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   if (answer.error_code == error_code::none) p->notes().fetched_in = p->epoch();
   // An answer that comes while the log can't be used is dropped: the leader is asked again when it can.
   if (must_wait(*p)) return stop_fetching(*p, *f);
+  if (!is_read_from(fetched, f->out.at)) {
+    stop_fetching(*p, *f);
+    return resume_steps(*p);
+  }
   f->core.log_start_moved(p->log().log_start_offset());
   auto result = to_result(*p, answer);
   if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) {
@@ -269,6 +283,8 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     static_cast<void>(f->core.next(shard_.now.steady));
     const auto records = records_of(answer);
     append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()});
+    if (fetched.position.continues && p->log().log_end_offset() == result.records_end)
+      f->continued_fetch = fetched.fetch_id;
   }
   note_progress(*p, *f);
   resume_steps(*p);

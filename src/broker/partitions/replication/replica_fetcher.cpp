@@ -110,7 +110,14 @@ std::size_t replica_fetcher::guaranteed_bytes(std::uint32_t fetchers_per_leader)
 bool replica_fetcher::can_send() const noexcept {
   if (backoff_ != timer_queue::handle{} || owner_timeout_ != timer_queue::handle{}) return false;
   // A request that superseded one with a quota reservation would get its records without the reservation.
-  return *in_flight_ == 0 || (*in_flight_ == 1 && session_.is_established() && !holds_quota_);
+  const std::size_t requests_max = 2 * (has_window_ ? protocol::fetch_window_requests : 1);
+  return *in_flight_ == 0 || (*in_flight_ < requests_max && session_.is_established() && !holds_quota_);
+}
+
+// A throttled partition's records must come in the response to the request that has their reservation.
+std::size_t replica_fetcher::window() const noexcept {
+  const bool is_used = is_window_offered_ && session_.is_established() && !session_.is_empty() && throttled_.is_empty();
+  return is_used ? protocol::fetch_window_requests : 1;
 }
 
 std::vector<shared_rate::reservation> replica_fetcher::admit_throttled(std::size_t response_bytes) {
@@ -122,7 +129,7 @@ std::vector<shared_rate::reservation> replica_fetcher::admit_throttled(std::size
 }
 
 void replica_fetcher::send_if_due(std::uint32_t fetchers_per_leader) {
-  if (!can_send() || (*in_flight_ != 0 && !session_.has_news() && throttled_.is_empty())) return;
+  if (!can_send() || (*in_flight_ >= window() && !session_.has_news() && throttled_.is_empty())) return;
   const auto epoch = own_epoch(shard_);
   if (!epoch) return;  // an image with the registration will come
   // The broker epoch in a request holds for the partitions that it names: with a new one, all have to be named again.
@@ -130,7 +137,9 @@ void replica_fetcher::send_if_due(std::uint32_t fetchers_per_leader) {
   const auto guaranteed = guaranteed_bytes(fetchers_per_leader);
   auto quota = admit_throttled(guaranteed);
   suspend_backlogged_owners();
-  if (!session_.is_empty() && (*in_flight_ == 0 || session_.has_news())) send(std::move(quota), guaranteed);
+  if (session_.is_empty() && !has_window_) return;  // otherwise a last request ends the window
+  if (*in_flight_ < window() || session_.has_news()) send(std::move(quota), guaranteed);
+  while (has_window_ && *in_flight_ < window() && can_send()) send({}, guaranteed);
 }
 
 void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::size_t guaranteed) {
@@ -152,6 +161,8 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
   const bool opens_session = !session_.is_established() && (!is_session_denied_ || session_.has_news());
   // No second request can end the wait of these, and more partitions may be ready.
   request.max_wait_ms = holds_quota_ || opens_session ? 0 : config.replica_fetch_wait_max_ms;
+  has_window_ = window() > 1 && !holds_quota_;
+  if (has_window_) request.unknown_tags.add({protocol::windowed_fetch_tag, {}});
   auto frame = request_frame(fetch_version, protocol::message_ref::of(request));
   JD_ASSERT(frame, to_string(frame.error()));
   ++*in_flight_;
@@ -191,7 +202,9 @@ void replica_fetcher::on_response(follower_session::request_number number,
   last_response_bytes_ = response->frame->size();
   response->memory = shard_.pools().replica_responses.force_lease(last_response_bytes_);
   response->body = std::move(decoded->body);
-  distribute(number, response);
+  const auto status = protocol::window_status::from(response->body.unknown_tags);
+  is_window_offered_ = status.is_offered;
+  distribute(number + status.later_requests, response);
   is_session_denied_ = response->body.session_id == 0;
   session_.answered(response->body.session_id);
 }
@@ -202,15 +215,17 @@ void replica_fetcher::distribute(follower_session::request_number number,
   for (const auto& topic : response->body.responses) {
     for (const auto& p : topic.partitions) {
       const partition_key key{topic.topic_id, p.partition_index};
-      const auto fetch_id = session_.awaited_fetch(key, number);
-      if (!fetch_id) continue;
+      const auto* awaited = session_.awaited_fetch(key, number);
+      if (awaited == nullptr) continue;
+      const auto position =
+          protocol::stream_position::from(p.unknown_tags).value_or(protocol::stream_position{awaited->from});
       const bool is_rejected = p.error_code != error_code::none || p.diverging_epoch.end_offset.value() >= 0;
       const bool has_records = p.records && !p.records->bytes().empty();
       // The leader would repeat a rejection, without waiting, until the owner reacts.
       if (is_rejected) session_.leave(key);
-      if (has_records) session_.hold(key);
+      if (has_records) position.continues ? session_.stream(key) : session_.hold(key);
       by_owner[shard_.owner_of(key.topic_id, key.partition)].push_back(
-          {key, *fetch_id, &p, is_rejected || has_records});
+          {key, awaited->fetch_id, &p, is_rejected || has_records, position});
     }
   }
   for (auto& [owner, partitions] : by_owner) {
@@ -223,6 +238,7 @@ void replica_fetcher::distribute(follower_session::request_number number,
 
 void replica_fetcher::reset_session() {
   session_.lost();
+  is_window_offered_ = has_window_ = false;
   in_flight_ = std::make_shared<std::size_t>(0);
   response_deadline_.reset();
 }

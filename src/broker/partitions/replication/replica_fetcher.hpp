@@ -2,7 +2,7 @@
 //
 // The fetcher lends each response to the owners of its partitions, and waits briefly for their next positions so that
 // one request carries them all. The leader delays its response until it has data. A position that arrives later goes
-// into a second request, which ends that wait.
+// into a second request, which ends that wait. If the leader offers a window, several requests wait there instead.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +18,7 @@
 #include "follower_session.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
+#include "jackdaw/protocol/fetch_window.hpp"
 
 namespace jackdaw::broker {
 
@@ -36,6 +37,7 @@ struct fetched_partition {
   const protocol::fetch_response::partition_data* data;
   // The entry has records, an error or a diverging epoch. The owner must fetch again or leave.
   bool ends_fetch;
+  protocol::stream_position position;
 };
 
 // One owner's part of a response.
@@ -72,6 +74,7 @@ class replica_fetcher {
   };
 
   bool can_send() const noexcept;
+  std::size_t window() const noexcept;
   std::vector<shared_rate::reservation> admit_throttled(std::size_t response_bytes);
   void suspend_backlogged_owners();
   void resume(borrower& owner);
@@ -97,7 +100,9 @@ class replica_fetcher {
   std::map<shard_id, borrower> borrowers_;
   // Requests in flight. Replaced with the session, which invalidates their callbacks.
   std::shared_ptr<std::size_t> in_flight_ = std::make_shared<std::size_t>(0);
-  bool holds_quota_ = false;        // the latest request does
+  bool holds_quota_ = false;  // the latest request does
+  bool is_window_offered_ = false;
+  bool has_window_ = false;         // the latest request is part of one
   bool is_session_denied_ = false;  // the leader has no slot for it
   std::size_t last_response_bytes_ = 0;
   time_point waiting_since_;

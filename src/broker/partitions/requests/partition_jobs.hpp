@@ -139,6 +139,7 @@ struct read_item {
   bool is_deferred = false;         // there are records, but the limits of this read allowed none
   bool is_charged = false;          // to the leader's replication quota
   bool is_doubted = false;          // the replica may have got damaged records: they are checked
+  bool can_stream = false;          // the follower can take further records before it has acknowledged these
   bool is_watched = false;          // read to its end, where a cursor of the session waits
   remote_status remote = remote_status::none;
 };

@@ -144,6 +144,12 @@ void partition_reads::take_slice(read_item& item, log::read_slice&& s, std::int6
 
 namespace {
 
+// A follower drops the rows that arrive during a required sync, and cannot verify that a row after a gap is the next.
+bool can_stream(const partition& p, offset from) {
+  const auto& config = p.log().config();
+  return config.flush_messages == log::log_config::unlimited && (!config.cleanup_compact || from >= p.high_watermark());
+}
+
 // Waiting wouldn't bring these records into the response, so they count for min.bytes.
 std::nullopt_t defer_read(read_item& item) {
   item.is_deferred = true;
@@ -190,8 +196,11 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   }
   const auto corrupt = p.health().next_corrupt(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
+  item.can_stream = job.reader.is_replica() && can_stream(p, from);
   auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
-  item.is_watched = job.pushes() && !slow && item.records.size != 0 && item.records_end >= bound;
+  const bool is_at_end = !slow && item.records.size != 0 && item.records_end >= bound;
+  if (is_at_end && item.can_stream) p.as_leading()->core.sent_all(job.reader.replica, shard_.now.steady);
+  item.is_watched = is_at_end && job.pushes();
   if (item.is_watched) cursors_.listen(item, job, bound);
   return slow;
 }
@@ -332,6 +341,14 @@ void partition_reads::advance(fetch_key session, session_slot slot, const fetch_
   auto* p = table_.find({target.topic_id, target.partition});
   if (p == nullptr) return cursors_.set_due(session, slot);
   push(*p, *terms, {.target = target, .slot = slot, .cause = read_cause::advance});
+}
+
+bool partition_reads::acknowledge(const reader_identity& follower, const fetch_target& target) {
+  auto* p = table_.find({target.topic_id, target.partition});
+  read_terms terms;
+  terms.reader = follower;
+  read_item item{.target = target};
+  return p != nullptr && admit(*p, target, terms) == error_code::none && find_place(*p, item, terms);
 }
 
 void partition_reads::end_of_batch() {
@@ -500,7 +517,7 @@ bool partition_reads::find_place(partition& p, read_item& item, const read_terms
     item.last_stable_offset = first_replicable_offset(p, item.target.last_fetched_epoch);
     return false;
   }
-  if (!parts && job.reader.is_replica() && item.cause != read_cause::news) {
+  if (!parts && job.reader.is_replica() && item.cause != read_cause::news && !item.target.is_ahead) {
     item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
   }

@@ -1,0 +1,118 @@
+// A distant follower keeps several fetches at the leader, which uses them one after the other to send records without
+// waiting for acknowledgements. Without that, the window is the one fetch that each request replaces.
+//
+// Invariants:
+//   - Only an offset that the follower has sent counts for the high watermark, never fetch_target::is_ahead.
+//   - After a request has moved a partition, no fetch returns what it had read before.
+#include "fetch_operation.hpp"
+#include "handlers/handlers.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using acknowledgement_list = std::vector<std::pair<session_slot, fetch_target>>;
+
+fetch_operation* find_fetch(shard_state& shard, std::uint64_t id) {
+  const auto found = shard.fetches.find(id);
+  return found != shard.fetches.end() ? found->second.get() : nullptr;
+}
+
+// A read from the follower's own position then returns the reason for the rejection.
+void return_to_follower(shard_state& home, std::uint64_t number, session_slot slot) {
+  auto* session = home.sessions.find_numbered(number);
+  auto* e = session != nullptr ? session->find(slot) : nullptr;
+  if (e == nullptr || !e->acknowledged) return;
+  e->target = *e->acknowledged;
+  auto* fetch = find_fetch(home, session->fetch);
+  if (session->set_due(slot) && fetch != nullptr) fetch->data_arrived(INT32_MAX);
+}
+
+void acknowledge(shard_state& owner, fetch_key session, const reader_identity& follower,
+                 const acknowledgement_list& all) {
+  for (const auto& one : all) {
+    if (owner.partitions.reads().acknowledge(follower, one.second)) continue;
+    owner.env.post(session.home, [number = session.fetch_id, slot = one.first](shard& s) {
+      return_to_follower(s.state(), number, slot);
+    });
+  }
+}
+
+}  // namespace
+
+// False if the leader is not ahead, so that the entry is an ordinary fetch offset.
+bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_topic& topic,
+                                           const fetch_target& target) {
+  auto* e = incremental_ && is_replica() ? session_->find(topic.topic_id, topic.topic, target.partition) : nullptr;
+  if (e == nullptr || !e->acknowledged || why_not_read(*e) != protocol::error_code::none) return false;
+  *e->acknowledged = target;
+  e->acknowledged->topic_id = e->target.topic_id;
+  acknowledgements_.emplace_back(e->slot, *e->acknowledged);
+  session_->window.fetched(e->slot, target.fetch_offset, r_->home().now.steady);
+  return true;
+}
+
+void fetch_operation::send_acknowledgements() {
+  if (acknowledgements_.empty()) return;
+  auto& shard = r_->home();
+  std::map<shard_id, acknowledgement_list> by_owner;
+  for (const auto& one : acknowledgements_)
+    by_owner[shard.owner_of(one.second.topic_id, one.second.partition)].push_back(one);
+  acknowledgements_.clear();
+  for (auto& entry : by_owner) {
+    if (entry.first == shard.id()) {
+      acknowledge(shard, terms_.watcher, terms_.reader, entry.second);
+    } else {
+      shard.env.post(entry.first, [session = terms_.watcher, follower = terms_.reader, all = std::move(entry.second)](
+                                      broker::shard& s) { acknowledge(s.state(), session, follower, all); });
+    }
+  }
+}
+
+void fetch_operation::enter_window() {
+  auto& queued = session_->window.queued;
+  is_queued_ = true;
+  waits_since_ = r_->home().now.steady;
+  auto* current = find_fetch(r_->home(), session_->fetch);
+  if (current == nullptr) return take_turn();
+  queued.push_back(id_);
+  // The follower sends at most twice the window, and must always be able to acknowledge.
+  const bool is_full = queued.size() >= protocol::fetch_window_requests * 3 / 2;
+  if (is_full || (moves_partitions_ && !current->is_queued_)) current->superseded();
+}
+
+void fetch_operation::take_turn() {
+  auto& shard = r_->home();
+  session_->fetch = id_;
+  const auto start = std::max(shard.now.steady, session_->records_sent_at + session_->window.spacing());
+  timer_ = shard.timers.schedule(start, [this] {
+    timer_ = {};
+    is_queued_ = false;
+    r_->did_wait(r_->home().now.steady - waits_since_);
+    start_reading();
+  });
+}
+
+void fetch_operation::leave_window() {
+  auto& queued = session_->window.queued;
+  std::erase(queued, id_);
+  if (session_->fetch != id_) return;
+  session_->fetch = 0;
+  if (queued.empty()) return;
+  auto* next = find_fetch(r_->home(), queued.front());
+  JD_ASSERT(next != nullptr, queued.front());
+  queued.erase(queued.begin());
+  next->take_turn();
+}
+
+// Responses keep the order of their requests, so this one would wait until each of the others had timed out.
+void fetch_operation::end_windows() {
+  auto& shard = r_->home();
+  const auto* c = shard.find_connection(r_->connection());
+  if (c == nullptr || c->parked_fetches.size() <= 1) return;
+  for (const auto id : std::vector(c->parked_fetches)) {
+    auto* other = find_fetch(shard, id);
+    if (other != nullptr && other->is_windowed_) other->superseded();
+  }
+}
+
+}  // namespace jackdaw::broker
