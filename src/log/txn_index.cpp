@@ -113,7 +113,9 @@ result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offse
   for (auto expected = known.begin(); kept < entries.size(); ++kept) {
     const auto& entry = entries[kept];
     if (entry.last_offset >= end || !may_follow(entry, cut.last_marker)) break;
-    if (entry.last_offset >= known_from && (expected == known.end() || entry != *expected++)) break;
+    const bool is_empty = entry.first_offset == entry.last_offset &&
+                          (expected == known.end() || expected->last_offset > entry.last_offset);
+    if (entry.last_offset >= known_from && !is_empty && (expected == known.end() || entry != *expected++)) break;
     cut.last_marker = entry.last_offset;
   }
   if (kept == content->size() / txn_index_entry_bytes) return cut;

@@ -29,7 +29,7 @@ struct txn_index_cut {
   std::shared_ptr<file> changed{};  // until it is synced, a crash may bring back the entries from `end` on
 };
 // Truncates at the first entry that is impossible, or whose marker is at or above `end`. From the marker at
-// `known_from` on, the entries must also equal `known`.
+// `known_from` on, the entries of transactions with records must also equal `known`.
 result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offset end,
                                          offset known_from = offset{INT64_MAX},
                                          std::span<const aborted_transaction> known = {});
