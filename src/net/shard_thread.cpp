@@ -116,10 +116,9 @@ inbox<shard_thread::message>::outbox& shard_thread::outbox_for(shard_id to) {
 }
 
 void shard_thread::send_messages() {
-  for (const std::size_t to : receivers_) {
-    shard_thread& receiver = *everybody_[to];
-    if (receiver.inbox_.send(std::move(outboxes_[to]))) receiver.loop_.wake();
-  }
+  // A woken thread can preempt this one, and respond to a client before the other shards have their messages.
+  std::erase_if(receivers_, [this](std::size_t to) { return !everybody_[to]->inbox_.send(std::move(outboxes_[to])); });
+  for (const std::size_t to : receivers_) everybody_[to]->loop_.wake();
   receivers_.clear();
 }
 

@@ -36,10 +36,10 @@ fetch_session::entry& fetch_session::put(topic& of, fetch_target target, bool by
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(entries_.size()));
       entries_.emplace_back().slot = free_.back();
+      bytes_ += session_entry_bytes;
     }
     found->second = free_.back();
     free_.pop_back();
-    bytes_ += session_entry_bytes;
   }
   auto& e = entries_[found->second];
   if (!is_new) target.topic_id = e.target.topic_id;  // a read has looked up the name
@@ -64,7 +64,6 @@ fetch_session::entry* fetch_session::find(const uuid& topic_id, std::string_view
 void fetch_session::forget(entry& e) {
   topic& of = *e.of;
   of.entries.erase(e.target.partition);
-  bytes_ -= session_entry_bytes;
   if (of.entries.empty()) {
     bytes_ -= bytes_of(of);
     topics_.erase(topics_.find(of.key));
@@ -75,9 +74,11 @@ void fetch_session::forget(entry& e) {
 
 // ---- what must be read
 
-void fetch_session::set_terms(const read_terms& terms) {
+void fetch_session::set_terms(read_terms terms) {
+  terms.version = terms_.version;
   if (terms == terms_) return;
-  terms_ = terms;
+  terms_ = std::move(terms);
+  ++terms_.version;
   set_all_due();
 }
 
@@ -182,7 +183,8 @@ std::shared_ptr<fetch_session> fetch_session_cache::find_unlisted(std::uint64_t 
   return found != unlisted_.end() ? found->second.session : nullptr;
 }
 
-bool fetch_session_cache::keep_unlisted(const fetch_session& session) {
+bool fetch_session_cache::keep_unlisted(fetch_session& session) {
+  if (session.entries().size() > 4 * session.size() + 256) return false;
   auto& held = unlisted_.at(session.number()).bytes;
   const auto& pool = pools_.consumers.bytes;
   if (session.bytes() > held.amount() && pool.used() + session.bytes() - held.amount() > pool.limit() / 2) return false;

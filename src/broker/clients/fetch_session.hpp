@@ -36,9 +36,9 @@ class fetch_session {
   static constexpr std::int32_t epoch_final = -1;   // no session wanted; ends the one named
   static constexpr std::int32_t epoch_initial = 0;  // start one
   struct topic {
-    std::string key;   // its ID or its name, as in the requests
-    std::string name;  // empty for an unknown ID
-    std::unordered_map<partition_id, std::uint32_t> entries{};
+    std::string key;                                  // its ID or its name, as in the requests
+    std::string name;                                 // empty for an unknown ID
+    std::map<partition_id, std::uint32_t> entries{};  // not hashed, because the client chooses the keys
   };
   struct entry {
     topic* of = nullptr;  // null while the entry is free
@@ -66,7 +66,7 @@ class fetch_session {
   bool by_topic_id() const noexcept { return by_topic_id_; }
   std::uint64_t number() const noexcept { return number_; }
   std::size_t size() const noexcept { return entries_.size() - free_.size(); }
-  // An estimate of its memory, with that of its cursors.
+  // An estimate of its memory, with that of its cursors and free entries.
   std::size_t bytes() const noexcept { return bytes_; }
   // The epoch that the client's next request must carry.
   std::int32_t next_epoch() const noexcept { return next_epoch_; }
@@ -97,9 +97,10 @@ class fetch_session {
   // ---- what must be read
   const read_terms& terms() const noexcept { return terms_; }
   // The cursors have a copy, so a change makes all partitions due.
-  void set_terms(const read_terms& terms);
+  void set_terms(read_terms terms);
   // False if no fetch can read the partition now.
   bool set_due(session_slot slot);
+  void set_all_due();
   // New offsets without records can wait for a refresh.
   void set_changed(session_slot slot) { changed_.push_back(slot); }
   void set_changes_due();
@@ -125,7 +126,6 @@ class fetch_session {
  private:
   std::string_view key_of(const uuid& id, std::string_view name) const noexcept;
   void queue(entry& e);
-  void set_all_due();
 
   std::int32_t id_;
   bool by_topic_id_;
@@ -173,8 +173,8 @@ class fetch_session_cache {
   // Sessions without an ID. They take no slot and are never evicted, so they get only half of the consumers' memory.
   std::shared_ptr<fetch_session> create_unlisted(bool by_topic_id, std::uint64_t number);
   std::shared_ptr<fetch_session> find_unlisted(std::uint64_t number) const;
-  // False if there is no memory for it. The caller then removes it after its fetch.
-  bool keep_unlisted(const fetch_session& session);
+  // False if there is no memory for it, or most of it is free. The caller then removes it after its fetch.
+  bool keep_unlisted(fetch_session& session);
   void evict_idle(time_point now);
   void remove(std::int32_t id);
   void remove_numbered(std::uint64_t number);

@@ -59,6 +59,7 @@ struct read_terms {
   bool only_from_leader = true;  // replicas, and clients that cannot read from followers
   bool is_session = false;       // each partition that is read to its end keeps a cursor
   std::int64_t min_bytes = 1;    // a cursor reports new records until it has counted so many bytes
+  std::uint32_t version = 0;     // counts the changes within a session
   std::string client_rack;       // empty: the client needs no preferred replica
 
   // Whether cursors hand over new records instead of reporting them.

@@ -91,18 +91,18 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (!in_range && entry->key != protocol::api_key::api_versions)
     return sink(reply::close_connection(fmt::format("unsupported API version: {} v{} (supported: v{} to v{})",
                                                     api->name, version, entry->version_min, entry->version_max)));
-  const auto body_at = in.position();
   if (header->client_id == recovery_client_id) c->is_recovery_only = true;
   const bool is_refused = is_out_of_turn(*c, *entry);
   if (auto why = rejection_reason(*state_, *c, *entry, *api, now.steady); !is_refused && !why.empty())
     return sink(reply::close_connection(std::move(why)));
-  if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(body_at))) {
+  if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(in.position()))) {
     state_->forwarding->limit_startup_wait(id, entry->key);
     return state_->held.hold({id, std::move(frame), std::move(sink), now.steady});
   }
+  if (entry->key != protocol::api_key::fetch && !c->parked_fetches.empty()) fetch_operation::end_windows(*state_, id);
   const bool is_timed = state_->quotas.are_set() && entry->callers == audience::clients;
   if (is_timed) state_->quotas.begin_request(*c, header->client_id.value_or(std::string_view{}));
-  auto r = std::make_unique<request>(*state_, id, c->from, *api, std::move(*header), std::move(frame), body_at,
+  auto r = std::make_unique<request>(*state_, id, c->from, *api, std::move(*header), std::move(frame), in.position(),
                                      std::move(sink));
   if (entry->callers == audience::nodes) r->skip_quotas();
   if (is_refused) {

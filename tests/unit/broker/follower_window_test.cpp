@@ -80,6 +80,15 @@ TEST_P(follower_window, a_failed_append_loses_none_of_the_rows_in_flight) {
   expect_equal_replicas();
 }
 
+TEST_P(follower_window, an_overtaken_acknowledgement_does_not_shrink_the_isr) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  expect_equal_replicas();
+  broker::fetch_target late{topic, partition_id{0}, at(n1)->epoch(), at(n1)->epoch(), 1000, offset{5}};
+  EXPECT_TRUE(cluster.state(n1, shard_of(0)).partitions.reads().acknowledge({n2}, late));
+  EXPECT_EQ(at(n1)->as_leading()->core.follower_end(n2), offset{10});
+  EXPECT_FALSE(cluster.run_until([this] { return !has_isr(n1, {n1, n2, n3}); }, seconds(1)));
+}
+
 TEST_P(follower_window, rows_that_require_a_sync_wait_for_their_acknowledgement) {
   ASSERT_NO_FATAL_FAILURE(begin({{"flush.messages", "1"}}));
   write_for(milliseconds(500), milliseconds(20));

@@ -1,6 +1,7 @@
 // Consumers that keep up are served by cursors, with or without a fetch session.
 #include "broker_fixture.hpp"
 #include "entry/shard_state.hpp"
+#include "jackdaw/protocol/fetch_window.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -117,6 +118,34 @@ TEST_F(read_cursors, a_row_larger_than_max_bytes_is_still_returned) {
   send();
   produce(b, "t", 2, {"x"});
   EXPECT_EQ(receive(), values{"1:x"});
+}
+
+TEST_F(read_cursors, a_connection_does_not_keep_the_memory_of_a_large_request) {
+  const auto used = [this] { return b.state(1).sessions.use().used_bytes; };
+  auto request = fetch_request("t", 0, 0, 10'000);
+  auto& rows = request.topics[0].partitions;
+  rows.resize(5000, rows[0]);
+  for (std::int32_t i = 0; auto& row : rows) row.partition = partition_id{i++};
+  ASSERT_TRUE(b.send(consumer, fetch_version, request)->arrived);
+  EXPECT_GT(used(), 5000U * 200);
+  rows.resize(1);
+  ASSERT_TRUE(b.send(consumer, fetch_version, request)->arrived);
+  EXPECT_EQ(used(), 0U);
+}
+
+TEST_F(read_cursors, another_request_does_not_wait_for_a_window_of_fetches) {
+  auto request = fetch_request("t", 0, 1, 10'000);
+  request.replica_id = broker_id{2};
+  request.session_epoch = 0;
+  request.session_id = b.call<fetch_response>(fetch_version, request).session_id;
+  request.topics.clear();
+  request.unknown_tags.add({protocol::windowed_fetch_tag, {}});
+  std::vector<std::shared_ptr<test_broker::answer>> window;
+  for (request.session_epoch = 1; request.session_epoch <= 3; ++request.session_epoch)
+    window.push_back(b.send(b.connection(), fetch_version, request));
+  ASSERT_FALSE(window.back()->arrived);
+  produce(b, "t", 0, {"x"});
+  for (const auto& one : window) EXPECT_TRUE(one->arrived);
 }
 
 TEST_F(read_cursors, end_with_their_partition_or_their_connection) {

@@ -34,17 +34,20 @@ void fetch_operation::begin() {
   }
   is_windowed_ =
       is_replica() && request_.session_epoch > 0 && request_.unknown_tags.find(protocol::windowed_fetch_tag) != nullptr;
-  if (is_replica() && !is_windowed_) end_windows();
+  if (is_replica() && !is_windowed_) end_windows(r_->home(), r_->connection());
   if (!open_session()) return;
   // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
   if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
   limit_by_quota();
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
   min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
-  terms_ = terms();
-  session_->set_terms(terms_);
+  session_->set_terms(terms());
+  terms_ = session_->terms();
   send_acknowledgements();
-  is_windowed_ ? enter_window() : start_reading();
+  if (is_windowed_) return enter_window();
+  // A full response repeats old rows, so it must not overtake the news of a write that the client knows of.
+  is_queued_ = session_->id() == 0 && !session_->owners.empty();
+  is_queued_ ? r_->home().woken_fetches.push_back(id_) : start_reading();
 }
 
 void fetch_operation::start_reading() {
@@ -244,7 +247,8 @@ bool fetch_operation::lingers() {
 
 bool fetch_operation::take_row(read_item& row) {
   auto* e = session_->find(row.slot);
-  if (!waiting_ || e == nullptr || !e->is_armed || e->target != row.target) return false;
+  if (!waiting_ || e == nullptr || !e->is_armed || e->target != row.target || row.terms_version != terms_.version)
+    return false;
   e->is_armed = false;
   data_arrived(row.records.size);
   items_.push_back(std::move(row));
@@ -275,6 +279,7 @@ bool fetch_operation::can_use_pushed_rows() {
 
 void fetch_operation::resume() {
   is_woken_ = false;
+  if (std::exchange(is_queued_, false)) return start_reading();
   if (!waiting_ || !has_enough_arrived() || lingers()) return;
   end_wait();
   r_->home().timers.cancel(std::exchange(timer_, {}));

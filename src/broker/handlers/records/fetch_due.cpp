@@ -34,7 +34,7 @@ bool fetch_operation::open_session() {
   }
   if (problem != error_code::none) {
     session_.reset();
-    if (std::exchange(is_windowed_, false)) end_windows();
+    if (std::exchange(is_windowed_, false)) end_windows(r_->home(), r_->connection());
     answer_error(problem);
     return false;
   }
@@ -76,12 +76,13 @@ void fetch_operation::update_session() {
   const auto& image = *r_->home().image;
   const bool by_replica = is_replica();
   order_.clear();
+  std::size_t named = 0;
   if (!incremental_) order_.reserve(session_->size());
-  const auto is_named = [this](const auto& e) { return e.rank < order_.size() && order_[e.rank] == e.slot; };
   for (const auto& topic : request_.topics) {
     if (topic.partitions.empty()) continue;
     const auto* known = session_->by_topic_id() ? image.find_topic(topic.topic_id) : nullptr;
     auto& of = session_->topic_of(topic.topic_id, known != nullptr ? std::string_view(known->name()) : topic.topic);
+    const bool is_denied = !incremental_ && !of.entries.empty() && !may_read(of.name);  // idle rows are not read
     for (const auto& p : topic.partitions) {
       const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
                                 p.partition_max_bytes, p.fetch_offset, p.log_start_offset};
@@ -90,20 +91,30 @@ void fetch_operation::update_session() {
       auto& e = session_->put(of, target, by_replica);
       moves_partitions_ = true;
       if (by_replica) session_->window.fetched(e.slot, p.fetch_offset, r_->home().now.steady);
-      if (incremental_ || is_named(e)) continue;
-      e.rank = static_cast<std::uint32_t>(order_.size());
+      if (is_denied) session_->set_due(e.slot);
+      if (incremental_) continue;
+      // As in Kafka, a repeated partition has a second row.
+      if (!is_named(e)) {
+        e.rank = static_cast<std::uint32_t>(order_.size());
+        ++named;
+      }
       order_.push_back(e.slot);
     }
   }
-  if (incremental_) {
-    for (const auto& topic : request_.forgotten_topics_data) {
-      for (const auto p : topic.partitions) {
-        if (auto* e = session_->find(topic.topic_id, topic.topic, p)) forget(*e);
-      }
-    }
-  } else if (order_.size() != session_->size()) {
+  if (named != session_->size() || incremental_) forget_partitions();
+}
+
+// Those that an incremental request lists, or that a full one omits.
+void fetch_operation::forget_partitions() {
+  if (!incremental_) {
     for (auto& e : session_->entries()) {
       if (e.of != nullptr && !is_named(e)) forget(e);
+    }
+    return;
+  }
+  for (const auto& topic : request_.forgotten_topics_data) {
+    for (const auto p : topic.partitions) {
+      if (auto* e = session_->find(topic.topic_id, topic.topic, p)) forget(*e);
     }
   }
 }

@@ -33,6 +33,8 @@ class fetch_operation {
 
   // A read came back from the owner of some of the partitions.
   void on_read(read_job_ptr filled, shard_id owner);
+  // Call it for a request that is no part of a window.
+  static void end_windows(shard_state& shard, connection_id connection);
   // False if the fetch cannot use this pushed row.
   bool take_row(read_item& row);
   // Has resume() called when the batch of events ends, so that one response has the news of all owners.
@@ -50,6 +52,8 @@ class fetch_operation {
   void begin_session(bool by_id);
   void use_unlisted_session(bool by_id);
   void update_session();
+  bool is_named(const fetch_session::entry& e) const { return e.rank < order_.size() && order_[e.rank] == e.slot; }
+  void forget_partitions();
   void forget(fetch_session::entry& e);
   void close_cursor(const fetch_target& target);
   void follow_on();
@@ -58,7 +62,6 @@ class fetch_operation {
   void enter_window();
   void take_turn();
   void leave_window();
-  void end_windows();
   bool streams(const read_item& item) const { return is_windowed_ && item.can_stream && item.records.size != 0; }
   read_terms terms() const;
   bool wants_to_wait() const { return request_.max_wait_ms > 0 && request_.min_bytes > 0; }

@@ -28,6 +28,9 @@ void redirect_to_leader(const shard_state& shard, read_item& item, bool has_rack
 void retry_late_read(shard_state& shard, fetch_session& session, const read_job& late) {
   session.had_late_read = true;
   for (const auto& item : late.items) session.set_due(item.slot);
+  // The partition may be back in another slot, whose cursor this read has replaced.
+  if (std::ranges::any_of(late.items, [&](const read_item& item) { return session.find(item.slot) == nullptr; }))
+    session.set_all_due();
   if (const auto found = shard.fetches.find(session.fetch); found != shard.fetches.end())
     found->second->data_arrived(INT32_MAX);
 }

@@ -105,9 +105,8 @@ void fetch_operation::leave_window() {
 }
 
 // Responses keep the order of their requests, so this one would wait until each of the others had timed out.
-void fetch_operation::end_windows() {
-  auto& shard = r_->home();
-  const auto* c = shard.find_connection(r_->connection());
+void fetch_operation::end_windows(shard_state& shard, connection_id connection) {
+  const auto* c = shard.find_connection(connection);
   if (c == nullptr || c->parked_fetches.size() <= 1) return;
   for (const auto id : std::vector(c->parked_fetches)) {
     auto* other = find_fetch(shard, id);

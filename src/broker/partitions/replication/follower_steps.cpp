@@ -99,7 +99,9 @@ fetch_quotas follower_steps::quotas_of(const partition& p, const following& f, b
 }
 
 void follower_steps::fetch(partition& p, following& f) {
-  const auto host = fetchers_.host_of(f.leader);
+  // The leader can still read a fetch that is in flight, and would count its offset after those of the new connection.
+  const bool stays = f.fetch && f.fetch->at.fetch_id != 0 && fetchers_.may_host(f.fetch_host, f.leader);
+  const auto host = stays ? f.fetch_host : fetchers_.host_of(f.leader);
   if (host != f.fetch_host) stop_fetching(p, f);
   const auto last = f.fetch.value_or(partition_fetch{}).at;
   const auto last_fetched = f.out.epoch == f.unlisted_epoch ? leader_epoch{} : f.out.epoch;
@@ -124,7 +126,7 @@ void follower_steps::stop_fetching(const partition& p, following& f) {
 void follower_steps::follow_moved_fetchers() {
   table_.for_each([this](partition& p) {
     const auto* f = p.as_following();
-    if (f != nullptr && f->fetch && f->fetch_host != fetchers_.host_of(f->leader)) resume_steps(p);
+    if (f != nullptr && f->fetch && !fetchers_.may_host(f->fetch_host, f->leader)) resume_steps(p);
   });
 }
 

@@ -26,6 +26,11 @@ shard_id replica_fetchers::host_of(broker_id leader) const {
   return placement_.host_of(leader, shard_.id(), found != backlog_until_.end() && shard_.now.steady < found->second);
 }
 
+bool replica_fetchers::may_host(shard_id host, broker_id leader) const {
+  return host == placement_.host_of(leader, shard_.id(), false) ||
+         host == placement_.host_of(leader, shard_.id(), true);
+}
+
 replica_fetcher& replica_fetchers::fetcher_for(broker_id leader) {
   const auto to_owner = [this](shard_id owner, fetch_delivery delivery) { deliver(owner, std::move(delivery)); };
   return hosted_.try_emplace(leader, shard_, leader, to_owner).first->second;

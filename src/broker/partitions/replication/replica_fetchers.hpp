@@ -23,6 +23,8 @@ class replica_fetchers {
   // The shard that fetches this shard's partitions from `leader`. A backlog changes that without `on_moved`, so that
   // each partition moves between two of its fetches.
   shard_id host_of(broker_id leader) const;
+  // Whether a fetch can stay at that shard, with or without a backlog.
+  bool may_host(shard_id host, broker_id leader) const;
   // Without `fetch`, stops fetching the partition.
   void update(shard_id host, broker_id leader, const partition_key& key, const std::optional<partition_fetch>& fetch);
   // Fetchers move away from these shards, and back when they are no longer listed.

@@ -117,6 +117,7 @@ struct read_item {
   std::size_t answer_at = 0;
   session_slot slot = 0;
   read_cause cause = read_cause::request;
+  std::uint32_t terms_version = 0;  // of a pushed row
   // The response may have no space for this partition: it is read only from memory, within read_job::speculative_bytes.
   bool is_speculative = false;
 

@@ -348,7 +348,10 @@ bool partition_reads::acknowledge(const reader_identity& follower, const fetch_t
   read_terms terms;
   terms.reader = follower;
   read_item item{.target = target};
-  return p != nullptr && admit(*p, target, terms) == error_code::none && find_place(*p, item, terms);
+  if (p == nullptr || admit(*p, target, terms) != error_code::none) return false;
+  // Another connection has overtaken it. A follower that has lost records sends an ordinary fetch offset.
+  if (target.fetch_offset < p->as_leading()->core.follower_end(follower.replica)) return true;
+  return find_place(*p, item, terms);
 }
 
 void partition_reads::end_of_batch() {
@@ -362,6 +365,7 @@ void partition_reads::push(partition& p, const read_terms& terms, read_item item
   ++looked_at_;
   p.traffic().add<metrics::metric::fetch_requests>();
   item.is_speculative = true;
+  item.terms_version = terms.version;
   if (terms.reader.is_replica() && throttle_.concerns(replication_side::leader, p)) item.target.max_bytes = 0;
   room r{.is_first = false, .speculative_left = 1};
   const bool needs_worker = read_one(p, item, terms, r).has_value();
