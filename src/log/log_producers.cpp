@@ -29,7 +29,7 @@ bool has_corrupt_txn_index(const partition_log& log, std::size_t index) {
 }
 
 result<void> recover_outcomes(const partition_log& log, producer_replay& replay, offset rebuild_from) {
-  if (replay.discarded.empty()) return {};
+  if (replay.interrupted.empty()) return {};
   for (const segment& one : log_upkeep::state_of(log)->segments) {
     if (!one.has_txn_index() || one.end() <= replay.from) continue;
     auto stored = read_txn_index(log_upkeep::disk_of(log), segment_path(log.directory(), one.base(), ".txnindex"));

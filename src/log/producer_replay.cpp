@@ -17,16 +17,18 @@ bool skipped_batches::may_concern(const protocol::batch_view& batch) const noexc
 }
 
 void producer_replay::recover_outcomes(std::span<const aborted_transaction> stored) {
-  const auto is_discarded_in = [this](offset first, offset end) {
-    return std::ranges::any_of(discarded,
-                               [=](offset_range r) { return std::max(r.first, first) < std::min(r.end, end); });
-  };
-  for (const auto& entry : stored) {
+  for (auto entry : stored) {
     const auto at = std::ranges::lower_bound(aborted, entry.last_offset, {}, &aborted_transaction::last_offset);
-    if (at == aborted.end() || at->last_offset != entry.last_offset) {
-      if (is_discarded_in(entry.last_offset, entry.last_offset + 1)) aborted.insert(at, entry);
-    } else if (is_discarded_in(at->first_offset, entry.first_offset)) {
-      at->first_offset = entry.first_offset;  // the replay has joined two transactions
+    const bool is_replayed = at != aborted.end() && at->last_offset == entry.last_offset;
+    for (const auto& open : interrupted) {
+      if (open.id != entry.id || entry.first_offset > entry.last_offset) continue;
+      if (!is_replayed && open.discarded.contains(entry.last_offset)) {
+        entry.first_offset = std::max(entry.first_offset, open.start);
+        aborted.insert(at, entry);
+        break;
+      }
+      const bool is_joined = is_replayed && at->first_offset == open.start && open.discarded.first < entry.first_offset;
+      if (is_joined) at->first_offset = entry.first_offset;
     }
   }
 }
@@ -62,7 +64,9 @@ result<void> producer_replay::apply(const segment_view& v, offset log_start, tim
     skip_new(before);
     if (batch.last_offset() < next) return;
     end = batch.next_offset();
-    if (is_discarded(batch) && producers.first_open()) discarded.push_back({batch.base_offset(), end});
+    if (is_discarded(batch)) {
+      for (const auto& [first, id] : producers.open()) interrupted.push_back({id, first, {batch.base_offset(), end}});
+    }
     apply(batch, now);
   });
   if (!ranges) return ranges.error();

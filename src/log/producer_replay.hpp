@@ -40,7 +40,13 @@ struct producer_replay {
   offset next = from;
   std::vector<aborted_transaction> aborted{};
   std::optional<skipped_batches> skipped{};
-  std::vector<offset_range> discarded{};  // where a transaction was open, which may have lost its marker
+  // A transaction that was open at a discarded batch, and so may have lost its marker.
+  struct interrupted_transaction {
+    producer_id id;
+    offset start;
+    offset_range discarded;
+  };
+  std::vector<interrupted_transaction> interrupted{};
   protocol::record_reader reader{};
 
   // Applies the segment's batches from `next` on. Corruption below `log_start` needs no repair.

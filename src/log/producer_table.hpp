@@ -132,6 +132,7 @@ class producer_table {
   std::optional<offset> first_open() const noexcept {
     return open_.empty() ? std::nullopt : std::optional(open_.begin()->first);
   }
+  const std::map<offset, producer_id>& open() const noexcept { return open_; }
   void forget_open_transactions();
   void high_watermark_moved(offset high_watermark);
   // The log's start has moved to `log_start`.

@@ -213,6 +213,25 @@ TEST_F(producer_rebuild_test, a_discard_keeps_no_entry_that_was_written_without_
   EXPECT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 14, 15));
 }
 
+TEST_F(producer_rebuild_test, a_discarded_marker_keeps_only_its_own_transaction_aborted) {
+  disk.flip_bit(first_log_path(), positions[1] + 65, 0);
+  disk.flip_bit(first_log_path(), positions[4] + 65, 0);
+  open_without_snapshot();
+  disk.flip_bit(index_path, 17, 1);  // as if it had been written while the commit marker was skipped
+  repair(offset{4});
+  rebuild();
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
+TEST_F(producer_rebuild_test, a_discard_does_not_protect_a_corrupt_index_entry) {
+  disk.flip_bit(first_log_path(), positions[7] + 65, 0);
+  open_without_snapshot();
+  disk.flip_bit(index_path, 16, 0);
+  repair(offset{7});
+  rebuild();
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
 TEST_F(producer_rebuild_test, opening_corrects_the_transaction_index_that_it_replays) {
   for (std::size_t at = 0; at < 34; ++at) {
     disk.flip_bit(index_path, at, 0);
