@@ -207,6 +207,15 @@ bool partition_leader::is_replicated(offset end) const noexcept {
   return high_watermark_ >= end || (log_end_ >= end && std::ranges::none_of(followers_, lacks_records));
 }
 
+void partition_leader::start_stream(broker_id follower) noexcept {
+  if (follower_state* f = find(follower)) ++f->stream;
+}
+
+std::uint32_t partition_leader::stream_of(broker_id follower) const noexcept {
+  const follower_state* f = find(follower);
+  return f != nullptr ? f->stream : 0;
+}
+
 void partition_leader::sent_all(broker_id follower, time_point now) noexcept {
   follower_state* f = find(follower);
   if (f == nullptr || f->sent_end != no_offset) return;

@@ -80,13 +80,21 @@ TEST_P(follower_window, a_failed_append_loses_none_of_the_rows_in_flight) {
   expect_equal_replicas();
 }
 
-TEST_P(follower_window, an_overtaken_acknowledgement_does_not_shrink_the_isr) {
+TEST_P(follower_window, a_delayed_acknowledgement_of_an_earlier_stream_is_not_counted) {
   ASSERT_NO_FATAL_FAILURE(begin());
   expect_equal_replicas();
-  broker::fetch_target late{topic, partition_id{0}, at(n1)->epoch(), at(n1)->epoch(), 1000, offset{5}};
-  EXPECT_TRUE(cluster.state(n1, shard_of(0)).partitions.reads().acknowledge({n2}, late));
-  EXPECT_EQ(at(n1)->as_leading()->core.follower_end(n2), offset{10});
-  EXPECT_FALSE(cluster.run_until([this] { return !has_isr(n1, {n1, n2, n3}); }, seconds(1)));
+  ASSERT_EQ(write(n1, "in flight", 1).error_code, error_code::none);
+  auto& core = at(n1)->as_leading()->core;
+  const auto stream = core.stream_of(n2);
+  core.start_stream(n2);
+  for (const offset late : {offset{5}, offset{11}}) {
+    const broker::fetch_target target{topic, partition_id{0}, at(n1)->epoch(), at(n1)->epoch(), 1000, stream, late};
+    EXPECT_FALSE(cluster.state(n1, shard_of(0)).partitions.reads().acknowledge({n2}, target));
+    EXPECT_EQ(core.follower_end(n2), offset{10});
+  }
+  EXPECT_EQ(write(n1, "next").error_code, error_code::none) << "the follower starts a new stream";
+  EXPECT_TRUE(has_isr(n1, {n1, n2, n3}));
+  expect_equal_replicas();
 }
 
 TEST_P(follower_window, rows_that_require_a_sync_wait_for_their_acknowledgement) {

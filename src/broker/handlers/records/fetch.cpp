@@ -278,6 +278,7 @@ bool fetch_operation::can_use_pushed_rows() {
 }
 
 void fetch_operation::resume() {
+  const paid_time paid(r_->home().quotas, r_->payer());
   is_woken_ = false;
   if (std::exchange(is_queued_, false)) return start_reading();
   if (!waiting_ || !has_enough_arrived() || lingers()) return;

@@ -204,7 +204,7 @@ void fetch_operation::answer() {
   for (const auto& item : items_) {
     auto* e = item.records.size != 0 ? session_->find(item.slot) : nullptr;
     if (e == nullptr) continue;
-    if (streams(item)) fetch_session::move_ahead(*e, item.records_end);
+    if (streams(item)) fetch_session::move_ahead(*e, item.records_end, item.stream);
     session_->gave(*e, item.is_watched ? item.records_end : no_offset, terms_.reader.is_replica() && !streams(item));
     session_->records_sent_at = r_->home().now.steady;
     session_->window.sent(item.slot, item.target.fetch_offset, session_->records_sent_at);

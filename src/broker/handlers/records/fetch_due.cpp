@@ -84,8 +84,8 @@ void fetch_operation::update_session() {
     auto& of = session_->topic_of(topic.topic_id, known != nullptr ? std::string_view(known->name()) : topic.topic);
     const bool is_denied = !incremental_ && !of.entries.empty() && !may_read(of.name);  // idle rows are not read
     for (const auto& p : topic.partitions) {
-      const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
-                                p.partition_max_bytes, p.fetch_offset, p.log_start_offset};
+      const fetch_target target{topic.topic_id,        p.partition, p.current_leader_epoch, p.last_fetched_epoch,
+                                p.partition_max_bytes, 0,           p.fetch_offset,         p.log_start_offset};
       if (p.unknown_tags.find(protocol::acknowledgement_tag) != nullptr && take_acknowledgement(topic, target))
         continue;
       auto& e = session_->put(of, target, by_replica);

@@ -17,12 +17,12 @@ fetch_operation* find_fetch(shard_state& shard, std::uint64_t id) {
   return found != shard.fetches.end() ? found->second.get() : nullptr;
 }
 
-// A read from the follower's own position then returns the reason for the rejection.
-void return_to_follower(shard_state& home, std::uint64_t number, session_slot slot) {
+// The next row is an error for an offset that the follower does not have, so it sends its position again.
+void end_stream(shard_state& home, std::uint64_t number, session_slot slot) {
   auto* session = home.sessions.find_numbered(number);
   auto* e = session != nullptr ? session->find(slot) : nullptr;
   if (e == nullptr || !e->acknowledged) return;
-  e->target = *e->acknowledged;
+  e->target.fetch_offset = no_offset;
   auto* fetch = find_fetch(home, session->fetch);
   if (session->set_due(slot) && fetch != nullptr) fetch->data_arrived(INT32_MAX);
 }
@@ -31,9 +31,8 @@ void acknowledge(shard_state& owner, fetch_key session, const reader_identity& f
                  const acknowledgement_list& all) {
   for (const auto& one : all) {
     if (owner.partitions.reads().acknowledge(follower, one.second)) continue;
-    owner.env.post(session.home, [number = session.fetch_id, slot = one.first](shard& s) {
-      return_to_follower(s.state(), number, slot);
-    });
+    owner.env.post(session.home,
+                   [number = session.fetch_id, slot = one.first](shard& s) { end_stream(s.state(), number, slot); });
   }
 }
 
@@ -44,7 +43,8 @@ bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_
                                            const fetch_target& target) {
   auto* e = incremental_ && is_replica() ? session_->find(topic.topic_id, topic.topic, target.partition) : nullptr;
   if (e == nullptr || !e->acknowledged || why_not_read(*e) != protocol::error_code::none) return false;
-  *e->acknowledged = target;
+  const auto stream = std::exchange(*e->acknowledged, target).stream;
+  e->acknowledged->stream = stream;
   e->acknowledged->topic_id = e->target.topic_id;
   acknowledgements_.emplace_back(e->slot, *e->acknowledged);
   session_->window.fetched(e->slot, target.fetch_offset, r_->home().now.steady);
