@@ -58,11 +58,10 @@ result<std::optional<offset>> write_batches_again(const repair_job::range& range
 
 result<void> write_txn_entries_again(const std::vector<repair_job::txn_entry>& entries) {
   for (std::size_t i = 0; i < entries.size(); ++i) {
-    const auto& [index, position, aborted] = entries[i];
-    if (auto written = write_txn_entry(*index, position, aborted); !written) return written;
-    if (i + 1 < entries.size() && entries[i + 1].index == index) continue;
-    if (auto cut = index->truncate(position + txn_index_entry_bytes); !cut) return cut;
-    if (auto synced = index->sync(); !synced) return synced;
+    const auto& [index, number, aborted] = entries[i];
+    if (auto written = write_txn_entry(index, number, aborted); !written) return written;
+    if (i + 1 < entries.size() && entries[i + 1].index.entries == index.entries) continue;
+    if (auto finished = finish_txn_index(index, number + 1); !finished) return finished;
   }
   return {};
 }

@@ -253,20 +253,21 @@ result<void> partition_log::write_unwritten_aborts() {
   auto& unsynced = state_->unsynced_aborts;
   while (!left.empty()) {
     segment& s = state_->segments[state_->segment_of(left.front().last_offset)];
-    std::shared_ptr<file> index;
-    if (!unsynced.empty() && unsynced.back().segment == s.base()) index = unsynced.back().entry.index;
-    if (!index) {
-      auto opened = disk_.open(segment_path(directory_, s.base(), ".txnindex"), open_mode::create);
-      if (!opened) return opened.error();
-      index = std::move(*opened);
+    const bool is_open = !unsynced.empty() && unsynced.back().segment == s.base();
+    const auto index = is_open ? unsynced.back().entry.index : txn_index(disk_, directory_, s.base()).open();
+    if (!index) return index.error();
+    if (!is_open) {
+      // Even a segment that has entries can lack the file with their checksums.
+      const auto size = index->checksums->size();
+      if (!s.has_txn_index() || !size || *size == 0) state_->names_changed();
     }
-    const auto position = append_txn_entry(*index, left.front());
-    if (!position) return position.error();
-    if (!s.has_txn_index()) state_->names_changed();
+    const auto number = append_txn_entry(*index, left.front());
+    if (!number) return number.error();
     // Entries from before this run aren't known, and lie before this one.
     s.set_has_txn_index(left.front().last_offset);
-    state_->must_sync(index);
-    unsynced.push_back({{index, *position, left.front()}, s.base(), state_->sequence});
+    state_->must_sync(index->entries);
+    state_->must_sync(index->checksums);
+    unsynced.push_back({{*index, *number, left.front()}, s.base(), state_->sequence});
     left.erase(left.begin());
   }
   if (unsynced.size() >= unsynced_aborts_max) state_->wants_flush = true;

@@ -115,7 +115,8 @@ result<repair_job> partition_log::prepare_repair() {
   }
   for (const auto& one : s.unsynced_aborts) {
     job.txn_entries.push_back(one.entry);
-    std::erase(others, one.entry.index);
+    std::erase(others, one.entry.index.entries);
+    std::erase(others, one.entry.index.checksums);
   }
   JD_ASSERT(!job.ranges.empty(), directory_);
   job.ranges.back().synced_with_it = std::move(others);
@@ -141,9 +142,9 @@ result<void> partition_log::repair_done(const repair_job& job, const repair_job:
     auto f = s.last().log_file(disk_, directory_);
     s.reserved_to = 0;
     if (s.last().has_txn_index()) {
-      auto cut = truncate_txn_index(disk_, segment_path(directory_, s.last().base(), ".txnindex"), log_end_);
+      auto cut = txn_index(disk_, directory_, s.last().base()).truncate(log_end_);
       if (!cut) return cut.error();
-      if (cut->changed) s.must_sync(std::move(cut->changed));
+      for (auto& changed : cut->changed) s.must_sync(std::move(changed));
     }
     return f ? (*f)->truncate(s.last().size_bytes()) : result<void>(f.error());
   }

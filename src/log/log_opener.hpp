@@ -41,7 +41,7 @@ struct log_opener {
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
   result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
-  result<bool> keep_corrupt_batch(std::size_t index, std::uint64_t file_size);
+  result<void> keep_synced_batches(std::size_t index, std::uint64_t file_size);
   result<offset> last_indexed_offset(std::size_t index);
   result<bool> is_compaction_gap(offset from, offset to, offset last_indexed) const;
   void restore_epochs_from(offset start);

@@ -24,17 +24,15 @@ bool has_corrupt_txn_index(const partition_log& log, std::size_t index) {
   const offset log_end = log.truncations() == 0 ? log.log_end_offset() : offset{INT64_MAX};
   const offset end = index + 1 < segments.size() ? segments[index + 1].base() : log_end;
   return segments[index].has_txn_index() &&
-         is_txn_index_corrupt(log_upkeep::disk_of(log),
-                              segment_path(log.directory(), segments[index].base(), ".txnindex"), end);
+         txn_index(log_upkeep::disk_of(log), log.directory(), segments[index].base()).is_corrupt(end);
 }
 
 result<void> recover_outcomes(const partition_log& log, producer_replay& replay, offset rebuild_from) {
   if (replay.interrupted.empty()) return {};
   for (const segment& one : log_upkeep::state_of(log)->segments) {
     if (!one.has_txn_index() || one.end() <= replay.from) continue;
-    auto stored = read_txn_index(log_upkeep::disk_of(log), segment_path(log.directory(), one.base(), ".txnindex"));
-    if (!stored && stored.error().code != errc::corrupt) return stored.error();
-    if (!stored) continue;
+    auto stored = txn_index(log_upkeep::disk_of(log), log.directory(), one.base()).read_unchecked();
+    if (!stored) return stored.error();
     std::erase_if(*stored, [=](const aborted_transaction& entry) { return entry.last_offset >= rebuild_from; });
     replay.recover_outcomes(*stored);
   }
@@ -109,11 +107,10 @@ result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offse
     const auto end = i + 1 < s.segments.size() ? from(s.segments[i + 1].base()) : replay.aborted.end();
     const auto known = std::min(from(std::max(known_from, one.base())), end);
     auto cut = one.has_txn_index()
-                   ? truncate_txn_index(log.disk_, segment_path(log.directory_, one.base(), ".txnindex"), rebuild_from,
-                                        known_from, {known, end})
+                   ? txn_index(log.disk_, log.directory_, one.base()).truncate(rebuild_from, known_from, {known, end})
                    : txn_index_cut{};
     if (!cut) return cut.error();
-    if (cut->changed) s.must_sync(std::move(cut->changed));
+    for (auto& changed : cut->changed) s.must_sync(std::move(changed));
     std::erase_if(s.unsynced_aborts, [&](const state::unsynced_abort& a) {
       return a.segment == one.base() && a.entry.aborted.last_offset > cut->last_marker;
     });

@@ -181,11 +181,11 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
     return one.last_stable_offset >= upper_bound;
   };
   for (const auto& i : indexes_) {
-    const auto path = segment_path(directory_, i.base, ".txnindex");
-    auto entries = i.known ? result<std::vector<aborted_transaction>>(*i.known) : read_txn_index(*disk_, path);
+    const txn_index index(*disk_, directory_, i.base);
+    auto entries = i.known ? result<std::vector<aborted_transaction>>(*i.known) : index.read();
     if (!entries) return entries.error();
-    if (!i.known && entries->empty() && !disk_->exists(path))
-      return fail(errc::busy, path + " was deleted concurrently");
+    if (!i.known && entries->empty() && !index.exists())
+      return fail(errc::busy, segment_path(directory_, i.base, ".txnindex") + " was deleted concurrently");
     if (std::ranges::any_of(*entries, add)) break;
   }
   for (const auto& one : unwritten_) add(one);

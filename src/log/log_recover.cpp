@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "log_opener.hpp"
+#include "repair/segment_walk.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -15,6 +16,19 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
   auto finished = s.finish_index(d, log.directory());
   if (!finished && finished.error().code == errc::no_space && log.topic_id() == metadata_topic_id) return {};
   return finished;
+}
+
+// Notes the batches that start before `end_position` and end below `limit`, whose checksums the caller has verified.
+result<void> note_intact_batches(segment& s, std::uint64_t end_position, offset limit, std::uint32_t index_interval) {
+  header_scanner headers(*s.open_log_file(), s.size_bytes(), end_position, wait_mode::may_wait);
+  for (;;) {
+    const auto step = headers.next();
+    if (!step) return step.error();
+    const auto& batch = headers.header();
+    if (*step != scan_step::found || batch.base_offset() < s.end() || batch.last_offset() >= limit) return {};
+    s.note_batch({batch.base_offset(), batch.last_offset(), headers.size_bytes(), batch.max_timestamp()},
+                 index_interval);
+  }
 }
 
 }  // namespace
@@ -56,40 +70,46 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
   return imported->is_exact ? end < imported->end : checked.damage.empty() || checked.has_invalid_offsets;
 }
 
-// Notes the batch at which the check stopped, unless it can be a torn write or nothing is known to follow it.
-result<bool> log_opener::keep_corrupt_batch(std::size_t index, std::uint64_t file_size) {
-  auto& segments = state().segments;
-  segment& s = segments[index];
-  header_scanner headers(*s.open_log_file(), s.size_bytes(), file_size, wait_mode::may_wait);
-  auto step = headers.next();
-  if (!step) return step.error();
-  if (*step != scan_step::found) return false;
-  const appended_batch corrupt{headers.header().base_offset(), headers.header().last_offset(), headers.size_bytes(),
-                               timestamp_ms{-1}};
-  const offset limit = std::min(options.recovery_point, next_records(index));
-  if (corrupt.base < s.end() || corrupt.last < corrupt.base || corrupt.last >= limit) return false;
-  if (corrupt.last - s.base() > INT32_MAX) return false;
-  step = headers.next();
-  if (!step) return step.error();
-  const bool ends_segment =
-      *step == scan_step::end && index + 1 < segments.size() && corrupt.last + 1 == segments[index + 1].base();
-  if (!ends_segment && (*step != scan_step::found || headers.header().base_offset() <= corrupt.last)) return false;
-  s.note_batch(corrupt, interval());
-  restore_epochs_from(corrupt.base);
-  report.corrupt_batches.push_back(corrupt.base);
-  return true;
+// Corruption below the recovery point is no torn write, so it must not end the log. Notes the segment's synced batches
+// again, and each corrupt range between them as one batch.
+result<void> log_opener::keep_synced_batches(std::size_t index, std::uint64_t file_size) {
+  segment& s = state().segments[index];
+  const offset synced = options.recovery_point;
+  const auto rewound = s.rewind(d, log.directory_, synced, file_size, options.clean_shutdown);
+  auto view = rewound ? s.view(d, log.directory_) : rewound.error();
+  if (!view) return view.error();
+  const offset next = next_records(index);
+  view->size_bytes = file_size;
+  view->end = s.base() + std::min<std::int64_t>(next - s.base(), std::int64_t{INT32_MAX} + 1);
+  const auto ranges = walk_segment(*view, s.size_bytes(), {});
+  if (!ranges) return ranges.error().code == errc::unsupported ? result<void>() : ranges.error();
+  // No checksum covers a batch's epoch, so the checkpoint is the better source.
+  log.epochs_.truncate_from_end(s.base());
+  restore_epochs_from(s.base());
+  for (const corrupt_range& range : *ranges) {
+    if (auto noted = note_intact_batches(s, range.position, synced, interval()); !noted) return noted;
+    const bool has_known_end = next != offset{INT64_MAX} || range.position + range.size_bytes < file_size;
+    const bool is_synced = has_known_end && range.offsets.end <= synced;
+    if (!is_synced || s.size_bytes() != range.position || range.size_bytes == 0 || s.end() >= range.offsets.end)
+      return {};
+    report.corrupt_batches.push_back(s.end());
+    s.note_batch({s.end(), range.offsets.end - 1, static_cast<std::uint32_t>(range.size_bytes), {-1}}, UINT32_MAX);
+  }
+  return note_intact_batches(s, file_size, synced, interval());
 }
 
 result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t file_size) {
-  for (;;) {
-    auto checked = check_segment(d, log.directory_, state().segments[index], file_size, next_records(index), interval(),
-                                 log.epochs_, noted_epochs, content.allows_epoch_decrease);
-    if (!checked || checked->damage.empty() || checked->has_invalid_offsets) return checked;
-    const auto is_kept =
-        options.keeps_corrupt_batches && !imported ? keep_corrupt_batch(index, file_size) : result<bool>(false);
-    if (!is_kept) return is_kept.error();
-    if (!*is_kept) return checked;
-  }
+  segment& s = state().segments[index];
+  const auto check = [&] {
+    return check_segment(d, log.directory_, s, file_size, next_records(index), interval(), log.epochs_, noted_epochs,
+                         content.allows_epoch_decrease);
+  };
+  auto checked = check();
+  if (!checked || checked->damage.empty() || !options.keeps_corrupt_batches || imported) return checked;
+  // A base offset that is too high is noticed only at the next batch.
+  if ((checked->has_invalid_offsets ? s.base() : s.end()) >= options.recovery_point) return checked;
+  if (auto kept = keep_synced_batches(index, file_size); !kept) return kept.error();
+  return check();
 }
 
 // False if the segments behind this one don't continue the log any more.

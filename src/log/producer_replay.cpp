@@ -64,9 +64,6 @@ result<void> producer_replay::apply(const segment_view& v, offset log_start, tim
     skip_new(before);
     if (batch.last_offset() < next) return;
     end = batch.next_offset();
-    if (is_discarded(batch)) {
-      for (const auto& [first, id] : producers.open()) interrupted.push_back({id, first, {batch.base_offset(), end}});
-    }
     apply(batch, now);
   });
   if (!ranges) return ranges.error();
@@ -80,6 +77,10 @@ result<void> producer_replay::apply(const segment_view& v, offset log_start, tim
 }
 
 void producer_replay::apply(const protocol::batch_view& batch, timestamp_ms now) {
+  if (is_discarded(batch)) {
+    const offset_range discarded{batch.base_offset(), batch.next_offset()};
+    for (const auto& [first, id] : producers.open()) interrupted.push_back({id, first, discarded});
+  }
   if (!batch.has_producer_id()) return;
   if (!batch.is_control()) return producers.apply_data(batch, now, foreign);
   const auto marker = parse_marker(batch, reader);

@@ -45,8 +45,9 @@ void sort_name(const std::string& name, directory_content& out) {
   const std::string_view suffix = std::string_view(name).substr(digits);
   if (suffix == ".log") out.segments.push_back(*base);
   if (suffix == ".snapshot") out.snapshots.push_back(*base);
-  if (suffix == ".txnindex") out.txn_indexes.push_back(*base);
-  if (suffix == ".index" || suffix == ".timeindex") out.indexes.push_back(name);
+  const bool is_txn_index = suffix == ".txnindex" || suffix == ".txncrc";
+  if (is_txn_index) out.txn_indexes.push_back(*base);
+  if (is_txn_index || suffix == ".index" || suffix == ".timeindex") out.indexes.push_back(name);
   if (suffix == ".index") out.indexed.push_back(*base);
 }
 
@@ -65,12 +66,6 @@ void drop_orphans(directory_content& content) {
     content.leftovers.push_back(segment_path("", content.snapshots.back(), ".snapshot").substr(1));
     content.snapshots.pop_back();
   }
-  std::erase_if(content.txn_indexes, [&](offset base) {
-    const std::string name = segment_path("", base, ".txnindex").substr(1);
-    if (!is_orphan(name)) return false;
-    content.leftovers.push_back(name);
-    return true;
-  });
 }
 
 // The indexes of a segment hold 32 bits of an offset.

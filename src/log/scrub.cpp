@@ -7,6 +7,7 @@
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_upkeep.hpp"
 #include "repair/expected_aborts.hpp"
+#include "txn_index.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -96,8 +97,7 @@ class scrub_step::scan {
     }
     const bool is_at_end = !is_rewritten && !is_searching_ && at_.position == step_.size_bytes_;
     if (is_at_end && step_.has_lost_end(disk_, at_.next)) corrupt_.push_back({at_.next, step_.segment_end_});
-    if (is_at_end && at_.aborts && at_.aborts->contradict_index(disk_))
-      corrupt_.push_back({at_.segment, step_.segment_end_});
+    if (is_at_end && has_corrupt_txn_index()) corrupt_.push_back({at_.segment, step_.segment_end_});
     out.corrupt = std::move(corrupt_);
     out.disk_error = window_.first_error();
     return out;
@@ -112,6 +112,12 @@ class scrub_step::scan {
     offset next;
     std::uint32_t crc = 0;
   };
+
+  bool has_corrupt_txn_index() const {
+    if (at_.aborts && at_.aborts->contradict_index(disk_)) return true;
+    return step_.closed_ && step_.closed_->has_txn_index() &&
+           txn_index(disk_, step_.directory_, at_.segment).is_corrupt();
+  }
 
   std::uint32_t header_crc() {
     return window_.checksum(at_.position, std::min(step_.size_bytes_, at_.position + header_bytes));
@@ -196,8 +202,11 @@ std::optional<scrub_step> scrub_step::prepare(const partition_log& log, const sc
       step.closed_ = std::move(copy);
     }
     step.cursor_ = *at;
-    if (auto fresh = expected_aborts::prepare(log, i); !fresh || at->position == 0)
-      step.cursor_.aborts = std::move(fresh);
+    if (!expected_aborts::applies_to(log, i)) {
+      step.cursor_.aborts = nullptr;
+    } else if (at->position == 0) {
+      step.cursor_.aborts = expected_aborts::prepare(log, i);
+    }
     step.size_bytes_ = found.size_bytes();
     step.segment_end_ = is_active ? log.log_end_offset() : s->segments[i + 1].base();
     // A direct read would force unflushed data to the disk, and hold a lock of the file that appends wait for.

@@ -310,7 +310,8 @@ std::vector<std::shared_ptr<file>> segment::index_files() const {
 std::vector<std::string> segment::file_names(const std::string& directory) const {
   std::vector<std::string> names;
   for (const char* suffix : {".log", ".index", ".timeindex"}) names.push_back(segment_path(directory, base_, suffix));
-  if (has_txn_index()) names.push_back(segment_path(directory, base_, ".txnindex"));
+  if (!has_txn_index()) return names;
+  for (const char* suffix : {".txncrc", ".txnindex"}) names.push_back(segment_path(directory, base_, suffix));
   return names;
 }
 

@@ -87,7 +87,7 @@ class snapshot_rewinder {
   }
 
   result<snapshot_rewind> rewind_within_segment(offset from) {
-    const auto aborted = read_txn_index(disk_, segment_path(directory_, files_.segments.back(), ".txnindex"));
+    const auto aborted = txn_index(disk_, directory_, files_.segments.back()).read();
     if (!aborted) return aborted.error();
     for (auto at = tail_.rbegin(); at != tail_.rend() && at->view().base_offset() >= from; ++at) {
       const auto batch = at->view();

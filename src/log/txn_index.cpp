@@ -4,19 +4,25 @@
 #include <array>
 #include <utility>
 
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/protocol/wire.hpp"
+#include "segment.hpp"
 
 namespace jackdaw::log {
-
 namespace {
 
 constexpr std::int16_t entry_version = 0;
+constexpr std::size_t entry_bytes = 34;
+constexpr std::size_t checksum_bytes = 4;
+constexpr std::uint32_t no_checksum = 0;  // what a hole in the file reads as
+
+std::uint32_t checksum_of(bytes_view entry) noexcept { return std::max(crc32c(entry), no_checksum + 1); }
 
 // Stops at an entry of another version.
 std::vector<aborted_transaction> decode_entries(bytes_view content) {
   std::vector<aborted_transaction> entries;
   protocol::reader r(content);
-  while (r.remaining() >= txn_index_entry_bytes && r.fixed<std::int16_t>() == entry_version) {
+  while (r.remaining() >= entry_bytes && r.fixed<std::int16_t>() == entry_version) {
     const producer_id id{r.fixed<std::int64_t>()};
     const offset first{r.fixed<std::int64_t>()};
     const offset last{r.fixed<std::int64_t>()};
@@ -25,64 +31,36 @@ std::vector<aborted_transaction> decode_entries(bytes_view content) {
   return entries;
 }
 
+result<void> write_entries(const txn_index_files& files, std::uint64_t number,
+                           std::span<const aborted_transaction> entries) {
+  std::vector<std::byte> bytes(entries.size() * entry_bytes);
+  std::vector<std::byte> checksums(entries.size() * checksum_bytes);
+  protocol::writer w(bytes);
+  protocol::writer sums(checksums);
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    w.fixed(entry_version);
+    w.fixed(entries[i].id.value());
+    w.fixed(entries[i].first_offset.value());
+    w.fixed(entries[i].last_offset.value());
+    w.fixed(entries[i].last_stable_offset.value());
+    sums.fixed(checksum_of(bytes_view(bytes).subspan(i * entry_bytes, entry_bytes)));
+  }
+  const std::array<bytes_view, 1> entry_parts{bytes};
+  if (auto written = files.entries->write_at(entry_parts, number * entry_bytes); !written) return written;
+  const std::array<bytes_view, 1> checksum_parts{checksums};
+  return files.checksums->write_at(checksum_parts, number * checksum_bytes);
+}
+
+result<void> keep_entries(const txn_index_files& files, std::uint64_t count) {
+  if (auto cut = files.checksums->truncate(count * checksum_bytes); !cut) return cut;
+  return files.entries->truncate(count * entry_bytes);
+}
+
 result<std::vector<std::byte>> read_if_present(disk& d, const std::string& path) {
   auto content = read_whole(d, path);
   if (!content && content.error().code == errc::not_found) return std::vector<std::byte>{};
   return content;
 }
-
-}  // namespace
-
-result<std::vector<aborted_transaction>> read_txn_index(disk& d, const std::string& path) {
-  const auto content = read_if_present(d, path);
-  if (!content) return content.error();
-  auto entries = decode_entries(*content);
-  if (entries.size() != content->size() / txn_index_entry_bytes)
-    return fail(errc::corrupt, path + " has an entry of unknown version");
-  return entries;
-}
-
-namespace {
-
-void encode(const aborted_transaction& entry, protocol::writer& w) {
-  w.fixed(entry_version);
-  w.fixed(entry.id.value());
-  w.fixed(entry.first_offset.value());
-  w.fixed(entry.last_offset.value());
-  w.fixed(entry.last_stable_offset.value());
-}
-
-}  // namespace
-
-result<std::uint64_t> append_txn_entry(file& index, const aborted_transaction& entry) {
-  auto size = index.size();
-  if (!size) return size.error();
-  const std::uint64_t position = *size - *size % txn_index_entry_bytes;
-  if (auto written = write_txn_entry(index, position, entry); !written) return written.error();
-  return position;
-}
-
-result<void> write_txn_entry(file& index, std::uint64_t position, const aborted_transaction& entry) {
-  std::array<std::byte, txn_index_entry_bytes> bytes;
-  protocol::writer w(bytes);
-  encode(entry, w);
-  const bytes_view parts[] = {bytes};
-  return index.write_at(parts, position);
-}
-
-result<std::shared_ptr<file>> write_txn_index(disk& d, const std::string& path,
-                                              const std::vector<aborted_transaction>& entries) {
-  auto opened = d.open(path, open_mode::truncate);
-  if (!opened) return opened.error();
-  std::vector<std::byte> bytes(entries.size() * txn_index_entry_bytes);
-  protocol::writer w(bytes);
-  for (const auto& entry : entries) encode(entry, w);
-  const bytes_view parts[] = {bytes};
-  if (auto written = (*opened)->write_at(parts, 0); !written) return written.error();
-  return *opened;
-}
-
-namespace {
 
 // Markers rise, and each lies behind its transaction's first record. Zeros, which a crash leaves of what didn't get to
 // the disk, would be a transaction of producer 0.
@@ -94,8 +72,53 @@ bool may_follow(const aborted_transaction& entry, offset last_marker) noexcept {
 
 }  // namespace
 
-bool is_txn_index_corrupt(disk& d, const std::string& path, offset end) {
-  const auto entries = read_txn_index(d, path);
+struct txn_index::content {
+  std::vector<std::byte> checksums;
+  std::vector<std::byte> entries;
+
+  std::size_t count() const noexcept {
+    return std::max(entries.size() / entry_bytes, checksums.size() / checksum_bytes);
+  }
+  bool is_intact(std::size_t i) const noexcept {
+    if (i >= checksums.size() / checksum_bytes) return true;
+    const auto stored = load_be<std::uint32_t>(checksums.data() + i * checksum_bytes);
+    return stored == no_checksum || stored == checksum_of(bytes_view(entries).subspan(i * entry_bytes, entry_bytes));
+  }
+};
+
+txn_index::txn_index(disk& d, const std::string& directory, offset base, const char* suffix)
+    : disk_(d),
+      entries_path_(segment_path(directory, base, ".txnindex") + suffix),
+      checksums_path_(segment_path(directory, base, ".txncrc") + suffix) {}
+
+// In this order, a concurrent append adds no checksum without its entry.
+result<txn_index::content> txn_index::load() const {
+  auto checksums = read_if_present(disk_, checksums_path_);
+  if (!checksums) return checksums.error();
+  auto entries = read_if_present(disk_, entries_path_);
+  if (!entries) return entries.error();
+  return content{std::move(*checksums), std::move(*entries)};
+}
+
+result<std::vector<aborted_transaction>> txn_index::read() const {
+  const auto stored = load();
+  if (!stored) return stored.error();
+  auto entries = decode_entries(stored->entries);
+  std::size_t intact = 0;
+  while (intact < entries.size() && stored->is_intact(intact)) ++intact;
+  if (intact == stored->count()) return entries;
+  if (!exists()) return fail(errc::busy, entries_path_ + " was deleted concurrently");
+  return fail(errc::corrupt, "entry " + std::to_string(intact) + " of " + entries_path_ + " is corrupt or missing");
+}
+
+result<std::vector<aborted_transaction>> txn_index::read_unchecked() const {
+  const auto stored = load();
+  if (!stored) return stored.error();
+  return decode_entries(stored->entries);
+}
+
+bool txn_index::is_corrupt(offset end) const {
+  const auto entries = read();
   if (!entries) return entries.error().code == errc::corrupt;
   offset last_marker = no_offset;
   return !std::ranges::all_of(*entries, [&](const aborted_transaction& entry) {
@@ -103,30 +126,70 @@ bool is_txn_index_corrupt(disk& d, const std::string& path, offset end) {
   });
 }
 
-result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offset end, offset known_from,
-                                         std::span<const aborted_transaction> known) {
-  const auto content = read_if_present(d, path);
-  if (!content) return content.error();
-  const auto entries = decode_entries(*content);
+result<txn_index_files> txn_index::open() const {
+  auto entries = disk_.open(entries_path_, open_mode::create);
+  if (!entries) return entries.error();
+  auto checksums = disk_.open(checksums_path_, open_mode::create);
+  if (!checksums) return checksums.error();
+  return txn_index_files{std::move(*entries), std::move(*checksums)};
+}
+
+result<void> txn_index::write(std::span<const aborted_transaction> entries) const {
+  const auto files = open();
+  if (!files) return files.error();
+  if (auto written = write_entries(*files, 0, entries); !written) return written;
+  return finish_txn_index(*files, entries.size());
+}
+
+result<txn_index_cut> txn_index::truncate(offset end, offset known_from,
+                                          std::span<const aborted_transaction> known) const {
+  const auto stored = load();
+  if (!stored) return stored.error();
+  const auto entries = decode_entries(stored->entries);
   txn_index_cut cut;
   std::size_t kept = 0;
   for (auto expected = known.begin(); kept < entries.size(); ++kept) {
     const auto& entry = entries[kept];
     if (entry.last_offset >= end || !may_follow(entry, cut.last_marker)) break;
+    if (entry.last_offset >= known_from && !stored->is_intact(kept)) break;
     const bool is_empty = entry.first_offset == entry.last_offset &&
                           (expected == known.end() || expected->last_offset > entry.last_offset);
     if (entry.last_offset >= known_from && !is_empty && (expected == known.end() || entry != *expected++)) break;
     cut.last_marker = entry.last_offset;
   }
-  if (kept == content->size() / txn_index_entry_bytes) return cut;
-  auto opened = d.open(path, open_mode::write_existing);
-  if (!opened) return opened.error();
-  cut.changed = std::move(*opened);
-  if (auto done = cut.changed->truncate(kept * txn_index_entry_bytes); !done) return done.error();
   // No recovery would remove a wrong entry below `end` again.
   const bool is_correction = kept == entries.size() || entries[kept].last_offset < end;
-  if (auto synced = is_correction ? cut.changed->sync() : result<void>(); !synced) return synced.error();
+  const auto shorten = [&](const std::string& path, std::size_t size, std::size_t unit) -> result<void> {
+    if (size / unit <= kept) return {};
+    auto opened = disk_.open(path, open_mode::write_existing);
+    if (!opened) return opened.error();
+    cut.changed.push_back(*opened);
+    if (auto done = (*opened)->truncate(kept * unit); !done) return done;
+    return is_correction ? (*opened)->sync() : result<void>();
+  };
+  if (auto done = shorten(checksums_path_, stored->checksums.size(), checksum_bytes); !done) return done.error();
+  if (auto done = shorten(entries_path_, stored->entries.size(), entry_bytes); !done) return done.error();
   return cut;
+}
+
+result<std::uint64_t> append_txn_entry(const txn_index_files& files, const aborted_transaction& entry) {
+  const auto size = files.entries->size();
+  if (!size) return size.error();
+  const std::uint64_t number = *size / entry_bytes;
+  const auto written = write_txn_entry(files, number, entry);
+  if (written) return number;
+  static_cast<void>(keep_entries(files, number));  // or the next attempt could repeat the entry
+  return written.error();
+}
+
+result<void> write_txn_entry(const txn_index_files& files, std::uint64_t number, const aborted_transaction& entry) {
+  return write_entries(files, number, {&entry, 1});
+}
+
+result<void> finish_txn_index(const txn_index_files& files, std::uint64_t count) {
+  if (auto kept = keep_entries(files, count); !kept) return kept;
+  if (auto synced = files.entries->sync(); !synced) return synced;
+  return files.checksums->sync();
 }
 
 }  // namespace jackdaw::log

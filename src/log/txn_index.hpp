@@ -1,4 +1,7 @@
 // .txnindex: the aborted transactions whose markers lie in a segment, in the order of the markers.
+//
+// The format is Kafka's and has no checksum, so .txncrc has one for each entry. A checksum is written after its entry,
+// and removed before it. Entries that Kafka or release 0.3.0 wrote have none.
 #pragma once
 
 #include <span>
@@ -6,32 +9,53 @@
 #include <vector>
 
 #include "jackdaw/log/disk.hpp"
+#include "jackdaw/log/flush.hpp"
 #include "jackdaw/log/producers.hpp"
 
 namespace jackdaw::log {
 
-inline constexpr std::size_t txn_index_entry_bytes = 34;
-
-// All entries of the file; none if it isn't there. An incomplete entry at the end is left out.
-result<std::vector<aborted_transaction>> read_txn_index(disk& d, const std::string& path);
-// Puts the entry behind those that are there; returns its position.
-result<std::uint64_t> append_txn_entry(file& index, const aborted_transaction& entry);
-result<void> write_txn_entry(file& index, std::uint64_t position, const aborted_transaction& entry);
-// Makes the file, with exactly these entries; it isn't synced.
-result<std::shared_ptr<file>> write_txn_index(disk& d, const std::string& path,
-                                              const std::vector<aborted_transaction>& entries);
-// Whether an entry is impossible in a segment that ends at `end`. The file has no checksum, so only a replay shows that
-// the others are right.
-bool is_txn_index_corrupt(disk& d, const std::string& path, offset end);
-
 struct txn_index_cut {
-  offset last_marker = no_offset;   // of the remaining entries
-  std::shared_ptr<file> changed{};  // until it is synced, a crash may bring back the entries from `end` on
+  offset last_marker = no_offset;  // of the remaining entries
+  // Until these are synced, a crash may restore the truncated entries.
+  std::vector<std::shared_ptr<file>> changed{};
 };
-// Truncates at the first entry that is impossible, or whose marker is at or above `end`. From the marker at
-// `known_from` on, the entries of transactions with records must also equal `known`.
-result<txn_index_cut> truncate_txn_index(disk& d, const std::string& path, offset end,
-                                         offset known_from = offset{INT64_MAX},
-                                         std::span<const aborted_transaction> known = {});
+
+class txn_index {
+ public:
+  // `suffix` is for the temporary names of a segment swap.
+  txn_index(disk& d, const std::string& directory, offset base, const char* suffix = "");
+
+  bool exists() const { return disk_.exists(entries_path_) || disk_.exists(checksums_path_); }
+  // All entries, or none without a file. An incomplete entry at the end is ignored. errc::corrupt if an entry is
+  // missing or fails its checksum, errc::busy if the segment is being deleted.
+  result<std::vector<aborted_transaction>> read() const;
+  // For a repair that has no better source.
+  result<std::vector<aborted_transaction>> read_unchecked() const;
+  // Also true if an entry is impossible in a segment that ends at `end`.
+  bool is_corrupt(offset end = offset{INT64_MAX}) const;
+
+  // Creates missing files.
+  result<txn_index_files> open() const;
+  // Replaces all entries, durably.
+  result<void> write(std::span<const aborted_transaction> entries) const;
+  // Truncates at the first entry that is impossible, or whose marker is at or above `end`. From the marker at
+  // `known_from` on, the entries must also be intact, and those of transactions with records must equal `known`.
+  result<txn_index_cut> truncate(offset end, offset known_from = offset{INT64_MAX},
+                                 std::span<const aborted_transaction> known = {}) const;
+
+ private:
+  struct content;
+  result<content> load() const;
+
+  disk& disk_;
+  std::string entries_path_;
+  std::string checksums_path_;
+};
+
+// Returns the number of entries before the new one.
+result<std::uint64_t> append_txn_entry(const txn_index_files& files, const aborted_transaction& entry);
+result<void> write_txn_entry(const txn_index_files& files, std::uint64_t number, const aborted_transaction& entry);
+// Keeps `count` entries, durably.
+result<void> finish_txn_index(const txn_index_files& files, std::uint64_t count);
 
 }  // namespace jackdaw::log

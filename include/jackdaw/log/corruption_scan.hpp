@@ -41,6 +41,8 @@ struct segment_damage {
   bool has_transactions = false;  // a range may have held transactional records or a marker
   std::vector<corrupt_range> ranges{};
   std::vector<offset_range> discarded{};  // by an earlier range_copy::discard()
+  // The base of the first segment from this one on whose .txnindex is corrupt. This one's readers need them all.
+  offset corrupt_txn_index = no_offset;
 };
 
 // Whether the log still has that segment. The caller also checks that the log was not truncated.

@@ -59,6 +59,12 @@ flush_decision decide_flush(const log_config& config, const flush_state& state, 
 // When flush.ms asks for the next flush; timestamp_ms{INT64_MAX} if never.
 timestamp_ms flush_due(const log_config& config, const flush_state& state) noexcept;
 
+// A segment's .txnindex and .txncrc.
+struct txn_index_files {
+  std::shared_ptr<file> entries;
+  std::shared_ptr<file> checksums;
+};
+
 // After a failed sync the kernel may have forgotten which pages aren't on the disk. The job reads the unsynced batches
 // back (from the page cache, as a rule), checks every batch, writes it again in place and syncs. Entries of .txnindex
 // have no checksum: they are written from memory. Run it on a worker, repeat it with a pause while it fails; the log
@@ -73,8 +79,8 @@ struct repair_job {
     std::vector<std::shared_ptr<file>> synced_with_it;  // indexes
   };
   struct txn_entry {
-    std::shared_ptr<file> index;
-    std::uint64_t position = 0;
+    txn_index_files index;
+    std::uint64_t number = 0;
     aborted_transaction aborted;
   };
   // The result of the repair. `valid_end` is where the log must be cut because batches beyond it are lost (the disk

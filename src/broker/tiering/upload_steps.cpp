@@ -26,9 +26,11 @@ struct segment_copy {
   tier::log_location where;
   tier::segment_upload output;
   std::unique_ptr<copied_segment> copied{};
+  bool is_source_corrupt = false;
 
   result<void> run(tier::object_store& store, log::disk& disk) {
     auto source = input.run(disk);
+    is_source_corrupt = !source && source.error().code == errc::corrupt;
     if (!source) return source.error().code == errc::busy ? interrupted_upload() : source.error();
     auto index = output.run(store, where, *source);
     if (!index) return index.error();
@@ -70,6 +72,7 @@ result<void> finish_segment_copy(led_log& led, pending_upload& upload, const log
   } else if (outcome.error().code != errc::closed) {
     count_upload<metrics::metric::remote_copy_errors>(led);
   }
+  if (copy.is_source_corrupt) lease->report_corrupt(copy.input.end() - 1);
   if (copy.output.corrupt_at) lease->report_corrupt(*copy.output.corrupt_at);
   return outcome;
 }

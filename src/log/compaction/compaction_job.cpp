@@ -35,7 +35,7 @@ compaction_job compaction_job::prepare(const partition_log& log, const cleanable
   r->truncations = log.truncations();
   r->now = now;
   for (const segment& one : s->segments) {
-    if (one.has_txn_index()) r->txn_indexes.push_back(segment_path(r->directory, one.base(), ".txnindex"));
+    if (one.has_txn_index()) r->txn_indexes.push_back(one.base());
     if (one.end() > range.to || &one == &s->last()) continue;
     r->sources.push_back(one);
     r->sources.back().release_files();
@@ -50,6 +50,7 @@ result<compaction_job::step> compaction_job::run(disk& d, std::uint64_t bytes_ma
 }
 
 offset compaction_job::corrupt_at() const noexcept {
+  if (round_->corrupt_index != no_offset) return round_->corrupt_index;
   return round_->rewrite ? round_->rewrite->corrupt_at() : round_->keys.corrupt_at();
 }
 

@@ -28,8 +28,9 @@ result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint
 
 // The markers of records in the range may lie in later segments.
 result<void> compaction_job::round::read_aborted(disk& d) {
-  for (const auto& path : txn_indexes) {
-    auto entries = read_txn_index(d, path);
+  for (const offset base : txn_indexes) {
+    auto entries = txn_index(d, directory, base).read();
+    if (!entries && entries.error().code == errc::corrupt) corrupt_index = base;
     if (!entries) return entries.error();
     aborted.insert(aborted.end(), entries->begin(), entries->end());
   }

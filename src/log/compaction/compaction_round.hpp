@@ -25,7 +25,8 @@ struct compaction_job::round {
   std::uint32_t truncations = 0;
   timestamp_ms now;
   std::vector<segment> sources;              // segments that may be cleaned, clean or not, oldest first
-  std::vector<std::string> txn_indexes;      // of these and of all later segments
+  offset corrupt_index = no_offset;          // the base of its segment
+  std::vector<offset> txn_indexes;           // of these and of all later segments
   std::vector<aborted_transaction> aborted;  // first those that no file has yet; then all
   batches_of_producers last_of_producers;
 

@@ -32,7 +32,7 @@ result<void> segment_swap::do_step(disk& d) {
   switch (step_) {
     case 0:
       if (auto removed = remove_strangers(d); !removed) return removed;
-      for (const char* suffix : {".index", ".timeindex", ".txnindex"}) {
+      for (const char* suffix : {".index", ".timeindex", ".txncrc", ".txnindex"}) {
         if (auto moved = move_if_there(d, name(suffix) + cleaned_suffix, name(suffix) + swap_suffix); !moved)
           return moved;
       }
@@ -42,7 +42,9 @@ result<void> segment_swap::do_step(disk& d) {
     case 3:
       if (auto moved = move_if_there(d, name(".index") + swap_suffix, name(".index")); !moved) return moved;
       return move_if_there(d, name(".timeindex") + swap_suffix, name(".timeindex"));
-    case 4: return move_if_there(d, name(".txnindex") + swap_suffix, name(".txnindex"));
+    case 4:
+      if (auto moved = move_if_there(d, name(".txncrc") + swap_suffix, name(".txncrc")); !moved) return moved;
+      return move_if_there(d, name(".txnindex") + swap_suffix, name(".txnindex"));
     default: return move_once(d, name(".log") + swap_suffix, name(".log"));
   }
 }

@@ -51,9 +51,7 @@ result<void> segment_writer::finish_segment(disk& d, offset end, std::vector<abo
   if (auto flushed = flush(d); !flushed) return flushed;
   if (auto finished = out_.finish_index(d, directory_); !finished) return finished;
   if (has_txn_index) {
-    auto written = write_txn_index(d, segment_path(directory_, out_.base(), ".txnindex") + cleaned_suffix, aborted);
-    if (!written) return written.error();
-    if (auto synced = (*written)->sync(); !synced) return synced;
+    if (auto written = txn_index(d, directory_, out_.base(), cleaned_suffix).write(aborted); !written) return written;
     out_.set_has_txn_index(aborted.empty() ? out_.base() : aborted.back().last_offset);
   }
   out_.set_own_aborted(std::move(aborted));

@@ -72,7 +72,9 @@ result<void> swap_recovery::finish_swap(offset base) const {
     if (auto moved = move_if_there(d, name(suffix) + swap_suffix, name(suffix)); !moved) return moved;
   }
   if (auto synced = d.sync_directory(directory); !synced) return synced;
-  if (auto moved = move_if_there(d, name(".txnindex") + swap_suffix, name(".txnindex")); !moved) return moved;
+  for (const char* suffix : {".txncrc", ".txnindex"}) {
+    if (auto moved = move_if_there(d, name(suffix) + swap_suffix, name(suffix)); !moved) return moved;
+  }
   if (auto synced = d.sync_directory(directory); !synced) return synced;
   if (auto moved = d.rename(name(".log") + swap_suffix, name(".log")); !moved) return moved;
   return d.sync_directory(directory);
@@ -88,10 +90,13 @@ result<void> swap_recovery::remove_replaced(offset base, offset end) const {
   }
   // Kafka writes no .txnindex for a new segment without aborted transactions; the old segment's would name some that
   // are gone.
-  const std::string transactions = segment_path(directory, base, ".txnindex");
-  const bool is_old = d.exists(segment_path(directory, base, ".index") + swap_suffix);
-  if (!is_old || d.exists(transactions + swap_suffix) || !d.exists(transactions)) return {};
-  return d.remove(transactions);
+  if (!d.exists(segment_path(directory, base, ".index") + swap_suffix)) return {};
+  for (const char* suffix : {".txncrc", ".txnindex"}) {
+    const std::string old = segment_path(directory, base, suffix);
+    if (d.exists(old + swap_suffix) || !d.exists(old)) continue;
+    if (auto removed = d.remove(old); !removed) return removed;
+  }
+  return {};
 }
 
 }  // namespace

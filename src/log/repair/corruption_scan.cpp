@@ -8,6 +8,7 @@
 #include "log_upkeep.hpp"
 #include "salvaging_reader.hpp"
 #include "segment_walk.hpp"
+#include "txn_index.hpp"
 
 namespace jackdaw::log {
 
@@ -30,10 +31,13 @@ class segment_walk {
     if (position_ < damage.size_bytes) return false;
     if (!open_ && has_lost_end()) open_ = {{next_, next_}, position_, 0, epoch_};
     if (open_) close_range(damage.offsets.end);
+    const auto corrupt = std::ranges::find_if(txn_indexes, [](const auto& one) { return one.second.is_corrupt(); });
+    if (corrupt != txn_indexes.end()) damage.corrupt_txn_index = corrupt->first;
     return true;
   }
 
   segment_damage damage;
+  std::vector<std::pair<offset, txn_index>> txn_indexes;  // to check at the end
 
  private:
   // A header whose length and offsets are possible in this segment.
@@ -204,9 +208,14 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
   };
   const bool has_transactions = copy.has_txn_index() || std::ranges::any_of(log.describe_producers(), is_transactional);
   const auto view = copy.view(d, log.directory());
-  return corruption_scan(std::make_unique<segment_walk>(
+  auto walk = std::make_unique<segment_walk>(
       std::move(*f), view ? view->owned() : nullptr,
-      segment_damage{{copy.base(), end}, copy.size_bytes(), is_active, has_transactions}));
+      segment_damage{{copy.base(), end}, copy.size_bytes(), is_active, has_transactions});
+  for (const segment& one : std::span(s->segments).subspan(index)) {
+    if (one.has_txn_index() && one.is_placed())
+      walk->txn_indexes.emplace_back(one.base(), txn_index(d, log.directory(), one.base()));
+  }
+  return corruption_scan(std::move(walk));
 }
 
 result<bool> corruption_scan::run(std::uint64_t bytes_max) { return walk_->run(bytes_max); }

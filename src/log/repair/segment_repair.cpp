@@ -22,6 +22,7 @@ struct segment_repair::rewrite {
   segment_damage remaining;
   segment_writer writer;
   std::shared_ptr<expected_aborts> expected;  // can be null
+  std::shared_ptr<expected_aborts> replacement_aborts;
 
   std::shared_ptr<file> in{};
   std::optional<batch_stream> intact{};  // up to the next range
@@ -42,6 +43,7 @@ struct segment_repair::rewrite {
 result<void> segment_repair::rewrite::open(disk& d) {
   if (const auto free = d.free_bytes(directory); free && *free < source.size_bytes() + source.size_bytes() / 4)
     return fail(errc::no_space, "the disk has no space for a copy of the segment");
+  if (txn_index(d, directory, source.base()).is_corrupt(end)) expected = replacement_aborts;
   if (auto loaded = expected ? expected->load(d) : result<void>(); !loaded) return loaded;
   auto opened = source.log_file(d, directory);
   if (!opened) return opened.error();
@@ -112,9 +114,9 @@ result<void> segment_repair::rewrite::quarantine(disk& d, const corrupt_range& r
 
 result<void> segment_repair::rewrite::finish(disk& d) {
   remaining.size_bytes = writer.size_bytes();
+  if (auto finished = expected ? expected->finish(d) : result<void>(); !finished) return finished;
   const auto* replayed = expected && remaining.ranges.empty() ? expected->entries() : nullptr;
-  auto aborted =
-      replayed != nullptr ? *replayed : read_txn_index(d, segment_path(directory, source.base(), ".txnindex"));
+  auto aborted = replayed != nullptr ? *replayed : txn_index(d, directory, source.base()).read();
   if (!aborted && aborted.error().code == errc::busy) return aborted.error();
   if (!aborted) return fail(errc::unsupported, "the transaction index is corrupt: " + aborted.error().detail);
   const bool has_txn_index = source.has_txn_index() || !aborted->empty();
@@ -140,7 +142,8 @@ segment_repair::segment_repair(const partition_log& log, const segment_damage& d
   rewrite_ = std::make_unique<rewrite>(rewrite{log.directory(), log.truncations(), old, end, std::move(copies),
                                                segment_damage{{old.base(), end}, 0, false, damage.has_transactions},
                                                segment_writer(log.directory(), old.base(), old.created(), interval),
-                                               expected_aborts::prepare(log, index)});
+                                               expected_aborts::prepare(log, index),
+                                               expected_aborts::prepare_replacement(log, {old.base(), end})});
 }
 
 segment_repair::~segment_repair() = default;

@@ -33,7 +33,7 @@ bool is_retired_by(const directory_changes& changes, const std::string& name) {
 // Kafka recovers a segment without an offset index even after a clean shutdown, which updates the producer state, the
 // transaction index and the leader epochs. The indexes exist if the new segment replaces an empty one.
 void add_unindexed_segment(log::disk& disk, directory_changes& changes, const std::string& stem, std::string content) {
-  for (const auto* suffix : {".index", ".timeindex", ".txnindex"}) {
+  for (const auto* suffix : {".index", ".timeindex", ".txncrc", ".txnindex"}) {
     auto name = stem + suffix;
     if (!is_retired_by(changes, name) && disk.exists(changes.directory + '/' + name))
       changes.retired.push_back(std::move(name));

@@ -59,7 +59,7 @@ inline void check_files(partition_log& log, testing::sim_disk& disk, const std::
   for (const std::string& name : others) {
     const std::string base = name.substr(0, digits);
     const std::string suffix = name.substr(base.size());
-    if (suffix == ".index" || suffix == ".timeindex" || suffix == ".txnindex") {
+    if (suffix == ".index" || suffix == ".timeindex" || suffix == ".txnindex" || suffix == ".txncrc") {
       if (!segments.contains(base + ".log")) RC_FAIL("an index without its segment: " + name);
     } else if (suffix != ".snapshot" || segments.empty() || base + ".log" < *segments.begin()) {
       RC_FAIL("nobody owns " + name);

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "jackdaw/log/compaction.hpp"
 #include "jackdaw/log/scrub.hpp"
 #include "jackdaw/log/segment_repair.hpp"
 #include "log_fixture.hpp"
@@ -49,10 +50,10 @@ class producer_rebuild_test : public log_fixture {
     disk.crash(kind);
     open(false, false, synced);
   }
-  void repair(offset discarded = no_offset) {
+  void repair(offset discarded = no_offset, offset at = offset{0}) {
     ASSERT_TRUE(log->roll(now));
     flush();
-    auto scan = corruption_scan::prepare(*log, disk, log->log_start_offset());
+    auto scan = corruption_scan::prepare(*log, disk, std::max(at, log->log_start_offset()));
     ASSERT_TRUE(scan->run(1 << 20).value());
     std::vector<range_copy> copies;
     for (const auto& range : scan->damage().ranges) {
@@ -271,6 +272,50 @@ TEST_F(producer_rebuild_test, the_scrub_finds_a_wrong_transaction_index_and_a_re
   }
   disk.flip_bit(dir + "/00000000000000000013.txnindex", 17, 0);
   EXPECT_TRUE(scrub_finds_corruption()) << "only the snapshot has this transaction's first offset";
+}
+
+TEST_F(producer_rebuild_test, a_clean_start_corrects_any_bit_of_the_active_transaction_index) {
+  for (std::size_t bit = 0; bit < 34 * 8; ++bit) {
+    close();
+    disk.flip_bit(index_path, bit / 8, bit % 8);
+    open(false, true);
+    ASSERT_THAT(aborted(), ElementsAre(7, 2, 4)) << bit;
+    flush();
+  }
+}
+
+TEST_F(producer_rebuild_test, a_corrupt_or_lost_transaction_index_is_replaced_before_it_is_used) {
+  const auto is_rejected = [this] {
+    const auto found = log->find_aborted(offset{0}).run(log->log_end_offset());
+    return !found && found.error().code == errc::corrupt;
+  };
+  ASSERT_TRUE(log->roll(now));
+  write('a');
+  ASSERT_TRUE(log->roll(now));
+  write('p');
+  set_cleaned_to(*log, offset{14});  // so that no replay can be compared with the index
+  const auto second = dir + "/00000000000000000013";
+  ASSERT_TRUE(disk.remove(second + ".snapshot"));
+  for (std::size_t at = 0; at <= 34; ++at) {
+    flush();
+    at < 34 ? disk.flip_bit(second + ".txnindex", at, 0) : static_cast<void>(disk.remove(second + ".txnindex"));
+    ASSERT_TRUE(is_rejected() && scrub_finds_corruption()) << at;
+    auto scan = corruption_scan::prepare(*log, disk, offset{0});
+    ASSERT_TRUE(scan->run(1 << 20).value());
+    ASSERT_EQ(scan->damage().corrupt_txn_index, offset{13});
+    repair(no_offset, offset{13});
+    ASSERT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 6, 13)) << at;
+  }
+}
+
+TEST_F(producer_rebuild_test, entries_without_a_checksum_stay_readable_beside_new_ones) {
+  close();
+  ASSERT_TRUE(disk.remove(dir + "/00000000000000000000.txncrc"));
+  open(false, true);
+  write('a');
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4, 7, 6, 13));
+  disk.flip_bit(index_path, 34 + 9, 0);
+  EXPECT_FALSE(log->find_aborted(offset{0}).run(offset{14}));
 }
 
 TEST_F(producer_rebuild_test, a_corrupt_sequence_does_not_make_a_new_batch_a_duplicate) {

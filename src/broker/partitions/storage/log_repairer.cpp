@@ -128,6 +128,10 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
     segment.is_suspect = segment.is_suspect || (i->second && std::ranges::none_of(segment.damage.ranges, explains));
     i = state.to_scan.erase(i);
   }
+  if (const offset index = segment.damage.corrupt_txn_index; index != no_offset) {
+    segment.is_suspect = index == offsets.first;
+    if (index >= offsets.end) state.to_scan.emplace(index, true);
+  }
   std::erase_if(rebuilt_at_,
                 [this](const auto& entry) { return shard_.now.steady >= entry.second + rebuild_interval; });
   if (rebuilt_at_.contains({p.key(), offsets.first})) segment.is_suspect = false;
