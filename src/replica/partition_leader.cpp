@@ -207,13 +207,14 @@ bool partition_leader::is_replicated(offset end) const noexcept {
   return high_watermark_ >= end || (log_end_ >= end && std::ranges::none_of(followers_, lacks_records));
 }
 
-void partition_leader::start_stream(broker_id follower) noexcept {
-  if (follower_state* f = find(follower)) ++f->stream;
-}
-
-std::uint32_t partition_leader::stream_of(broker_id follower) const noexcept {
-  const follower_state* f = find(follower);
-  return f != nullptr ? f->stream : 0;
+bool partition_leader::accept_position(broker_id follower, broker_epoch epoch, std::int64_t fetch_id,
+                                       offset fetch_offset) noexcept {
+  follower_state* f = find(follower);
+  if (f == nullptr) return true;
+  const bool is_ordered = fetch_id != 0 && epoch == f->epoch;
+  if (is_ordered && std::pair(fetch_id, fetch_offset) < std::pair(f->fetch_id, f->end)) return false;
+  f->fetch_id = fetch_id;
+  return true;
 }
 
 void partition_leader::sent_all(broker_id follower, time_point now) noexcept {

@@ -197,10 +197,11 @@ class counted_unacknowledged_rows final : public mistake {
     protocol::request_header header;
     auto request = as<protocol::fetch_request>(frame, header);
     if (!request) return frame;
+    protocol::entry_values orders(request->unknown_tags);
     for (auto& t : request->topics) {
       for (auto& p : t.partitions) {
         auto& sent = sent_[{n.id(), request->replica_state.replica_id, t.topic_id, p.partition}];
-        if (p.unknown_tags.find(protocol::acknowledgement_tag) == nullptr) sent = p.fetch_offset;
+        if (!orders.next(protocol::fetch_order{}).only_acknowledges) sent = p.fetch_offset;
         p.fetch_offset = std::max(p.fetch_offset, sent);
       }
     }

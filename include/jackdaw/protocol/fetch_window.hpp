@@ -4,7 +4,8 @@
 
 #include <array>
 #include <cstdint>
-#include <optional>
+#include <utility>
+#include <vector>
 
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/base/ids.hpp"
@@ -17,8 +18,6 @@ inline constexpr std::size_t fetch_window_requests = 10;
 
 // Empty. In a request: it waits behind the session's earlier requests instead of completing them.
 inline constexpr std::uint32_t windowed_fetch_tag = 10'000;
-// Empty. In a request's partition entry: the fetch offset only acknowledges records.
-inline constexpr std::uint32_t acknowledgement_tag = 10'000;
 
 // In a response.
 struct window_status {
@@ -42,25 +41,47 @@ struct window_status {
   }
 };
 
-// In a response's partition entry.
-struct stream_position {
-  static constexpr std::uint32_t tag = 10'001;
-  using encoded = std::array<std::byte, 9>;
+// For each partition entry of a request.
+struct fetch_order {
+  std::int64_t fetch_id = 0;  // rises whenever the follower does more than acknowledge; 0 if it is unknown
+  bool only_acknowledges = false;
+};
 
+// For each partition entry of a response.
+struct stream_position {
   offset read_from;
   bool continues = false;  // the next entry follows these records, without a request for it
+};
 
-  encoded encode() const noexcept {
-    encoded out{};
-    store_be(out.data(), read_from.value());
-    out[8] = std::byte{continues};
-    return out;
+// One tagged field has these values for all partition entries of a message, in their order, because a field in each
+// entry would cost several allocations.
+class entry_values {
+ public:
+  static constexpr std::uint32_t tag = 10'001;
+
+  static void append(std::vector<std::byte>& field, std::int64_t number, bool flag) {
+    field.resize(field.size() + entry_bytes);
+    store_be(field.data() + field.size() - entry_bytes, number);
+    field.back() = std::byte{flag};
   }
-  static std::optional<stream_position> from(const tagged_fields& tags) noexcept {
-    const auto* found = tags.find(tag);
-    if (found == nullptr || found->value.size() < encoded{}.size()) return std::nullopt;
-    return stream_position{offset{load_be<std::int64_t>(found->value.data())}, found->value[8] != std::byte{0}};
+
+  explicit entry_values(const tagged_fields& tags) noexcept {
+    if (const auto* found = tags.find(tag)) left_ = found->value;
   }
+  // Returns `value` unchanged if the sender has no such field.
+  template <class Value>
+  Value next(Value value) noexcept {
+    if (left_.size() < entry_bytes) return value;
+    const bytes_view entry = std::exchange(left_, left_.subspan(entry_bytes));
+    auto& [number, flag] = value;
+    number = decltype(number){load_be<std::int64_t>(entry.data())};
+    flag = entry[entry_bytes - 1] != std::byte{0};
+    return value;
+  }
+
+ private:
+  static constexpr std::size_t entry_bytes = 9;
+  bytes_view left_;
 };
 
 }  // namespace jackdaw::protocol

@@ -111,10 +111,10 @@ class partition_leader {
   // Whether the follower asks for records that it got some time ago: perhaps it couldn't append them. Called before
   // fetched().
   bool asks_again(broker_id follower, offset fetch_offset, time_point now) const noexcept;
-  // Each fetch offset that the follower reads from starts a new stream of records. An acknowledgement of an earlier
-  // stream was delayed on another connection, and the follower may have truncated its log since.
-  void start_stream(broker_id follower) noexcept;
-  std::uint32_t stream_of(broker_id follower) const noexcept;
+  // False if a later position of the follower has overtaken this one on another connection. It must not count then,
+  // because the follower may have truncated its log since. A follower's process raises `fetch_id` before it lowers its
+  // offset. Called before fetched().
+  bool accept_position(broker_id follower, broker_epoch epoch, std::int64_t fetch_id, offset fetch_offset) noexcept;
   // The follower is being sent the log's last records. Once it has acknowledged them, it counts as caught up at `now`,
   // however many of its fetches were in flight.
   void sent_all(broker_id follower, time_point now) noexcept;
@@ -128,7 +128,7 @@ class partition_leader {
     bool in_isr = false;
     bool proposed = false;  // in the proposal that is out
     bool eligible = true;
-    std::uint32_t stream = 0;
+    std::int64_t fetch_id = 0;
     offset end = no_offset;  // unknown until its first fetch
     offset log_start = no_offset;
     offset leader_end_then;  // the leader's end at its last fetch

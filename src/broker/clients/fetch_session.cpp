@@ -118,11 +118,8 @@ void fetch_session::gave(entry& e, offset end, bool holds) {
   if (!holds) queue(e);
 }
 
-void fetch_session::move_ahead(entry& e, offset end, std::uint32_t stream) {
-  if (!e.acknowledged) {
-    e.acknowledged = std::make_unique<fetch_target>(e.target);
-    e.acknowledged->stream = stream;
-  }
+void fetch_session::move_ahead(entry& e, offset end) {
+  if (!e.acknowledged) e.acknowledged = std::make_unique<fetch_target>(e.target);
   e.target.fetch_offset = end;
   e.target.last_fetched_epoch = {};
   e.target.is_ahead = true;

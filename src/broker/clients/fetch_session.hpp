@@ -109,7 +109,7 @@ class fetch_session {
   // A response has records of the partition, up to `end` if a cursor listens there. `holds`: until it is put again.
   void gave(entry& e, offset end, bool holds);
   // The partition's next row starts at `end`.
-  static void move_ahead(entry& e, offset end, std::uint32_t stream);
+  static void move_ahead(entry& e, offset end);
   bool has_due() const noexcept { return !due_.empty(); }
   // Calls `f(entry)` for the due partitions, in the order in which they became due, or else by their rank.
   template <class F>

@@ -16,6 +16,7 @@ class follower_window {
  public:
   std::vector<std::uint64_t> queued;  // the fetches after the session's current one, oldest first
   std::uint32_t requests = 0;         // applied to the session
+  bool was_used = false;
 
   // A response has records from that offset on.
   void sent(session_slot slot, offset from, time_point now) noexcept {

@@ -16,10 +16,10 @@ struct fetch_target {
   leader_epoch current_leader_epoch;
   leader_epoch last_fetched_epoch;
   std::int32_t max_bytes = 0;
-  std::uint32_t stream = 0;  // of an acknowledgement: see partition_leader::stream_of()
   offset fetch_offset;
-  offset log_start{-1};   // of the follower's own log
-  bool is_ahead = false;  // the leader has chosen the fetch offset, so it acknowledges nothing
+  offset log_start{-1};       // of the follower's own log
+  std::int64_t fetch_id = 0;  // orders a follower's positions; 0 if it has sent none
+  bool is_ahead = false;      // the leader has chosen the fetch offset, so it acknowledges nothing
 
   bool operator==(const fetch_target&) const = default;
 };

@@ -80,20 +80,24 @@ TEST_P(follower_window, a_failed_append_loses_none_of_the_rows_in_flight) {
   expect_equal_replicas();
 }
 
-TEST_P(follower_window, a_delayed_acknowledgement_of_an_earlier_stream_is_not_counted) {
+TEST_P(follower_window, a_delayed_fetch_from_before_a_truncation_is_not_counted) {
   ASSERT_NO_FATAL_FAILURE(begin());
   expect_equal_replicas();
-  ASSERT_EQ(write(n1, "in flight", 1).error_code, error_code::none);
-  auto& core = at(n1)->as_leading()->core;
-  const auto stream = core.stream_of(n2);
-  core.start_stream(n2);
-  for (const offset late : {offset{5}, offset{11}}) {
-    const broker::fetch_target target{topic, partition_id{0}, at(n1)->epoch(), at(n1)->epoch(), 1000, stream, late};
-    EXPECT_FALSE(cluster.state(n1, shard_of(0)).partitions.reads().acknowledge({n2}, target));
-    EXPECT_EQ(core.follower_end(n2), offset{10});
-  }
-  EXPECT_EQ(write(n1, "next").error_code, error_code::none) << "the follower starts a new stream";
-  EXPECT_TRUE(has_isr(n1, {n1, n2, n3}));
+  const broker::reader_identity follower{n2, cluster.state(n1, shard_of(0)).image->find_broker(n2)->epoch};
+  const auto position_after = [&](std::int64_t fetch_id, std::int64_t from) {
+    auto job = std::make_unique<broker::read_job>();
+    job->reader = follower;
+    job->items.push_back({.target = {topic, partition_id{0}, at(n1)->epoch(), {}, 0, offset{from}, {}, fetch_id}});
+    job->done = [](const broker::read_job_ptr&) {};
+    cluster.state(n1, shard_of(0)).partitions.read(std::move(job));
+    return at(n1)->as_leading()->core.follower_end(n2).value_or(no_offset).value();
+  };
+  EXPECT_EQ(position_after(1001, 4), 4);
+  EXPECT_EQ(position_after(1000, 10), 4);
+  EXPECT_EQ(position_after(1001, 6), 6);
+  EXPECT_EQ(position_after(1001, 5), 6);
+  EXPECT_EQ(position_after(0, 10), 10) << "release 0.3.0 sends no fetch ID";
+  EXPECT_EQ(write(n1, "next").error_code, error_code::none);
   expect_equal_replicas();
 }
 

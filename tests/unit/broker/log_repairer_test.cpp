@@ -226,6 +226,35 @@ TEST_P(corrupt_replicas, a_replica_that_restarts_with_a_corrupt_marker_rebuilds_
   EXPECT_EQ(at(n3)->log().truncations(), 0U);
 }
 
+TEST_P(corrupt_replicas, a_reader_gets_no_records_until_a_later_transaction_index_is_repaired) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  auto data = make_batch(1, "x", 1000, from_producer(7, 0, 0, true));
+  auto marker = make_marker(7, 0, false);
+  ASSERT_TRUE(at(n1)->append(data, at(n1)->options_for(log::append_origin::client)).ok());
+  ASSERT_TRUE(log_at(n1).roll(timestamp_ms{1000}));
+  ASSERT_TRUE(at(n1)->append(marker, at(n1)->options_for(log::append_origin::coordinator)).ok());
+  ASSERT_EQ(write(n1, "e").error_code, error_code::none);
+  cluster.disk(n1).flip_bit("/data/t-0/00000000000000000005.txnindex", 9, 3);
+  std::optional<broker::read_item> row;
+  const auto read = [&] {
+    auto job = std::make_unique<broker::read_job>();
+    job->read_committed = job->allows_oversized_batch = true;
+    job->max_bytes = 10'000;
+    job->items.push_back({.target = {topic, partition_id{0}, {}, {}, 10'000, offset{4}}});
+    job->done = [&row](const broker::read_job_ptr& filled) { row = filled->items.front(); };
+    row.reset();
+    store(n1).read(std::move(job));
+    return cluster.run_until([&row] { return row.has_value(); });
+  };
+  ASSERT_TRUE(read());
+  EXPECT_EQ(row->error, error_code::kafka_storage_error);
+  EXPECT_EQ(row->records.size, 0U);
+  cluster.run_for(seconds(5));
+  ASSERT_TRUE(read());
+  ASSERT_EQ(row->aborted.size(), 1U);
+  EXPECT_EQ(row->aborted[0].id, producer_id{7});
+}
+
 TEST_P(corrupt_replicas, a_crash_does_not_truncate_at_a_known_range) {
   ASSERT_NO_FATAL_FAILURE(fill());
   for (const auto id : cluster.ids()) corrupt(id, 1);

@@ -46,8 +46,8 @@ void fetch_operation::begin() {
   send_acknowledgements();
   if (is_windowed_) return enter_window();
   // A full response repeats old rows, so it must not overtake the news of a write that the client knows of.
-  is_queued_ = session_->id() == 0 && !session_->owners.empty();
-  is_queued_ ? r_->home().woken_fetches.push_back(id_) : start_reading();
+  starts_after_news_ = session_->id() == 0 && !session_->owners.empty();
+  starts_after_news_ ? r_->home().woken_fetches.push_back(id_) : start_reading();
 }
 
 void fetch_operation::start_reading() {
@@ -245,12 +245,13 @@ bool fetch_operation::lingers() {
 
 // ---- cursors
 
-bool fetch_operation::take_row(read_item& row) {
+bool fetch_operation::take_row(read_item& row, std::size_t expected_rows) {
   auto* e = session_->find(row.slot);
   if (!waiting_ || e == nullptr || !e->is_armed || e->target != row.target || row.terms_version != terms_.version)
     return false;
   e->is_armed = false;
   data_arrived(row.records.size);
+  if (items_.empty()) items_.reserve(expected_rows);
   items_.push_back(std::move(row));
   return true;
 }
@@ -280,7 +281,7 @@ bool fetch_operation::can_use_pushed_rows() {
 void fetch_operation::resume() {
   const paid_time paid(r_->home().quotas, r_->payer());
   is_woken_ = false;
-  if (std::exchange(is_queued_, false)) return start_reading();
+  if (std::exchange(starts_after_news_, false)) return start_reading();
   if (!waiting_ || !has_enough_arrived() || lingers()) return;
   end_wait();
   r_->home().timers.cancel(std::exchange(timer_, {}));
@@ -298,17 +299,21 @@ void fetch_operation::stop_waiting() {
   if (!is_session_kept_) shard.sessions.remove_numbered(session_->number());
 }
 
+fetch_operation* find_fetch(shard_state& shard, std::uint64_t id) {
+  const auto found = shard.fetches.find(id);
+  return found != shard.fetches.end() ? found->second.get() : nullptr;
+}
+
 void take_cursor_news(shard_state& shard, std::uint64_t number, cursor_news& news) {
   auto* session = shard.sessions.find_numbered(number);
   if (session == nullptr) {
     for (auto* listener : shard.fetch_listeners) listener->data_arrived(number);
     return;
   }
-  const auto found = shard.fetches.find(session->fetch);
-  auto* fetch = found != shard.fetches.end() ? found->second.get() : nullptr;
+  auto* fetch = find_fetch(shard, session->fetch);
   for (const auto slot : news.changed) session->set_changed(slot);
   for (auto& row : news.rows) {
-    if (fetch != nullptr && fetch->take_row(row)) continue;
+    if (fetch != nullptr && fetch->take_row(row, news.rows.size())) continue;
     news.due.push_back(row.slot);
     news.bytes += row.records.size;
   }
@@ -321,7 +326,7 @@ bool resume_fetches(shard_state& shard) {
   auto& woken = shard.woken_fetches;
   if (woken.empty()) return false;
   for (std::size_t i = 0; i < woken.size(); ++i) {
-    if (const auto found = shard.fetches.find(woken[i]); found != shard.fetches.end()) found->second->resume();
+    if (auto* fetch = find_fetch(shard, woken[i])) fetch->resume();
   }
   woken.clear();
   return true;

@@ -43,7 +43,8 @@ protocol::fetch_response::partition_data& fetch_operation::add_row(const fetch_s
     auto& topic = answer_.responses.emplace_back();
     topic.topic = e.of->name;
     topic.topic_id = e.target.topic_id;
-    if (e.of->entries.size() == order_.size()) topic.partitions.reserve(order_.size());
+    // Only if this is the session's one topic, because a client chooses how topics alternate.
+    if (e.of->entries.size() == session_->size()) topic.partitions.reserve(std::max(order_.size(), items_.size()));
   }
   auto& row = answer_.responses.back().partitions.emplace_back();
   row.partition_index = e.target.partition;
@@ -69,10 +70,8 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
   row.preferred_read_replica = item.preferred_replica.value();
   if (item.error == error_code::none && sends_removal_mark(item))
     row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
-  if (is_windowed_ || e.acknowledged) {
-    const protocol::stream_position position{item.target.fetch_offset, streams(item)};
-    row.unknown_tags.add({protocol::stream_position::tag, positions_.emplace_front(position.encode())});
-  }
+  if (session_->window.was_used)
+    protocol::entry_values::append(positions_, item.target.fetch_offset.value(), streams(item));
   if (item.error != error_code::none) row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
     auto& aborted = row.aborted_transactions.emplace();
@@ -204,7 +203,7 @@ void fetch_operation::answer() {
   for (const auto& item : items_) {
     auto* e = item.records.size != 0 ? session_->find(item.slot) : nullptr;
     if (e == nullptr) continue;
-    if (streams(item)) fetch_session::move_ahead(*e, item.records_end, item.stream);
+    if (streams(item)) fetch_session::move_ahead(*e, item.records_end);
     session_->gave(*e, item.is_watched ? item.records_end : no_offset, terms_.reader.is_replica() && !streams(item));
     session_->records_sent_at = r_->home().now.steady;
     session_->window.sent(item.slot, item.target.fetch_offset, session_->records_sent_at);
@@ -213,6 +212,7 @@ void fetch_operation::answer() {
     window_status_ = protocol::window_status{window.requests - request_number_, window.is_offered()}.encode();
     answer_.unknown_tags.add({protocol::window_status::tag, window_status_});
   }
+  if (!positions_.empty()) answer_.unknown_tags.add({protocol::entry_values::tag, positions_});
   items_.clear();
   answer_.session_id = session_->id();
   charge_answer();

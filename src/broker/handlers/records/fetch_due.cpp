@@ -77,6 +77,7 @@ void fetch_operation::update_session() {
   const bool by_replica = is_replica();
   order_.clear();
   std::size_t named = 0;
+  protocol::entry_values orders(request_.unknown_tags);
   if (!incremental_) order_.reserve(session_->size());
   for (const auto& topic : request_.topics) {
     if (topic.partitions.empty()) continue;
@@ -84,10 +85,10 @@ void fetch_operation::update_session() {
     auto& of = session_->topic_of(topic.topic_id, known != nullptr ? std::string_view(known->name()) : topic.topic);
     const bool is_denied = !incremental_ && !of.entries.empty() && !may_read(of.name);  // idle rows are not read
     for (const auto& p : topic.partitions) {
-      const fetch_target target{topic.topic_id,        p.partition, p.current_leader_epoch, p.last_fetched_epoch,
-                                p.partition_max_bytes, 0,           p.fetch_offset,         p.log_start_offset};
-      if (p.unknown_tags.find(protocol::acknowledgement_tag) != nullptr && take_acknowledgement(topic, target))
-        continue;
+      const auto order = orders.next(protocol::fetch_order{});
+      const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
+                                p.partition_max_bytes, p.fetch_offset, p.log_start_offset,     order.fetch_id};
+      if (order.only_acknowledges && take_acknowledgement(topic, target)) continue;
       auto& e = session_->put(of, target, by_replica);
       moves_partitions_ = true;
       if (by_replica) session_->window.fetched(e.slot, p.fetch_offset, r_->home().now.steady);
@@ -104,7 +105,7 @@ void fetch_operation::update_session() {
   if (named != session_->size() || incremental_) forget_partitions();
 }
 
-// Those that an incremental request lists, or that a full one omits.
+// The partitions that an incremental request lists, or that a full one omits.
 void fetch_operation::forget_partitions() {
   if (!incremental_) {
     for (auto& e : session_->entries()) {
@@ -139,17 +140,14 @@ void fetch_operation::close_cursor(const fetch_target& target) {
 void fetch_operation::follow_on() {
   const auto before = std::exchange(session_->fetch, id_);
   if (!is_replica()) return;
-  if (const auto found = r_->home().fetches.find(before); found != r_->home().fetches.end())
-    found->second->superseded();
+  if (auto* fetch = find_fetch(r_->home(), before)) fetch->superseded();
 }
 
 // A partition whose cursor waits at the new fetch offset needs no read, so the fetch does not wait for its owner.
 void fetch_operation::collect_targets() {
-  using moves = std::vector<std::pair<session_slot, fetch_target>>;
   auto& shard = r_->home();
-  const auto reader = terms_.watcher;
   const bool may_advance = !has_read_ && wants_to_wait() && terms_.pushes();
-  std::map<shard_id, moves> remote;
+  position_list advanced;
   session_->refresh(shard.now.steady);
   session_->take_due(!incremental_, [&](fetch_session::entry& e) {
     const auto error = why_not_read(e);
@@ -160,18 +158,14 @@ void fetch_operation::collect_targets() {
     e.is_armed = may_advance && error == error_code::none && end != no_offset && end == e.target.fetch_offset;
     if (!e.is_armed) {
       items_.push_back({.target = e.target, .slot = e.slot, .error = error, .is_deferred = error == error_code::none});
-    } else if (const auto owner = shard.owner_of(e.target.topic_id, e.target.partition); owner != shard.id()) {
-      remote[owner].emplace_back(e.slot, e.target);
     } else {
-      shard.partitions.reads().advance(reader, e.slot, e.target);
+      advanced.emplace_back(e.slot, e.target);
     }
   });
   send_acknowledgements();
-  for (auto& entry : remote) {
-    shard.env.post(entry.first, [reader, all = std::move(entry.second)](broker::shard& s) {
-      for (const auto& [slot, target] : all) s.state().partitions.reads().advance(reader, slot, target);
-    });
-  }
+  send_to_owners(advanced, [reader = terms_.watcher](shard_state& owner, session_slot slot, const fetch_target& to) {
+    owner.partitions.reads().advance(reader, slot, to);
+  });
 }
 
 // The session's next fetch reads the partitions of this one.

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <forward_list>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -23,6 +24,8 @@
 #include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
+
+using position_list = std::vector<std::pair<session_slot, fetch_target>>;
 
 // Lives in shard_state::fetches of the connection's shard until it is answered or its connection closes.
 class fetch_operation {
@@ -36,7 +39,7 @@ class fetch_operation {
   // Call it for a request that is no part of a window.
   static void end_windows(shard_state& shard, connection_id connection);
   // False if the fetch cannot use this pushed row.
-  bool take_row(read_item& row);
+  bool take_row(read_item& row, std::size_t expected_rows);
   // Has resume() called when the batch of events ends, so that one response has the news of all owners.
   void data_arrived(std::int64_t bytes);
   void resume();
@@ -59,6 +62,8 @@ class fetch_operation {
   void follow_on();
   bool take_acknowledgement(const protocol::fetch_request::fetch_topic& topic, const fetch_target& target);
   void send_acknowledgements();
+  template <class F>
+  void send_to_owners(position_list& positions, F apply);
   void enter_window();
   void take_turn();
   void leave_window();
@@ -112,14 +117,15 @@ class fetch_operation {
   protocol::fetch_request request_;
   read_terms terms_;
   protocol::fetch_response answer_;
-  std::vector<file_slice> slices_;                                       // in the order of the answer's rows
-  std::forward_list<protocol::removal_mark::encoded> marks_;             // the response has views of them
-  std::forward_list<protocol::stream_position::encoded> positions_;      // the same
-  protocol::window_status::encoded window_status_{};                     // the same
-  std::vector<std::pair<session_slot, fetch_target>> acknowledgements_;  // not yet sent to their owners
-  std::uint32_t request_number_ = 0;                                     // in its session
+  std::vector<file_slice> slices_;                            // in the order of the answer's rows
+  std::forward_list<protocol::removal_mark::encoded> marks_;  // the response has views of them
+  std::vector<std::byte> positions_;                          // the same
+  protocol::window_status::encoded window_status_{};          // the same
+  position_list acknowledgements_;                            // not yet sent to their owners
+  std::uint32_t request_number_ = 0;                          // in its session
   bool is_windowed_ = false;
-  bool is_queued_ = false;
+  bool is_queued_ = false;  // in a window
+  bool starts_after_news_ = false;
   bool moves_partitions_ = false;  // the request does more than acknowledge
   std::shared_ptr<fetch_session> session_;
   bool incremental_ = false;                          // the answer names only what changed
@@ -148,6 +154,24 @@ class fetch_operation {
   bool is_superseded_ = false;
 };
 
+// Empties the list, and calls `apply(owner's shard_state, slot, target)` for each position.
+template <class F>
+void fetch_operation::send_to_owners(position_list& positions, F apply) {
+  auto& shard = r_->home();
+  std::map<shard_id, position_list> remote;
+  for (const auto& [slot, target] : std::exchange(positions, {})) {
+    const auto owner = shard.owner_of(target.topic_id, target.partition);
+    owner == shard.id() ? apply(shard, slot, target) : void(remote[owner].emplace_back(slot, target));
+  }
+  for (auto& entry : remote) {
+    shard.env.post(entry.first, [apply, all = std::move(entry.second)](broker::shard& s) {
+      for (const auto& [slot, target] : all) apply(s.state(), slot, target);
+    });
+  }
+}
+
+// Null if it has completed.
+fetch_operation* find_fetch(shard_state& shard, std::uint64_t id);
 // For the session or the share fetch with that number.
 void take_cursor_news(shard_state& shard, std::uint64_t number, cursor_news& news);
 // False if no fetch was woken.

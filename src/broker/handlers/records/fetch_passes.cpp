@@ -31,8 +31,7 @@ void retry_late_read(shard_state& shard, fetch_session& session, const read_job&
   // The partition may be back in another slot, whose cursor this read has replaced.
   if (std::ranges::any_of(late.items, [&](const read_item& item) { return session.find(item.slot) == nullptr; }))
     session.set_all_due();
-  if (const auto found = shard.fetches.find(session.fetch); found != shard.fetches.end())
-    found->second->data_arrived(INT32_MAX);
+  if (auto* fetch = find_fetch(shard, session.fetch)) fetch->data_arrived(INT32_MAX);
 }
 
 // The fetch and its session may be gone when the read returns.
@@ -42,8 +41,8 @@ void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_
     if (session != nullptr) session->owners.insert(owner);
     if (session == nullptr) post_close_cursors(shard, owner, filled->watcher);
   }
-  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
-    found->second->on_read(std::move(filled), owner);
+  if (auto* fetch = find_fetch(shard, id)) {
+    fetch->on_read(std::move(filled), owner);
   } else if (session != nullptr) {
     retry_late_read(shard, *session, *filled);
   }

@@ -10,13 +10,6 @@
 namespace jackdaw::broker {
 namespace {
 
-using acknowledgement_list = std::vector<std::pair<session_slot, fetch_target>>;
-
-fetch_operation* find_fetch(shard_state& shard, std::uint64_t id) {
-  const auto found = shard.fetches.find(id);
-  return found != shard.fetches.end() ? found->second.get() : nullptr;
-}
-
 // The next row is an error for an offset that the follower does not have, so it sends its position again.
 void end_stream(shard_state& home, std::uint64_t number, session_slot slot) {
   auto* session = home.sessions.find_numbered(number);
@@ -27,15 +20,6 @@ void end_stream(shard_state& home, std::uint64_t number, session_slot slot) {
   if (session->set_due(slot) && fetch != nullptr) fetch->data_arrived(INT32_MAX);
 }
 
-void acknowledge(shard_state& owner, fetch_key session, const reader_identity& follower,
-                 const acknowledgement_list& all) {
-  for (const auto& one : all) {
-    if (owner.partitions.reads().acknowledge(follower, one.second)) continue;
-    owner.env.post(session.home,
-                   [number = session.fetch_id, slot = one.first](shard& s) { end_stream(s.state(), number, slot); });
-  }
-}
-
 }  // namespace
 
 // False if the leader is not ahead, so that the entry is an ordinary fetch offset.
@@ -43,8 +27,7 @@ bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_
                                            const fetch_target& target) {
   auto* e = incremental_ && is_replica() ? session_->find(topic.topic_id, topic.topic, target.partition) : nullptr;
   if (e == nullptr || !e->acknowledged || why_not_read(*e) != protocol::error_code::none) return false;
-  const auto stream = std::exchange(*e->acknowledged, target).stream;
-  e->acknowledged->stream = stream;
+  *e->acknowledged = target;
   e->acknowledged->topic_id = e->target.topic_id;
   acknowledgements_.emplace_back(e->slot, *e->acknowledged);
   session_->window.fetched(e->slot, target.fetch_offset, r_->home().now.steady);
@@ -52,25 +35,16 @@ bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_
 }
 
 void fetch_operation::send_acknowledgements() {
-  if (acknowledgements_.empty()) return;
-  auto& shard = r_->home();
-  std::map<shard_id, acknowledgement_list> by_owner;
-  for (const auto& one : acknowledgements_)
-    by_owner[shard.owner_of(one.second.topic_id, one.second.partition)].push_back(one);
-  acknowledgements_.clear();
-  for (auto& entry : by_owner) {
-    if (entry.first == shard.id()) {
-      acknowledge(shard, terms_.watcher, terms_.reader, entry.second);
-    } else {
-      shard.env.post(entry.first, [session = terms_.watcher, follower = terms_.reader, all = std::move(entry.second)](
-                                      broker::shard& s) { acknowledge(s.state(), session, follower, all); });
-    }
-  }
+  send_to_owners(acknowledgements_, [session = terms_.watcher, follower = terms_.reader](
+                                        shard_state& owner, session_slot slot, const fetch_target& target) {
+    if (owner.partitions.reads().acknowledge(follower, target)) return;
+    owner.env.post(session.home, [number = session.fetch_id, slot](shard& s) { end_stream(s.state(), number, slot); });
+  });
 }
 
 void fetch_operation::enter_window() {
   auto& queued = session_->window.queued;
-  is_queued_ = true;
+  is_queued_ = session_->window.was_used = true;
   waits_since_ = r_->home().now.steady;
   auto* current = find_fetch(r_->home(), session_->fetch);
   if (current == nullptr) return take_turn();

@@ -13,8 +13,8 @@ struct fetch_position {
   offset from;         // this broker has all records before it
   leader_epoch last_fetched;
   offset log_start;
-  // Matches responses to this fetch. The owner keeps it if only `log_start` changes, or if the leader continues
-  // after the records that `from` acknowledges.
+  // Matches responses to this fetch, and lets the leader order the positions. The owner keeps it if only `log_start`
+  // changes, or if the leader continues after the records that `from` acknowledges.
   std::uint64_t fetch_id = 0;
   bool operator==(const fetch_position&) const noexcept = default;
 };

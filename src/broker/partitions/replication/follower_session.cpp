@@ -86,9 +86,12 @@ follower_session::request_number follower_session::next(protocol::fetch_request&
 void follower_session::name(protocol::fetch_request& request, std::vector<partition_key>& wanted,
                             std::int32_t partition_max_bytes) {
   std::sort(wanted.begin(), wanted.end());
+  orders_.clear();
   auto& topics = request.topics;
   for (const auto& key : wanted) {
     if (topics.empty() || topics.back().topic_id != key.topic_id) topics.emplace_back().topic_id = key.topic_id;
+    if (key.topic_id == wanted.front().topic_id && key.topic_id == wanted.back().topic_id)
+      topics.back().partitions.reserve(wanted.size());
     const auto& e = entries_.at(key);
     const auto& at = e.at;
     auto& row = topics.back().partitions.emplace_back();
@@ -98,8 +101,9 @@ void follower_session::name(protocol::fetch_request& request, std::vector<partit
     row.last_fetched_epoch = at.last_fetched;
     row.log_start_offset = at.log_start;
     row.partition_max_bytes = partition_max_bytes;
-    if (e.is_streaming) row.unknown_tags.add({protocol::acknowledgement_tag, {}});
+    protocol::entry_values::append(orders_, static_cast<std::int64_t>(at.fetch_id), e.is_streaming);
   }
+  if (!orders_.empty()) request.unknown_tags.add({protocol::entry_values::tag, orders_});
 }
 
 void follower_session::answered(std::int32_t session_id) {

@@ -46,7 +46,7 @@ class follower_session {
   bool has_news() const noexcept { return !news_.empty(); }
 
   // Names in `request` the partitions that changed, at most as many as one request may, each with
-  // `partition_max_bytes`. Returns the request's number.
+  // `partition_max_bytes`. Returns the request's number. Encode the request before the next call.
   request_number next(protocol::fetch_request& request, std::int32_t partition_max_bytes);
   // An answer without an error was handled. The answers of one session come in the order of its requests.
   void answered(std::int32_t session_id);
@@ -77,6 +77,7 @@ class follower_session {
   std::size_t wanted_ = 0;
   std::unordered_map<partition_key, entry, partition_key_hash> entries_;
   std::deque<partition_key> news_;
+  std::vector<std::byte> orders_;  // the last request has a view of it
 };
 
 }  // namespace jackdaw::broker

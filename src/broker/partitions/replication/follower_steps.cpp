@@ -99,7 +99,7 @@ fetch_quotas follower_steps::quotas_of(const partition& p, const following& f, b
 }
 
 void follower_steps::fetch(partition& p, following& f) {
-  // The leader can still read a fetch that is in flight, and would count its offset after those of the new connection.
+  // A 0.3.0 leader would count the offset of a fetch that is in flight after those of the new connection.
   const bool stays = f.fetch && f.fetch->at.fetch_id != 0 && fetchers_.may_host(f.fetch_host, f.leader);
   const auto host = stays ? f.fetch_host : fetchers_.host_of(f.leader);
   if (host != f.fetch_host) stop_fetching(p, f);
@@ -107,7 +107,7 @@ void follower_steps::fetch(partition& p, following& f) {
   const auto last_fetched = f.out.epoch == f.unlisted_epoch ? leader_epoch{} : f.out.epoch;
   const bool is_new = last.fetch_id == 0 || last.from != f.out.at || last.last_fetched != last_fetched;
   const auto continued = std::exchange(f.continued_fetch, 0);
-  const auto id = !is_new ? last.fetch_id : continued != 0 ? continued : ++last_fetch_id_;
+  const auto id = !is_new ? last.fetch_id : continued != 0 && f.out.at >= last.from ? continued : ++last_fetch_id_;
   const partition_fetch wanted{{p.epoch(), f.out.at, last_fetched, p.log().log_start_offset(), id},
                                quotas_of(p, f, is_new)};
   // The replica may join the ISR, or its throttle may be removed, while it is queued.

@@ -313,7 +313,7 @@ bool partition_roles::fetched(partition& p, const reader_identity& reader, offse
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log().log_end_offset(), from.value(), p.log().log_end_offset().value());
   const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
-  // This may be a delayed fetch from a replaced connection. The current session then reports its offset again.
+  // A 0.3.0 follower may have sent this on a replaced connection. Its current session then reports the offset again.
   if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.cursors().wake(p);
   if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
   propose_isr(p);

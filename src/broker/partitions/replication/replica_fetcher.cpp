@@ -157,12 +157,12 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
   request.replica_state.replica_epoch = epoch_;
   request.min_bytes = config.replica_fetch_min_bytes;
   request.max_bytes = static_cast<std::int32_t>(guaranteed + response->memory.amount());
+  has_window_ = window() > 1 && !holds_quota_;
+  if (has_window_) request.unknown_tags.add({protocol::windowed_fetch_tag, {}});
   const auto number = session_.next(request, config.replica_fetch_max_bytes);
   const bool opens_session = !session_.is_established() && (!is_session_denied_ || session_.has_news());
   // No second request can end the wait of these, and more partitions may be ready.
   request.max_wait_ms = holds_quota_ || opens_session ? 0 : config.replica_fetch_wait_max_ms;
-  has_window_ = window() > 1 && !holds_quota_;
-  if (has_window_) request.unknown_tags.add({protocol::windowed_fetch_tag, {}});
   auto frame = request_frame(fetch_version, protocol::message_ref::of(request));
   JD_ASSERT(frame, to_string(frame.error()));
   ++*in_flight_;
@@ -212,13 +212,13 @@ void replica_fetcher::on_response(follower_session::request_number number,
 void replica_fetcher::distribute(follower_session::request_number number,
                                  const std::shared_ptr<replica_response>& response) {
   std::map<shard_id, std::vector<fetched_partition>> by_owner;
+  protocol::entry_values positions(response->body.unknown_tags);
   for (const auto& topic : response->body.responses) {
     for (const auto& p : topic.partitions) {
       const partition_key key{topic.topic_id, p.partition_index};
       const auto* awaited = session_.awaited_fetch(key, number);
+      const auto position = positions.next(protocol::stream_position{awaited != nullptr ? awaited->from : no_offset});
       if (awaited == nullptr) continue;
-      const auto position =
-          protocol::stream_position::from(p.unknown_tags).value_or(protocol::stream_position{awaited->from});
       const bool is_rejected = p.error_code != error_code::none || p.diverging_epoch.end_offset.value() >= 0;
       const bool has_records = p.records && !p.records->bytes().empty();
       // The leader would repeat a rejection, without waiting, until the owner reacts.

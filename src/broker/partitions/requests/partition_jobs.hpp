@@ -106,10 +106,9 @@ using append_job_ptr = std::unique_ptr<append_job>;
 enum class remote_status : std::uint8_t { none, pending, failed };
 
 enum class read_cause : std::uint8_t {
-  request,          // a read_job
-  advance,          // the reader has fetched from the end of its last row
-  acknowledgement,  // nothing is read
-  news,             // the partition has new records, and the reader has sent nothing
+  request,  // a read_job
+  advance,  // the reader has fetched from the end of its last row
+  news,     // the partition has new records, and the reader has sent nothing
 };
 
 // One partition's part of a fetch, and what was read.
@@ -141,9 +140,8 @@ struct read_item {
   bool is_deferred = false;         // there are records, but the limits of this read allowed none
   bool is_charged = false;          // to the leader's replication quota
   bool is_doubted = false;          // the replica may have got damaged records: they are checked
-  std::uint32_t stream = 0;
-  bool can_stream = false;  // the follower can take further records before it has acknowledged these
-  bool is_watched = false;  // read to its end, where a cursor of the session waits
+  bool can_stream = false;          // the follower can take further records before it has acknowledged these
+  bool is_watched = false;          // read to its end, where a cursor of the session waits
   remote_status remote = remote_status::none;
 };
 

@@ -197,7 +197,6 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   const auto corrupt = p.health().next_corrupt(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
-  if (item.can_stream) item.stream = p.as_leading()->core.stream_of(job.reader.replica);
   auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
   const bool is_at_end = !slow && item.records.size != 0 && item.records_end >= bound;
   if (is_at_end && item.can_stream) p.as_leading()->core.sent_all(job.reader.replica, shard_.now.steady);
@@ -348,9 +347,8 @@ bool partition_reads::acknowledge(const reader_identity& follower, const fetch_t
   auto* p = table_.find({target.topic_id, target.partition});
   read_terms terms;
   terms.reader = follower;
-  read_item item{.target = target, .cause = read_cause::acknowledgement};
-  if (p == nullptr || admit(*p, target, terms) != error_code::none) return false;
-  return target.stream == p->as_leading()->core.stream_of(follower.replica) && find_place(*p, item, terms);
+  read_item item{.target = target};
+  return p != nullptr && admit(*p, target, terms) == error_code::none && find_place(*p, item, terms);
 }
 
 void partition_reads::end_of_batch() {
@@ -520,8 +518,9 @@ bool partition_reads::find_place(partition& p, read_item& item, const read_terms
     item.last_stable_offset = first_replicable_offset(p, item.target.last_fetched_epoch);
     return false;
   }
-  if (!parts && job.reader.is_replica() && item.cause != read_cause::news && !item.target.is_ahead) {
-    if (item.cause != read_cause::acknowledgement) p.as_leading()->core.start_stream(job.reader.replica);
+  const bool is_position = !parts && job.reader.is_replica() && item.cause != read_cause::news && !item.target.is_ahead;
+  if (is_position &&
+      p.as_leading()->core.accept_position(job.reader.replica, job.reader.epoch, item.target.fetch_id, from)) {
     item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
   }

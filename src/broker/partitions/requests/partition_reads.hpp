@@ -38,7 +38,7 @@ class partition_reads {
   void read_logs(read_job_ptr job);
   // The session has fetched from the end of its last row. It gets cursor_news once there is anything to read.
   void advance(fetch_key session, session_slot slot, const fetch_target& target);
-  // Counts a follower's position without reading. False if it is outdated, or a read would be rejected.
+  // Counts a follower's position without reading. False if a read from there would be rejected.
   bool acknowledge(const reader_identity& follower, const fetch_target& target);
   void end_of_batch();
   // Finds a record by timestamp in both tiers. errc::not_leader if the partition is closed meanwhile.

@@ -150,7 +150,8 @@ void read_cursors::end_of_batch(const push_function& push) {
     reader.has_news = false;
     events_.cursors_found(reader.terms.watcher, news);
     news.rows.clear();
-    if (news.rows.capacity() > 4) news.rows.shrink_to_fit();  // thousands of readers can be idle
+    // Thousands of consumers can be idle.
+    if (news.rows.capacity() > 4 && !reader.terms.reader.is_replica()) news.rows.shrink_to_fit();
     news.due.clear();
     news.changed.clear();
     news.bytes = 0;
