@@ -18,13 +18,8 @@ result<bool> has_intact_batch(const result<segment_view>& v, offset at) {
   return *step == scan_step::found && protocol::validate(batches.batch());
 }
 
-bool has_corrupt_txn_index(const partition_log& log, std::size_t index) {
-  const auto& segments = log_upkeep::state_of(log)->segments;
-  // After a truncation, the last index still has the entries of the truncated markers.
-  const offset log_end = log.truncations() == 0 ? log.log_end_offset() : offset{INT64_MAX};
-  const offset end = index + 1 < segments.size() ? segments[index + 1].base() : log_end;
-  return segments[index].has_txn_index() &&
-         txn_index(log_upkeep::disk_of(log), log.directory(), segments[index].base()).is_corrupt(end);
+bool has_corrupt_txn_index(const partition_log& log, const segment& one, offset end) {
+  return one.has_txn_index() && txn_index(log_upkeep::disk_of(log), log.directory(), one.base()).is_corrupt(end);
 }
 
 result<void> recover_outcomes(const partition_log& log, producer_replay& replay, offset rebuild_from) {
@@ -65,7 +60,9 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
   for (; !s.snapshots.empty(); s.snapshots.pop_back()) {
     const offset at = s.snapshots.back();
     const std::string path = segment_path(directory_, at, ".snapshot");
-    if (at > first && at <= log_end_ && has_corrupt_txn_index(*this, s.segment_of(at - 1))) {
+    // After a truncation, the index still has the entries of the truncated markers.
+    if (at > s.last().base() && at <= log_end_ &&
+        has_corrupt_txn_index(*this, s.last(), truncations_ == 0 ? log_end_ : offset{INT64_MAX})) {
       // Only an earlier snapshot can restore the entries. This one must be gone before the index is changed.
       auto removed = disk_.remove(path);
       if (removed || removed.error().code == errc::not_found) removed = disk_.sync_directory(directory_);
@@ -101,6 +98,10 @@ result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offse
   std::vector<aborted_transaction> missing;
   for (std::size_t i = s.segment_of(std::min(replay.from, rebuild_from - 1)); i < s.segments.size(); ++i) {
     const segment& one = s.segments[i];
+    // Truncating an index that the replay has not covered would hide its corruption from the repair.
+    const bool is_covered =
+        i + 1 == s.segments.size() || one.base() >= known_from || s.segments[i + 1].base() > rebuild_from;
+    if (!is_covered && has_corrupt_txn_index(log, one, s.segments[i + 1].base())) continue;
     const auto from = [&replay](offset at) {
       return std::ranges::lower_bound(replay.aborted, at, {}, &aborted_transaction::last_offset);
     };

@@ -1,6 +1,7 @@
 // Recovery of a segment after a kill or a power failure: a torn tail is cut, and batches that damage in the middle
 // separates from the log are put aside.
 #include <algorithm>
+#include <array>
 
 #include "jackdaw/base/assert.hpp"
 #include "log_opener.hpp"
@@ -16,19 +17,6 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
   auto finished = s.finish_index(d, log.directory());
   if (!finished && finished.error().code == errc::no_space && log.topic_id() == metadata_topic_id) return {};
   return finished;
-}
-
-// Notes the batches that start before `end_position` and end below `limit`, whose checksums the caller has verified.
-result<void> note_intact_batches(segment& s, std::uint64_t end_position, offset limit, std::uint32_t index_interval) {
-  header_scanner headers(*s.open_log_file(), s.size_bytes(), end_position, wait_mode::may_wait);
-  for (;;) {
-    const auto step = headers.next();
-    if (!step) return step.error();
-    const auto& batch = headers.header();
-    if (*step != scan_step::found || batch.base_offset() < s.end() || batch.last_offset() >= limit) return {};
-    s.note_batch({batch.base_offset(), batch.last_offset(), headers.size_bytes(), batch.max_timestamp()},
-                 index_interval);
-  }
 }
 
 }  // namespace
@@ -70,46 +58,99 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
   return imported->is_exact ? end < imported->end : checked.damage.empty() || checked.has_invalid_offsets;
 }
 
-// Corruption below the recovery point is no torn write, so it must not end the log. Notes the segment's synced batches
-// again, and each corrupt range between them as one batch.
-result<void> log_opener::keep_synced_batches(std::size_t index, std::uint64_t file_size) {
+// Notes the synced batches before `end_position`, whose checksums the caller has verified. No checksum covers a batch's
+// epoch, so the checkpoint may have to correct it.
+result<void> log_opener::note_intact_batches(segment& s, std::uint64_t end_position, bool corrects_epochs) {
+  header_scanner headers(*s.open_log_file(), s.size_bytes(), end_position, wait_mode::may_wait);
+  for (;;) {
+    const auto step = headers.next();
+    if (!step) return step.error();
+    const auto& batch = headers.header();
+    if (*step != scan_step::found || batch.base_offset() < s.end() || batch.last_offset() >= options.recovery_point)
+      return {};
+    const auto epoch = corrects_epochs ? noted_epochs.epoch_at(batch.base_offset()) : std::nullopt;
+    if (epoch && *epoch != batch.leader_epoch()) {
+      say("corrected the leader epoch of the batch at offset " + std::to_string(batch.base_offset().value()) +
+          " from " + std::to_string(batch.leader_epoch().value()) + " to " + std::to_string(epoch->value()));
+      std::array<std::byte, sizeof(std::int32_t)> field{};
+      store_be(field.data(), epoch->value());
+      const std::array<bytes_view, 1> parts{field};
+      auto written = s.open_log_file()->write_at(parts, headers.position() + protocol::batch_field::leader_epoch);
+      if (written) written = s.open_log_file()->sync();
+      if (!written) return written;
+    }
+    s.note_batch({batch.base_offset(), batch.last_offset(), headers.size_bytes(), batch.max_timestamp()}, interval());
+  }
+}
+
+// The synced part of a corrupt range, if something shows where that ends: an intact batch, the next segment, or a batch
+// inside the range that ends at the recovery point. Otherwise an empty range.
+result<corrupt_range> log_opener::synced_part(std::size_t index, corrupt_range range, std::uint64_t file_size) {
+  const auto& segments = state().segments;
+  if (range.position + range.size_bytes == file_size)
+    range.offsets.end = index + 1 < segments.size() ? segments[index + 1].base() : offset{INT64_MAX};
+  if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= options.recovery_point) return range;
+  const auto end =
+      find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first, synced_end);
+  if (!end) return end.error();
+  range.offsets.end = synced_end;
+  range.size_bytes = *end ? **end - range.position : 0;
+  return range;
+}
+
+// Corruption below the recovery point is no torn write, so it must not end the log. Notes the synced batches again from
+// before `position`, and each corrupt range as one batch. False if it has stopped at a range that has to be truncated.
+result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
+                                             bool corrects_epochs) {
   segment& s = state().segments[index];
-  const offset synced = options.recovery_point;
-  const auto rewound = s.rewind(d, log.directory_, synced, file_size, options.clean_shutdown);
+  const auto rewound = s.rewind(d, log.directory_, options.recovery_point, position, options.clean_shutdown);
   auto view = rewound ? s.view(d, log.directory_) : rewound.error();
   if (!view) return view.error();
-  const offset next = next_records(index);
   view->size_bytes = file_size;
-  view->end = s.base() + std::min<std::int64_t>(next - s.base(), std::int64_t{INT32_MAX} + 1);
+  view->end = s.base() + std::min<std::int64_t>(next_records(index) - s.base(), std::int64_t{INT32_MAX} + 1);
   const auto ranges = walk_segment(*view, s.size_bytes(), {});
-  if (!ranges) return ranges.error().code == errc::unsupported ? result<void>() : ranges.error();
-  // No checksum covers a batch's epoch, so the checkpoint is the better source.
-  log.epochs_.truncate_from_end(s.base());
-  restore_epochs_from(s.base());
-  for (const corrupt_range& range : *ranges) {
-    if (auto noted = note_intact_batches(s, range.position, synced, interval()); !noted) return noted;
-    const bool has_known_end = next != offset{INT64_MAX} || range.position + range.size_bytes < file_size;
-    const bool is_synced = has_known_end && range.offsets.end <= synced;
-    if (!is_synced || s.size_bytes() != range.position || range.size_bytes == 0 || s.end() >= range.offsets.end)
-      return {};
+  if (!ranges) return ranges.error().code == errc::unsupported ? result<bool>(true) : ranges.error();
+  for (const corrupt_range& found : *ranges) {
+    if (auto noted = note_intact_batches(s, found.position, corrects_epochs); !noted) return noted.error();
+    if (s.size_bytes() != found.position || s.end() >= options.recovery_point || found.size_bytes == 0) return true;
+    const auto range = synced_part(index, found, file_size);
+    if (!range) return range.error();
+    if (range->size_bytes == 0 || s.end() >= range->offsets.end || range->offsets.end > view->end) return false;
     report.corrupt_batches.push_back(s.end());
-    s.note_batch({s.end(), range.offsets.end - 1, static_cast<std::uint32_t>(range.size_bytes), {-1}}, UINT32_MAX);
+    s.note_batch({s.end(), range->offsets.end - 1, static_cast<std::uint32_t>(range->size_bytes), {-1}}, UINT32_MAX);
   }
-  return note_intact_batches(s, file_size, synced, interval());
+  if (auto noted = note_intact_batches(s, file_size, corrects_epochs); !noted) return noted.error();
+  return true;
 }
 
 result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t file_size) {
   segment& s = state().segments[index];
+  const leader_epochs epochs = log.epochs_;
+  std::uint64_t from = 0;
   const auto check = [&] {
+    from = s.size_bytes();
     return check_segment(d, log.directory_, s, file_size, next_records(index), interval(), log.epochs_, noted_epochs,
                          content.allows_epoch_decrease);
   };
   auto checked = check();
+  // Only an intact batch shows at which offset the segment would end.
+  while (checked && from != 0 && checked->valid_bytes == from) {
+    if (auto rewound = s.rewind(d, log.directory_, options.recovery_point, from, options.clean_shutdown); !rewound)
+      return rewound.error();
+    log.epochs_ = epochs;
+    checked = check();
+  }
   if (!checked || checked->damage.empty() || !options.keeps_corrupt_batches || imported) return checked;
   // A base offset that is too high is noticed only at the next batch.
   if ((checked->has_invalid_offsets ? s.base() : s.end()) >= options.recovery_point) return checked;
-  if (auto kept = keep_synced_batches(index, file_size); !kept) return kept.error();
-  return check();
+  // Only if the batches contradict each other, because the checkpoint has no checksum either.
+  const bool corrects_epochs = checked->has_invalid_offsets && !content.allows_epoch_decrease;
+  const auto is_kept = keep_synced_batches(index, from, file_size, corrects_epochs);
+  if (!is_kept) return is_kept.error();
+  log.epochs_ = epochs;
+  log.epochs_.truncate_from_end(s.base());
+  restore_epochs_from(s.base());
+  return *is_kept ? check() : segment_check{s.size_bytes(), checked->damage};
 }
 
 // False if the segments behind this one don't continue the log any more.
@@ -126,11 +167,11 @@ result<bool> log_opener::recover(std::size_t index) {
   const std::uint64_t from = s.size_bytes();
   auto checked = check_batches(index, file_size);
   if (!checked) return checked.error();
-  JD_ASSERT(from <= checked->valid_bytes && checked->valid_bytes <= file_size, from, checked->valid_bytes, file_size);
+  JD_ASSERT(checked->valid_bytes <= file_size, checked->valid_bytes, file_size);
   remove_overtaken(index);
   const bool is_last = index + 1 == segments.size();
   const offset limit = is_last ? offset{INT64_MAX} : segments[index + 1].base();
-  if (!trusted) report.bytes_checked += checked->valid_bytes - from;
+  if (!trusted) report.bytes_checked += checked->valid_bytes - std::min(from, checked->valid_bytes);
   // With the next segment right behind it, bytes too many at its end are no loss.
   const bool continued = is_last || s.end() == limit;
   const auto is_intact = continued ? result<bool>(true) : is_compaction_gap(s.end(), limit, *last_indexed);
@@ -179,9 +220,9 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
   // A torn tail has no valid batch behind it: else it is damage.
   bool damaged = !continued || options.clean_shutdown;
   if (is_last && !damaged) {
-    auto behind = valid_batch_behind(**f, checked.valid_bytes, file_size, s.end());
+    auto behind = find_valid_batch(**f, checked.valid_bytes, file_size, s.end());
     if (!behind) return behind.error();
-    damaged = *behind;
+    damaged = behind->has_value();
   }
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +
                             std::to_string(checked.valid_bytes) + " (offset " + std::to_string(s.end().value()) + ")";

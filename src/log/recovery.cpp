@@ -212,7 +212,8 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   }
 }
 
-result<bool> valid_batch_behind(file& f, std::uint64_t position, std::uint64_t file_size, offset next) {
+result<std::optional<std::uint64_t>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                                                      offset next, offset end) {
   constexpr std::size_t header = protocol::batch_header_bytes;
   std::vector<std::byte> window(search_step_bytes + header);
   for (std::uint64_t start = position + 1; start + header <= file_size; start += search_step_bytes) {
@@ -220,13 +221,16 @@ result<bool> valid_batch_behind(file& f, std::uint64_t position, std::uint64_t f
     if (!got) return got.error();
     for (std::size_t i = 0; i < search_step_bytes && i + header <= *got; ++i) {
       if (!may_be_batch(window.data() + i, file_size - start - i, next)) continue;
+      const protocol::batch_view found(bytes_view(window).subspan(i, header));
+      if (end != no_offset && (found.base_offset() >= end || found.next_offset() != end)) continue;
       batch_stream candidate(f, start + i, file_size);
       auto step = candidate.next();
       if (!step) return step.error();
-      if (*step == scan_step::found && protocol::validate(candidate.batch())) return true;
+      if (*step == scan_step::found && protocol::validate(candidate.batch()))
+        return std::optional(candidate.next_position());
     }
   }
-  return false;
+  return std::optional<std::uint64_t>{};
 }
 
 }  // namespace jackdaw::log

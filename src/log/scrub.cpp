@@ -116,7 +116,7 @@ class scrub_step::scan {
   bool has_corrupt_txn_index() const {
     if (at_.aborts && at_.aborts->contradict_index(disk_)) return true;
     return step_.closed_ && step_.closed_->has_txn_index() &&
-           txn_index(disk_, step_.directory_, at_.segment).is_corrupt();
+           txn_index(disk_, step_.directory_, at_.segment).is_corrupt(step_.segment_end_);
   }
 
   std::uint32_t header_crc() {

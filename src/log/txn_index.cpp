@@ -105,7 +105,9 @@ result<std::vector<aborted_transaction>> txn_index::read() const {
   if (!stored) return stored.error();
   auto entries = decode_entries(stored->entries);
   std::size_t intact = 0;
-  while (intact < entries.size() && stored->is_intact(intact)) ++intact;
+  while (intact < entries.size() && stored->is_intact(intact) &&
+         may_follow(entries[intact], intact == 0 ? no_offset : entries[intact - 1].last_offset))
+    ++intact;
   if (intact == stored->count()) return entries;
   if (!exists()) return fail(errc::busy, entries_path_ + " was deleted concurrently");
   return fail(errc::corrupt, "entry " + std::to_string(intact) + " of " + entries_path_ + " is corrupt or missing");
@@ -120,10 +122,7 @@ result<std::vector<aborted_transaction>> txn_index::read_unchecked() const {
 bool txn_index::is_corrupt(offset end) const {
   const auto entries = read();
   if (!entries) return entries.error().code == errc::corrupt;
-  offset last_marker = no_offset;
-  return !std::ranges::all_of(*entries, [&](const aborted_transaction& entry) {
-    return entry.last_offset < end && may_follow(entry, std::exchange(last_marker, entry.last_offset));
-  });
+  return !entries->empty() && entries->back().last_offset >= end;
 }
 
 result<txn_index_files> txn_index::open() const {

@@ -27,11 +27,11 @@ class txn_index {
 
   bool exists() const { return disk_.exists(entries_path_) || disk_.exists(checksums_path_); }
   // All entries, or none without a file. An incomplete entry at the end is ignored. errc::corrupt if an entry is
-  // missing or fails its checksum, errc::busy if the segment is being deleted.
+  // missing, impossible or fails its checksum, errc::busy if the segment is being deleted.
   result<std::vector<aborted_transaction>> read() const;
   // For a repair that has no better source.
   result<std::vector<aborted_transaction>> read_unchecked() const;
-  // Also true if an entry is impossible in a segment that ends at `end`.
+  // Also true if a marker is at or above `end`.
   bool is_corrupt(offset end = offset{INT64_MAX}) const;
 
   // Creates missing files.

@@ -308,6 +308,18 @@ TEST_F(producer_rebuild_test, a_corrupt_or_lost_transaction_index_is_replaced_be
   }
 }
 
+// A replay from an earlier snapshot could miss a marker that compaction has removed.
+TEST_F(producer_rebuild_test, a_corrupt_index_of_a_closed_segment_costs_no_snapshot) {
+  ASSERT_TRUE(log->roll(now));
+  close();
+  disk.flip_bit(index_path, 18, 0);
+  open(false, true);
+  EXPECT_TRUE(has_file("00000000000000000013.snapshot"));
+  EXPECT_FALSE(log->find_aborted(offset{0}).run(offset{13}));
+  repair();
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
 TEST_F(producer_rebuild_test, entries_without_a_checksum_stay_readable_beside_new_ones) {
   close();
   ASSERT_TRUE(disk.remove(dir + "/00000000000000000000.txncrc"));

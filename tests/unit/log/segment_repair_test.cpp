@@ -120,28 +120,6 @@ TEST_F(segment_repair_test, any_flipped_bit_costs_only_its_batch_or_the_one_that
   EXPECT_THAT(corrupt_offsets(), IsEmpty());
 }
 
-TEST_F(segment_repair_test, recovery_keeps_the_synced_batches_after_any_corrupt_header) {
-  for (const std::size_t batch : {0U, 3U, 5U}) {
-    for (std::size_t bit = 0; bit < protocol::batch_header_bytes * 8; ++bit) {
-      flush();
-      corrupt(batch, bit / 8, bit % 8);
-      restart(crash_kind::worst);
-      ASSERT_EQ(log->log_end_offset(), offset{16}) << batch << ' ' << bit << ' ' << report.detail;
-      corrupt(batch, bit / 8, bit % 8);
-      restart(crash_kind::worst);
-      ASSERT_EQ(read_all(), written) << batch << ' ' << bit;
-    }
-  }
-}
-
-TEST_F(segment_repair_test, recovery_keeps_the_synced_batches_after_a_zeroed_range) {
-  zero(2 * batch_bytes, 3 * batch_bytes);
-  restart(crash_kind::worst);
-  EXPECT_THAT(report.corrupt_batches, ElementsAre(offset{4}));
-  repair();
-  EXPECT_EQ(disk.content(first_log_path()), original);
-}
-
 TEST_F(segment_repair_test, restores_several_ranges_of_the_active_segment) {
   corrupt(1, protocol::batch_field::length + 3);
   corrupt(4);

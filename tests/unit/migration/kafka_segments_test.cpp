@@ -140,7 +140,7 @@ TEST_F(kafka_segments, an_indexed_empty_transaction_does_not_end_the_transaction
   ASSERT_TRUE(append(make_batch(1, "v", 1000, from_producer(0, 0, 0, true))).ok());
   ASSERT_TRUE(append(make_marker(0, 0, false), append_origin::coordinator).ok());
   close();
-  ASSERT_TRUE(disk.remove(path_of(4, ".snapshot")));
+  ASSERT_TRUE(disk.remove(path_of(4, ".snapshot")) && disk.remove(path_of(0, ".txncrc")));
   std::vector<std::byte> index(68);
   for (const auto& [position, value] : {std::pair{10, 1}, {18, 1}, {26, 2}, {44, 2}, {52, 3}, {60, 4}})
     store_be<std::int64_t>(index.data() + position, value);

@@ -256,7 +256,13 @@ void partition_reads::name_aborted(partition& p, read_item& item, result<std::ve
   }
   item.records = {};  // or the client would take aborted records for committed ones
   item.available_bytes = 0;
-  if (found.error().code != errc::busy) refuse(p, item, found.error());
+  if (found.error().code == errc::corrupt) {
+    // The repair needs no other replica, so the client can always retry.
+    p.report_corrupt(local_read_offset(p, item));
+    item.error = error_code::kafka_storage_error;
+  } else if (found.error().code != errc::busy) {
+    refuse(p, item, found.error());
+  }
 }
 
 void partition_reads::refuse(partition& p, read_item& item, const error& why) {

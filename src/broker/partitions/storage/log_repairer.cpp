@@ -128,13 +128,13 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
     segment.is_suspect = segment.is_suspect || (i->second && std::ranges::none_of(segment.damage.ranges, explains));
     i = state.to_scan.erase(i);
   }
+  std::erase_if(rebuilt_at_,
+                [this](const auto& entry) { return shard_.now.steady >= entry.second + rebuild_interval; });
+  if (rebuilt_at_.contains({p.key(), offsets.first})) segment.is_suspect = false;
   if (const offset index = segment.damage.corrupt_txn_index; index != no_offset) {
     segment.is_suspect = index == offsets.first;
     if (index >= offsets.end) state.to_scan.emplace(index, true);
   }
-  std::erase_if(rebuilt_at_,
-                [this](const auto& entry) { return shard_.now.steady >= entry.second + rebuild_interval; });
-  if (rebuilt_at_.contains({p.key(), offsets.first})) segment.is_suspect = false;
   state.segments.erase(offsets.first);
   if (segment.is_suspect || !segment.damage.ranges.empty()) state.segments.emplace(offsets.first, std::move(segment));
   publish(p, state);
@@ -291,7 +291,8 @@ void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool c
   const bool helps = std::ranges::any_of(p.health().corrupt, [&](const auto& range) {
     return range.end > p.high_watermark() || (could_not_write && range.copy == copy_state::found);
   });
-  if (helps && shard_.now.steady >= state.may_resign_at && roles_.resign_as_corrupt(p))
+  const bool blocks_readers = could_not_write && damage.corrupt_txn_index == damage.offsets.first;
+  if ((helps || blocks_readers) && shard_.now.steady >= state.may_resign_at && roles_.resign_as_corrupt(p))
     state.may_resign_at = shard_.now.steady + resignation_interval;
 }
 

@@ -1,0 +1,90 @@
+// Recovery keeps the records that follow corruption below the recovery point.
+#include <gmock/gmock.h>
+
+#include "log_fixture.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+class synced_corruption_test : public log_fixture {
+ protected:
+  // Eight synced batches of two records, the last four in a later epoch.
+  void fill(std::size_t value_bytes = 1) {
+    log.reset();
+    ASSERT_TRUE(disk.remove_all(dir) && disk.sync_directory("/data"));
+    open(true);
+    for (int i = 0; i < 8; ++i) put(2, std::string(value_bytes, 'v'), 1000, i < 4 ? 1 : 2);
+    flush();
+    original = disk.content(first_log_path());
+  }
+  void flip(std::size_t batch, std::size_t bit) {
+    disk.flip_bit(first_log_path(), batch * original.size() / 8 + bit / 8, bit % 8);
+  }
+  void reopen(bool is_clean = false) {
+    log.reset();
+    open_options options{dir,      topic,      partition_id{0}, std::make_shared<const log_config>(config),
+                         is_clean, offset{16}, offset{0},       offset{0},
+                         now};
+    options.keeps_corrupt_batches = true;
+    report = {};
+    log = partition_log::open(disk, options, &report).value();
+    log->check();
+  }
+  void add_torn_write() {
+    const std::vector<std::byte> zeros(100);
+    const std::array<bytes_view, 1> parts{zeros};
+    ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->write_at(parts, original.size()));
+  }
+
+  static constexpr std::size_t crc_bit = protocol::batch_field::crc * 8;
+  std::vector<std::byte> original;
+};
+
+TEST_F(synced_corruption_test, no_bit_of_a_header_costs_a_later_batch_or_an_epoch) {
+  for (const std::size_t batch : {0U, 3U, 6U}) {
+    for (std::size_t bit = 0; bit < protocol::batch_header_bytes * 8; ++bit) {
+      ASSERT_NO_FATAL_FAILURE(fill());
+      const auto epochs = log->epochs().entries();
+      flip(batch, bit);
+      if (bit % 2 == 0) add_torn_write();
+      reopen();
+      SCOPED_TRACE(std::to_string(batch) + " " + std::to_string(bit) + " " + report.detail);
+      ASSERT_EQ(log->log_end_offset(), offset{16});
+      ASSERT_EQ(log->size_bytes(), original.size());
+      // An epoch that keeps the order is not noticed.
+      if (bit / 8 >= protocol::batch_field::leader_epoch && bit / 8 < protocol::batch_field::magic) continue;
+      ASSERT_FALSE(report.corrupt_batches.empty());
+      ASSERT_TRUE(log->epochs().entries() == epochs);
+    }
+  }
+}
+
+TEST_F(synced_corruption_test, the_checkpoint_corrects_an_epoch) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  flip(2, protocol::batch_field::leader_epoch * 8);
+  reopen();
+  EXPECT_EQ(disk.content(first_log_path()), original);
+  EXPECT_EQ(log->epochs().latest(), leader_epoch{2});
+}
+
+TEST_F(synced_corruption_test, an_empty_segment_shows_where_the_last_batch_ends) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  ASSERT_TRUE(log->roll(now));
+  flush();
+  flip(7, crc_bit);
+  reopen();
+  EXPECT_EQ(log->log_end_offset(), offset{16});
+  EXPECT_THAT(report.corrupt_batches, ::testing::ElementsAre(offset{14}));
+}
+
+TEST_F(synced_corruption_test, a_corrupt_last_batch_with_an_index_entry_costs_only_itself) {
+  ASSERT_NO_FATAL_FAILURE(fill(5000));
+  close();
+  flip(7, crc_bit);
+  reopen(true);
+  EXPECT_EQ(read_all().size(), 14U);
+  EXPECT_TRUE(report.damaged_below_recovery_point);
+}
+
+}  // namespace
+}  // namespace jackdaw::log
