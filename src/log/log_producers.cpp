@@ -22,6 +22,17 @@ bool has_corrupt_txn_index(const partition_log& log, const segment& one, offset 
   return one.has_txn_index() && txn_index(log_upkeep::disk_of(log), log.directory(), one.base()).is_corrupt(end);
 }
 
+// Whether the segment's index will be truncated, and is corrupt. The repair rebuilds any other, because a replay across
+// compacted data can miss a marker.
+bool needs_index_replay(const partition_log& log, std::size_t index) {
+  const auto& segments = log_upkeep::state_of(log)->segments;
+  // After a truncation, the last index still has the entries of the truncated markers.
+  const offset log_end = log.truncations() == 0 ? log.log_end_offset() : offset{INT64_MAX};
+  const bool is_last = index + 1 == segments.size();
+  const offset end = is_last ? log_end : segments[index + 1].base();
+  return (is_last || end > log.recovery_point()) && has_corrupt_txn_index(log, segments[index], end);
+}
+
 result<void> recover_outcomes(const partition_log& log, producer_replay& replay, offset rebuild_from) {
   if (replay.interrupted.empty()) return {};
   for (const segment& one : log_upkeep::state_of(log)->segments) {
@@ -60,9 +71,7 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
   for (; !s.snapshots.empty(); s.snapshots.pop_back()) {
     const offset at = s.snapshots.back();
     const std::string path = segment_path(directory_, at, ".snapshot");
-    // After a truncation, the index still has the entries of the truncated markers.
-    if (at > s.last().base() && at <= log_end_ &&
-        has_corrupt_txn_index(*this, s.last(), truncations_ == 0 ? log_end_ : offset{INT64_MAX})) {
+    if (at > first && at <= log_end_ && needs_index_replay(*this, s.segment_of(at - 1))) {
       // Only an earlier snapshot can restore the entries. This one must be gone before the index is changed.
       auto removed = disk_.remove(path);
       if (removed || removed.error().code == errc::not_found) removed = disk_.sync_directory(directory_);

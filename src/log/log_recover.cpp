@@ -103,19 +103,26 @@ result<corrupt_range> log_opener::synced_part(std::size_t index, corrupt_range r
 result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
                                              bool corrects_epochs) {
   segment& s = state().segments[index];
-  const auto rewound = s.rewind(d, log.directory_, options.recovery_point, position, options.clean_shutdown);
-  auto view = rewound ? s.view(d, log.directory_) : rewound.error();
-  if (!view) return view.error();
-  view->size_bytes = file_size;
-  view->end = s.base() + std::min<std::int64_t>(next_records(index) - s.base(), std::int64_t{INT32_MAX} + 1);
-  const auto ranges = walk_segment(*view, s.size_bytes(), {});
+  const offset end = s.base() + std::min<std::int64_t>(next_records(index) - s.base(), std::int64_t{INT32_MAX} + 1);
+  const auto walk_from_before = [&](std::uint64_t limit) -> result<std::vector<corrupt_range>> {
+    const auto rewound = s.rewind(d, log.directory_, options.recovery_point, limit, options.clean_shutdown);
+    auto view = rewound ? s.view(d, log.directory_) : rewound.error();
+    if (!view) return view.error();
+    view->size_bytes = file_size;
+    view->end = end;
+    return walk_segment(*view, s.size_bytes(), {});
+  };
+  auto ranges = walk_from_before(position);
+  // Only an intact batch or the segment's base shows at which offset a range starts.
+  if (ranges && s.size_bytes() != 0 && !ranges->empty() && ranges->front().position == s.size_bytes())
+    ranges = walk_from_before(0);
   if (!ranges) return ranges.error().code == errc::unsupported ? result<bool>(true) : ranges.error();
   for (const corrupt_range& found : *ranges) {
     if (auto noted = note_intact_batches(s, found.position, corrects_epochs); !noted) return noted.error();
     if (s.size_bytes() != found.position || s.end() >= options.recovery_point || found.size_bytes == 0) return true;
     const auto range = synced_part(index, found, file_size);
     if (!range) return range.error();
-    if (range->size_bytes == 0 || s.end() >= range->offsets.end || range->offsets.end > view->end) return false;
+    if (range->size_bytes == 0 || s.end() >= range->offsets.end || range->offsets.end > end) return false;
     report.corrupt_batches.push_back(s.end());
     s.note_batch({s.end(), range->offsets.end - 1, static_cast<std::uint32_t>(range->size_bytes), {-1}}, UINT32_MAX);
   }

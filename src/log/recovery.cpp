@@ -193,7 +193,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     if (*step == scan_step::damaged) return segment_check{at, "invalid batch header (expected magic 2)"};
     const auto& batch = batches.batch();
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
-    if (first) epochs.truncate_from_end(batch.base_offset());
+    if (first) epochs.truncate_from_end(std::max(batch.base_offset(), s.end()));
     first = false;
     if (auto valid = protocol::validate(batch); !valid) return segment_check{at, valid.error().detail};
     std::string why = why_not_next(batch, s.end(), limit, allows_epoch_decrease ? std::nullopt : epochs.latest());

@@ -308,6 +308,16 @@ TEST_F(producer_rebuild_test, a_corrupt_or_lost_transaction_index_is_replaced_be
   }
 }
 
+TEST_F(producer_rebuild_test, recovery_restores_a_corrupt_index_before_a_snapshot_inside_a_closed_segment) {
+  close();
+  open(false, true);
+  write('p');
+  ASSERT_TRUE(log->roll(now));
+  disk.flip_bit(index_path, 1, 0);
+  restart(crash_kind::process);
+  EXPECT_THAT(aborted(), ElementsAre(7, 2, 4));
+}
+
 // A replay from an earlier snapshot could miss a marker that compaction has removed.
 TEST_F(producer_rebuild_test, a_corrupt_index_of_a_closed_segment_costs_no_snapshot) {
   ASSERT_TRUE(log->roll(now));

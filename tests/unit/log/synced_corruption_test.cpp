@@ -67,6 +67,25 @@ TEST_F(synced_corruption_test, the_checkpoint_corrects_an_epoch) {
   EXPECT_EQ(log->epochs().latest(), leader_epoch{2});
 }
 
+TEST_F(synced_corruption_test, a_torn_header_after_the_recovery_point_costs_no_epoch) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  const auto epochs = log->epochs().entries();
+  put(1, "unsynced", 1000, 2);
+  disk.flip_bit(first_log_path(), original.size() + 7, 4);  // base offset 0
+  reopen();
+  EXPECT_EQ(log->log_end_offset(), offset{16});
+  EXPECT_TRUE(log->epochs().entries() == epochs);
+}
+
+TEST_F(synced_corruption_test, several_corrupt_indexed_batches_keep_the_earlier_ones) {
+  ASSERT_NO_FATAL_FAILURE(fill(5000));
+  close();
+  flip(5, crc_bit);
+  flip(7, protocol::batch_field::magic * 8);
+  reopen(true);
+  EXPECT_GE(log->log_end_offset(), offset{10});
+}
+
 TEST_F(synced_corruption_test, an_empty_segment_shows_where_the_last_batch_ends) {
   ASSERT_NO_FATAL_FAILURE(fill());
   ASSERT_TRUE(log->roll(now));
