@@ -32,8 +32,13 @@ struct settings_plan {
   std::vector<std::string> warnings;
 };
 
-// Validates changes that set or remove a value.
+// Validates the changes without applying them.
 settings_plan plan_settings(net::client& client, const resource& of, const std::vector<config_change>& changes);
+
+// The plan's warnings. If the current values cannot be read, as without the DescribeConfigs permission, it assumes the
+// worst of them.
+std::vector<std::string> data_loss_warnings(net::client& client, const resource& of,
+                                            const std::vector<config_change>& changes);
 
 // How the change can lose records, or an empty string. Assumes the worst of an unknown value.
 std::string data_loss_warning(const setting_change& change);

@@ -4,6 +4,7 @@
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/log_story.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::admin {
 
@@ -83,6 +84,37 @@ std::string describe_new_limit(const config_key& key, const setting_change& chan
                               : format_bytes(static_cast<double>(limit->integer()));
 }
 
+std::optional<std::string> value_after(const setting& now, const config_change& change) {
+  if (change.operation == config_operation::set) return change.value;
+  if (change.operation == config_operation::remove) return now.inherited;
+  const auto current = now.value.value_or("");
+  std::vector<std::string_view> items;
+  for (const auto item : split(current, ',')) items.push_back(item);
+  for (const auto item : split(change.value, ',')) {
+    std::erase(items, trim(item, " "));
+    if (change.operation == config_operation::append) items.push_back(trim(item, " "));
+  }
+  std::erase(items, std::string_view());
+  return fmt::format("{}", fmt::join(items, ","));
+}
+
+settings_plan plan_from(const std::vector<setting>& current, const std::vector<config_change>& changes) {
+  const bool is_tiered = std::ranges::any_of(
+      current, [](const setting& s) { return s.name == "remote.storage.enable" && s.value == "true"; });
+  settings_plan plan;
+  for (const auto& c : changes) {
+    const auto found = std::ranges::find(current, c.name, &setting::name);
+    const setting now = found == current.end() ? setting{} : *found;
+    plan.changes.push_back({c.name, now.value, value_after(now, c)});
+    auto warning = data_loss_warning(plan.changes.back());
+    if (warning.empty()) continue;
+    if (is_tiered && c.name.starts_with("retention."))
+      warning += " This includes records in tiered storage. To free only disk space, lower local." + c.name + '.';
+    plan.warnings.push_back(std::move(warning));
+  }
+  return plan;
+}
+
 }  // namespace
 
 std::vector<setting> read_settings(net::client& client, const resource& of) {
@@ -140,21 +172,15 @@ std::string data_loss_warning(const setting_change& change) {
 
 settings_plan plan_settings(net::client& client, const resource& of, const std::vector<config_change>& changes) {
   change_configs(client, of, changes, true);
-  const auto current = read_settings(client, of);
-  const bool is_tiered = std::ranges::any_of(
-      current, [](const setting& s) { return s.name == "remote.storage.enable" && s.value == "true"; });
-  settings_plan plan;
-  for (const auto& c : changes) {
-    const auto found = std::ranges::find(current, c.name, &setting::name);
-    const setting now = found == current.end() ? setting{} : *found;
-    plan.changes.push_back({c.name, now.value, c.operation == config_operation::remove ? now.inherited : c.value});
-    auto warning = data_loss_warning(plan.changes.back());
-    if (warning.empty()) continue;
-    if (is_tiered && c.name.starts_with("retention."))
-      warning += " This includes records in tiered storage. To free only disk space, lower local." + c.name + '.';
-    plan.warnings.push_back(std::move(warning));
-  }
-  return plan;
+  return plan_from(read_settings(client, of), changes);
+}
+
+std::vector<std::string> data_loss_warnings(net::client& client, const resource& of,
+                                            const std::vector<config_change>& changes) {
+  if (of.type != resource_type::topic && of.type != resource_type::broker) return {};
+  change_configs(client, of, changes, true);
+  const auto current = attempt([&] { return read_settings(client, of); });
+  return plan_from(current ? *current : std::vector<setting>(), changes).warnings;
 }
 
 }  // namespace jackdaw::admin

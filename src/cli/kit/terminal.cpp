@@ -91,8 +91,10 @@ void progress::clear() {
   if (std::exchange(shown_, false)) std::fputs("\r\033[K", stderr);
 }
 
+bool is_interactive() { return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0; }
+
 std::optional<bool> confirm(std::string_view question) {
-  if (!::isatty(STDIN_FILENO) || !::isatty(STDERR_FILENO)) return std::nullopt;
+  if (!is_interactive()) return std::nullopt;
   std::fprintf(stderr, "%.*s (yes/no) ", static_cast<int>(question.size()), question.data());
   char line[16] = {};
   return std::fgets(line, sizeof line, stdin) != nullptr && std::string_view(line) == "yes\n";

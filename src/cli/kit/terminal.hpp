@@ -55,6 +55,8 @@ class screen {
   termios before_{};
 };
 
+// Whether standard input and standard error are terminals.
+bool is_interactive();
 // Asks on standard error; true for "yes". Nothing where nobody can answer, because there is no terminal.
 std::optional<bool> confirm(std::string_view question);
 

@@ -1,10 +1,16 @@
 // jackdaw config describe|set|unset
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <cstdio>
 
 #include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/settings.hpp"
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/shell_words.hpp"
+#include "kit/terminal.hpp"
 #include "kit/verbs.hpp"
+#include "topic.hpp"
 
 namespace jackdaw::cli {
 
@@ -58,6 +64,7 @@ struct change_configs_options {
   std::string name;
   std::vector<std::string> items;
   bool validate_only = false;
+  bool yes = false;
 };
 
 // Brokers keep a setting of theirs that they don't know, where it does nothing: a slip would go unseen.
@@ -77,7 +84,7 @@ void change(context& ctx, const change_configs_options& o, bool is_unset) {
   const std::vector<std::string> none;
   auto changes = parse_changes(is_unset ? none : o.items, is_unset ? o.items : none);
   check_spelling(of, changes);
-  change_configs(ctx.client(), of, changes, o.validate_only);
+  confirm_and_change_configs(ctx, of, changes, o.validate_only, o.yes);
   ctx.note(of.describe() + (o.validate_only ? ": can be changed (dry run)" : ": changed"));
 }
 
@@ -90,9 +97,20 @@ void add_change(command verb, change_configs_options& o, const char* help) {
   add_resource(verb, o.type, o.name);
   verb.add_option("changes", o.items, help).required();
   verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
+  verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
 }
 
 }  // namespace
+
+void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
+                                bool validate_only, bool is_confirmed) {
+  const auto warnings =
+      is_interactive() ? admin::data_loss_warnings(ctx.client(), of, changes) : std::vector<std::string>();
+  for (const auto& warning : warnings) fmt::print(stderr, "Warning: {}\n", warning);
+  if (!warnings.empty() && !validate_only && !is_confirmed && !confirm("Change " + of.describe() + '?').value_or(false))
+    throw failure{exit_status::failed, "cancelled; nothing was changed"};
+  change_configs(ctx.client(), of, changes, validate_only);
+}
 
 void add_config(command app, context& ctx) {
   const command noun = add_noun(app, "config", "Manage the configuration of topics, brokers, groups and loggers");

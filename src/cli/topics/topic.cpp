@@ -128,11 +128,12 @@ struct alter_options {
   std::vector<std::string> set;
   std::vector<std::string> unset;
   bool validate_only = false;
+  bool yes = false;
 };
 
 void alter(context& ctx, const alter_options& o) {
   auto changes = parse_changes(o.set, o.unset);
-  change_configs(ctx.client(), {resource_type::topic, o.name}, changes, o.validate_only);
+  confirm_and_change_configs(ctx, {resource_type::topic, o.name}, changes, o.validate_only, o.yes);
   ctx.note(topic_named(o.name) + (o.validate_only ? " can be changed (dry run)" : " changed"));
 }
 
@@ -161,6 +162,7 @@ void add_topic(command app, context& ctx) {
         verb.add_option("-s,--set", o.set, "key=value; key+=item and key-=item for lists").repeatable();
         verb.add_option("-u,--unset", o.unset, "Key to reset to its default").repeatable();
         verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
+        verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
       },
       alter);
   add_verb<delete_topics_options>(

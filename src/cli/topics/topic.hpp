@@ -1,6 +1,7 @@
 // The verbs of `topic` that have a file of their own.
 #pragma once
 
+#include "jackdaw/admin/configs.hpp"
 #include "kit/verbs.hpp"
 
 namespace jackdaw::cli {
@@ -8,5 +9,9 @@ namespace jackdaw::cli {
 void add_topic_list(command noun, context& ctx);
 void add_topic_describe(command noun, context& ctx);
 void add_topic_elect(command noun, context& ctx);
+
+// On a terminal, first shows how the changes can lose records and asks for confirmation.
+void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
+                                bool validate_only, bool is_confirmed);
 
 }  // namespace jackdaw::cli
