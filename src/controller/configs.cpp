@@ -12,6 +12,7 @@
 #include "jackdaw/controller/cordon.hpp"
 #include "link_parts.hpp"
 #include "partition_steps.hpp"
+#include "protected_topics.hpp"
 #include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
@@ -26,7 +27,8 @@ class config_changer {
       : image_(image),
         older_voter_(older_voter),
         layers_{nullptr, nullptr, &image.configs(config_resource::broker, metadata::default_broker_resource),
-                &config.settings} {}
+                &config.settings},
+        protection_(image, config) {}
 
   decision<std::vector<altered_resource>> decide(const std::vector<resource_edits>& resources, bool validate_only) {
     std::map<std::pair<std::int8_t, std::string_view>, int> times;
@@ -65,6 +67,7 @@ class config_changer {
     if (auto checked = check_topic_config(without_imported(r, config_scope::topic, after.configs), layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
     if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;
+    if (auto v = protection_.accept(config_resource::topic, r.name, after.configs, r.replaces_all); !v.ok()) return v;
     keep(r, config_scope::topic, after.configs, row);
     add_tiering_records(image_, image_.find_topic(r.name)->id(), after.configs, out_.records);
     if (changes_min_insync_replicas(r, after.configs)) {
@@ -90,6 +93,7 @@ class config_changer {
     if (auto v = check_tiered_defaults(image_, r.name, after.configs, layers_); !v.ok()) return v;
     if (has_cordon(changed) && row.name != std::to_string(std::stoi(row.name)))
       return refuse(error_code::invalid_request, "Invalid broker ID " + row.name + ": remove the leading zeros");
+    if (auto v = protection_.accept(config_resource::broker, r.name, after.configs, r.replaces_all); !v.ok()) return v;
     keep(r, config_scope::broker, after.configs, row);
     if (has_cordon(before(r)) && !has_cordon(after.configs)) {
       // The broker has missed new partitions, and a cancelled decommission may have emptied it.
@@ -167,6 +171,7 @@ class config_changer {
   const metadata::image& image_;
   std::optional<broker_id> older_voter_;
   config_layers layers_;
+  protection_guard protection_;
   decision<std::vector<altered_resource>> out_;
 };
 

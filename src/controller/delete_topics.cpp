@@ -5,6 +5,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "link_parts.hpp"
+#include "protected_topics.hpp"
 #include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
@@ -85,6 +86,7 @@ class topic_deleter {
     if (w.name && identified_.contains(topic->id()))
       return refuse(error_code::invalid_request, "The provided topic name maps to an ID that was already supplied.");
     if (!config_.delete_topic_enable) return refuse(error_code::topic_deletion_disabled, "Topic deletion is disabled.");
+    if (auto v = check_topic_deletion(image_, config_, topic->name()); !v.ok()) return v;
     if (auto v = take_from(quota_, topic->partition_count()); !v.ok()) return v;
     row.name = topic->name();
     JD_ASSERT(image_.find_topic(row.id) == topic, topic->name());  // by name and by id it is the same topic

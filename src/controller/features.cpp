@@ -136,6 +136,7 @@ std::vector<metadata::feature_support> features_of_registration() {
   all.push_back({std::string(schemas_feature), 0, schemas_level});
   all.push_back({std::string(metadata::directories_feature), 0, 1});
   all.push_back({std::string(handover_feature), 0, 1});
+  all.push_back({std::string(protection_feature), 0, 1});
   return all;
 }
 

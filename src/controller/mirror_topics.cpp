@@ -11,6 +11,7 @@
 #include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
+#include "protected_topics.hpp"
 #include "unallocated.hpp"
 
 namespace jackdaw::controller {
@@ -202,6 +203,13 @@ class mirror_updater {
     return placed.outcome;
   }
 
+  // After a rejection, the other configs are still copied.
+  verdict copy_configs(const metadata::topic& topic, config_map configs, mirror_topic& mirror) {
+    auto outcome = keep_protected_configs(image_, context_.config, topic.name(), configs);
+    set_followed_configs(image_, topic.name(), configs, mirror, out_.records);
+    return outcome;
+  }
+
   // The three parts are independent: an invalid config must not hold back the epochs, which fetching needs.
   verdict follow(const metadata::topic& topic, const mirror_topic& mirror, const mirror_update& u) {
     if (mirror.state != mirror_state::mirroring) return wrong_state(mirror, u);
@@ -217,9 +225,10 @@ class mirror_updater {
       if (link::needs_higher_epoch(topic.partition(partition_id{p}).leader_epoch, u.source_epoch))
         set_epoch(topic, partition_id{p}, epoch);
     }
-    const auto followed = select_followed_configs(context_, u);
-    if (u.configs && followed.outcome.ok())
-      set_followed_configs(image_, topic.name(), followed.configs, next, out_.records);
+    auto followed = select_followed_configs(context_, u);
+    if (u.configs && followed.outcome.ok()) {
+      if (auto v = copy_configs(topic, followed.configs, next); !v.ok()) followed.outcome = std::move(v);
+    }
     if (next != mirror) store(topic.id(), std::move(next));
     const auto grown = add_partitions(topic, u.partition_count, epoch);
     return grown.ok() ? followed.outcome : grown;
@@ -278,7 +287,7 @@ class mirror_updater {
     if (auto v = add_partitions(topic, u.partition_count, epoch); !v.ok()) return v;
     set_epochs(topic, epoch);
     auto mirror = new_mirror(u);
-    if (u.configs) set_followed_configs(image_, topic.name(), followed.configs, mirror, out_.records);
+    if (u.configs) copy_configs(topic, followed.configs, mirror);  // the next follow() reports a rejection
     mirror.fork_epoch = u.fork_epoch;
     for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
     if (old != nullptr && old->source_cluster_id != link_.source_cluster_id) with_new_source_.insert(topic.id());

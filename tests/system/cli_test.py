@@ -67,6 +67,37 @@ class CommandLine(unittest.TestCase):
     def lag(self, group):
         return sum(row['lag'] for row in self.rows('group', 'offsets', group))
 
+    def test_a_config_change_that_deletes_records_needs_confirmation_on_a_terminal(self) -> None:
+        self.jackdaw('topic', 'create', self.name, '-c', 'retention.ms=7d')
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        cases = [(b'no\n', ['retention.ms=6000'], FAILED, '604800000'), (b'', ['retention.ms=6000', '--dry-run'], OK, '604800000'),
+                 (b'yes\n', ['retention.ms=6000'], OK, '6000'), (b'', ['retention.ms=5000', '--yes'], OK, '5000'),
+                 (b'no\n', ['cleanup.policy+=compact'], FAILED, '5000')]
+        for typed, arguments, status, retention in cases:
+            os.write(keyboard, typed)
+            done = subprocess.run([BIN / 'jackdaw', 'config', 'set', 'topic', self.name, *arguments], stdin=terminal,
+                                  stderr=terminal, timeout=60, check=False, env=self.environment)
+            self.assertEqual(done.returncode, status, arguments)
+            self.assertEqual(self.rows('config', 'describe', 'topic', self.name, 'retention.ms')[0]['value'], retention)
+        self.assertIn(b'Warning: retention.ms: records older than', os.read(keyboard, 65536))
+        self.assertNotIn('Warning', self.jackdaw('topic', 'alter', self.name, '--set', 'retention.ms=4000')[1])
+
+    def test_a_protected_topic_keeps_its_records(self) -> None:
+        self.topic_with(['kept'])
+        self.jackdaw('config', 'set', 'topic', self.name, 'jackdaw.deletion.protection=true')
+        for command in ('topic', 'delete', self.name), ('topic', 'alter', self.name, '--set', 'retention.ms=1'):
+            self.assertIn('jackdaw.deletion.protection=false', self.jackdaw(*command, status=FAILED)[1])
+        with tempfile.NamedTemporaryFile('w') as file:
+            json.dump({'version': 1, 'partitions': [{'topic': self.name, 'partition': p, 'offset': -1} for p in range(4)]}, file)
+            file.flush()
+            done = subprocess.run(['kafka-delete-records', '--bootstrap-server', f'127.0.0.1:{self.broker.port}',
+                                   '--offset-json-file', file.name], executable=BIN / 'jackdaw', capture_output=True, text=True,
+                                  timeout=60, check=False)
+        self.assertEqual(done.stdout.count('\terror: '), 4, done.stdout + done.stderr)
+        self.assertEqual(self.jackdaw('consume', self.name, '--from-beginning', '--until', 'end')[0], 'kept\n')
+
     def test_settings_take_units(self) -> None:
         self.jackdaw('topic', 'create', self.name, '-c', 'retention.ms=7d')
         self.jackdaw('topic', 'alter', self.name, '--set', 'retention.bytes=50G')

@@ -76,6 +76,8 @@ inline constexpr std::int16_t schemas_level = 1;
 
 // Also only in registrations: the broker supports PrepareHandover. 0.3.0 does not.
 inline constexpr std::string_view handover_feature = "jackdaw.handover";
+// The same for deletion protection.
+inline constexpr std::string_view protection_feature = "jackdaw.protection";
 
 // Only features that Jackdaw really has: clients behave differently at these levels.
 std::span<const feature_range> supported_features() noexcept;

@@ -1,8 +1,10 @@
 #include "jackdaw/admin/record_deletion.hpp"
 #include <algorithm>
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/protocol/messages/delete_records.hpp"
 
 namespace jackdaw::admin {
@@ -95,7 +97,13 @@ class record_deleter {
   }
 
   failure rejection(partition_id id, code why) const {
-    return refused(topic_named(topic_) + " partition " + std::to_string(id.value()), why);
+    const auto partition = topic_named(topic_) + " partition " + std::to_string(id.value());
+    if (why != code::policy_violation) return refused(partition, why);
+    auto out =
+        refused(partition, why,
+                "the topic has jackdaw.deletion.protection=true, is a mirror, or lacks delete in cleanup.policy");
+    out.message.clear();  // the broker sent none, so kafka-delete-records prints Kafka's text
+    return out;
   }
 
   net::client& client_;
@@ -113,6 +121,22 @@ void require_delete_policy(net::client& client, const std::string& topic) {
                   "records can be deleted only if cleanup.policy includes delete");
 }
 
+void require_no_protection(net::client& client, const std::string& topic) {
+  const auto response = describe_topic_configs(client, {topic}, {std::string(topic_protection_key)});
+  config_map own;
+  config_map defaults;
+  for (const auto& described : response.body.results) {
+    for (const auto& c : described.configs) {
+      if (c.name != topic_protection_key || !c.value) continue;
+      defaults.emplace(default_protection_key, *c.value);
+      if (c.config_source == source_topic) own.emplace(topic_protection_key, *c.value);
+    }
+  }
+  const config_layers layers{.resource = &own, .dynamic_default = &defaults};
+  if (const auto violation = find_protection_violation(topic, topic_operation::delete_records, layers))
+    throw refused(topic_named(topic), protocol::error_code::policy_violation, violation->message);
+}
+
 }  // namespace
 
 std::vector<planned_deletion> plan_deletion(net::client& client, const std::string& topic, const deletion_goal& goal) {
@@ -121,6 +145,7 @@ std::vector<planned_deletion> plan_deletion(net::client& client, const std::stri
   std::ranges::sort(partitions);
   if (std::ranges::adjacent_find(partitions) != partitions.end()) throw usage("a partition is listed twice");
   require_delete_policy(client, topic);
+  require_no_protection(client, topic);
   auto firsts = list_offsets(client, topic, partitions, earliest_offset);
   // Before the timestamp lookup: if that finds nothing, all records below this end are older.
   auto ends = list_offsets(client, topic, partitions, latest_offset);

@@ -110,6 +110,9 @@ constexpr key_row broker_own_table[] = {
      "Number of partitions in the cluster above which new partitions get their logs only at the first write. That "
      "write "
      "needs the active controller, whose value applies. 0 means always, and -1 never."},
+    {"jackdaw.log.deletion.protection", boolean, "false", any, cluster_wide, medium, honoured, "",
+     "Default for the topic config `jackdaw.deletion.protection`. It allows Kafka Streams to purge its repartition "
+     "topics. Set it dynamically for all brokers, so that dedicated controllers also apply it."},
     {"jackdaw.log.format", &broker_config::log_format, "text", one_of("text,json"), read_only, low, honoured, "",
      "Format of the server log: plain text, or one JSON object per line."},
     {"jackdaw.log.level", &broker_config::log_level, "info", one_of("trace,debug,info,warn,error"), read_only, low,

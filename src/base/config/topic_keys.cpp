@@ -57,6 +57,9 @@ constexpr key_row topic_table[] = {
      "", "Approximate number of log bytes between offset index entries.", "log.index.interval.bytes"},
     {"internal.segment.bytes", int32, null, any, cluster_wide, medium, ignored, no_internals,
      "Segment size below the usual minimum, for Apache Kafka's tests.", "", internal},
+    {"jackdaw.deletion.protection", boolean, "false", any, cluster_wide, medium, honoured, "",
+     "Whether deleting the topic, DeleteRecords and config changes that discard records are rejected.",
+     "jackdaw.log.deletion.protection"},
     {"jackdaw.remote.allow.missing.state", &topic_config::remote_allow_missing_state, "false", any, cluster_wide, low,
      honoured, "",
      "Whether a replica can start at the end of the remote log without producer state if the index object there is "

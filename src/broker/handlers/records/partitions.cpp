@@ -3,10 +3,12 @@
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"
 #include "handlers/transactions/marker_survey.hpp"
+#include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/protocol/messages/delete_records.hpp"
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -86,6 +88,9 @@ task<> handle_delete_records(request_ptr r) {
     q->before = entry.offset;  // if a partition is named twice, the last offset counts
     q->from = origin_of(*r);
     q->at_most = duration_of_ms(asked.timeout_ms);
+    const auto layers = layers_for_topic(*shard.image, shard.config(), name.topic);
+    if (q->error == error_code::none && find_protection_violation(name.topic, topic_operation::delete_records, layers))
+      q->error = error_code::policy_violation;
     if (is_internal_topic(name.topic)) q->error = error_code::invalid_topic_exception;
   });
   co_await on_owners(shard, &questions.all, delete_before);
