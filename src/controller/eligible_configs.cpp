@@ -1,6 +1,5 @@
 #include "eligible_configs.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "jackdaw/base/config_lookup.hpp"
@@ -8,22 +7,14 @@
 #include "partition_visits.hpp"
 
 namespace jackdaw::controller {
-namespace {
-
-std::size_t min_insync_replicas(const config_layers& layers) {
-  return static_cast<std::size_t>(
-      std::max(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers), 1));
-}
-
-}  // namespace
 
 void forget_eligible(const metadata::topic& topic, const config_layers& layers, std::vector<metadata::record>& out) {
-  std::optional<std::size_t> min;
+  std::optional<std::int32_t> min;
   for (partition_id p{0}; topic.has(p); p = after(p)) {
     const auto& state = topic.partition(p);
     if (state.elr.empty()) continue;
-    if (!min) min = min_insync_replicas(layers);
-    if (state.isr.size() < std::min(*min, state.replicas.size())) continue;
+    if (!min) min = setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers);
+    if (state.isr.size() < state.effective_min_isr(*min)) continue;
     auto next = state;
     next.elr = next.last_known_elr = {};
     ++next.partition_epoch;

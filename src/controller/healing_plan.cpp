@@ -22,11 +22,8 @@ bool is_safe_to_move(cluster_rules& rules, const metadata::topic& topic, const m
   if (state.is_unallocated) return true;
   const bool gains_replica = state.replicas.contains(rebuilt) && !state.isr.contains(rebuilt);
   if (!gains_replica && !state.elr.empty()) return false;
-  const auto min_isr = static_cast<std::size_t>(std::max(rules.demands_of(topic).min_insync_replicas, 1));
-  if (gains_replica) return state.isr.size() + 1 >= std::min(min_isr, state.replicas.size());
-  // The leader caps min.insync.replicas at the number of replicas, including the new one. With fewer in-sync replicas,
-  // it would reject acks=all writes until the copy is complete.
-  return state.isr.size() >= std::min(min_isr, state.replicas.size() + 1);
+  return state.isr.size() + (gains_replica ? 1 : 0) >=
+         state.effective_min_isr(rules.demands_of(topic).min_insync_replicas);
 }
 
 struct planner_input {

@@ -97,8 +97,7 @@ class partition_step {
   }
 
   bool is_below_min(std::size_t in_sync) const {
-    const auto min = static_cast<std::size_t>(std::max(demands_.min_insync_replicas, 1));
-    return in_sync < std::min(min, next_.replicas.size());
+    return in_sync < next_.effective_min_isr(demands_.min_insync_replicas);
   }
 
   // While the ISR is below min.insync.replicas nothing is acknowledged, so a replica that was in sync when it fell

@@ -30,7 +30,7 @@ partition_leader::partition_leader(const start& s, const leader_settings& settin
   JD_ASSERT(s.high_watermark <= log_end_, s.high_watermark.value(), log_end_.value());
   JD_ASSERT(has(s.isr, s.self), s.self.value());
   JD_ASSERT(has(s.replicas, s.self), s.self.value());
-  isr_decided(s.replicas, s.isr, s.partition_epoch, now);
+  isr_decided(s.replicas, s.isr, s.partition_epoch, now, s.adding);
 }
 
 partition_leader::follower_state* partition_leader::find(broker_id id) noexcept {
@@ -77,8 +77,10 @@ void partition_leader::log_starts_at(broker_id follower, offset log_start) {
 }
 
 bool partition_leader::isr_decided(std::span<const broker_id> replicas, std::span<const broker_id> isr,
-                                   std::int32_t partition_epoch, time_point now) {
+                                   std::int32_t partition_epoch, time_point now, std::size_t adding) {
   JD_ASSERT(partition_epoch >= partition_epoch_, partition_epoch, partition_epoch_);
+  JD_ASSERT(adding < replicas.size(), adding, replicas.size());
+  replication_factor_ = replicas.size() - adding;
   replica_order_.assign(replicas.begin(), replicas.end());
   std::vector<follower_state> next;
   for (const broker_id id : replicas) {
@@ -192,8 +194,8 @@ std::vector<broker_id> partition_leader::isr() const {
 }
 
 bool partition_leader::has_enough_replicas() const noexcept {
-  const auto wanted = std::min<std::size_t>(static_cast<std::size_t>(std::max(settings_.min_insync_replicas, 1)),
-                                            followers_.size() + 1);
+  const auto wanted =
+      std::min<std::size_t>(static_cast<std::size_t>(std::max(settings_.min_insync_replicas, 1)), replication_factor_);
   return isr_size_ >= wanted;
 }
 

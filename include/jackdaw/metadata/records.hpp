@@ -4,6 +4,7 @@
 // The records of one raft entry are applied together or not at all.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -63,6 +64,13 @@ struct partition_state {
   // No replica has ever accepted a record, so none has a log. The controller alone maintains the ISR. The leader clears
   // the flag with AlterPartition before the first append, and it is never set again.
   bool is_unallocated = false;
+
+  // A replica that a reassignment is adding does not count until the reassignment completes.
+  std::size_t replication_factor() const noexcept { return replicas.size() - adding_replicas.size(); }
+  // The ISR size that acks=all needs: min.insync.replicas, capped at the replication factor.
+  std::size_t effective_min_isr(std::int64_t configured) const noexcept {
+    return std::min(static_cast<std::size_t>(std::max<std::int64_t>(configured, 1)), replication_factor());
+  }
 
   bool operator==(const partition_state&) const noexcept = default;
 };

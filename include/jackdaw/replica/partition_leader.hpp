@@ -50,6 +50,7 @@ class partition_leader {
     offset log_end;                       // where this leader's epoch begins
     offset high_watermark;                // as it was known locally
     offset held_end = no_offset;          // end of the records that count as held, if not all: the rest isn't synced
+    std::size_t adding = 0;               // how many of `replicas` do not count towards the replication factor
   };
   partition_leader(const start& s, const leader_settings& settings, time_point now);
 
@@ -64,7 +65,7 @@ class partition_leader {
   // The start of the follower's log, from the same fetch.
   void log_starts_at(broker_id follower, offset log_start);
   bool isr_decided(std::span<const broker_id> replicas, std::span<const broker_id> isr, std::int32_t partition_epoch,
-                   time_point now);
+                   time_point now, std::size_t adding = 0);
   // Does nothing if that proposal isn't open any more: a later one may be.
   bool isr_refused(std::uint64_t number, time_point now);
   bool settings_changed(const leader_settings& settings);
@@ -90,8 +91,8 @@ class partition_leader {
   std::size_t isr_size() const noexcept { return isr_size_; }
   bool has_all_in_sync() const noexcept { return isr_size_ == followers_.size() + 1; }
   std::vector<broker_id> isr() const;
-  // Whether acks=all may be accepted at all (else NOT_ENOUGH_REPLICAS): a partition with fewer replicas than
-  // min.insync.replicas is held to the number it has.
+  // Whether acks=all may be accepted at all (else NOT_ENOUGH_REPLICAS): min.insync.replicas is capped at the
+  // replication factor.
   bool has_enough_replicas() const noexcept;
   // For a request whose last record is before `end`.
   acks_all check(offset end) const noexcept;
@@ -153,6 +154,7 @@ class partition_leader {
   std::vector<broker_id> replica_order_;
   std::vector<follower_state> followers_;
   std::size_t isr_size_ = 1;
+  std::size_t replication_factor_ = 1;
   offset epoch_start_;
   offset log_end_;
   offset high_watermark_;

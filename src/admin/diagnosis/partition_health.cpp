@@ -139,9 +139,10 @@ void explain_leader(const partition_state& p, findings& out) {
   out.add(finding_kind::not_preferred, p, leads + "is not in sync", "wait for the preferred replica to catch up");
 }
 
-// More than there are replicas aren't asked for.
+// As metadata::partition_state::effective_min_isr(). `adding` comes from another response than `replicas`.
 std::int32_t demanded(const partition_state& p) {
-  return std::min(p.min_in_sync, static_cast<std::int32_t>(p.replicas.size()));
+  const auto factor = std::ranges::count_if(p.replicas, [&p](broker_id id) { return !contains(p.adding, id); });
+  return std::min(p.min_in_sync, static_cast<std::int32_t>(factor));
 }
 
 std::string wants(const partition_state& p) {

@@ -35,11 +35,7 @@ std::string min_in_sync_warning(std::size_t before, std::size_t after, std::opti
         *min_in_sync, counted(after, "replica"));
   if (after <= *min_in_sync && after > 1)
     return fmt::format(
-        "min.insync.replicas is {}: writes with acks=all will be rejected whenever one replica is offline{}.",
-        *min_in_sync, after > before ? ", and can be rejected until the new replicas are in sync" : "");
-  if (before < *min_in_sync && after > before)
-    return fmt::format(
-        "min.insync.replicas is {}: writes with acks=all can be rejected until the new replicas are in sync.",
+        "min.insync.replicas is {}: writes with acks=all will be rejected whenever one replica is offline.",
         *min_in_sync);
   return {};
 }

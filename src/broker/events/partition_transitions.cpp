@@ -123,7 +123,7 @@ void partition_transitions::compare_isr(const state& old, const state& now) {
 }
 
 bool partition_transitions::is_under_min_isr(const state& s) const noexcept {
-  return s.isr.size() < std::min(min_isr_, s.replicas.size());
+  return s.isr.size() < s.effective_min_isr(static_cast<std::int64_t>(min_isr_));
 }
 
 std::string_view partition_transitions::why_unavailable(broker_id id, const state& now,

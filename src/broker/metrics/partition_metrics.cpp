@@ -48,8 +48,7 @@ void partition_metrics::add(const metadata::topic& topic, partition_id id) {
 }
 
 std::size_t partition_metrics::min_isr(const metadata::topic& topic, const metadata::partition_state& state) {
-  return std::min(static_cast<std::size_t>(std::max(shard_.partitions.min_insync_replicas(topic), 1)),
-                  state.replicas.size());
+  return state.effective_min_isr(shard_.partitions.min_insync_replicas(topic));
 }
 
 void partition_metrics::add_state(const metadata::topic& topic, const metadata::partition_state& state,

@@ -105,7 +105,7 @@ class degraded_counter {
   void set_symptom(const metadata::partition_state& p, std::int32_t min_isr) {
     const std::int64_t leadership = p.leader.value() < 0 ? 0 : p.leader == p.replicas[0] ? 1 : 2;
     symptom_ = {leadership,
-                std::min<std::int64_t>(min_isr, std::ssize(p.replicas)),
+                static_cast<std::int64_t>(p.effective_min_isr(min_isr)),
                 std::ssize(p.replicas),
                 std::ssize(p.isr),
                 std::ssize(p.adding_replicas),

@@ -43,6 +43,13 @@ TEST(partition_health, a_single_replica_is_enough_where_there_is_no_other) {
   EXPECT_TRUE(explain({p}, serving({1, 2})).empty());
 }
 
+TEST(partition_health, moving_a_single_replica_is_not_below_the_minimum) {
+  auto p = health_of(0, 1, {1, 2}, {1});
+  p.adding = health_ids({2});
+  p.min_in_sync = 2;
+  EXPECT_EQ(explain({p}, serving({1, 2})).at(0).is, problem::at_min_in_sync);
+}
+
 TEST(partition_health, partitions_with_the_same_reason_come_together) {
   const auto found = explain(
       {health_of(2, 1, {1, 2, 3}, {1, 2}), health_of(0, 2, {2, 3, 1}, {1, 2}), health_of(1, 1, {1, 3, 2}, {1, 2})},

@@ -25,13 +25,13 @@ TEST(replication_factor, a_safe_change_has_no_warning) {
   EXPECT_EQ(factor_warnings(2, 3, 2), "");
   EXPECT_EQ(factor_warnings(4, 3, 2, 1), "");
   EXPECT_EQ(factor_warnings(1, 2, 1), "");
+  EXPECT_EQ(factor_warnings(1, 3, 2), "");
 }
 
 TEST(replication_factor, warns_of_lower_durability_or_availability) {
   const std::pair<std::string, const char*> cases[] = {
       {factor_warnings(3, 2, 3), "below min.insync.replicas (3)"},
       {factor_warnings(3, 2, 2), "whenever one replica is offline"},
-      {factor_warnings(1, 3, 2), "until the new replicas are in sync"},
       {factor_warnings(3, 1, 1), "With one replica"},
       {factor_warnings(3, 2, std::nullopt), "could not be checked"},
       {factor_warnings(3, 2, 1, 2), "keeps replicas that are not in sync"}};

@@ -56,6 +56,16 @@ TEST_F(eligible_replicas, the_smaller_of_min_insync_replicas_and_of_the_replicas
   EXPECT_EQ(now("small"), "leader 1 isr 1,2");
 }
 
+TEST_F(eligible_replicas, exclude_an_adding_replica_that_the_leader_does_not_need) {
+  auto s = c_.state("t");
+  s.adding_replicas = {broker_id(2), broker_id(3)};
+  s.isr = {broker_id(1), broker_id(2)};
+  c_.change("t", s);
+  c_.fence(2);
+  EXPECT_TRUE(c_.state("t").elr.empty()) << "broker 1 commits alone, as before the reassignment";
+  EXPECT_EQ(ids(c_.state("t").isr), std::vector{1});
+}
+
 TEST_F(eligible_replicas, who_comes_back_from_an_unclean_end_is_none_any_more) {
   c_.broker(4);
   c_.fence(3).fence(2).fence(1).restart(1, false);

@@ -101,7 +101,7 @@ class random_cluster : public walking_cluster {
     const auto& all = image().configs(metadata::config_resource::broker, "");
     const auto at = own.find("min.insync.replicas");
     const std::string& value = at != own.end() ? at->second : all.find("min.insync.replicas")->second;
-    return std::min<std::size_t>(std::stoul(value), s.replicas.size());
+    return std::min<std::size_t>(std::stoul(value), s.replicas.size() - s.adding_replicas.size());
   }
 
   // ---- what happens

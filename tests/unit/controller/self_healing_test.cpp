@@ -85,11 +85,11 @@ TEST_F(self_healing, restores_min_insync_replicas_before_it_removes_the_offline_
   for (std::int32_t p = 0; p < partitions; ++p) EXPECT_EQ(state("t", p).isr.size(), 3U);
 }
 
-TEST_F(self_healing, starts_no_move_that_would_reject_writes) {
+TEST_F(self_healing, relieves_a_topic_with_fewer_replicas_than_min_insync_replicas) {
   config(metadata::config_resource::topic, "t", "min.insync.replicas", "4");
   other_mb_[1] = 480;
   run(3);
-  expect_no_action(phase::stalled, "nearly full");
+  EXPECT_GT(moving(), 0);
 }
 
 TEST_F(self_healing, reports_missing_permissions) {
@@ -146,7 +146,10 @@ TEST_F(self_healing, does_not_cancel_a_rebuild_that_an_operator_has_changed) {
 
 TEST_F(self_healing, stall_names_a_partition_of_the_offline_broker) {
   // Neither topic is safe to move, but only one of them is on broker 4.
-  config(metadata::config_resource::topic, "t", "min.insync.replicas", "4");
+  topic("a", 1, {broker_id(5)});
+  auto recovering = state("a", 0);
+  recovering.leader_recovering = true;
+  change("a", recovering, 0);
   topic("u", 1, {broker_id(4)});
   fence(4);
   run(70);

@@ -36,6 +36,15 @@ TEST(partition_leader, one_replica_satisfies_any_min_insync_replicas) {
   EXPECT_TRUE(l.appended(offset{3}, t0));
 }
 
+TEST(partition_leader, an_adding_replica_does_not_raise_the_minimum_isr) {
+  auto l = make({b1}, {b1}, offset{0}, offset{0}, 2);
+  l.isr_decided(std::vector{b2, b1}, std::vector{b1}, 8, t0, 1);
+  EXPECT_TRUE(l.appended(offset{3}, t0));
+  EXPECT_EQ(l.check(offset{3}), acks_all::done);
+  l.isr_decided(std::vector{b2, b1}, std::vector{b1}, 9, t0, 0);
+  EXPECT_FALSE(l.has_enough_replicas());
+}
+
 TEST(partition_leader, committed_is_what_the_slowest_of_the_isr_has) {
   auto l = make({b1, b2, b3}, {b1, b2, b3});
   EXPECT_FALSE(l.appended(offset{10}, t0));

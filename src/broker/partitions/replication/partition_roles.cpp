@@ -11,6 +11,12 @@ using protocol::error_code;
 
 namespace {
 
+// Adding replicas do not raise the minimum ISR. A controller of release 0.3.0 counts them, and so can list eligible
+// leader replicas for a larger ISR. Committing records without those replicas would make their election unsafe.
+std::size_t uncounted_replicas(const metadata::partition_state& state) {
+  return state.elr.empty() ? state.adding_replicas.size() : 0;
+}
+
 // Other brokers have led since this state: a broker that starts hears of old states before the newest. If it led by an
 // old one, its log would forget where later epochs began, and its followers would be told to cut records that they
 // have.
@@ -109,8 +115,8 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   }
   if (l->core.partition_epoch() == state.partition_epoch.value()) return;
   count_isr_change(l->core, state);
-  const bool moved =
-      l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(), shard_.now.steady);
+  const bool moved = l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(),
+                                         shard_.now.steady, uncounted_replicas(state));
   l->is_recovering = state.leader_recovering;
   if (moved) progress_.moved(p);
   note_sync(p);
@@ -159,6 +165,7 @@ void partition_roles::lead(partition& p, const metadata::topic& topic, const met
   start.partition_epoch = state.partition_epoch.value();
   start.replicas = state.replicas.all();
   start.isr = state.isr.all();
+  start.adding = uncounted_replicas(state);
   start.log_end = p.log().log_end_offset();
   start.high_watermark = p.initial_high_watermark(replica::role::leading);
   if (p.awaits_sync()) {
