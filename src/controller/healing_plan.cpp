@@ -179,28 +179,34 @@ healing_survey survey_for_healing(const metadata::image& image, const broker_epo
     }
     for (const broker_id id : state.replicas) {
       if (!active.contains(id)) {
-        out.offline[id] = std::max(out.offline[id], state.replicas.size() - state.adding_replicas.size());
-      } else if (state.leader != broker_id{} && !state.isr.contains(id) && !state.adding_replicas.contains(id) &&
-                 !state.lost_replicas.contains(id)) {
-        out.lagging.insert(id);
+        out.offline[id] = std::max(out.offline[id], state.replication_factor());
+      } else if (!state.isr.contains(id) && !state.adding_replicas.contains(id) &&
+                 (state.leader != broker_id{} || state.lost_replicas.contains(id))) {
+        out.out_of_sync[id].emplace(topic.name(), p);
       }
     }
   });
   return out;
 }
 
-healing_plan plan_rebuild(const healing_request& request, broker_id offline) {
+healing_plan plan_rebuild(const healing_request& request, broker_id source, const std::string& reason) {
   planning::plan_goal goal;
-  goal.rebuild = {offline};
+  goal.rebuilds = true;
   goal.disk_limit_percent = request.settings.start_percent;
   goal.disk_target_percent = request.settings.stop_percent;
-  auto plan = run_planner(request, planner_input_of(request, {offline}), goal);
-  std::erase_if(plan.actions, [&](const auto& action) { return action.source.broker != offline; });
+  auto in = planner_input_of(request, {source});
+  const bool is_offline = !is_active(request.image, source);
+  for (auto& p : in.partitions) {
+    if (std::ranges::find(p.replicas, source) == p.replicas.end()) continue;
+    if (is_offline || request.failed.at(source).contains({p.topic, p.id})) p.failed = {source};
+  }
+  auto plan = run_planner(request, in, goal);
+  std::erase_if(plan.actions, [&](const auto& action) { return action.source.broker != source; });
   for (auto& action : plan.actions) {
     action.what = healing_action::kind::rebuild;
-    action.reason = offline_reason(offline);
+    action.reason = reason;
   }
-  plan.obstacle = offline_reason(offline) + ": " + plan.obstacle;
+  plan.obstacle = reason + ": " + plan.obstacle;
   return plan;
 }
 

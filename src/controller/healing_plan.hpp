@@ -5,10 +5,13 @@
 
 namespace jackdaw::controller {
 
+using replicas_by_broker = std::map<broker_id, std::set<partition_name>>;
+
 struct healing_survey {
   // The brokers that have replicas but are not active, each with the highest replication factor among its partitions.
   std::map<broker_id, std::size_t> offline;
-  std::set<broker_id> lagging;         // active brokers with a replica outside its ISR
+  // The replicas of active brokers that are outside the ISR, and either are offline or have a leader to fetch from.
+  replicas_by_broker out_of_sync;
   std::vector<partition_name> moving;  // with `is_balancing`
   bool has_manual_reassignment = false;
 };
@@ -24,6 +27,7 @@ struct healer::round {
   healing_settings settings;
   healing_step step{};
   healing_survey survey{};
+  replicas_by_broker failed{};  // of active brokers
   bool has_fresh_samples = false;
 };
 
@@ -33,6 +37,7 @@ struct healing_request {
   const disk_samples& samples;
   const healing_settings& settings;
   const std::map<partition_name, time_point>& resting;
+  const replicas_by_broker& failed;  // in addition to all replicas of offline brokers
 };
 
 struct healing_plan {
@@ -40,7 +45,8 @@ struct healing_plan {
   std::string obstacle;
 };
 
-healing_plan plan_rebuild(const healing_request& request, broker_id offline);
+// Replaces the failed replicas of one broker.
+healing_plan plan_rebuild(const healing_request& request, broker_id source, const std::string& reason);
 healing_plan plan_relief(const healing_request& request, const std::map<replica_location, std::int64_t>& full_disks);
 
 // The used bytes of the directory's volume that belong to none of the broker's replicas.

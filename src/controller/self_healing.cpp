@@ -18,15 +18,33 @@ constexpr duration sample_age_margin = std::chrono::seconds(15);
 constexpr duration healing_pause_max = std::chrono::minutes(30);  // in addition to the offline timeout
 constexpr duration replica_deletion_timeout = std::chrono::minutes(2);
 
+template <class Value>
+std::string broker_keys_text(const std::map<broker_id, Value>& by_broker) {
+  std::string ids;
+  for (const auto& entry : by_broker) ids += (ids.empty() ? "" : ",") + std::to_string(entry.first.value());
+  return ids;
+}
+
+// An offline broker comes first. Replicas that fail on several active brokers are a mass failure too, or have a leader
+// from which a new replica could not fetch either.
+struct rebuild_choice {
+  std::optional<broker_id> source;
+  std::string reason;  // empty if no replica has failed
+};
+
+rebuild_choice choose_rebuild(const healing_survey& survey, const replicas_by_broker& failed) {
+  if (!survey.offline.empty()) return {survey.offline.begin()->first, offline_reason(survey.offline.begin()->first)};
+  if (failed.empty()) return {};
+  if (failed.size() > 1) return {std::nullopt, "replicas have failed on several brokers: " + broker_keys_text(failed)};
+  return {failed.begin()->first,
+          broker_text(failed.begin()->first) + " has out-of-sync replicas that make no progress"};
+}
+
 // Copying the replicas of many brokers could fill the remaining disks. A rack with a single broker counts only if its
 // partitions would end up in fewer racks.
 std::string mass_failure_reason(const metadata::image& image, const healing_survey& survey,
                                 const broker_epoch_map& active) {
-  if (survey.offline.size() > 1) {
-    std::string ids;
-    for (const auto& [id, factor] : survey.offline) ids += (ids.empty() ? "" : ",") + std::to_string(id.value());
-    return "several brokers are offline: " + ids;
-  }
+  if (survey.offline.size() > 1) return "several brokers are offline: " + broker_keys_text(survey.offline);
   const auto* broker = survey.offline.empty() ? nullptr : image.find_broker(survey.offline.begin()->first);
   if (broker == nullptr || broker->rack.value_or("").empty()) return "";
   std::set<std::string> racks;
@@ -71,6 +89,7 @@ healing_step healer::next(const metadata::image& image, const broker_config& con
                         (!moves_changed_at_ || samples.requested_at > *moves_changed_at_);
   supervise_moves(r);
   if (r.settings.is_enabled) {
+    watch_replicas(r);
     adopt_directory_moves(r);
     watch_progress(r);
     watch_disks(r);
@@ -98,18 +117,43 @@ const healing_status& healer::status() const noexcept {
 void healer::watch_brokers(round& r) {
   std::map<broker_id, watched_broker> next;
   const auto watch = [&](broker_id id) {
+    if (next.contains(id)) return;
     const auto* broker = r.image.find_broker(id);
     watched_broker seen{std::nullopt, r.step.brokers.contains(id), r.now, true};
     if (broker != nullptr) seen.epoch = broker->epoch;
     const auto known = brokers_.find(id);
     if (known != brokers_.end() && known->second.epoch == seen.epoch && known->second.is_active == seen.is_active)
-      seen = known->second;
-    seen.is_catching_up = seen.is_catching_up && r.survey.lagging.contains(id);
-    next[id] = seen;
+      seen = std::move(known->second);
+    next[id] = std::move(seen);
   };
   for (const auto& [id, broker] : r.image.brokers()) watch(id);
   for (const auto& [id, factor] : r.survey.offline) watch(id);
   brokers_ = std::move(next);
+}
+
+// Progress is a log that grows between two samples. A broker that restarts or is fenced starts with new timers.
+void healer::watch_replicas(round& r) {
+  for (auto& [id, broker] : brokers_) {
+    const auto& names = r.survey.out_of_sync[id];
+    std::erase_if(broker.out_of_sync, [&names](const auto& entry) { return !names.contains(entry.first); });
+    bool is_any_catching_up = false;
+    for (const auto& name : names) {
+      auto& replica = broker.out_of_sync.try_emplace(name, watched_replica{r.now}).first->second;
+      if (r.samples.brokers.contains(id) && r.samples.requested_at >= replica.progressed_at) {
+        const auto* reported = r.samples.find_log(id, name);
+        const std::int64_t bytes = reported != nullptr ? reported->bytes.value_or(-1) : -1;
+        if (!replica.bytes || bytes > *replica.bytes) replica.progressed_at = r.samples.requested_at;
+        replica.bytes = bytes;
+        replica.has_failed = r.samples.requested_at - replica.progressed_at >= r.settings.offline_timeout;
+      }
+      if (replica.has_failed) {
+        r.failed[id].insert(name);
+      } else if (!find_named_partition(r.image, name)->lost_replicas.contains(id)) {
+        is_any_catching_up = true;
+      }
+    }
+    broker.is_catching_up = broker.is_catching_up && is_any_catching_up;
+  }
 }
 
 void healer::watch_disks(const round& r) {
@@ -159,7 +203,7 @@ bool healer::is_deletion_pending(const round& r) const {
 }
 
 healing_status healer::decide(round& r) {
-  const bool is_needed = !r.survey.offline.empty() || !full_disks_.empty();
+  const bool is_needed = !r.survey.offline.empty() || !r.failed.empty() || !full_disks_.empty();
   const bool is_moving = std::ranges::any_of(moves_, [](const auto& entry) { return entry.second.is_own; });
   // This is reported before a broker fails, so that the operator can grant the permission in time.
   if (!r.samples.unauthorized.empty()) return missing_permission("DESCRIBE");
@@ -174,13 +218,14 @@ healing_status healer::decide(round& r) {
 }
 
 healing_status healer::start_moves(round& r) {
-  const bool is_rebuild = !r.survey.offline.empty();
-  healing_status running{healing_phase::running, is_rebuild ? offline_reason(r.survey.offline.begin()->first)
-                                                            : full_disk_reason(full_disks_.begin()->first)};
+  const auto rebuild = choose_rebuild(r.survey, r.failed);
+  const bool is_rebuild = !rebuild.reason.empty();
+  healing_status running{healing_phase::running,
+                         is_rebuild ? rebuild.reason : full_disk_reason(full_disks_.begin()->first)};
   if (moves_.size() >= r.settings.moves_max) return running;
-  const healing_request request{r.image, r.config, r.samples, r.settings, resting_until_};
-  healing_plan plan;
-  if (is_rebuild) plan = plan_rebuild(request, r.survey.offline.begin()->first);
+  const healing_request request{r.image, r.config, r.samples, r.settings, resting_until_, r.failed};
+  auto plan =
+      rebuild.source ? plan_rebuild(request, *rebuild.source, rebuild.reason) : healing_plan{{}, rebuild.reason};
   if (plan.actions.empty() && !full_disks_.empty()) {
     if (directory_move_unauthorized_at_ && r.now - *directory_move_unauthorized_at_ < r.settings.quiet_period)
       return missing_permission("ALTER");

@@ -43,12 +43,11 @@ cluster_model::cluster_model(const std::vector<plan_broker>& all_brokers,
 
 void cluster_model::add_broker(const plan_broker& input, std::size_t rack,
                                std::map<std::string, std::size_t>& volume_names) {
-  const bool is_rebuilt = is_listed(goal.rebuild, input.id);
-  const bool serves = input.is == plan_broker::state::serves && !is_rebuilt;
+  const bool serves = input.is == plan_broker::state::serves;
   broker_index[input.id] = brokers.size();
   brokers.push_back({.rack = rack,
-                     .must_empty = is_rebuilt || input.is == plan_broker::state::leaving,
-                     .is_online = !is_rebuilt && input.is != plan_broker::state::down,
+                     .must_empty = input.is == plan_broker::state::leaving,
+                     .is_online = input.is != plan_broker::state::down,
                      .total = input.other_replicas});
   for (const auto& d : input.directories) {
     const std::size_t volume =
@@ -119,7 +118,8 @@ void cluster_model::add_replica(const plan_partition& input, broker_id id) {
   r.directory = find_directory(r.broker, log.directory);
   r.bytes = r.is_estimated ? p.copy_bytes : static_cast<amount>(*log.bytes);
   const auto* directory = directories[r.directory].input;
-  r.is_source = brokers[r.broker].is_online && is_listed(input.in_sync, id) && !(directory && directory->is_offline);
+  r.is_source = brokers[r.broker].is_online && is_listed(input.in_sync, id) && !is_listed(input.failed, id) &&
+                !(directory && directory->is_offline);
   p.has_source |= r.is_source;
   const amount present = r.is_estimated ? 0 : r.bytes;
   const bool is_removed = is_listed(input.removing, id);

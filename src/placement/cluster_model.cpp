@@ -49,6 +49,11 @@ bool cluster_model::hosts(std::size_t partition, std::size_t broker) const {
   return std::ranges::any_of(of(partition), [&](const auto& r) { return r.broker == broker; });
 }
 
+bool cluster_model::has_failed(std::size_t partition, std::size_t broker) const {
+  const auto& failed = input_partitions[partition].failed;
+  return std::ranges::find(failed, input_brokers[broker].id) != failed.end();
+}
+
 std::int64_t cluster_model::in_rack(std::size_t partition, std::size_t rack) const {
   return std::ranges::count_if(of(partition),
                                [&](const auto& r) { return r.exists() && brokers[r.broker].rack == rack; });
@@ -95,6 +100,8 @@ bool cluster_model::is_movable(std::size_t position) const {
 bool cluster_model::accepts(std::size_t position, std::size_t disk) const {
   const auto& r = replicas[position];
   if (!disks[disk].is_open || disk == r.disk) return false;
+  // A reassignment that lists the broker again would keep its failed replica.
+  if (has_failed(r.partition, disks[disk].broker)) return false;
   if (disks[disk].broker != r.broker) return !hosts(r.partition, disks[disk].broker);
   return !r.is_estimated && directories[r.directory].input != nullptr;
 }

@@ -112,13 +112,17 @@ class cluster_model {
   // Derives the disks that need relief and the balanced ranges from the current state, as a new plan would.
   void set_targets();
 
-  bool is_healing() const { return !goal.is_even && (goal.relieves_disks || !goal.rebuild.empty()); }
+  bool is_healing() const { return !goal.is_even && (goal.relieves_disks || goal.rebuilds); }
   std::span<const model_replica> of(std::size_t partition) const { return of(partition, replicas); }
   std::span<const model_replica> of(std::size_t partition, const std::vector<model_replica>& all) const {
     return {all.data() + partitions[partition].first, partitions[partition].positions};
   }
   const model_volume& volume_of(std::size_t disk) const { return volumes[disks[disk].volume]; }
   bool hosts(std::size_t partition, std::size_t broker) const;
+  bool has_failed(std::size_t partition, std::size_t broker) const;
+  bool must_leave(const model_replica& r) const {
+    return r.exists() && (brokers[r.broker].must_empty || has_failed(r.partition, r.broker));
+  }
   std::int64_t in_rack(std::size_t partition, std::size_t rack) const;
   std::int64_t count(std::size_t topic, std::size_t broker) const;
   bool can_improve_racks(std::size_t position) const;

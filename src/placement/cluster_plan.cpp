@@ -118,8 +118,9 @@ replica_lists current_lists(const std::vector<plan_partition>& partitions) {
 
 bool has_only_counts(const cluster_model& m) {
   const auto is_restricted = [](const auto& d) { return d.input && (d.input->is_offline || d.input->is_cordoned); };
-  return !m.knows_sizes && !m.knows_disks && !m.goal.relieves_disks && m.goal.rebuild.empty() && mean_traffic(m) == 0 &&
+  return !m.knows_sizes && !m.knows_disks && !m.goal.relieves_disks && !m.goal.rebuilds && mean_traffic(m) == 0 &&
          std::ranges::none_of(m.partitions, &model_partition::is_pinned) &&
+         std::ranges::all_of(m.input_partitions, [](const auto& p) { return p.failed.empty(); }) &&
          std::ranges::none_of(m.directories, is_restricted);
 }
 

@@ -94,10 +94,12 @@ class obstacle_finder {
       if (!r.exists()) vacant = position;
       const bool is_manual_move = !m_.is_healing() && r.broker != m_.original[position].broker;
       if ((m_.goal.is_even || is_manual_move) && m_.can_improve_racks(position)) crowded = position;
-      if (!r.exists() || !m_.brokers[r.broker].must_empty) continue;
-      add_partition(add(plan_reason::replicas, cause_for(position, anywhere), r.broker,
-                        "Replicas cannot leave " + name(r.broker)),
-                    partition);
+      if (!m_.must_leave(r)) continue;
+      add_partition(
+          add(plan_reason::replicas, cause_for(position, anywhere), r.broker,
+              (m_.has_failed(partition, r.broker) ? "Failed replicas cannot leave " : "Replicas cannot leave ") +
+                  name(r.broker)),
+          partition);
     }
     if (existing != p.wanted)
       add_partition(

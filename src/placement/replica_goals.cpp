@@ -44,8 +44,8 @@ std::size_t surplus_replica(const cluster_model& m, std::size_t partition) {
     if (!r.exists() || (r.is_source && sources == 1)) continue;
     const auto& b = m.brokers[r.broker];
     const decltype(most) rank{
-        b.must_empty, !r.is_source,        m.volume_of(r.disk).needs_relief, m.in_rack(partition, b.rack),
-        !b.is_open,   position != p.first, m.count(p.topic, r.broker),       b.total};
+        m.must_leave(r), !r.is_source,        m.volume_of(r.disk).needs_relief, m.in_rack(partition, b.rack),
+        !b.is_open,      position != p.first, m.count(p.topic, r.broker),       b.total};
     if (worst != nowhere && rank < most) continue;
     worst = position;
     most = rank;
@@ -59,7 +59,7 @@ void restore_partition(cluster_model& m, std::size_t partition) {
   for (; existing > p.wanted; --existing) m.move(surplus_replica(m, partition), nowhere, plan_reason::replicas);
   for (std::size_t position = p.first; position < p.first + p.positions; ++position) {
     const auto& r = m.replicas[position];
-    if (r.exists() ? !m.brokers[r.broker].must_empty : existing == p.wanted) continue;
+    if (r.exists() ? !m.must_leave(r) : existing == p.wanted) continue;
     const std::size_t disk = best_disk(
         m, position, [&](std::size_t d) { return m.volume_of(d).is_known ? m.fits(position, d) : !m.is_healing(); });
     if (disk == nowhere) continue;
@@ -178,7 +178,7 @@ void restore_replicas(cluster_model& m) {
     const auto& p = m.partitions[i];
     if (p.is_pinned || (m.is_healing() && !p.is_size_known)) continue;
     const auto exists = [](const auto& r) { return r.exists(); };
-    const auto must_go = [&](const auto& r) { return r.exists() && m.brokers[r.broker].must_empty; };
+    const auto must_go = [&](const auto& r) { return m.must_leave(r); };
     const bool loses_replica = std::ranges::any_of(m.of(i), must_go);
     // An offline partition can safely gain replicas. They start to copy when it has a leader again.
     const bool only_grows = !loses_replica && std::ranges::count_if(m.of(i), exists) < m.goal.replicas.value_or(0);

@@ -1,4 +1,5 @@
-// Self-healing: rebuilds the replicas of an offline broker, and relieves full disks (docs/operations/balancing.md).
+// Self-healing: rebuilds failed replicas, and relieves full disks (docs/operations/balancing.md). A replica has failed
+// if it has been out of sync without progress for the offline timeout, as all replicas of an offline broker are.
 //
 // Moves between brokers carry partition_state::is_balancing, so they share the throttle and the concurrency limit of
 // automatic balancing, and any controller can supervise them. Everything else is in memory: a new controller starts its
@@ -84,12 +85,18 @@ class healer {
 
  private:
   struct round;
+  struct watched_replica {
+    time_point progressed_at{};
+    std::optional<std::int64_t> bytes{};  // in the last sample; -1 if the broker did not report a size
+    bool has_failed = false;
+  };
   struct watched_broker {
     std::optional<broker_epoch> epoch;
     bool is_active = false;
     time_point since{};
-    bool is_catching_up = false;  // has not been in all its ISRs since it became active
+    bool is_catching_up = false;  // since it became active, some replica has always been catching up
     bool is_sampled = false;
+    std::map<partition_name, watched_replica> out_of_sync{};  // only while the broker is active
   };
   struct tracked_move {
     healing_action action;
@@ -102,6 +109,7 @@ class healer {
   };
 
   void watch_brokers(round& r);
+  void watch_replicas(round& r);
   void track_moves(round& r);
   void adopt_directory_moves(const round& r);
   void supervise_moves(round& r);

@@ -86,7 +86,7 @@ struct cluster_plan {
 };
 
 // Without any sizes, disks, traffic, running moves or healing, the result is one stage with the moves of `plan_moves`.
-// The errors are those of `plan_moves`; healing (`rebuild`, `relieves_disks`) returns obstacles instead. A lack of
+// The errors are those of `plan_moves`; healing (`rebuilds`, `relieves_disks`) returns obstacles instead. A lack of
 // space is an obstacle, not an error. Pass all partitions, and pin those that must stay: other partitions count as
 // foreign files.
 result<cluster_plan> plan_cluster(const std::vector<plan_broker>& brokers,

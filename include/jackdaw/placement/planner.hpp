@@ -64,15 +64,16 @@ struct plan_partition {
   std::vector<broker_id> adding{};
   std::vector<broker_id> removing{};
   bool is_pinned = false;  // counts towards every goal, but must not move
+  // Replicas to rebuild on another broker. Unlike with `leaving`, one that cannot be rebuilt is an obstacle instead of
+  // an error.
+  std::vector<broker_id> failed{};
 };
 
 struct plan_goal {
   std::optional<std::int32_t> replicas;  // of each partition; nothing: as many as it has
   // Replicas and leaderships are spread evenly; else only what has to moves.
-  bool is_even = false;  // also relieves disks, and balances bytes and traffic
-  // Healing replaces the replicas of these offline brokers. Unlike with `leaving`, a partition that cannot be rebuilt
-  // is an obstacle instead of an error.
-  std::vector<broker_id> rebuild{};
+  bool is_even = false;         // also relieves disks, and balances bytes and traffic
+  bool rebuilds = false;        // healing: replaces `failed` replicas, and only where the sizes are known
   bool relieves_disks = false;  // healing: moves replicas off disks above `disk_limit_percent`
   // No move takes a disk above the limit. A disk above it is relieved down to the target.
   std::int32_t disk_limit_percent = 85;

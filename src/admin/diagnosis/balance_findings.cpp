@@ -72,6 +72,9 @@ std::string stalled_healing_fix(const std::string& reason) {
   if (has("manual reassignment") || has("being reassigned")) return "run: jackdaw reassign status";
   if (has("paused for too long")) return "repair or stop any broker that lags or keeps restarting";
   if (has("permission")) return "add an ACL that grants this permission to the principal of the nodes";
+  if (has("failed on several brokers"))
+    return "check the disks and server logs of these brokers and of the partition leaders. To rebuild offline "
+           "replicas, run: jackdaw reassign run --balance";
   if (has("in-sync replicas")) return "start the brokers that have the partition's other replicas";
   if (reason.starts_with("several brokers") || reason.starts_with("rack "))
     return "start the offline brokers. For each one that is gone permanently, run: jackdaw cluster decommission ID";

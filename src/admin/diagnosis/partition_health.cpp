@@ -113,7 +113,8 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
   const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {
     return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
-            "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs"};
+            "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs. To rebuild the replicas "
+            "on other brokers, run: jackdaw reassign run --balance"};
   }
   const broker_ids copied = select(missing, [&](broker_id b) { return contains(p.adding, b); });
   if (copied == missing) {

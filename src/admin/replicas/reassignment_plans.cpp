@@ -23,6 +23,14 @@ std::map<broker_id, plan_broker> brokers_to_plan(const net::cluster_metadata& me
   return out;
 }
 
+std::set<broker_id> down_brokers(const std::map<broker_id, plan_broker>& brokers) {
+  std::set<broker_id> down;
+  for (const auto& [id, b] : brokers) {
+    if (b.is == plan_broker::state::down) down.insert(id);
+  }
+  return down;
+}
+
 // A replica keeps the directory that an earlier stage chose, unless the later stage chooses another one.
 void append_move(placement::planned_move& sum, const placement::planned_move& next) {
   auto directories = next.move.directories;
@@ -56,6 +64,34 @@ std::optional<std::string> include_offline_partitions(const std::map<broker_id, 
   if (offline.empty()) return std::nullopt;
   return "offline partitions cannot be copied, so their reassignments wait until they have a leader: " +
          format_partitions(offline) + "; see: jackdaw cluster explain";
+}
+
+// Marks the offline replicas of live brokers as failed. Whether any other out-of-sync replica makes progress cannot be
+// seen at one moment, so these only get warnings.
+std::vector<std::string> mark_failed_replicas(const net::cluster_metadata& metadata, const std::set<broker_id>& down,
+                                              std::vector<plan_partition>& partitions) {
+  std::map<broker_id, std::map<std::string, std::vector<partition_id>>> lagging;
+  for (auto& p : partitions) {
+    const auto* known = metadata.partition(p.topic, p.id);
+    // The lists differ during a reassignment.
+    if (known == nullptr || known->replicas != p.replicas) continue;
+    for (const broker_id id : p.replicas) {
+      if (down.contains(id) || contains(p.in_sync, id)) continue;
+      if (contains(known->offline, id)) {
+        p.failed.push_back(id);
+      } else if (known->leader.value() >= 0) {
+        lagging[id][p.topic].push_back(p.id);
+      }
+    }
+  }
+  std::vector<std::string> warnings;
+  warnings.reserve(lagging.size());
+  for (const auto& [id, of_broker] : lagging) {
+    warnings.push_back(fmt::format(
+        "broker {0} has out-of-sync replicas; if they do not catch up, run: jackdaw reassign run {1} --remove {0}",
+        id.value(), format_partitions(of_broker)));
+  }
+  return warnings;
 }
 
 bool has_in_sync_size(const plan_partition& p) {
@@ -184,7 +220,10 @@ result<reassignment_plan> plan_with_disks(std::vector<plan_broker> brokers, std:
   auto plan = placement::plan_cluster(brokers, partitions, wanted);
   if (!plan) return plan.error();
   for (const auto& obstacle : plan->obstacles) {
-    if (obstacle.goal == placement::plan_reason::replicas)
+    // A failed replica that no broker can take must not prevent the other moves.
+    const bool is_failed_replica = std::ranges::any_of(
+        brokers, [&](const plan_broker& b) { return obstacle.broker == b.id && b.is != plan_broker::state::leaving; });
+    if (obstacle.goal == placement::plan_reason::replicas && !is_failed_replica)
       return fail(errc::invalid_argument, explain_missing_move(obstacle, brokers, std::move(partitions), wanted));
   }
   return reassignment_plan{std::move(*plan), disks.warnings};
@@ -200,10 +239,7 @@ reassignment_plan plan_reassignment(net::client& client, const partition_selecti
   check_selection(client, selection);
   const auto all = partitions_to_plan(client);
   auto brokers = survey_brokers(client);
-  std::set<broker_id> down;
-  for (const auto& [id, b] : brokers) {
-    if (b.is == plan_broker::state::down) down.insert(id);
-  }
+  const auto down = down_brokers(brokers);
   for (const std::int32_t id : goal.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {
@@ -227,13 +263,16 @@ reassignment_plan plan_reassignment(net::client& client, const partition_selecti
   const auto offline = goal.replicas == 0 ? include_offline_partitions(brokers, down, partitions) : std::nullopt;
   std::vector<plan_broker> list;
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
+  std::vector<std::string> warnings;
   if (goal.is_even) {
+    warnings = mark_failed_replicas(client.metadata(), down, partitions);
     auto rates = measure_produce_rates(client, std::nullopt);
     for (auto& p : partitions) p.bytes_per_second = rates[{p.topic, p.id}];
   }
   auto plan = plan_with_disks(std::move(list), std::move(partitions), goal, survey_disks(client, std::nullopt));
   if (!plan) throw failure{failure_kind::failed, plan.error().detail};
-  if (offline) plan->warnings.push_back(*offline);
+  if (offline) warnings.push_back(*offline);
+  plan->warnings.insert(plan->warnings.end(), warnings.begin(), warnings.end());
   return std::move(*plan);
 }
 

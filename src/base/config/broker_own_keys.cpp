@@ -171,7 +171,7 @@ constexpr key_row broker_own_table[] = {
      "a value that is not below jackdaw.self.healing.disk.start.percent is treated as one point below it",
      "Disk usage at which self-healing stops moving replicas off a log directory."},
     {"jackdaw.self.healing.enable", boolean, "false", any, cluster_wide, medium, honoured, "",
-     "Whether the active controller relieves nearly full disks and rebuilds the replicas of an offline broker."},
+     "Whether the active controller relieves nearly full disks and rebuilds replicas that stay out of sync."},
     {"jackdaw.self.healing.enable.for.new.cluster", boolean, "false", any, read_only, low, honoured, "",
      "Whether the controller that creates a new cluster stores `jackdaw.self.healing.enable=true` as a cluster-wide "
      "dynamic config. Existing, imported and restored clusters are not affected."},
@@ -179,8 +179,8 @@ constexpr key_row broker_own_table[] = {
      "Interval at which self-healing collects disk usage and replica sizes from the brokers."},
     {"jackdaw.self.healing.offline.timeout.ms", int64, "900000", between(1000, 2592000000), cluster_wide, medium,
      honoured, "",
-     "Time that a broker must be offline before self-healing rebuilds its replicas. Self-healing also waits this long "
-     "after a broker starts or stops, up to 5 minutes."},
+     "Time that a replica must be offline, or out of sync without progress, before self-healing rebuilds it. "
+     "Self-healing also waits this long after a broker starts or stops, up to 5 minutes."},
     {"jackdaw.shards", &broker_config::shards, "0", between(0, 1024), read_only, medium, honoured, "",
      "Number of shards, the threads that serve connections and partitions. 0 means one per available CPU core."},
     {"jackdaw.shutdown.isr.timeout.ms", int32, "0", at_least(0), read_only, medium, honoured, "",

@@ -68,6 +68,14 @@ TEST_F(surveyed_disks, a_broker_that_does_not_respond_is_unknown) {
   EXPECT_EQ(disks.warnings.size(), 1U);
 }
 
+TEST_F(surveyed_disks, a_failed_replica_that_no_broker_can_take_is_only_an_obstacle) {
+  plan_partition p{"t", partition_id{0}, {one, two}, {one}};
+  p.failed = {two};
+  const auto plan = plan_with_disks({{one}, {two}}, {p}, {.is_even = true}, survey({directory("/a", 900)}));
+  ASSERT_TRUE(plan);
+  EXPECT_TRUE(plan->obstacles.at(0).message.starts_with("Failed replicas cannot leave broker 2"));
+}
+
 TEST_F(surveyed_disks, a_required_move_without_space_fails_the_plan) {
   const std::vector<plan_broker> brokers{{one, {}, plan_broker::state::leaving}, {two}};
   const std::vector<plan_partition> partitions{{"t", partition_id{0}, {one}, {one}}};

@@ -33,7 +33,8 @@ class self_healing : public ::testing::Test, public operated_cluster {
     std::int64_t used = other_mb_[id.value()] * mb;
     for (std::int32_t p = 0; p < partitions; ++p) {
       if (!state("t", p).replicas.contains(id)) continue;
-      const std::int64_t size = state("t", p).adding_replicas.contains(id) ? copied_bytes_ : partition_bytes_;
+      std::int64_t size = state("t", p).adding_replicas.contains(id) ? copied_bytes_ : partition_bytes_;
+      if (id.value() == fetching_) size += to_ms(now_.time_since_epoch());
       out.logs[{"t", partition_id(p)}] = {id, "/a", size};
       if (p == 0 && id.value() == with_empty_disk_) out.logs[{"t", partition_id(p)}].future_directory = future_;
       used += size;
@@ -105,6 +106,7 @@ class self_healing : public ::testing::Test, public operated_cluster {
   std::int64_t partition_bytes_ = 50 * mb;
   std::int64_t copied_bytes_ = 0;
   std::int32_t silent_ = 0;
+  std::int32_t fetching_ = 0;  // the broker whose logs grow
   std::int32_t with_empty_disk_ = 0;
   std::string future_;  // the future directory of partition 0 on that broker
   bool is_unauthorized_ = false;

@@ -31,6 +31,7 @@ TEST_F(self_healing, new_controller_restarts_the_timer) {
 
 TEST_F(self_healing, waits_for_a_rolling_restart_and_for_the_catch_up) {
   other_mb_[1] = 500;
+  fetching_ = 3;
   for (std::int32_t id = 1; id <= 3; ++id) {
     fence(id);
     run(20);

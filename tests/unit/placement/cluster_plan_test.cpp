@@ -120,7 +120,8 @@ TEST_F(cluster_plan_test, running_moves_count_against_their_destination) {
 
 TEST_F(cluster_plan_test, a_rebuild_needs_a_source_a_size_and_a_broker) {
   auto& p = add("t", {0, 1}, 10);
-  goal.rebuild = {broker_id{0}};
+  goal.rebuilds = true;
+  p.failed = {broker_id{0}};
   p.logs.erase(p.logs.begin());
   EXPECT_EQ(plan().stages.at(0).at(0).bytes, 10 * gib);
   brokers[2].directories[0].is_cordoned = true;
@@ -130,6 +131,17 @@ TEST_F(cluster_plan_test, a_rebuild_needs_a_source_a_size_and_a_broker) {
   expect_blocked(plan_obstacle::cause::unknown_size);
   p.in_sync = {broker_id{0}};
   expect_blocked(plan_obstacle::cause::no_source);
+}
+
+TEST_F(cluster_plan_test, balancing_rebuilds_a_failed_replica_on_another_broker) {
+  brokers[0].directories.push_back({"/b", "", 100 * gib, 100 * gib});
+  auto& p = add("t", {0, 1}, 10);
+  p.in_sync = {broker_id{1}};
+  p.failed = {broker_id{0}};
+  goal.is_even = true;
+  const auto move = plan().stages.at(0).at(0).move;
+  EXPECT_EQ(move.removed(), std::vector{broker_id{0}});
+  EXPECT_EQ(move.added(), std::vector{broker_id{2}});
 }
 
 TEST_F(cluster_plan_test, a_lower_replication_factor_keeps_the_only_in_sync_replica) {
