@@ -44,6 +44,8 @@ struct broker_activity {
   std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
   store_problems store;
   std::vector<corrupt_replica> corrupt;
+  std::int32_t pauses = 0;  // of at least a second, in the last 5 minutes
+  std::int64_t longest_pause_ms = 0;
 };
 
 // One look. Times are milliseconds of any steady clock.

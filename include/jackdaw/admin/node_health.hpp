@@ -29,6 +29,8 @@ inline constexpr double disk_share_warning = 0.8;
 node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
 node_problem broker_down(broker_id broker);
 node_problem broker_metadata_stale(broker_id broker);
+// `pauses`: in the last 5 minutes. Nothing for one or two, which a VM migration or snapshot can cause.
+std::optional<node_problem> broker_pausing(broker_id broker, std::int32_t pauses, std::int64_t longest_ms);
 node_problem directory_failed(broker_id broker, const std::string& directory);
 node_problem remote_store_unverified(broker_id broker);
 node_problem uploads_failing(broker_id broker, std::int32_t partitions, const std::string& example);

@@ -47,6 +47,18 @@ node_problem broker_metadata_stale(broker_id broker) {
       broker};
 }
 
+std::optional<node_problem> broker_pausing(broker_id broker, std::int32_t pauses, std::int64_t longest_ms) {
+  if (pauses < 3) return std::nullopt;
+  return node_problem{
+      "broker_pausing",
+      {fmt::format("Broker {} paused {} times in the last 5 minutes, for up to {} ms", broker.value(), pauses,
+                   longest_ms),
+       "acks=all writes wait for it in every partition whose ISR it is in, and tiered storage checkpoints can stop",
+       fmt::format("check its host for CPU limits, swapping and VM pauses, and its server log for 'Shard stalled'. "
+                   "Until that is fixed, run jackdaw cluster drain {} and stop the broker, so that it leaves the ISRs",
+                   broker.value())}};
+}
+
 std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
                                              const std::set<broker_id>& cordoned) {
   // Otherwise balancing would have nothing to give to an empty broker.

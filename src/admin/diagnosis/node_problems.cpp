@@ -197,6 +197,7 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
   for (const auto& [id, activity] : activities) {
     for (const auto& [listener, until_ms] : activity.certificates)
       add(id, certificate_ends(id, listener, timestamp_ms{until_ms}, timestamp_ms{wall_clock_ms()}));
+    add(id, broker_pausing(id, activity.pauses, activity.longest_pause_ms));
     const auto& store = activity.store;
     if (store.is_remote_store_unverified) add(id, remote_store_unverified(id));
     if (store.failing_uploads > 0) add(id, uploads_failing(id, store.failing_uploads, store.upload_error));

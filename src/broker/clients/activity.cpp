@@ -33,7 +33,22 @@ std::vector<slow_request> slowest_requests::list(time_point now) const {
   return all;
 }
 
+void recent_pauses::add(duration pause, time_point now) {
+  if (pause < least) return;
+  std::erase_if(rows_, [now](const auto& row) { return now - row.first >= kept_for; });
+  rows_.emplace_back(now, pause);
+}
+
+std::vector<duration> recent_pauses::list(time_point now) const {
+  std::vector<duration> out;
+  for (const auto& [ended, pause] : rows_) {
+    if (now - ended < kept_for) out.push_back(pause);
+  }
+  return out;
+}
+
 void activity_report::add(activity_report other) {
+  pauses.insert(pauses.end(), other.pauses.begin(), other.pauses.end());
   connections += other.connections;
   accepted += other.accepted;
   received_bytes += other.received_bytes;

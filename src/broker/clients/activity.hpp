@@ -61,6 +61,20 @@ class slowest_requests {
   time_point oldest_{};  // of rows_
 };
 
+// The long process pauses of the last few minutes (node/process_pause.hpp).
+class recent_pauses {
+ public:
+  static constexpr duration kept_for = std::chrono::minutes(5);
+  // An overloaded machine causes shorter ones.
+  static constexpr duration least = std::chrono::seconds(1);
+
+  void add(duration pause, time_point now);
+  std::vector<duration> list(time_point now) const;
+
+ private:
+  std::vector<std::pair<time_point, duration>> rows_;  // by the end of the pause
+};
+
 // Answers of each api, by key.
 class answer_counts {
  public:
@@ -82,6 +96,7 @@ class answer_counts {
 struct activity {
   std::uint64_t accepted = 0;  // connections, since the start
   slowest_requests slowest;
+  recent_pauses pauses;  // only on shard 0
   request_times times;
   metrics::recent_sum busy;  // seconds in which the shard worked
   struct connection_changes {
@@ -104,6 +119,7 @@ struct activity_report {
   std::vector<shown_certificate> certificates;                  // of the process
   store_problems store;
   std::vector<corrupt_replica> corrupt;
+  std::vector<duration> pauses;
 
   void add(activity_report other);
 };

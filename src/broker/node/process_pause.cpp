@@ -37,7 +37,10 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
   if (!s.is_in_service || s.image->brokers().size() < 2) return;
   // Shard 0 knows whether the process stood still; another shard may have had nothing to do.
   if (!s.metadata && time_between(s.monitor().last_serving(), s.now) < harmless_pause) return;
-  if (s.metadata) s.metadata->stood_still(pause);
+  if (s.metadata) {
+    s.metadata->stood_still(pause);
+    s.activity.pauses.add(s.now.steady - before.steady, s.now.steady);  // a step of the wall clock delays no request
+  }
   // Another shard may have been idle before the pause, but a request would have woken it while shard 0 was serving.
   s.held.note_pause(s.now.steady -
                     (s.metadata ? pause : std::min(pause, time_between(s.monitor().last_serving(), s.now))));

@@ -47,3 +47,5 @@ fields
     last_offset: int64 as offset
     is_leader: boolean
     lacks_copy: boolean
+  pauses: int32 tag 13
+  longest_pause_ms: int64 tag 14

@@ -68,6 +68,13 @@ TEST(node_health, reports_an_empty_broker_only_if_balancing_would_fill_it) {
   EXPECT_STREQ(placement_problems({{one, 2}, {two, 0}}, {two}).at(0).name, "broker_cordoned");
 }
 
+TEST(node_health, reports_only_repeated_pauses) {
+  EXPECT_FALSE(broker_pausing(broker_id{3}, 2, 30'000));
+  const auto problem = broker_pausing(broker_id{3}, 3, 2010);
+  ASSERT_TRUE(problem);
+  EXPECT_EQ(problem->found.what, "Broker 3 paused 3 times in the last 5 minutes, for up to 2010 ms");
+}
+
 // What an alert's summary may look like once Prometheus has filled it in.
 std::regex pattern_of(std::string summary) {
   summary = std::regex_replace(summary, std::regex(R"(\{\{ if [^}]*\}\}[^{]*\{\{ else \}\})"), "");
