@@ -79,7 +79,6 @@ void partition_leader::log_starts_at(broker_id follower, offset log_start) {
 bool partition_leader::isr_decided(std::span<const broker_id> replicas, std::span<const broker_id> isr,
                                    std::int32_t partition_epoch, time_point now, std::size_t adding) {
   JD_ASSERT(partition_epoch >= partition_epoch_, partition_epoch, partition_epoch_);
-  JD_ASSERT(adding < replicas.size(), adding, replicas.size());
   replication_factor_ = replicas.size() - adding;
   replica_order_.assign(replicas.begin(), replicas.end());
   std::vector<follower_state> next;

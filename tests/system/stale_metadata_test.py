@@ -95,6 +95,14 @@ class StaleMetadata(unittest.TestCase):
         output = self.cluster.brokers[self.controller].said('Broker is not applying the metadata log', 'Broker fenced.*stale metadata')
         self.assertEqual(output.count('Broker fenced'), 1, output)
 
+    def test_repeated_pauses_are_reported(self):
+        for _ in range(3):
+            self.cluster.signal(self.stale, signal.SIGSTOP)
+            time.sleep(1.2)
+            self.cluster.signal(self.stale, signal.SIGCONT)
+            self.cluster.ask(lambda client: client.metadata(), [self.stale])
+        self.wait_for_problems(self.controller, lambda found: 'broker_pausing' in found)
+
     def test_keeps_serving_its_sole_replica(self):
         self.client.create_topic('sole', 1, nodes=[self.stale])
         self.produce(self.stale, 'sole', b'before')

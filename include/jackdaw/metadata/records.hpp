@@ -69,7 +69,8 @@ struct partition_state {
   std::size_t replication_factor() const noexcept { return replicas.size() - adding_replicas.size(); }
   // The ISR size that acks=all needs: min.insync.replicas, capped at the replication factor.
   std::size_t effective_min_isr(std::int64_t configured) const noexcept {
-    return std::min(static_cast<std::size_t>(std::max<std::int64_t>(configured, 1)), replication_factor());
+    return static_cast<std::size_t>(
+        std::max<std::int64_t>(std::min(configured, static_cast<std::int64_t>(replication_factor())), 1));
   }
 
   bool operator==(const partition_state&) const noexcept = default;

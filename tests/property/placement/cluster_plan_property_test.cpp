@@ -79,7 +79,11 @@ sized_cluster random_cluster(std::uint64_t seed) {
   if (kind == 2 || kind == 3) c.brokers[random.below(c.brokers.size())].is = plan_broker::state::leaving;
   if (kind == 4) c.goal.replicas = static_cast<std::int32_t>(between(random, 1, 3));
   c.goal.relieves_disks = kind == 5;
-  if (kind == 5 && random.one_in(2)) c.goal.rebuild = {broker_id{1}};
+  c.goal.rebuilds = kind == 5 && random.one_in(2);
+  if (c.goal.rebuilds) c.brokers[1].is = plan_broker::state::down;
+  for (auto& p : c.partitions) {
+    if (c.goal.rebuilds && std::ranges::count(p.replicas, broker_id{1}) > 0) p.failed = {broker_id{1}};
+  }
   return c;
 }
 

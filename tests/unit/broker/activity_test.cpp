@@ -37,6 +37,14 @@ TEST(slowest_requests, keep_the_slowest) {
   EXPECT_TRUE(table.wants(milliseconds(70), start));
 }
 
+TEST(recent_pauses, omit_short_and_old_ones) {
+  broker::recent_pauses pauses;
+  pauses.add(milliseconds(2000), start);
+  pauses.add(milliseconds(999), start);
+  EXPECT_EQ(pauses.list(start), std::vector<duration>{milliseconds(2000)});
+  EXPECT_TRUE(pauses.list(start + broker::recent_pauses::kept_for).empty());
+}
+
 TEST(slowest_requests, do_without_the_fast) {
   const slowest_requests table;
   EXPECT_FALSE(table.wants(std::chrono::microseconds(999), start));
