@@ -113,7 +113,8 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
   const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {
     return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
-            "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs"};
+            "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs. To rebuild the replicas "
+            "on other brokers, run: jackdaw reassign run --balance"};
   }
   const broker_ids copied = select(missing, [&](broker_id b) { return contains(p.adding, b); });
   if (copied == missing) {
@@ -139,9 +140,10 @@ void explain_leader(const partition_state& p, findings& out) {
   out.add(finding_kind::not_preferred, p, leads + "is not in sync", "wait for the preferred replica to catch up");
 }
 
-// More than there are replicas aren't asked for.
+// As metadata::partition_state::effective_min_isr(). `adding` comes from another response than `replicas`.
 std::int32_t demanded(const partition_state& p) {
-  return std::min(p.min_in_sync, static_cast<std::int32_t>(p.replicas.size()));
+  const auto factor = std::ranges::count_if(p.replicas, [&p](broker_id id) { return !contains(p.adding, id); });
+  return std::min(p.min_in_sync, static_cast<std::int32_t>(factor));
 }
 
 std::string wants(const partition_state& p) {
