@@ -81,6 +81,10 @@ topic_selection select_topics(const metadata::image& image, const uuid& link, co
                                                             : "the source returned no partitions";
     } else if (local == nullptr && deleted.contains(name)) {
       out.skipped[name] = "it was deleted here after its promotion. To mirror it again, use `jackdaw link recopy`.";
+    } else if (local == nullptr && topic.mirrors_this_cluster) {
+      out.skipped[name] =
+          "the source's topic is a mirror of a topic that was deleted here. Delete that mirror. To copy it back "
+          "instead, first run `jackdaw link failover` for it at the source.";
     } else if (local == nullptr) {
       out.added.push_back(name);
     } else if (mirror == nullptr || mirror->link_id != link) {

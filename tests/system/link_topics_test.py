@@ -64,6 +64,37 @@ class Topics(LinkTest):
         target.link('recopy', '--topics', 'orders', '--execute')
         self.assert_mirrored(source, target, 'orders')
 
+    def test_automatic_creation_does_not_take_the_name_of_a_future_mirror(self):
+        source, target = self.start(), self.start('auto.create.topics.enable=true')
+        source.create('orders')
+        source.write('orders', numbers(10))
+        target.link_to(source, '--sync-interval', '60s')
+        self.assert_mirrored(source, target, 'orders')
+        target.run('topic', 'delete', 'orders')
+        source.create('payments')
+
+        def creates(topic):
+            names = [{'name': name} for name in ('orders', 'payments', topic)]
+            target.request('metadata', 12, allowed=['UNKNOWN_TOPIC_OR_PARTITION'], allow_auto_topic_creation=True, topics=names)
+            return topic in target.topics()
+        self.wait_for(target, lambda: creates('local'))
+        target.link('sync')
+        self.wait_for(target, lambda: [target.state(topic) for topic in ('orders', 'payments')], ['mirroring'] * 2)
+        self.assert_mirrored(source, target, 'orders')
+        source.stop()
+        self.wait_for(target, lambda: creates('during-the-outage'))
+
+    def test_deleted_topic_returns_from_its_own_mirror_only_after_a_failover(self):
+        east, west = self.linked()
+        east.link_to(west)
+        east.run('topic', 'delete', 'orders')
+        west.create('payments')
+        self.wait_for(east, lambda: east.state('payments'), 'mirroring')
+        self.assertNotIn('orders', east.topics())
+        self.wait_for(east, lambda: 'is a mirror of a topic that was deleted here' in str(east.link_status()['links']))
+        west.link('failover', '--topics', 'orders', '--execute')
+        self.assert_mirrored(west, east, 'orders')
+
     def test_recopy_keeps_the_topic_and_its_offsets_and_quarantines_the_old_copy(self):
         source, target = self.linked()
         target.commit('billing', 'orders', 8)

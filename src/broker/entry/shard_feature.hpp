@@ -11,6 +11,8 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "api_entry.hpp"
 #include "context/task.hpp"
@@ -44,6 +46,10 @@ class shard_feature {
   virtual bool must_wake(shard_id /*shard*/, const metadata::delta& /*change*/) const { return false; }
   // Cancels all work without waiting for it. The logs are closed next.
   virtual void stop() {}
+
+  // ---- automatic topic creation
+  // Removes the missing topics that the feature will create itself. A client's request must not take their names.
+  virtual task<> remove_reserved_topics(std::vector<std::string>* /*names*/) { co_return; }
 
   // ---- monitoring; none of these may send a request
   // Adds this shard's samples. Long work must yield (metrics/walk_stretch.hpp).

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "access_sync.hpp"
+#include "future_mirrors.hpp"
 #include "link_report.hpp"
 
 namespace jackdaw::broker {
@@ -39,18 +40,19 @@ task<result<void>> check_topic_permissions(source_client* source, const std::vec
 }
 
 task<link_result> check_source(shard_context& shard, source_client* source, uuid link_id, const link_command* command) {
-  const auto cluster = co_await source->fetch_metadata(nullptr);
+  auto cluster = co_await source->fetch_metadata(nullptr);
   if (!cluster) co_return source_failure(cluster.error().detail);
-  const auto selection = link::select_topics(*shard.image, link_id, source->settings().topics, *cluster);
-  auto checked = co_await check_topic_permissions(source, &selection.added);
+  const auto selection = co_await select_source_topics(shard, source, link_id, &*cluster);
+  if (!selection) co_return source_failure(selection.error().detail);
+  auto checked = co_await check_topic_permissions(source, &selection->added);
   if (checked) checked = co_await check_access_permissions(source);
   if (!checked) co_return source_failure(checked.error().detail);
   link_result out;
   const auto partitions_of = [&cluster](const std::string& name) {
     return static_cast<std::int32_t>(cluster->find(name)->partitions.size());
   };
-  for (const auto& name : selection.added) out.topics.push_back({name, {}, partitions_of(name)});
-  for (const auto& [name, reason] : selection.skipped)
+  for (const auto& name : selection->added) out.topics.push_back({name, {}, partitions_of(name)});
+  for (const auto& [name, reason] : selection->skipped)
     out.topics.push_back({name, {link::topic_outcome::rejected, reason}, partitions_of(name)});
   if (out.topics.empty() && link_id.is_zero())
     out.warnings.emplace_back("No source topic matches yet. The link sees only topics that its user may describe.");

@@ -2,6 +2,7 @@
 
 #include "cluster_links.hpp"
 #include "entry/api_notation.hpp"
+#include "future_mirrors.hpp"
 #include "link_pools.hpp"
 #include "link_shards.hpp"
 
@@ -43,6 +44,10 @@ bool links_feature::must_wake(shard_id shard, const metadata::delta& change) con
 
 void links_feature::stop() {
   if (links_) links_->stop();
+}
+
+task<> links_feature::remove_reserved_topics(std::vector<std::string>* names) {
+  return remove_future_mirrors(shard_, names);
 }
 
 }  // namespace jackdaw::broker

@@ -25,6 +25,7 @@ class links_feature final : public shard_feature {
   void apply(const metadata::delta& change) override;
   bool must_wake(shard_id shard, const metadata::delta& change) const override;
   void stop() override;
+  task<> remove_reserved_topics(std::vector<std::string>* names) override;
   task<> add_metrics(chosen_samples* out) override;
 
  private:

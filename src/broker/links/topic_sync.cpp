@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "access_updates.hpp"
+#include "future_mirrors.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/controller/topics.hpp"
@@ -124,8 +125,9 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
   if (!session->is_dry_run) recopying = co_await continue_recopies(session);
   auto source = co_await read_source_topics(session);
   if (!source) co_return source;
-  auto selection =
-      link::select_topics(*session->shard.image, session->link.id, session->source.settings().topics, *source);
+  auto selected = co_await select_source_topics(session->shard, &session->source, session->link.id, &*source);
+  if (!selected) co_return selected.error();
+  auto& selection = *selected;
   auto names = topics_to_describe(*session, complete);
   names.insert(names.end(), selection.added.begin(), selection.added.end());
   const auto configs =

@@ -11,7 +11,8 @@
 namespace jackdaw::broker {
 
 // Has the topics created, with the controller's defaults and in the name of `client`. Ends when the controller has
-// answered for each topic, created or refused, and this shard knows the created ones.
+// answered for each topic, created or refused, and this shard knows the created ones. Skips the topics that a feature
+// reserves (shard_feature::remove_reserved_topics).
 task<> auto_create_topics(shard_state& shard, asker client, std::vector<std::string> names);
 
 // The same for a streams application's internal topics, each with the settings that it needs.

@@ -1,4 +1,5 @@
 // CreateTopics, DeleteTopics, CreatePartitions, and topics that are created because clients asked for them.
+#include <algorithm>
 #include <type_traits>
 
 #include "auto_create.hpp"
@@ -159,15 +160,21 @@ void end_creation(shard_state& shard, const std::vector<std::string>& names) {
   }
 }
 
+task<std::vector<std::string>> unreserved_topics(shard_state& shard, std::vector<std::string> names) {
+  for (const auto& feature : shard.features) co_await feature->remove_reserved_topics(&names);
+  co_return names;
+}
+
 task<> create_with_defaults(shard_state& shard, asker client, std::vector<std::string> names) {
+  const auto unreserved = co_await unreserved_topics(shard, names);
   protocol::create_topics_request message;
-  for (const auto& name : names) {
+  for (const auto& name : unreserved) {
     auto& t = message.topics.emplace_back();
     t.name = name;
     t.num_partitions = shard.config().num_partitions;
     t.replication_factor = shard.config().default_replication_factor;
   }
-  co_await call(shard, to_this_node(client), message);
+  if (!unreserved.empty()) co_await call(shard, to_this_node(client), message);
   end_creation(shard, names);
 }
 
@@ -209,27 +216,37 @@ void note_refusals(shard_state& shard, const std::vector<std::string>& names,
   }
 }
 
+task<> create_streams_topics(shard_state& shard, asker client, wanted_topics topics) {
+  std::vector<std::string> names;
+  for (const auto& wanted : topics) names.push_back(wanted.name);
+  const auto unreserved = co_await unreserved_topics(shard, names);
+  if (unreserved.empty()) co_return end_creation(shard, names);
+  protocol::create_topics_request request;
+  for (const auto& wanted : topics) {
+    if (std::ranges::count(unreserved, wanted.name) == 0) continue;
+    auto& t = request.topics.emplace_back();
+    t.name = wanted.name;
+    t.num_partitions = wanted.partitions;
+    t.replication_factor = wanted.replication_factor > 0 ? wanted.replication_factor : std::int16_t{-1};
+    for (const auto& [key, value] : wanted.configs) t.configs.push_back({key, value, {}});
+  }
+  const auto response = co_await call(shard, to_this_node(client), request);
+  note_refusals(shard, names, response);
+}
+
 }  // namespace
 
 void create_internal_topics(const request& r, const wanted_topics& topics) {
   auto& shard = r.home();
-  protocol::create_topics_request asked;
-  std::vector<std::string> created;
+  wanted_topics missing;
   for (const auto& wanted : topics) {
     if (shard.topics_in_creation.size() >= auto_created_max) break;
     if (shard.image->find_topic(wanted.name) != nullptr || !shard.topics_in_creation.try_emplace(wanted.name).second) {
       continue;
     }
-    auto& t = asked.topics.emplace_back();
-    t.name = wanted.name;
-    t.num_partitions = wanted.partitions;
-    t.replication_factor = wanted.replication_factor > 0 ? wanted.replication_factor : std::int16_t{-1};
-    for (const auto& [key, value] : wanted.configs) t.configs.push_back({key, value, {}});
-    created.push_back(wanted.name);
+    missing.push_back(wanted);
   }
-  if (created.empty()) return;
-  start_call(shard, to_this_node(asker_of(r)), asked,
-             [&shard, created = std::move(created)](const auto& response) { note_refusals(shard, created, response); });
+  if (!missing.empty()) shard.tasks.spawn(create_streams_topics(shard, asker_of(r), std::move(missing)));
 }
 
 std::string why_not_created(const shard_state& shard, const wanted_topics& topics) {
