@@ -21,4 +21,9 @@ struct export_chunk : scan_page {
 export_chunk export_records(net::client& client, scan_request search, record_file_format format, record_memory& memory,
                             omissions& omitted);
 
+// One record as a JSON Lines row, with its line break. Nothing is decoded, so an import writes the same bytes without a
+// schema registry. An empty topic and a missing partition are omitted.
+std::string export_raw_record(std::string_view topic, std::optional<partition_id> partition,
+                              const protocol::record_view& record);
+
 }  // namespace jackdaw::admin

@@ -95,8 +95,8 @@ file_cells cells_of_row(std::string_view topic, const file_row& row) {
   const auto set = [&](file_column column, std::string_view text, bool is_json = false) {
     cells[column] = file_cell{std::string(text), is_json ? cell_syntax::json : cell_syntax::plain};
   };
-  set(file_column::topic, topic);
-  set(file_column::partition, std::to_string(row.partition->value()), true);
+  if (!topic.empty()) set(file_column::topic, topic);
+  if (row.partition) set(file_column::partition, std::to_string(row.partition->value()), true);
   set(file_column::at, std::to_string(row.at->value()), true);
   set(file_column::timestamp, file_timestamp_text(*row.timestamp));
   if (!row.headers.empty()) set(file_column::headers, file_headers_json(row.headers), true);

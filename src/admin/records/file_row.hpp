@@ -97,7 +97,7 @@ struct file_row {
 // The text of a field column. It is empty if the field is missing or null.
 std::string file_field_text(const file_row& row, const record_field& field);
 
-// The row must have a partition, an offset and a timestamp. All of these texts end with a line break.
+// The row must have an offset and a timestamp. All of these texts end with a line break.
 std::string json_lines_row(std::string_view topic, const file_row& row);
 std::string csv_header_row(std::span<const record_field> fields);
 std::string csv_record_row(std::string_view topic, const file_row& row, std::span<const std::string> field_texts);

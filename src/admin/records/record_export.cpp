@@ -40,6 +40,22 @@ cell_format inner_key_cell_format(requested_format format) {
   }
 }
 
+std::vector<encoded_header> exported_headers(const protocol::record_view& record) {
+  std::vector<encoded_header> headers;
+  for (const auto& header : record.headers) {
+    headers.push_back({std::string(header.key), std::nullopt});
+    if (header.value) headers.back().value = as_text(*header.value);
+  }
+  return headers;
+}
+
+file_part raw_file_part(const std::optional<bytes_view>& bytes) {
+  if (!bytes) return {};
+  const auto text = as_text(*bytes);
+  if (is_printable_text(text)) return {cell_format::text, std::string(text)};
+  return {cell_format::base64, security::to_base64(text)};
+}
+
 class export_renderer {
  public:
   export_renderer(const scan_request& search, record_file_format format, std::span<const record_field> fields,
@@ -62,10 +78,7 @@ class export_renderer {
       row.key.original = as_text(*record.key);
     }
     if (row.key.has_schema() || row.value.has_schema()) row.style = search_.formats.style;
-    for (const auto& header : record.headers) {
-      row.headers.push_back({std::string(header.key), std::nullopt});
-      if (header.value) row.headers.back().value = as_text(*header.value);
-    }
+    row.headers = exported_headers(record);
     std::vector<std::string> field_texts;
     for (const auto& field : fields_) {
       if (!reserve(field_texts.emplace_back(file_field_text(row, field)).size())) return too_large();
@@ -155,6 +168,14 @@ export_chunk export_records(net::client& client, scan_request search, record_fil
   }
   out.exported_records = std::ssize(rendered.rows);
   return out;
+}
+
+std::string export_raw_record(std::string_view topic, std::optional<partition_id> partition,
+                              const protocol::record_view& record) {
+  file_row row{
+      0, partition, record.offset, record.timestamp.value, raw_file_part(record.key), raw_file_part(record.value)};
+  row.headers = exported_headers(record);
+  return json_lines_row(topic, row);
 }
 
 }  // namespace jackdaw::admin

@@ -101,10 +101,12 @@ void dump(context& ctx, const dump_options& o) {
       const dump_function function = function_for(path);
       if (function == nullptr)
         throw usage(path + ": unsupported file type; expected .log, .index, .timeindex, .txnindex, .snapshot or .cut");
-      if (!ctx.is_json()) context::print(path + "\n");
+      if (o.exports && function != dump_segment)
+        throw usage(path + " has no records; --export reads .log and .cut files");
+      if (o.prints_text(ctx)) context::print(path + "\n");
       if (auto done = attempt([&] { function(ctx, path, o); }); !done) {
         failed = done.error();
-        if (!ctx.is_json()) context::print("DAMAGED: " + failed->text + "\n");
+        if (o.prints_text(ctx)) context::print("DAMAGED: " + failed->text + "\n");
       }
     }
   }
@@ -121,6 +123,7 @@ void add_log(command app, context& ctx) {
         verb.add_option("paths", o.paths, "Files or partition directories").required().existing_path();
         verb.add_flag("-d,--deep", o.deep, "Also print each record");
         verb.add_flag("-p,--print", o.print, "Include record keys and values");
+        verb.add_flag("--export", o.exports, "Print only the records, as JSON Lines for `record import`");
         verb.add_option("--from", o.from, "Show batches that end at or after this offset").show_default();
         verb.add_option("--until", o.until, "Show batches that start before this offset");
         verb.footer("With -o json, each line is a JSON object.");

@@ -16,8 +16,11 @@ struct dump_options {
   std::vector<std::string> paths;
   bool deep = false;
   bool print = false;
+  bool exports = false;
   std::int64_t from = 0;
   std::int64_t until = std::numeric_limits<std::int64_t>::max();
+
+  bool prints_text(const context& ctx) const noexcept { return !exports && !ctx.is_json(); }
 };
 
 // A file's bytes for reading; none when it is empty.

@@ -1,7 +1,11 @@
 #include <algorithm>
+#include <cstdio>
+#include <filesystem>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/record_export.hpp"
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
@@ -177,6 +181,62 @@ class segment_dump {
   record_reader reader_;
 };
 
+// For --export.
+class segment_export {
+ public:
+  segment_export(const std::string& path, const dump_options& o)
+      : path_(path), options_(o), reader_(dump_memory_limit_bytes) {
+    std::error_code ignored;
+    const auto directory = std::filesystem::canonical(path, ignored).parent_path().filename().string();
+    if (const auto live = log::parse_directory_name(directory)) {
+      topic_ = live->topic;
+      partition_ = live->partition;
+    } else if (const auto orphan = log::parse_orphan_directory_name(directory)) {
+      topic_ = orphan->topic;
+      partition_ = orphan->partition;
+    }
+  }
+
+  result<void> add(const batch_view& batch, std::size_t /*position*/) {
+    if (auto valid = validate(batch); !valid || batch.is_control()) return valid;
+    // The marker can be in another file, or missing.
+    if (batch.is_transactional() && !std::exchange(has_warned_, true)) {
+      std::fprintf(
+          stderr,
+          "warning: %s has transactional records. The export includes those of aborted and open transactions.\n",
+          path_.c_str());
+    }
+    return each_record_of(batch, reader_, [this](const record_view& record) { print(record); });
+  }
+
+  result<void> add_legacy(bytes_view message, std::size_t /*position*/) const {
+    const auto legacy = read_legacy_records(message, dump_memory_limit_bytes);
+    if (!legacy) return legacy.error();
+    for (const auto& old : legacy->records) {
+      record_view record;
+      record.offset = old.offset;
+      record.timestamp = old.timestamp;
+      record.key = old.key;
+      record.value = old.value;
+      print(record);
+    }
+    return {};
+  }
+
+ private:
+  void print(const record_view& record) const {
+    if (record.offset.value() >= options_.from && record.offset.value() < options_.until)
+      context::print(admin::export_raw_record(topic_, partition_, record));
+  }
+
+  const std::string& path_;
+  const dump_options& options_;
+  record_reader reader_;
+  std::string topic_;
+  std::optional<partition_id> partition_;
+  bool has_warned_ = false;
+};
+
 std::string reserve_text(std::size_t bytes, std::size_t position) {
   return std::to_string(bytes) + " bytes of zeros at position " + std::to_string(position) +
          ": preallocated by a broker that is running or was killed\n";
@@ -184,6 +244,36 @@ std::string reserve_text(std::size_t bytes, std::size_t position) {
 
 error at_position(const error& e, const std::string& path, std::size_t position) {
   return fail(errc::corrupt, path + " at position " + std::to_string(position) + ": " + e.detail);
+}
+
+template <class Printer>
+void print_segment(const context& ctx, const std::string& path, const dump_options& o, Printer dump) {
+  auto file = mapped_file::open(path);
+  batch_iterator batches(file.bytes());
+  std::optional<error> damage;
+  while (true) {
+    const std::size_t position = batches.position();
+    if (const auto rest = file.bytes().subspan(position); is_reserve(rest)) {
+      if (o.prints_text(ctx)) context::print(reserve_text(rest.size(), position));
+      if (damage) throw failure(*damage);
+      return;
+    }
+    auto next = batches.next();
+    if (!next) throw failure(at_position(next.error(), path, position));
+    if (!*next) break;
+    const batch_view& batch = **next;
+    const bool is_legacy = batch.magic() != batch_magic;
+    if (!is_legacy && batch.base_offset().value() >= o.until) return;
+    if (!is_legacy && batch.last_offset().value() < o.from) continue;
+    auto done = is_legacy ? dump.add_legacy(batch.bytes(), position) : dump.add(batch, position);
+    if (!done && !damage) damage = at_position(done.error(), path, position);
+  }
+  if (damage) throw failure(*damage);
+  if (batches.remaining() != 0) {
+    throw failure{exit_status::failed, path + " ends with " + std::to_string(batches.remaining()) +
+                                           " bytes of an incomplete batch at position " +
+                                           std::to_string(batches.position())};
+  }
 }
 
 }  // namespace
@@ -205,32 +295,10 @@ result<void> each_record_of(const batch_view& batch, record_reader& reader,
 }
 
 void dump_segment(const context& ctx, const std::string& path, const dump_options& o) {
-  auto file = mapped_file::open(path);
-  batch_iterator batches(file.bytes());
-  segment_dump dump(ctx, o);
-  std::optional<error> damage;
-  while (true) {
-    const std::size_t position = batches.position();
-    if (const auto rest = file.bytes().subspan(position); is_reserve(rest)) {
-      if (!ctx.is_json()) context::print(reserve_text(rest.size(), position));
-      if (damage) throw failure(*damage);
-      return;
-    }
-    auto next = batches.next();
-    if (!next) throw failure(at_position(next.error(), path, position));
-    if (!*next) break;
-    const batch_view& batch = **next;
-    const bool is_legacy = batch.magic() != batch_magic;
-    if (!is_legacy && batch.base_offset().value() >= o.until) return;
-    if (!is_legacy && batch.last_offset().value() < o.from) continue;
-    auto done = is_legacy ? dump.add_legacy(batch.bytes(), position) : dump.add(batch, position);
-    if (!done && !damage) damage = at_position(done.error(), path, position);
-  }
-  if (damage) throw failure(*damage);
-  if (batches.remaining() != 0) {
-    throw failure{exit_status::failed, path + " ends with " + std::to_string(batches.remaining()) +
-                                           " bytes of an incomplete batch at position " +
-                                           std::to_string(batches.position())};
+  if (o.exports) {
+    print_segment(ctx, path, o, segment_export(path, o));
+  } else {
+    print_segment(ctx, path, o, segment_dump(ctx, o));
   }
 }
 

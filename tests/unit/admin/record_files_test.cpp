@@ -2,6 +2,7 @@
 
 #include "fake_topic.hpp"
 #include "jackdaw/admin/record_export.hpp"
+#include "jackdaw/protocol/record_builder.hpp"
 #include "records/import_token.hpp"
 
 namespace jackdaw::admin {
@@ -70,6 +71,27 @@ TEST(record_files, both_formats_round_trip_with_any_chunk_size) {
       }
     }
   }
+}
+
+TEST(record_files, a_raw_record_is_read_back_without_loss) {
+  const auto binary = "\0\xff"s;
+  const std::vector<protocol::record_header> headers{
+      {"a", as_bytes(binary)}, {"a", std::nullopt}, {"\xff", as_bytes(std::string_view(""))}};
+  protocol::batch_builder builder;
+  builder.add_at(7, {{1}, as_bytes(binary), as_bytes(std::string_view("")), headers});
+  builder.add_at(9, {{-1}, as_bytes(std::string_view("{ \"a\": 1.0 }\n")), std::nullopt, {}});
+  protocol::record_reader reader(1 << 20);
+  ASSERT_TRUE(reader.open(builder.finish().value()));
+  std::string file;
+  for (protocol::record_view record; reader.next(record).value();) file += export_raw_record("", std::nullopt, record);
+
+  const auto rows = rows_of_file(file);
+  ASSERT_EQ(rows.size(), 2U) << file;
+  file_row first{0, std::nullopt, offset{7}, 1, {cell_format::base64, "AP8="}, {cell_format::text, ""}};
+  first.headers = {{"a", binary}, {"a", std::nullopt}, {"\xff", ""}};
+  const file_row second{0, std::nullopt, offset{9}, -1, {cell_format::text, "{ \"a\": 1.0 }\n"}, {}};
+  EXPECT_EQ(json_lines_row("", rows[0]), json_lines_row("", first));
+  EXPECT_EQ(json_lines_row("", rows[1]), json_lines_row("", second));
 }
 
 TEST(record_files, formulas_stay_text_and_negative_numbers_stay_numbers) {

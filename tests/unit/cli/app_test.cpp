@@ -190,6 +190,29 @@ TEST_F(log_dump, prints_batches_and_records) {
   EXPECT_NE(seen.out.find("  offset 15  2024-05-01T10:20:30.123Z  key null  value null\n"), std::string::npos);
 }
 
+TEST_F(log_dump, exports_a_range_of_records_with_the_partition_of_their_directory) {
+  fs::create_directory(dir_ / "orders-3.failback.1714558830123-orphan");
+  const auto path = write("orders-3.failback.1714558830123-orphan/00000000000000000010.log", segment());
+  const auto seen = jackdaw({"log", "dump", "--export", "--from", "11", "--until", "13", path});
+  EXPECT_EQ(seen.status, 0) << seen.err;
+  EXPECT_EQ(seen.out,
+            R"({"topic":"orders","partition":3,"offset":11,"timestamp":"2024-05-01T10:20:30.123Z","key":null,)"
+            R"("value":null,"headers":[],"key_format":"null","value_format":"null"})"
+            "\n"
+            R"({"topic":"orders","partition":3,"offset":12,"timestamp":"2024-05-01T10:20:30.123Z","key":"key",)"
+            R"("value":"value","headers":[],"key_format":"text","value_format":"text"})"
+            "\n");
+}
+
+TEST_F(log_dump, an_export_omits_corrupt_batches_and_fails) {
+  auto bytes = segment();
+  bytes[70] ^= std::byte{1};
+  const auto seen = jackdaw({"log", "dump", "--export", write("00000000000000000010.log", bytes)});
+  EXPECT_EQ(seen.status, 1);
+  EXPECT_TRUE(seen.out.starts_with(R"({"offset":12,)")) << seen.out;
+  EXPECT_EQ(std::count(seen.out.begin(), seen.out.end(), '\n'), 4) << seen.out;
+}
+
 TEST_F(log_dump, can_be_cut_to_a_range_and_reads_a_directory) {
   write("00000000000000000010.log", segment());
   const auto seen = jackdaw({"-o", "json", "log", "dump", dir_.string(), "--from", "12", "--until", "14"});
