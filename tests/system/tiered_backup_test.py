@@ -56,6 +56,12 @@ class Backups(unittest.TestCase):
         wait_for(lambda: backed_up(topic), topic.written[10:])
         self.assertEqual(unselected.objects(), [])
 
+    def test_all_uploads_the_active_segment_of_a_tiered_topic(self):
+        default = self.cluster.topic('tiered-default').write_tail()
+        topic = self.cluster.topic('tiered-all', jackdaw_remote_backup='all').write_tail()
+        wait_for(lambda: backed_up(topic), topic.written)
+        self.assertEqual(default.objects('.log'), [])
+
     def test_tombstone_removed_during_an_outage_starts_a_chain(self):
         topic = self.cluster.topic('compacted', cleanup_policy='compact', delete_retention_ms=0,
                                    min_cleanable_dirty_ratio=0, **LOCAL)

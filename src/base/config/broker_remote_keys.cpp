@@ -7,7 +7,8 @@ namespace {
 constexpr key_row broker_remote_table[] = {
     {"jackdaw.log.remote.backup", string, "compacted", one_of("none,compacted,all"), cluster_wide, medium, honoured, "",
      "Which topics without tiered storage are backed up to the object store: `none`, `compacted` (`cleanup.policy` "
-     "contains `compact`) or `all`."},
+     "contains `compact`) or `all`. With `all`, `jackdaw.remote.max.local.only.ms` of tiered topics defaults to two "
+     "snapshot intervals."},
     {"jackdaw.log.remote.max.local.only.ms", int64, "-1", at_least(-1), cluster_wide, medium, honoured, "",
      "Time after its arrival at which a record of a tiered or backed-up topic is uploaded. A tiered topic's segment is "
      "rolled early if necessary. It overrides the copy lag. -1 means no limit."},

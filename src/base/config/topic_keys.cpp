@@ -66,8 +66,8 @@ constexpr key_row topic_table[] = {
      "the partition has recovered."},
     {"jackdaw.remote.backup", string, "compacted", one_of("none,compacted,all"), cluster_wide, medium, honoured, "",
      "When the topic is backed up to the object store if it is not tiered: never (`none`), if `cleanup.policy` "
-     "contains "
-     "`compact` (`compacted`), or always (`all`).",
+     "contains `compact` (`compacted`), or always (`all`). With `all`, `jackdaw.remote.max.local.only.ms` of a tiered "
+     "topic defaults to two snapshot intervals.",
      "jackdaw.log.remote.backup"},
     {"jackdaw.remote.max.local.only.ms", &topic_config::remote_max_local_only_ms, "-1", at_least(-1), cluster_wide,
      medium, honoured, "",

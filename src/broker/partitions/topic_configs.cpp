@@ -31,6 +31,12 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
     of_log.local_retention_bytes = of_log.effective_local_retention_bytes();
     of_log.retention_ms = of_log.retention_bytes = -1;
   }
+  if (of_log.remote_storage_enable && of_log.remote_max_local_only_ms < 0 &&
+      setting<std::string>(config_scope::topic, "jackdaw.remote.backup", layers) == "all") {
+    // A tiered topic has no backup, so it uploads as often as one. A segment rolls after half of this limit.
+    of_log.remote_max_local_only_ms =
+        2 * std::min<std::int64_t>(shard_.config().remote.snapshot_interval_ms, INT32_MAX);
+  }
   m.log = std::make_shared<const log::log_config>(std::move(of_log));
   m.leader.min_insync_replicas = settings.min_insync_replicas;
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
