@@ -1,8 +1,10 @@
 """Three nodes on an S3 server that fails in the ways that real ones do."""
 import collections
 import itertools
+import time
 import unittest
 
+import kafka
 from broker import Broker
 from mock_s3 import KEY_ID, SECRET, TOKEN, MockS3
 from tiered import BROKER, EARLIEST_LOCAL, LATEST_TIERED, SEGMENT, TieredCluster, wait_for
@@ -42,6 +44,21 @@ class TieredS3(unittest.TestCase):
         self.assertTrue(self.objects_of(topic))
         topic.delete()
         wait_for(lambda: self.objects_of(topic), [])
+
+    def test_backup_uploads_share_the_marker_check(self):
+        def count(operation, suffix):
+            return sum(name == operation and key.endswith(suffix) for name, key, _ in list(s3.requests))
+        s3, partitions = self.enterContext(MockS3()), 60
+        cluster = self.enterContext(s3_cluster(s3.environment, [
+            PREFIX + 'snapshot.interval.ms=2000', PREFIX + 'sweep.interval.ms=3600000', 'jackdaw.log.remote.backup=all']))
+        cluster.ask(lambda client: client.create_topic('light', partitions, nodes=[1]) or True)
+        for uploads in partitions, 2 * partitions:   # the first round also lists each backup
+            before = count('get', '/cluster')
+            batch = kafka.record_batch([b'v'], timestamp_ms=int(time.time() * 1000))
+            cluster.request('produce', 7, acks=1, timeout_ms=4000, topic_data=[
+                {'name': 'light', 'partition_data': [{'index': index, 'records': batch} for index in range(partitions)]}])
+            wait_for(lambda uploads=uploads: count('put', '.index') >= uploads)
+        self.assertLess(count('get', '/cluster') - before, partitions // 2)
 
     def test_secrets_reach_neither_logs_nor_describe_configs(self):
         topic = self.cluster.topic('denied')

@@ -187,7 +187,7 @@ task<result<void>> upload_backup_segment(led_backup* led) {
                    p->log().epochs()};
   led->pins.erase(led->pins.begin());
   const store_job run = [&copy](tier::object_store& store) { return copy.run(store); };
-  const auto outcome = co_await run_store_job(shard, work_class::remote_write, run);
+  const auto outcome = co_await run_backup_upload(shard, run, led->upload.retries.is_failing());
   slot.settle(copy.index.range.size_bytes, shard.now.steady);
   if (outcome) finish_backup_copy(*led, copy);
   p = led->partition();

@@ -36,8 +36,13 @@ bool is_ownership_verified(shard_context& shard, time_point since) {
   return status->view.root == root && status->verified_until > since && root != shard.dynamic.remote.read_only_root;
 }
 
-task<result<void>> run_owned_job(shard_context& shard, work_class workers, store_job job, bool is_deletion,
-                                 const job_report* report) {
+// A listing of the claims fails without the marker, so a recent one verifies both.
+bool is_store_verified(shard_context& shard) {
+  return tiering_pools_of(shard).remote_marker == marker_state::present && !shard.image->remote_roots().empty() &&
+         is_ownership_verified(shard, shard.now.steady);
+}
+
+task<result<void>> verify_store(shard_context& shard, work_class workers) {
   const auto marker = co_await verify_marker(shard, workers);
   if (!marker) co_return marker;
   const auto now = shard.now.steady;
@@ -47,6 +52,15 @@ task<result<void>> run_owned_job(shard_context& shard, work_class workers, store
   }
   if (!is_ownership_verified(shard, now))
     co_return fail(errc::closed, "this cluster has not verified that it owns its root in the store");
+  co_return result<void>();
+}
+
+task<result<void>> run_owned_job(shard_context& shard, work_class workers, store_job job, bool is_deletion,
+                                 const job_report* report, bool is_verified = false) {
+  if (!is_verified) {
+    const auto verified = co_await verify_store(shard, workers);
+    if (!verified) co_return verified;
+  }
   // The listing can have shown a dispute.
   if (const auto allowed = is_deletion ? check_deletions_allowed(shard) : result<void>(); !allowed) co_return allowed;
   // A job that waited while the cluster moved to another root still has the keys of the old one.
@@ -127,6 +141,18 @@ void request_store_time(shard_context& shard) {
 
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job, const job_report* report) {
   return run_owned_job(shard, workers, std::move(job), false, report);
+}
+
+task<result<void>> run_backup_upload(shard_context& shard, store_job job, bool is_retry) {
+  if (!is_retry && !is_store_verified(shard)) {
+    // A checkpoint starts all uploads together. One verifies the store, and the others use its result.
+    const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_verifications);
+    if (!is_store_verified(shard)) {
+      const auto verified = co_await verify_store(shard, work_class::remote_write);
+      if (!verified) co_return verified;
+    }
+  }
+  co_return co_await run_owned_job(shard, work_class::remote_write, std::move(job), false, nullptr, !is_retry);
 }
 
 task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t headroom) {

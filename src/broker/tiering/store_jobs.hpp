@@ -28,6 +28,9 @@ using store_job = std::function<result<void>(tier::object_store&)>;
 using job_report = std::function<void(const result<void>& outcome)>;
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job,
                                  const job_report* report = nullptr);
+// The same for a backup upload. Its first attempt relies on a check from the last two claim intervals, because no local
+// segment is deleted as a result, and the leader lists the backup again later.
+task<result<void>> run_backup_upload(shard_context& shard, store_job job, bool is_retry);
 // The same for work other than uploads, which first waits for a slot.
 task<result<void>> run_upkeep_job(shard_context& shard, store_job job, std::size_t headroom = 0);
 // For a job that only reads, and needs no ownership.

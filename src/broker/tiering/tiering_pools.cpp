@@ -18,7 +18,7 @@ void tiering_pools::set_limits(const dynamic_config& settings, time_point now) {
 
 void tiering_pools::revoke_grants() {
   for (auto* pool : {&remote_priority_uploads, &remote_uploads, &remote_indexes, &remote_restarts, &remote_cleanups,
-                     &remote_deletions, &remote_log_openings})
+                     &remote_deletions, &remote_log_openings, &remote_verifications})
     pool->revoke_grants();
 }
 

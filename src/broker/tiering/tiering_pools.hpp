@@ -49,11 +49,12 @@ struct tiering_pools final : feature_pools {
   // More slots for uploads with a deadline. Each priority leaves some for the higher ones (tiering/upload_slots.hpp).
   static constexpr std::size_t upload_slots_per_priority = 2;
   shared_budget remote_priority_uploads;
-  shared_budget remote_uploads;          // segments in flight
-  shared_budget remote_indexes{16};      // apart, so that a commit doesn't wait for other partitions' segments
-  shared_budget remote_cleanups{4};      // few, so that they leave remote_control threads for new replicas
-  shared_budget remote_deletions{2};     // that hold or wait for one of remote_cleanups
-  shared_budget remote_log_openings{4};  // of idle logs; few, so that those that requests wait for come first
+  shared_budget remote_uploads;           // segments in flight
+  shared_budget remote_indexes{16};       // apart, so that a commit doesn't wait for other partitions' segments
+  shared_budget remote_cleanups{4};       // few, so that they leave remote_control threads for new replicas
+  shared_budget remote_deletions{2};      // that hold or wait for one of remote_cleanups
+  shared_budget remote_log_openings{4};   // of idle logs; few, so that those that requests wait for come first
+  shared_budget remote_verifications{1};  // of the store, for backup uploads
   guarded<say_once> remote_failures{say_once({.keys_max = 100, .again_after = std::chrono::minutes(1)})};
   std::shared_ptr<remote_cache> remote_objects;  // null without an object store
 };
