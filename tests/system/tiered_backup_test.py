@@ -9,7 +9,7 @@ import unittest
 
 import kafka
 import preload
-from tiered import HOUR, TieredCluster, wait_for
+from tiered import HOUR, LATEST, TieredCluster, wait_for
 from tiered_restore_test import jackdaw, restore
 
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2}
@@ -215,20 +215,68 @@ class LostRecords(unittest.TestCase):
         wait_for(lambda: backed_up(topic), topic.written[30:])
         self.assertEqual(chains(topic), [chain.name])
 
-    def test_chain_outlives_an_unclean_election(self):
+    def replace_disk(self, node):
+        broker = self.cluster.brokers[node]
+        broker.kill()
+        shutil.rmtree(broker.data)
+        broker.launch()
+        self.cluster.wait_for()
+        return broker
+
+    def elect_unclean(self, topic):
+        elect = ('-b', self.cluster.servers(), 'topic', 'elect', f'{topic.name}:0', '--unclean', '--yes')
+        wait_for(lambda: (run := jackdaw(*elect)).returncode == 0 and 'NOT_NEEDED' not in run.stdout)
+
+    def write_transaction(self, topic, name, committed):
+        """One record. None leaves the transaction open."""
+        cluster = self.cluster
+        ids = cluster.request('init_producer_id', 1, transactional_id=name, transaction_timeout_ms=600_000)
+        ids = {'transactional_id': name, 'producer_id': ids['producer_id'], 'producer_epoch': ids['producer_epoch']}
+        cluster.request('add_partitions_to_txn', 1, **{f'v3_and_below_{key}': value for key, value in ids.items()},
+                        v3_and_below_topics=[{'name': topic.name, 'partitions': [0]}])
+        batch = kafka.record_batch([name.encode()], ids['producer_id'], ids['producer_epoch'], 0, int(time.time() * 1000), 0x10)
+        cluster.request('produce', 7, transactional_id=name, acks=-1, timeout_ms=4000,
+                        topic_data=[{'name': topic.name, 'partition_data': [{'index': 0, 'records': batch}]}])
+        if committed is not None:
+            cluster.request('end_txn', 1, committed=committed, **ids)
+
+    def test_lost_partition_continues_from_its_backup(self):
+        cluster = self.cluster
+        topic = cluster.topic('lost', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_tail()
+        for name, committed, end in ('aborted', False, 12), ('committed', True, 14), ('open', None, 15):
+            self.write_transaction(topic, name, committed)
+            topic.wait_for_offset(LATEST, end)
+        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [15])
+        first = chains(topic)
+        broker = self.replace_disk(3)
+        with cluster.store_outage():
+            self.elect_unclean(topic)
+            broker.said(r'Failed to load lost records from the backup \(partition=lost-0')
+            broker.stop()   # the next election can be clean
+        broker.launch()
+        topic.wait_for_offset(LATEST, 16)
+        topic.move(1)
+        response = cluster.request('fetch', 4, replica_id=-1, max_bytes=1 << 20, isolation_level=1, topics=[
+            {'topic': 'lost', 'partitions': [{'partition': 0, 'fetch_offset': 0, 'partition_max_bytes': 1 << 20}]}])
+        partition = response['responses'][0]['partitions'][0]
+        self.assertEqual(partition['last_stable_offset'], 16)
+        self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10, 14])
+        self.assertEqual(list(kafka.read_batches(partition['records']))[:10], topic.written)
+        wait_for(lambda: int(topic.objects('.index')[-1].name[:20]), 16)
+        self.assertEqual(chains(topic), first)
+
+    def test_chain_outlives_an_unclean_election_without_the_store(self):
         cluster = self.cluster
         topic = cluster.topic('wiped', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_tail().write_tail()
         wait_for(lambda: backed_up(topic), topic.written)
         lost, topic.written = topic.written, []
         chain = topic.objects('.log')[0].parent
-        broker = cluster.brokers[3]
-        broker.kill()
-        shutil.rmtree(broker.data)
-        broker.launch()
-        cluster.wait_for()
-        elect = ('-b', cluster.servers(), 'topic', 'elect', 'wiped:0', '--unclean', '--yes')
-        wait_for(lambda: (run := jackdaw(*elect)).returncode == 0 and 'NOT_NEEDED' not in run.stdout)
-        topic.write_tail()
+        broker = self.replace_disk(3)
+        with cluster.store_outage():
+            self.elect_unclean(topic)
+            broker.said(r'Failed to load lost records from the backup \(partition=wiped-0')
+            topic.configure(jackdaw_remote_allow_missing_state='true')
+            topic.write_tail()
         wait_for(lambda: backed_up(topic), topic.written)
         broker.said(r'Backup has records that the log has lost \(partition=wiped-0')
         topic.move(1)

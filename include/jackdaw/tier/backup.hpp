@@ -1,5 +1,5 @@
-// A backup is a copy of a partition whose whole log stays local. Only a restore or a repair reads it, and the cluster
-// metadata does not describe it.
+// A backup is a copy of a partition whose whole log stays local. Only a restore, a repair or an unclean election reads
+// it, and the cluster metadata does not describe it.
 //
 //   ROOT/backups/TOPIC-ID/PARTITION/CHAIN/END-BASE-EPOCH-UPLOAD.KIND
 //   ROOT/backups/TOPIC-ID/PARTITION/CHAIN/keep

@@ -61,9 +61,8 @@ constexpr key_row topic_table[] = {
      honoured, "",
      "Whether a replica can start at the end of the remote log without producer state if the index object there is "
      "missing or corrupt. Retried batches can then be duplicated, and transactions that span that offset lose their "
-     "atomicity. It also lets a leader skip unavailable records after a restore or a quorum recovery. Set it only "
-     "until "
-     "the partition has recovered."},
+     "atomicity. It also lets a leader skip unavailable records after a restore, a quorum recovery or an unclean "
+     "election. Set it only until the partition has recovered."},
     {"jackdaw.remote.backup", string, "compacted", one_of("none,compacted,all"), cluster_wide, medium, honoured, "",
      "When the topic is backed up to the object store if it is not tiered: never (`none`), if `cleanup.policy` "
      "contains `compact` (`compacted`), or always (`all`). With `all`, `jackdaw.remote.max.local.only.ms` of a tiered "

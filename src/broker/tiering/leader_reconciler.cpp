@@ -401,6 +401,16 @@ task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
   co_await report_and_back_off(key, "Failed to load restored records", outcome.error(), advice);
 }
 
+task<result<void>> leader_reconciler::load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan) {
+  const auto* p = find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_tail_load();
+  tail_load load{key, epoch, log::directory_name(p->name()), {}, std::move(plan)};
+  load.report_at = shard_.now.steady + tail_progress_interval;
+  auto outcome = co_await load_sources(&load);
+  if (outcome) outcome = co_await finish_tail(&load);
+  co_return outcome;
+}
+
 // Succeeds if the load can continue without the object.
 task<result<void>> leader_reconciler::skip_object(const tail_load* load, std::string object, error why) {
   const auto* p = find_idle(load->key, load->epoch);

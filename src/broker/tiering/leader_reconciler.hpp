@@ -34,13 +34,24 @@ class leader_reconciler {
   // Takes the next step, or backs off after a failure.
   task<> take_step(partition_key key, leader_epoch epoch);
 
+  // ---- Also used by backup_recovery.
+  using store_read = std::function<result<void>(tier::object_store&)>;
+  // Null if the attempt is outdated or the log is busy.
+  partition* find_idle(const partition_key& key, leader_epoch epoch) const;
+  // Does nothing if the attempt has become outdated while it waited for the log.
+  task<> restart_log(partition_key key, leader_epoch epoch,
+                     unique_function<std::optional<log_truncation>(partition&)> plan);
+  // Appends the plan's batches from the log end offset, which is at least its start, and completes open transactions.
+  task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan);
+  task<result<void>> read_store(store_read read);
+  task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
+
  private:
   struct tail_load;
   struct progress final : partition_attachment {
     leader_epoch searched_in;   // this broker has looked for lost uploads as the leader of this epoch
     leader_epoch completed_in;  // the transactions that are still open in this epoch are really open
   };
-  using store_read = std::function<result<void>(tier::object_store&)>;
 
   static bool must_find_lost_uploads(const metadata::image& image, const partition& p);
   static bool must_load_tail(const metadata::image& image, const partition& p);
@@ -49,18 +60,12 @@ class leader_reconciler {
   // Null unless the partition waits to lead.
   partition* find_elected(const partition_key& key) const;
   task<> attempt(partition_key key, leader_epoch epoch, offset tiered_end);
-  // Both return null if the attempt is outdated or the log is busy.
-  partition* find_idle(const partition_key& key, leader_epoch epoch) const;
+  // Like find_idle(), and null if the tiered end has changed.
   partition* find_writable(const partition_key& key, leader_epoch epoch, offset tiered_end) const;
-  // Does nothing if the attempt has become outdated while it waited for the log.
-  task<> restart_log(partition_key key, leader_epoch epoch,
-                     unique_function<std::optional<log_truncation>(partition&)> plan);
   log_truncation restart_of(const partition& p, const tier::restart_point& point) const;
   bool complete_transactions(partition& p, const tier::restart_point& point);
   const metadata::remote_log* remote_log_of(const partition& p) const;
   bool append_marker(partition& p, const log::producer_description& producer, bool commits);
-  task<result<void>> read_store(store_read read);
-  task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
 
   // ---- uploads
   task<> recover_uploads(partition_key key, leader_epoch epoch);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "backup_leaders.hpp"
+#include "backup_recovery.hpp"
 #include "jackdaw/tier/backup.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "leader_reconciler.hpp"
@@ -60,7 +61,9 @@ restart_loader& tiered_partitions::loader() {
 
 std::optional<std::string_view> tiered_partitions::obstacle_to(replica::role role, partition& p) {
   const auto& image = *shard_.image;
-  if (role != replica::role::leading || leader_reconciler::is_reconciled(image, p)) return std::nullopt;
+  if (role != replica::role::leading) return std::nullopt;
+  if (backup_recovery::is_needed(shard_, p)) return "this replica is recovering from its backup";
+  if (leader_reconciler::is_reconciled(image, p)) return std::nullopt;
   if (lacks_own_uploads(image, p) &&
       partitions_.has_other_in_sync(*image.find_partition(p.topic_id(), p.name().partition)))
     partitions_.report_lost_records(p);
@@ -72,7 +75,10 @@ task<> tiered_partitions::prepare(partition_key key, leader_epoch epoch) {
     const partition_extension& self = *this;
     reconciler_ = std::make_unique<leader_reconciler>(shard_, partitions_, self, loader(),
                                                       store_ != nullptr ? store_->commits.get() : nullptr);
+    recovery_ = std::make_unique<backup_recovery>(shard_, *reconciler_);
   }
+  const auto* p = partitions_.find_open(key);
+  if (p != nullptr && backup_recovery::is_needed(shard_, *p)) return recovery_->take_step(key, epoch);
   return reconciler_->take_step(key, epoch);
 }
 

@@ -2,6 +2,7 @@
 // store, which then fails whatever needs the bucket.
 //
 //   - An elected leader leads only once its log continues the remote log (leader_reconciler.hpp).
+//   - After an unclean election, it first loads lost records from the backup (backup_recovery.hpp).
 //   - The log start offset follows the committed start of the remote log.
 //   - Retention and compaction wait for a restore, and the leader's cleaner for the backup.
 #pragma once
@@ -13,6 +14,7 @@
 
 namespace jackdaw::broker {
 
+class backup_recovery;
 class leader_reconciler;
 class restart_loader;
 class tiering;
@@ -52,6 +54,7 @@ class tiered_partitions final : private partition_extension, private remote_sour
   local_retention retention_;
   std::unique_ptr<restart_loader> loader_;         // created on first use
   std::unique_ptr<leader_reconciler> reconciler_;  // created on first use
+  std::unique_ptr<backup_recovery> recovery_;      // created with `reconciler_`
 };
 
 }  // namespace jackdaw::broker

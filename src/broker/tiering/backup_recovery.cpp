@@ -1,0 +1,183 @@
+#include "backup_recovery.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "backup_leaders.hpp"
+#include "jackdaw/log/removals.hpp"
+#include "restored_tails.hpp"
+#include "store_slots.hpp"
+#include "tiering_pools.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr duration backup_search_backoff = std::chrono::minutes(1);
+constexpr const char* backup_load_failure = "Failed to load lost records from the backup";
+constexpr const char* backup_load_advice =
+    "The partition is offline, and the broker retries. Check jackdaw.remote.storage.url. To continue without the "
+    "unavailable records, set jackdaw.remote.allow.missing.state=true on the topic; their offsets can then be reused";
+
+struct backup_load final : partition_attachment {
+  leader_epoch finished_in;
+  leader_epoch planned_in;
+  restore::backup_continuation continuation;  // only valid in that epoch
+};
+
+error interrupted_backup_load() { return fail(errc::closed, "the leader has changed, or its log is busy"); }
+
+bool has_backup_plan(const partition& p) {
+  const auto* load = p.find_attachment<backup_load>();
+  return load != nullptr && load->planned_in == p.epoch();
+}
+
+// A follower's source is never its own broker. This state survives a restart, after which the election can be clean.
+bool has_unfinished_backup_load(const shard_context& shard, const partition& p) {
+  const auto removals = log::removals(p.log());
+  return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
+}
+
+bool must_wait_for_backup(const shard_context& shard, const partition& p) {
+  return (p.log().size_bytes() == 0 && p.log().epochs().empty()) || has_backup_plan(p) ||
+         has_unfinished_backup_load(shard, p);
+}
+
+}  // namespace
+
+bool backup_recovery::is_needed(const shard_context& shard, const partition& p) {
+  const auto& image = *shard.image;
+  if (!shard.server().remote_store || image.remote_roots().empty() || p.is_placeholder() || p.is_mirror()) return false;
+  const auto* state = image.find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr || (!state->leader_recovering && !has_unfinished_backup_load(shard, p))) return false;
+  const auto* load = p.find_attachment<backup_load>();
+  if (load != nullptr && load->finished_in == p.epoch()) return false;
+  if (p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p)) return false;  // it has led in this epoch
+  // A cluster that was started from copied or older disks must not load the original's later records.
+  const auto owner = tiering_pools_of(shard).remote_owner.load();
+  if (owner == owner_state::other || (owner != owner_state::owned && !must_wait_for_backup(shard, p))) return false;
+  return find_restored_tail(image, p.key()) == nullptr &&
+         is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
+}
+
+task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
+  auto outcome = co_await find_records(key, epoch);
+  if (outcome) outcome = co_await load_records(key, epoch);
+  auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr || (!outcome && outcome.error().code == errc::closed)) co_return;
+  if (!outcome && must_wait_for_backup(shard_, *p) && !p->log().config().remote_allow_missing_state) {
+    if (!has_unfinished_backup_load(shard_, *p))
+      co_await store_removal_mark(key, epoch, p->log().log_end_offset() + 1, true);
+    co_await reconciler_.report_and_back_off(key, backup_load_failure, outcome.error(), backup_load_advice);
+    co_return;
+  }
+  if (!outcome) outcome = co_await abandon(key, epoch, outcome.error());
+  p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr || !outcome) co_return;
+  // After a failure, a later leadership only compares the log with the backup again.
+  if (log::removals(p->log()).source.leader == shard_.node_id())
+    co_await store_removal_mark(key, epoch, p->log().log_end_offset(), false);
+  p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return;
+  auto& load = p->attachment<backup_load>();
+  load.finished_in = epoch;
+  load.continuation = {};
+}
+
+task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch epoch) {
+  const auto slot = co_await acquire_store_slot(shard_, &tiering_pools_of(shard_).remote_restarts);
+  auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_backup_load();
+  if (has_backup_plan(*p)) co_return result<void>();
+  if (shard_.now.steady < store_failing_until_ && !must_wait_for_backup(shard_, *p))
+    co_return fail(errc::unreachable, "the store has failed for another partition");
+  const tier::log_location where{shard_.image->remote_roots(), key.topic_id, {}, key.partition};
+  const restore::elected_log local{p->log().log_start_offset(), p->log().log_end_offset(), p->last_record_epoch(),
+                                   epoch};
+  std::optional<restore::backup_continuation> found;
+  const leader_reconciler::store_read search = [&](tier::object_store& store) -> result<void> {
+    auto continuation = restore::find_backup_continuation(store, where, local);
+    if (!continuation) return continuation.error();
+    found = std::move(*continuation);
+    return {};
+  };
+  const auto outcome = co_await reconciler_.read_store(search);
+  store_failing_until_ = outcome ? time_point::min() : shard_.now.steady + backup_search_backoff;
+  if (!outcome || !found) co_return outcome;
+  p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr || p->log().log_end_offset() != local.end) co_return interrupted_backup_load();
+  if (tiering_pools_of(shard_).remote_owner != owner_state::owned)
+    co_return fail(errc::busy, "this cluster has not yet verified that it owns its root in the store");
+  shard_.log(log_level::warning,
+             fmt::format("Loading lost records from the backup (partition={} log_end={} backup_start={} backup_end={})",
+                         log::directory_name(p->name()), local.end.value(), found->plan.start.value(),
+                         found->plan.end.value()));
+  auto& load = p->attachment<backup_load>();
+  load.planned_in = epoch;
+  load.continuation = std::move(*found);
+  co_return outcome;
+}
+
+task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch epoch) {
+  auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_backup_load();
+  if (!has_backup_plan(*p)) co_return result<void>();
+  const auto plan = p->attachment<backup_load>().continuation.plan;
+  if (p->attachment<backup_load>().continuation.restarts_log) {
+    // The local records are quarantined, because the load can still fail.
+    unique_function<std::optional<log_truncation>(partition&)> restart =
+        [start = plan.start](partition&) -> std::optional<log_truncation> {
+      return log_truncation{
+          .to = start, .restarts = true, .reason = "replaced by the backup", .is_unexpected = true, .is_restore = true};
+    };
+    co_await reconciler_.restart_log(key, epoch, std::move(restart));
+    p = reconciler_.find_idle(key, epoch);
+    if (p == nullptr || p->log().size_bytes() != 0 || p->log().log_end_offset() != plan.start)
+      co_return interrupted_backup_load();
+    p->attachment<backup_load>().continuation.restarts_log = false;
+  }
+  if (p->log().log_end_offset() < plan.end) {
+    // Drops a leader epoch without records, which would override the epochs of the loaded batches.
+    const auto truncated = p->maintain([](log::partition_log& log) { return log.truncate_to(log.log_end_offset()); });
+    if (!truncated) co_return truncated.error();
+    // The backup can lack tombstones and markers, so a follower with older records must copy the log again.
+    const auto marked = co_await store_removal_mark(key, epoch, plan.end, true);
+    if (!marked) co_return marked;
+  }
+  co_return co_await reconciler_.load_records(key, epoch, plan);
+}
+
+// The log ends before the backup does, so the leader keeps the backup's objects for the grace period.
+task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoch, error why) {
+  auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_backup_load();
+  const bool is_partly_loaded = has_unfinished_backup_load(shard_, *p) && p->log().size_bytes() != 0;
+  const tier::tail_plan loaded{p->log().log_start_offset(), p->log().log_end_offset(), {}, {}};
+  shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
+                                             log::directory_name(p->name()), loaded.end.value(), why.detail));
+  if (!is_partly_loaded) co_return result<void>();
+  co_return co_await reconciler_.load_records(key, epoch, loaded);  // aborts the open transactions
+}
+
+task<result<void>> backup_recovery::store_removal_mark(partition_key key, leader_epoch epoch, offset end,
+                                                       bool is_loading) {
+  auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_backup_load();
+  const auto lease = co_await p->reserve(operation::removal_checkpoint);
+  if (!lease || reconciler_.find_idle(key, epoch) == nullptr) co_return interrupted_backup_load();
+  log::removal_checkpoint next{.mark = {end, static_cast<std::int64_t>(shard_.random.next() >> 1U | 1U)},
+                               .is_stored = true};
+  if (is_loading) next.source = {shard_.node_id(), next.mark.id};
+  auto stored = lease->maintain([&](log::partition_log& log) { return log::prepare_removals(log, shard_.now.wall); });
+  if (!stored) co_return stored;
+  const std::string directory = lease->log().directory();
+  auto& disk = shard_.disk();
+  stored = co_await on_worker(shard_, work_class::sync, [&] { return next.write(disk, directory); });
+  if (!stored) co_return stored;
+  if (!lease || !lease.is_uncut() || reconciler_.find_idle(key, epoch) == nullptr) co_return interrupted_backup_load();
+  lease->maintain([&](log::partition_log& log) { log::set_removals(log, next); });
+  co_return stored;
+}
+
+}  // namespace jackdaw::broker
