@@ -115,6 +115,10 @@ constexpr metric_row tiering_table[] = {
     {metric::remote_deletions_suspended, gauge, most, "1", "",
      "1 while remote deletions are suspended by a restart grace period or a dispute.",
      called(own("jackdaw_remote_deletions_suspended"))},
+    {metric::remote_deletions_waiting, gauge, sum, "bytes", "",
+     "Objects that stay in the store for the undo period, as of the last sweep. Reported by the broker that uploads "
+     "snapshots.",
+     called(own("jackdaw_remote_deletions_waiting_bytes"))},
     {metric::remote_snapshot_age, gauge, most, "s", "",
      "Time since the metadata snapshot in the store was last up to date. Reported by the broker that uploads "
      "snapshots.",

@@ -18,6 +18,13 @@ struct listed_backup {
   std::vector<kept_backup_range> kept{};
 };
 
+// With an undo period, each deletion leaves a range mark.
+void add_kept_range(std::vector<kept_backup_range>& kept, kept_backup_range next) {
+  if (kept.empty() || kept.back().prefix != next.prefix || kept.back().offsets.end != next.offsets.base)
+    return kept.push_back(std::move(next));
+  kept.back().offsets.end = next.offsets.end;
+}
+
 // Lists the partitions that have a backup in the last of `roots`.
 result<std::vector<listed_backup>> list_backups(tier::object_store& store, const std::vector<std::string>& roots) {
   std::vector<listed_backup> found;
@@ -35,8 +42,8 @@ result<std::vector<listed_backup>> list_backups(tier::object_store& store, const
     const partition_key key(*topic, partition_id{partition});
     if (found.empty() || found.back().key != key) found.push_back({key});
     if (is_range_mark) {
-      found.back().kept.push_back(
-          {key, {parsed->name.base, parsed->name.end}, object.key.substr(0, object.key.rfind('/') + 1)});
+      add_kept_range(found.back().kept,
+                     {key, {parsed->name.base, parsed->name.end}, object.key.substr(0, object.key.rfind('/') + 1)});
       return true;
     }
     found.back().size_bytes += object.size_bytes;

@@ -13,6 +13,7 @@
 #include "jackdaw/link/settings.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/metadata/link_records.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/frame.hpp"
 #include "record_object.hpp"
@@ -36,9 +37,12 @@ struct listed_snapshot {
   snapshot_name name;
   tier::object_info object{};      // without a key if only the checkpoint is left
   tier::object_info checkpoint{};  // without a key if there is none
+  std::optional<timestamp_ms> marked_at{};
 
   bool has_both_objects() const noexcept { return !object.key.empty() && !checkpoint.key.empty(); }
 };
+
+std::string obsolete_mark_key(const std::string& snapshot_key) { return snapshot_key + ".obsolete"; }
 
 std::optional<snapshot_name> parse_snapshot_name(const std::string& root, std::string_view key) {
   auto rest = key.substr(key.rfind('/') + 1);
@@ -49,7 +53,8 @@ std::optional<snapshot_name> parse_snapshot_name(const std::string& root, std::s
   }
   const snapshot_name name{fields[0], {raft_index{fields[2]}, raft_term{fields[1]}}, {fields[3]}};
   const auto expected = name.key(root);
-  return key == expected || key == tier::checkpoint_key(expected) ? std::optional(name) : std::nullopt;
+  const bool is_known = key == expected || key == tier::checkpoint_key(expected) || key == obsolete_mark_key(expected);
+  return is_known ? std::optional(name) : std::nullopt;
 }
 
 // Newest first.
@@ -60,7 +65,11 @@ result<std::vector<listed_snapshot>> list_snapshots(tier::object_store& store, c
     if (!name) return true;
     const auto key = name->key(root);
     if (found.empty() || found.back().name.key(root) != key) found.push_back({*name});
-    (object.key == key ? found.back().object : found.back().checkpoint) = object;
+    if (object.key == obsolete_mark_key(key)) {
+      found.back().marked_at = object.modified;
+    } else {
+      (object.key == key ? found.back().object : found.back().checkpoint) = object;
+    }
     return true;
   });
   if (!listed) return listed.error();
@@ -141,7 +150,9 @@ result<void> snapshot_uploader::upload(tier::object_store& store, const metadata
                                        const timed_checkpoint* checkpoint) {
   auto listed = list_snapshots(store, image.remote_roots().back());
   if (!listed) return listed.error();
-  listing existing{std::move(*listed)};
+  listing existing;
+  listing obsolete;
+  for (auto& s : *listed) (s.marked_at ? obsolete : existing).snapshots.push_back(std::move(s));
   checkpoints_.forget_if([&](const std::string& key) { return !existing.has_checkpoint(key); });
   checkpoints_.forget_topics_if([&](const uuid& topic) { return image.find_topic(topic) == nullptr; });
   oldest_checkpoint_time_.reset();
@@ -152,9 +163,11 @@ result<void> snapshot_uploader::upload(tier::object_store& store, const metadata
   }
   const auto* cut = checkpoint != nullptr ? &checkpoint->cut : nullptr;
   if (cut != nullptr) checkpoints_.observe(*cut);
-  const auto stored = store_unless_current(store, image, others, now, cut, existing);
-  if (stored && checkpoint != nullptr) checkpoints_.add(last_.key, checkpoint->cut, checkpoint->taken_at);
-  return stored ? delete_obsolete(store, existing) : stored;
+  auto stored = store_unless_current(store, image, others, now, cut, existing);
+  if (!stored) return stored;
+  if (checkpoint != nullptr) checkpoints_.add(last_.key, checkpoint->cut, checkpoint->taken_at);
+  select_obsolete(existing, obsolete);
+  return delete_due(store, image.remote_roots().back(), obsolete);
 }
 
 result<void> snapshot_uploader::store_unless_current(tier::object_store& store, const metadata::image& image,
@@ -186,9 +199,9 @@ result<void> snapshot_uploader::store_unless_current(tier::object_store& store, 
 
 // Another broker's checkpoint can be the newest complete one. Of too many, the oldest stay, because that broker has
 // deleted those before its newest complete one.
-result<void> snapshot_uploader::delete_obsolete(tier::object_store& store, const listing& existing) {
+void snapshot_uploader::select_obsolete(const listing& existing, listing& obsolete) {
   const auto& exact = checkpoints_.newest_exact();
-  std::vector<std::string> obsolete;
+  std::set<std::string> keys;
   std::size_t found = 0;
   // A restore measures the lag of the exact checkpoint from the one after it.
   const bool is_degraded = checkpoints_.newest_complete() && checkpoints_.newest_complete()->is_degraded;
@@ -204,15 +217,36 @@ result<void> snapshot_uploader::delete_obsolete(tier::object_store& store, const
     }
     if (is_kept(key)) continue;
     if (checkpoints_.must_keep(key) || (may_be_newest_complete && ++found <= found_checkpoints_kept)) continue;
-    if (!listed.checkpoint.key.empty()) obsolete.push_back(listed.checkpoint.key);
-    if (!key.empty()) obsolete.push_back(key);
+    obsolete.snapshots.push_back(listed);
+    keys.insert(key);
   }
-  if (obsolete.empty()) return {};
-  checkpoints_.forget_if([&](const std::string& key) { return std::ranges::find(obsolete, key) != obsolete.end(); });
-  deleted_.insert(deleted_.end(), obsolete.begin(), obsolete.end());
-  if (auto removed = store.remove(obsolete); !removed) return removed;
-  for (const auto& key : obsolete) own_keys_.erase(key);
-  return {};
+  checkpoints_.forget_if([&keys](const std::string& key) { return keys.contains(key); });
+}
+
+result<void> snapshot_uploader::delete_due(tier::object_store& store, const std::string& root,
+                                           const listing& obsolete) {
+  std::vector<std::string> due;
+  std::vector<std::string> due_marks;
+  waiting_bytes_ = 0;
+  for (const auto& listed : obsolete.snapshots) {
+    const auto key = listed.name.key(root);
+    const auto mark = obsolete_mark_key(key);
+    const bool is_due =
+        undo_ms_ == 0 || (listed.marked_at && tier::has_waited(*listed.marked_at, store_time_, undo_ms_));
+    if (is_due && !is_kept(key)) {
+      if (!listed.checkpoint.key.empty()) due.push_back(listed.checkpoint.key);
+      if (!listed.object.key.empty()) due.push_back(key);
+      if (listed.marked_at) due_marks.push_back(mark);
+      continue;
+    }
+    waiting_bytes_ += static_cast<std::int64_t>(listed.object.size_bytes + listed.checkpoint.size_bytes);
+    if (listed.marked_at) continue;
+    if (auto marked = tier::put_bytes(store, mark, as_bytes(mark)); !marked) return marked;
+  }
+  deleted_.insert(deleted_.end(), due.begin(), due.end());
+  if (auto removed = due.empty() ? result<void>() : store.remove(due); !removed) return removed;
+  for (const auto& key : due) own_keys_.erase(key);
+  return due_marks.empty() ? result<void>() : store.remove(due_marks);
 }
 
 result<std::vector<stored_checkpoint>> list_checkpoints(tier::object_store& store, const std::string& root) {

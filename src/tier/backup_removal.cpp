@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 
 namespace jackdaw::tier {
@@ -23,6 +24,7 @@ struct backup_removal_planner {
   std::vector<listed_object> range_marks{};
   std::set<std::string> kept_chains{};  // if `deletion` selects one, its grace period has ended
   std::optional<backup_object> last_expired{};
+  bool has_queued_previous = false;
   backup_removal out{};
 
   bool add(const object_info& object) {
@@ -35,7 +37,12 @@ struct backup_removal_planner {
   }
 
   bool has_expired(const listed_object& mark) const {
-    return mark.info.modified.value >= 0 && rules.store_time >= add_ms(mark.info.modified, rules.grace_ms);
+    return has_waited(mark.info.modified, rules.store_time, rules.grace_ms);
+  }
+
+  const listed_object* mark_of(const backup_object& object) const {
+    const auto mark = std::ranges::find_if(range_marks, [&](const auto& one) { return one.parsed.covers(object); });
+    return mark != range_marks.end() ? &*mark : nullptr;
   }
 
   // An index precedes its .log object. Without a readable index, the timestamps are unknown.
@@ -54,8 +61,7 @@ struct backup_removal_planner {
   // Returns whether the object is deleted now. Call it in key order.
   result<bool> decide(const listed_object& object) {
     const auto& parsed = object.parsed;
-    const auto mark = std::ranges::find_if(range_marks, [&](const auto& one) { return one.parsed.covers(parsed); });
-    if (mark != range_marks.end()) return has_expired(*mark);
+    if (const auto* mark = mark_of(parsed)) return has_expired(*mark);
     if (!deletion.selects(parsed, rules.own_epoch)) return false;
     if (kept_chains.contains(parsed.chain) || rules.exceeds_retention_bytes) return true;
     if (parsed.name.base >= rules.first_start) return true;
@@ -68,6 +74,19 @@ struct backup_removal_planner {
     }
     out.to_mark.back().end = parsed.name.end;
     return false;
+  }
+
+  // An object under an expired mark has waited already. Call it in key order.
+  void apply(const listed_object& object, bool is_deleted) {
+    const auto& parsed = object.parsed;
+    const bool is_queued = is_deleted && rules.has_undo_period && !parsed.is_keep_mark && mark_of(parsed) == nullptr;
+    const bool follows_queued = std::exchange(has_queued_previous, is_queued);
+    if (is_deleted && !is_queued) out.objects.push_back(object.info.key);
+    if (!is_queued) return;
+    if (!follows_queued || out.to_queue.back().chain != parsed.chain)
+      out.to_queue.push_back({parsed.chain, parsed.name.base, parsed.name.end});
+    out.to_queue.back().end = parsed.name.end;
+    out.to_queue.back().size_bytes += static_cast<std::int64_t>(object.info.size_bytes);
   }
 };
 
@@ -82,7 +101,7 @@ result<backup_removal> plan_backup_removal(object_store& store, const log_locati
   for (const auto& object : planner.objects) {
     const auto is_deleted = planner.decide(object);
     if (!is_deleted) return is_deleted.error();
-    if (*is_deleted) planner.out.objects.push_back(object.info.key);
+    planner.apply(object, *is_deleted);
   }
   for (const auto& mark : planner.range_marks) {
     if (planner.has_expired(mark)) {

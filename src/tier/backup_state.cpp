@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/tier/deletion_queue.hpp"
+
 namespace jackdaw::tier {
 namespace {
 
@@ -170,18 +172,15 @@ void backup_state::deleted(const backup_deletion& deletion, std::optional<timest
 }
 
 bool backup_state::has_expired_mark(timestamp_ms now, std::int64_t grace_ms) const noexcept {
-  const auto has_expired = [&](timestamp_ms marked_at) {
-    return marked_at.value >= 0 && now >= add_ms(marked_at, grace_ms);
-  };
-  return (oldest_range_mark_ && has_expired(*oldest_range_mark_)) ||
-         std::ranges::any_of(kept_, [&](const auto& entry) { return has_expired(entry.second); });
+  return (oldest_range_mark_ && has_waited(*oldest_range_mark_, now, grace_ms)) ||
+         std::ranges::any_of(kept_, [&](const auto& entry) { return has_waited(entry.second, now, grace_ms); });
 }
 
 void backup_state::expire_kept(timestamp_ms now, std::int64_t grace_ms) {
-  has_expired_range_mark_ = oldest_range_mark_ && now >= add_ms(*oldest_range_mark_, grace_ms);
+  has_expired_range_mark_ = oldest_range_mark_ && has_waited(*oldest_range_mark_, now, grace_ms);
   std::erase_if(kept_, [&](const auto& entry) {
     const auto& [chain, marked_at] = entry;
-    if (marked_at.value < 0 || now < add_ms(marked_at, grace_ms)) return false;
+    if (!has_waited(marked_at, now, grace_ms)) return false;
     oldest_chain_ = oldest_chain_.empty() ? chain : std::min(oldest_chain_, chain);
     return true;
   });

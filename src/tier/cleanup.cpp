@@ -73,7 +73,10 @@ cleanup_job cleanup_job::of_orphans(const log_location& where, sweep_view view, 
     if (*referenced) return false;
     if (predates_recovery && name.kind == object_kind::index) ++kept.before_recovery;
     if (predates_recovery) return false;
-    if (name.end <= leader.remote.start) return true;
+    if (name.end <= leader.remote.start) {
+      kept.has_expired = leader.has_undo_period;
+      return !leader.has_undo_period;
+    }
     // An object of unknown age is kept.
     if (modified.value < 0) return false;
     if (modified < leader.written_before) return true;

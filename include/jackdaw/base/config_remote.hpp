@@ -61,6 +61,7 @@ struct remote_dynamic_config {
   std::string read_only_root;
   std::int64_t restart_grace_ms = 86400000;
   std::string dismissed_dispute;
+  std::int64_t undo_ms = 0;
 
   bool operator==(const remote_dynamic_config&) const = default;
 };

@@ -152,6 +152,7 @@ enum class metric : std::uint16_t {
   remote_marker_verified,
   remote_root_owned,
   remote_deletions_suspended,
+  remote_deletions_waiting,
   remote_snapshot_age,
   remote_snapshot_errors,
   remote_backup_bytes,

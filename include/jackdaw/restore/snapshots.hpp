@@ -37,6 +37,13 @@ class snapshot_uploader {
                       timestamp_ms now, const timed_checkpoint* checkpoint = nullptr);
   // Until the next call, upload() deletes only the snapshots and checkpoints that this uploader stored.
   void keep_others(bool is_enabled) noexcept { keeps_others_ = is_enabled; }
+  // With an undo period, upload() marks obsolete snapshots, and a later call deletes them.
+  void set_undo_period(std::int64_t undo_ms, timestamp_ms store_time) noexcept {
+    undo_ms_ = undo_ms;
+    store_time_ = store_time;
+  }
+  // Of the marked snapshots and checkpoints in the last listing.
+  std::int64_t waiting_bytes() const noexcept { return waiting_bytes_; }
 
   const tier::checkpoint_tracker& checkpoints() const noexcept { return checkpoints_; }
   // Of the last listing. Older ones are deleted soon after a checkpoint completes, so this estimates when the newest
@@ -50,7 +57,8 @@ class snapshot_uploader {
   result<void> store_unless_current(tier::object_store& store, const metadata::image& image,
                                     const record_source& others, timestamp_ms now, const tier::checkpoint* cut,
                                     listing& existing);
-  result<void> delete_obsolete(tier::object_store& store, const listing& existing);
+  void select_obsolete(const listing& existing, listing& obsolete);
+  result<void> delete_due(tier::object_store& store, const std::string& root, const listing& obsolete);
   bool is_kept(const std::string& key) const { return keeps_others_ && !own_keys_.contains(key); }
 
   struct uploaded {
@@ -63,6 +71,9 @@ class snapshot_uploader {
   tier::checkpoint_tracker checkpoints_;
   std::optional<timestamp_ms> oldest_checkpoint_time_;
   bool keeps_others_ = false;
+  std::int64_t undo_ms_ = 0;
+  timestamp_ms store_time_{-1};
+  std::int64_t waiting_bytes_ = 0;
   std::vector<std::string> deleted_;
 };
 

@@ -20,6 +20,7 @@ struct backup_removal_rules {
   timestamp_ms now{};                    // for retention
   timestamp_ms store_time{-1};           // for the grace period; -1 if unknown
   std::int64_t grace_ms = 0;
+  bool has_undo_period = false;
 };
 
 // To be applied in the order of the fields. Without its mark, an object would be part of its chain again.
@@ -28,8 +29,10 @@ struct backup_removal {
     std::string chain;
     offset base;
     offset end;
+    std::int64_t size_bytes = 0;  // of a range to queue
   };
   std::vector<range> to_mark{};
+  std::vector<range> to_queue{};  // marked too, but they wait only for the undo period
   std::vector<std::string> objects{};
   std::vector<std::string> expired_marks{};
   std::optional<timestamp_ms> oldest_range_mark{};  // of those that remain or are added

@@ -16,12 +16,14 @@ struct sweep_view {
   offset local_start;
   offset high_watermark;
   timestamp_ms written_before{INT64_MAX};  // newer orphans are in their grace period
+  bool has_undo_period = false;            // expired objects are left to the deletion queue
 };
 
 // The unreferenced objects that a sweep did not delete.
 struct sweep_remainder {
   std::uint64_t before_recovery = 0;  // segments
   std::optional<offset> young_from;   // the lowest base offset of an orphan in its grace period
+  bool has_expired = false;
 };
 
 // For an object that `view.remote` doesn't refer to: whether it can never be committed, and its records are expired or

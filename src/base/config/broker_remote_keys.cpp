@@ -96,6 +96,10 @@ constexpr key_row broker_remote_table[] = {
      "How often brokers look for unused objects, such as those of interrupted uploads. Idle backups are verified at "
      "least every 24 intervals, "
      "and compaction waits that long for a stalled backup."},
+    {"jackdaw.remote.storage.undo.ms", &remote_dynamic_config::undo_ms, "0", at_least(0), cluster_wide, high, honoured,
+     "",
+     "How long deleted records and old metadata snapshots stay in the object store, so that any time within this "
+     "period can be restored. A change also applies to the objects that already wait."},
     {"jackdaw.remote.storage.url", &remote_storage_config::url, null, any, read_only, high, honoured, "",
      "Location of tiered storage: `s3://BUCKET/PREFIX`, `azblob://CONTAINER/PREFIX`, `gs://BUCKET/PREFIX`, or "
      "`file:///PATH` for a directory that all brokers share."},

@@ -45,6 +45,9 @@ struct tiering_activity {
   // The same for the newest complete checkpoint. Also empty below level 4.
   std::optional<time_point> checkpoint_complete_at;
   std::string stale_checkpoint_cause;  // empty unless that checkpoint is too old
+  // The objects that wait for the undo period. 0 on all other nodes and shards.
+  std::int64_t waiting_record_bytes = 0;
+  std::int64_t waiting_snapshot_bytes = 0;
 };
 
 }  // namespace jackdaw::broker

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "backup_steps.hpp"
-#include "jackdaw/tier/backup_removal.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
@@ -19,7 +19,8 @@ tier::backup_removal_rules removal_rules_of(const led_backup& led, const partiti
                                      p.log().size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
           .now = led.shard.now.wall,
           .store_time = store_time(led.shard),
-          .grace_ms = led.shard.config().remote.orphan_grace_ms};
+          .grace_ms = grace_period_ms(led.shard),
+          .has_undo_period = led.shard.dynamic.remote.undo_ms > 0};
 }
 
 // A leader cannot tell its predecessor's DeleteRecords from its predecessor's loss, so a warning needs other evidence.
@@ -30,7 +31,7 @@ task<result<void>> keep_backup_range(led_backup* led, tier::backup_removal::rang
   if (!outcome) co_return outcome;
   const auto values = fmt::format("partition={}-{} first_offset={} backup_end={} prefix={} grace_ms={}",
                                   led->topic_name, led->key.partition.value(), range.base.value(), range.end.value(),
-                                  key.substr(0, key.rfind('/') + 1), led->shard.config().remote.orphan_grace_ms);
+                                  key.substr(0, key.rfind('/') + 1), grace_period_ms(led->shard));
   if (range.base >= missing_before) {
     led->shard.log(log_level::info,
                    fmt::format("Keeping backup objects below the log start offset ({}): it advanced before this "
@@ -45,6 +46,23 @@ task<result<void>> keep_backup_range(led_backup* led, tier::backup_removal::rang
                   "and produce them again",
                   values));
   co_return outcome;
+}
+
+// If only the mark is stored, a leader deletes the objects after the grace period.
+task<result<void>> queue_backup_range(led_backup* led, tier::backup_removal::range range) {
+  const auto where = led->location();
+  const auto key = tier::range_mark_key(where, range.chain, range.base, range.end);
+  const tier::queued_deletion entry{.topic = where.topic,
+                                    .partition = where.partition,
+                                    .chain = range.chain,
+                                    .base = range.base,
+                                    .end = range.end,
+                                    .size_bytes = range.size_bytes};
+  const store_job put = [&](tier::object_store& store) {
+    const auto marked = tier::put_bytes(store, key, as_bytes(range.chain));
+    return marked ? tier::enqueue_deletion(store, where.roots.back(), entry) : marked;
+  };
+  co_return co_await run_upkeep_job(led->shard, put);
 }
 
 }  // namespace
@@ -68,6 +86,9 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
   auto outcome = co_await run_upkeep_job(led->shard, plan, backup_listing_headroom);
   for (const auto& range : removal.to_mark) {
     if (outcome && !led->has_ended) outcome = co_await keep_backup_range(led, range, missing_before);
+  }
+  for (const auto& range : removal.to_queue) {
+    if (outcome && !led->has_ended) outcome = co_await queue_backup_range(led, range);
   }
   if (led->has_ended) co_return fail(errc::closed, "the leadership has ended");
   const std::string reason = "backup is expired or replaced";

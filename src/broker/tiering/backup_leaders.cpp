@@ -192,7 +192,7 @@ void backup_leaders::start_steps(const led_backup_ptr& led) {
 void backup_leaders::check_all() {
   timer_ = {};
   auto period = backup_check_period(shard_);
-  const auto grace_ms = shard_.config().remote.orphan_grace_ms;
+  const auto grace_ms = grace_period_ms(shard_);
   const auto grace_now = store_time(shard_);
   for (auto& entry : led_) {
     auto& led = entry.second;

@@ -83,7 +83,7 @@ task<result<void>> keep_backup_chain(led_backup* led, tier::backup_listing::tip 
                   "records, download the .log objects, read them with `jackdaw log dump --deep --print`, and "
                   "produce them again",
                   led->topic_name, led->key.partition.value(), tip.end.value(), log_start.value(), log_end.value(),
-                  key.substr(0, key.rfind('/') + 1), led->shard.config().remote.orphan_grace_ms));
+                  key.substr(0, key.rfind('/') + 1), grace_period_ms(led->shard)));
   co_return outcome;
 }
 

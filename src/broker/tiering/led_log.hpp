@@ -85,6 +85,7 @@ struct led_log {
   time_point next_transfer = time_point::min();
   segment_totals undeleted;  // expired in this leader epoch
   offset inherited_deleted_to{0};
+  std::size_t roots_when_queued = 0;  // 0 unless this leader has queued a deletion since the last move
   offset marked_start{0};  // a retry of the commit must not store a start mark again, because the topic may be deleted
   time_point sweep_at = time_point::max();
   std::optional<offset> sweep_from;

@@ -301,6 +301,11 @@ void remote_leaders::check_upkeep(const led_log_ptr& led, const tier::local_view
     start(led, led->manifest_load, "Remote manifest read", load_oldest_manifest(led.get(), *expiry.manifest_to_load));
   if (!tier::plan_spill(remote.ranges).empty() && is_due(*led, led->spill))
     start(led, led->spill, "Remote manifest upload", spill_to_manifest(led.get()));
+  // The queue of an earlier root is not processed.
+  if (led->roots_when_queued != 0 && led->roots_when_queued != shard_.image->remote_roots().size()) {
+    led->roots_when_queued = 0;
+    led->inherited_deleted_to = offset{0};
+  }
   // `deleted_to` also advanced while inherited objects were read-only.
   const bool has_inherited = first_writable_root(shard_) == 0 && shard_.image->remote_roots().size() > 1 &&
                              led->inherited_deleted_to < remote.deleted_to;

@@ -103,6 +103,7 @@ task<result<void>> upload_committed_state(shard_state& s, snapshot_duty* duty, c
   const restore::record_source others = [&parts](const auto& yield) { parts.for_each_record(yield); };
   const auto now = s.now.wall;
   duty->uploader.keep_others(must_keep_other_snapshots(s));
+  duty->uploader.set_undo_period(s.dynamic.remote.undo_ms, store_time(s));
   const store_job upload = [&](tier::object_store& store) {
     auto uploaded = duty->uploader.upload(store, *image, others, now, cut ? &*cut : nullptr);
     parts.groups = coordinator::group_table();  // too large to free on shard 0
@@ -110,6 +111,7 @@ task<result<void>> upload_committed_state(shard_state& s, snapshot_duty* duty, c
   };
   const job_report report = [&](const result<void>&) {
     log_deletions(s, duty->uploader.take_deleted(), "obsolete metadata snapshot");
+    s.partitions.tiering_counters().waiting_snapshot_bytes = duty->uploader.waiting_bytes();
   };
   co_return co_await run_store_job(s, work_class::remote_control, upload, &report);
 }
@@ -262,6 +264,7 @@ task<> upload_snapshots(shard_state& control_shard) {
       s.partitions.tiering_counters().snapshot_current_at.reset();
       s.partitions.tiering_counters().checkpoint_complete_at.reset();
       s.partitions.tiering_counters().stale_checkpoint_cause.clear();
+      s.partitions.tiering_counters().waiting_snapshot_bytes = 0;
       continue;
     }
     if (!duty || duty->root != image.remote_roots().back())

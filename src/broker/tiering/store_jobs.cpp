@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/objects.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
@@ -120,6 +121,10 @@ timestamp_ms store_time(const shard_context& shard) {
   return std::min(shard.now.wall, status->store_time);
 }
 
+std::int64_t grace_period_ms(const shard_context& shard) {
+  return std::max(shard.config().remote.orphan_grace_ms, shard.dynamic.remote.undo_ms);
+}
+
 void request_store_time(shard_context& shard) {
   const auto status = tiering_pools_of(shard).remote_root.lock();
   status->needs_store_time = status->view.claim.sequence != 0;
@@ -192,6 +197,30 @@ task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters,
     co_return outcome;
   }
   co_return result<void>();
+}
+
+task<result<void>> delete_generation_objects(shard_context& shard, tiering_activity* counters,
+                                             metadata::remote_deletion deletion) {
+  const auto roots = shard.image->remote_roots();
+  const auto writable = writable_roots(shard);
+  for (const auto index : writable) {
+    const auto& root = roots[static_cast<std::size_t>(index.value())];
+    const auto job = tier::cleanup_job::of_generation(root, deletion.topic, deletion.generation);
+    const auto deleted = co_await run_cleanup(shard, counters, deletion.topic, job);
+    if (!deleted) co_return deleted;
+  }
+  co_return result<void>();
+}
+
+task<result<std::int64_t>> measure_objects(shard_context& shard, std::string prefix) {
+  result<std::int64_t> size = std::int64_t{0};
+  const store_job list = [&](tier::object_store& store) {
+    size = tier::stored_bytes(store, prefix);
+    return result<void>();
+  };
+  const auto outcome = co_await run_read_job(shard, list, backup_listing_headroom);
+  if (!outcome) co_return outcome.error();
+  co_return size;
 }
 
 bool wants_inherited_roots(const shard_context& shard) {

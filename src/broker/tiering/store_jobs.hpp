@@ -41,6 +41,8 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard);
 timestamp_ms store_time(const shard_context& shard);
 // Refreshes store_time() within a claim interval. A broker that runs no jobs does not list the claims otherwise.
 void request_store_time(shard_context& shard);
+// How long objects wait that may be the only copy of lost records.
+std::int64_t grace_period_ms(const shard_context& shard);
 // How often the maintenance broker renews the claim.
 duration claim_interval(const shard_context& shard);
 
@@ -55,6 +57,11 @@ void log_deletions(shard_context& shard, std::span<const std::string> keys, std:
 // Every deletion of a segment, index, manifest or backup goes through these two. `counters` can be null.
 task<result<void>> remove_objects(shard_context& shard, std::vector<std::string> keys, std::string reason);
 task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters, uuid topic, tier::cleanup_job job);
+// In all writable roots.
+task<result<void>> delete_generation_objects(shard_context& shard, tiering_activity* counters,
+                                             metadata::remote_deletion deletion);
+// The total size of the objects under `prefix`.
+task<result<std::int64_t>> measure_objects(shard_context& shard, std::string prefix);
 
 // Whether the operator has allowed deletions in inherited roots.
 bool wants_inherited_roots(const shard_context& shard);

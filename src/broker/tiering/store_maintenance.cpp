@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "backup_sweeper.hpp"
 #include "partitions/partition_store.hpp"
 #include "tiering_pools.hpp"
 
@@ -49,8 +50,12 @@ task<> store_maintenance::delete_generation(metadata::remote_deletion deletion, 
   store_retries retries;
   bool is_last_pass = false;
   while (shard_.image->remote_deletions().find(deletion) != nullptr) {
+    if (sweeper_.must_wait(deletion)) {
+      co_await pause(shard_, duration_of_ms(shard_.config().remote.task_interval_ms));
+      continue;
+    }
     const bool skips_roots = awaits_inherited_roots();
-    auto outcome = co_await delete_objects(deletion);
+    auto outcome = co_await delete_generation_objects(shard_, &partitions_.tiering_counters(), deletion);
     if (outcome && is_last_pass && (skips_roots || awaits_inherited_roots())) {
       shard_.log(log_level::info,
                  fmt::format("Remote deletion waits for the takeover of an earlier root ({})", subject));
@@ -69,18 +74,6 @@ task<> store_maintenance::delete_generation(metadata::remote_deletion deletion, 
     }
   }
   deleting_.erase(deletion);
-}
-
-task<result<void>> store_maintenance::delete_objects(metadata::remote_deletion deletion) {
-  const auto roots = shard_.image->remote_roots();
-  const auto writable = writable_roots(shard_);
-  for (const auto index : writable) {
-    const auto& root = roots[static_cast<std::size_t>(index.value())];
-    const auto job = tier::cleanup_job::of_generation(root, deletion.topic, deletion.generation);
-    const auto deleted = co_await run_cleanup(shard_, &partitions_.tiering_counters(), deletion.topic, job);
-    if (!deleted) co_return deleted;
-  }
-  co_return result<void>();
 }
 
 // Nothing would delete the objects there once the entry is cleared.

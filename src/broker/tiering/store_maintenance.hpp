@@ -11,12 +11,14 @@
 
 namespace jackdaw::broker {
 
+class backup_sweeper;
 class partition_store;
 
 class store_maintenance {
  public:
-  store_maintenance(shard_context& shard, partition_store& partitions, remote_commits& commits)
-      : shard_(shard), partitions_(partitions), commits_(commits) {}
+  store_maintenance(shard_context& shard, partition_store& partitions, remote_commits& commits,
+                    const backup_sweeper& sweeper)
+      : shard_(shard), partitions_(partitions), commits_(commits), sweeper_(sweeper) {}
 
   void apply(const metadata::delta& change);
   void stop();
@@ -24,12 +26,12 @@ class store_maintenance {
  private:
   task<> watch_marker();
   task<> delete_generation(metadata::remote_deletion deletion, std::string topic_name);
-  task<result<void>> delete_objects(metadata::remote_deletion deletion);
   bool awaits_inherited_roots() const;
 
   shard_context& shard_;
   partition_store& partitions_;
   remote_commits& commits_;
+  const backup_sweeper& sweeper_;
   std::set<metadata::remote_deletion> deleting_;
   bool is_responsible_ = false;  // this is the maintenance broker
   bool is_stopped_ = false;

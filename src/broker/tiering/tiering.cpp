@@ -18,7 +18,7 @@ tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_
   if (shard.id() != shard_id{0}) return;
   backup_sweeps = std::make_unique<backup_sweeper>(shard, partitions);
   owner = std::make_unique<root_owner>(shard, *commits);
-  maintenance = std::make_unique<store_maintenance>(shard, partitions, *commits);
+  maintenance = std::make_unique<store_maintenance>(shard, partitions, *commits, *backup_sweeps);
 }
 
 tiering::~tiering() = default;

@@ -51,6 +51,8 @@ void add_node_tiering_gauges(shard_state& shard, chosen_samples& out) {
   out.add(metric::remote_marker_verified, remote_pools.remote_marker == marker_state::present);
   out.add(metric::remote_root_owned, remote_pools.remote_owner != owner_state::other);
   out.add(metric::remote_deletions_suspended, !check_deletions_allowed(shard).has_value());
+  const auto& activity = shard.partitions.tiering_counters();
+  out.add(metric::remote_deletions_waiting, activity.waiting_record_bytes + activity.waiting_snapshot_bytes);
   const auto uploads = remote_pools.remote_uploads.used() + remote_pools.remote_priority_uploads.used();
   out.add(metric::remote_copiers_idle, idle(uploads, shard.dynamic.remote.copier_threads));
   const auto cache = remote_pools.remote_objects->objects.lock();

@@ -7,6 +7,7 @@
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "jackdaw/tier/copy_uploads.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "led_log.hpp"
 #include "partitions/partition_store.hpp"
@@ -22,6 +23,45 @@ result<void> result_of_commit(commit_outcome outcome) {
 
 task<result<void>> run_partition_cleanup(led_log* led, tier::cleanup_job job) {
   return run_cleanup(led->shard, &led->partitions.tiering_counters(), led->key.topic_id, std::move(job));
+}
+
+// The start mark is not left to the deletion, because a restore to an earlier time would not see it.
+task<result<void>> queue_expired_objects(led_log* led, offset start, std::int64_t size_bytes) {
+  if (const auto allowed = check_deletions_allowed(led->shard); !allowed) co_return allowed;
+  const auto where = led->location();
+  const tier::queued_deletion entry{.topic = where.topic,
+                                    .generation = where.generation,
+                                    .partition = where.partition,
+                                    .recoveries = recovery_generation(led->epoch),
+                                    .end = start,
+                                    .size_bytes = size_bytes};
+  const bool needs_mark = led->marked_start < start && metadata::has_remote_ownership(*led->shard.image);
+  const auto key = tier::start_mark_key(where, {start, entry.recoveries});
+  const store_job put = [&](tier::object_store& store) {
+    const auto marked = needs_mark ? tier::put_bytes(store, key, as_bytes(key)) : result<void>();
+    return marked ? tier::enqueue_deletion(store, where.roots.back(), entry) : marked;
+  };
+  const auto outcome = co_await run_upkeep_job(led->shard, put);
+  if (outcome) led->roots_when_queued = where.roots.size();
+  if (outcome && needs_mark) led->marked_start = std::max(led->marked_start, start);
+  co_return outcome;
+}
+
+task<result<void>> delete_expired_now(led_log* led, offset start) {
+  const auto where = led->location();
+  const auto roots = writable_roots(led->shard);
+  const tier::start_mark start_mark{start, recovery_generation(led->epoch)};
+  for (const auto root : roots) {
+    // Every snapshot at level 4 has the log start offsets that were committed below that level.
+    const bool needs_mark =
+        root == where.own_root() && led->marked_start < start && metadata::has_remote_ownership(*led->shard.image);
+    const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, start_mark)
+                                : tier::cleanup_job::of_expired(where, root, start);
+    const auto deleted = co_await run_partition_cleanup(led, job);
+    if (!deleted) co_return deleted;
+    if (needs_mark) led->marked_start = start;
+  }
+  co_return result<void>();
 }
 
 bool matches_local_log(const partition& p, const metadata::remote_range& segment) {
@@ -207,20 +247,12 @@ task<result<void>> remove_uploaded_tail(led_log* led) {
 task<result<void>> delete_expired_objects(led_log* led) {
   const metadata::mark_deleted mark{led->remote().start};
   const auto counted = led->undeleted;
-  const auto where = led->location();
-  const auto roots = writable_roots(led->shard);
-  const tier::start_mark start_mark{mark.deleted_to, recovery_generation(led->epoch)};
-  for (const auto root : roots) {
-    // Every snapshot at level 4 has the log start offsets that were committed below that level.
-    const bool needs_mark = root == where.own_root() && led->marked_start < mark.deleted_to &&
-                            metadata::has_remote_ownership(*led->shard.image);
-    const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, start_mark)
-                                : tier::cleanup_job::of_expired(where, root, mark.deleted_to);
-    const auto deleted = co_await run_partition_cleanup(led, job);
-    if (!deleted) co_return deleted;
-    if (needs_mark) led->marked_start = mark.deleted_to;
-  }
-  if (roots.size() == where.roots.size()) led->inherited_deleted_to = mark.deleted_to;
+  const bool includes_inherited = first_writable_root(led->shard) == 0;
+  auto deletion = led->shard.dynamic.remote.undo_ms > 0 ? queue_expired_objects(led, mark.deleted_to, counted.bytes)
+                                                        : delete_expired_now(led, mark.deleted_to);
+  const auto deleted = co_await std::move(deletion);
+  if (!deleted) co_return deleted;
+  if (includes_inherited) led->inherited_deleted_to = mark.deleted_to;
   led->undeleted.bytes -= counted.bytes;
   led->undeleted.segments -= counted.segments;
   const auto outcome = co_await led->commit(mark);
@@ -241,12 +273,18 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   const auto where = led->location();
   // Without ownership, another cluster's objects would look like orphans.
   const bool has_owner = led->shard.image->claim().sequence != 0;
-  const auto written_before = subtract_ms(store_time(led->shard), led->shard.config().remote.orphan_grace_ms);
-  const tier::sweep_view view{led->remote(), led->epoch, local_start, high_watermark,
-                              has_owner ? written_before : timestamp_ms{0}};
+  const auto written_before = subtract_ms(store_time(led->shard), grace_period_ms(led->shard));
+  const tier::sweep_view view{led->remote(),
+                              led->epoch,
+                              local_start,
+                              high_watermark,
+                              has_owner ? written_before : timestamp_ms{0},
+                              led->shard.dynamic.remote.undo_ms > 0};
   tier::sweep_remainder kept;
   const auto job = tier::cleanup_job::of_orphans(where, view, from, kept);
-  const auto outcome = co_await run_partition_cleanup(led, job);
+  auto outcome = co_await run_partition_cleanup(led, job);
+  // Most of them are queued and counted already, but a late upload is not.
+  if (outcome && kept.has_expired) outcome = co_await queue_expired_objects(led, view.remote.start, 0);
   if (!outcome) led->request_sweep(from);
   if (kept.young_from) led->request_sweep(*kept.young_from);
   if (kept.before_recovery != 0 && from == offset{0}) {

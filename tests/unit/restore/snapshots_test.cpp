@@ -72,6 +72,22 @@ class restore_checkpoints : public source_cluster {
   std::int64_t last_id = 0;
 };
 
+TEST_F(restore_checkpoints, wait_for_the_undo_period_across_uploaders) {
+  const auto stored_count = [this] { return list_checkpoints(store, "root").value().size(); };
+  uploader.set_undo_period(100, timestamp_ms{99});
+  for (int end = 1; end <= 10; ++end) take(end, end);
+  EXPECT_EQ(stored_count(), 10U);
+  EXPECT_GT(uploader.waiting_bytes(), 0);
+  store.now = timestamp_ms{100};
+  uploader = {};
+  uploader.set_undo_period(100, store.now);
+  take(11, 11);
+  EXPECT_EQ(stored_count(), snapshots_kept + 1) << "the checkpoint that has just become obsolete waits";
+  uploader.set_undo_period(0, store.now);
+  take(12, 12);
+  EXPECT_EQ(stored_ids(), (std::vector<std::int64_t>{12, 11, 10, 9, 8}));
+}
+
 TEST_F(restore_checkpoints, complete_although_uploads_lag_behind) {
   take(10, 10);
   for (int end = 20; end <= 100; end += 10) take(end, 10);
