@@ -2,6 +2,7 @@
 #include "jackdaw/log/local_retention.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/cleanup.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/ownership.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "plants.hpp"
@@ -17,6 +18,7 @@ enum class tiering_bug : std::uint8_t {
   omits_aborted,
   skips_sweep,
   skips_grace,
+  skips_undo,
   ignores_rival,
   ignores_move
 };
@@ -44,6 +46,8 @@ constexpr plant tiering_plants[] = {
      inject<tiering_bug::skips_sweep>},
     {"skip-grace-period", "orphans are deleted regardless of their age", "tiered-unclean",
      inject<tiering_bug::skips_grace>},
+    {"skip-undo-period", "marked objects are deleted regardless of the mark's age", "tiered-lifecycle",
+     inject<tiering_bug::skips_undo>},
     {"ignore-rival", "a cluster renews its claim although the root has a newer one", "tiered-clones",
      inject<tiering_bug::ignores_rival>},
     {"ignore-new-addresses", "a copy with other addresses takes the root of a stopped original", "tiered-clones",
@@ -67,6 +71,12 @@ decltype(tier::find_rival) true_rival asm("__real_" JACKDAW_FIND_RIVAL);
 decltype(tier::find_rival) seen_rival asm("__wrap_" JACKDAW_FIND_RIVAL);
 decltype(metadata::has_claimed_address) true_address asm("__real_" JACKDAW_HAS_CLAIMED_ADDRESS);
 decltype(metadata::has_claimed_address) seen_address asm("__wrap_" JACKDAW_HAS_CLAIMED_ADDRESS);
+decltype(tier::has_waited) true_wait asm("__real_" JACKDAW_HAS_WAITED);
+decltype(tier::has_waited) seen_wait asm("__wrap_" JACKDAW_HAS_WAITED);
+
+bool seen_wait(timestamp_ms marked_at, timestamp_ms store_time, std::int64_t wait_ms) noexcept {
+  return injected == tiering_bug::skips_undo || true_wait(marked_at, store_time, wait_ms);
+}
 
 const tier::remote_claim* seen_rival(const tier::remote_claim& own,
                                      std::span<const tier::remote_claim> listed) noexcept {

@@ -106,7 +106,10 @@ result<broker::node_options> sim_node::options() {
   config_input input;
   input.overrides = own_settings();
   const auto add = [&input](const auto& all) { input.overrides.insert(input.overrides.end(), all.begin(), all.end()); };
-  if (roles_.is_broker && world_.store) add(tiered_settings);
+  if (roles_.is_broker && world_.store) {
+    add(tiered_settings);
+    input.overrides.push_back(fmt::format("jackdaw.remote.storage.undo.ms={}", world_.store->undo_period.count()));
+  }
   add(world_.scenario.settings);
   if (roles_.is_broker) add(world_.scenario.broker_settings);
   if (world_.planted != nullptr) add(world_.planted->settings());

@@ -1,5 +1,7 @@
 #include "sim_store.hpp"
 
+#include <array>
+
 #include "sim_clock.hpp"
 #include "store_audit.hpp"
 #include "world.hpp"
@@ -8,6 +10,12 @@ namespace jackdaw::sim {
 namespace {
 
 error store_timeout() { return fail(errc::timed_out, "simulated object store timeout"); }
+
+// A copy of a cluster would need the original's value.
+std::chrono::milliseconds draw_undo_period(world& w) {
+  constexpr std::array periods_ms{0, 0, 1'500, 4'000};
+  return std::chrono::milliseconds(w.scenario().clone ? 0 : periods_ms.at(w.source(31).below(periods_ms.size())));
+}
 
 constexpr option_rule store_fault_options[] = {
     fault_every,
@@ -46,7 +54,10 @@ std::span<const fault_kind> store_faults() {
 }
 
 sim_store::sim_store(world& w)
-    : bucket_(w.layout().is_copy ? w.peer()->store()->bucket() : own_bucket_), world_(w), random_(w.source(3)) {
+    : undo_period(draw_undo_period(w)),
+      bucket_(w.layout().is_copy ? w.peer()->store()->bucket() : own_bucket_),
+      world_(w),
+      random_(w.source(3)) {
   bucket_.page_size = 25;
 }
 

@@ -38,6 +38,7 @@ class sim_store final : public tier::object_store {
   // Without faults.
   testing::memory_store& bucket() noexcept { return bucket_; }
 
+  const std::chrono::milliseconds undo_period;  // jackdaw.remote.storage.undo.ms of this run
   fault_ends faults;
   process_id caller;  // of the current job
 

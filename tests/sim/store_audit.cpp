@@ -30,6 +30,7 @@ bool has_found_gap(sim_node& leader, const uuid& topic, partition_id p, offset g
 
 void store_audit::refresh() {
   world_.remember_newest_image();
+  const auto last_refresh = std::exchange(refreshed_at_, world_.time().now());
   if (!world_.newest_image() || world_.newest_image() == image_) return;
   const auto before = std::exchange(image_, world_.newest_image());
   if (image_->remote_roots().empty()) return;
@@ -42,6 +43,7 @@ void store_audit::refresh() {
       count_election(*before, id, p);
     }
   }
+  note_obsolete_objects(last_refresh);
 }
 
 void store_audit::add_ranges(const tier::log_location& where, offset start,
@@ -120,9 +122,8 @@ bool store_audit::is_referenced(const std::string& key) const {
 }
 
 bool store_audit::is_unexpired(const committed_object& object) const {
-  const auto& [topic, partition, generation, end] = object;
-  const auto* log = image_->find_remote_log(topic, partition);
-  return log != nullptr && image_->remote_generation_of(topic) == generation && end > log->start;
+  const auto* log = image_->find_remote_log(object.topic, object.partition);
+  return log != nullptr && image_->remote_generation_of(object.topic) == object.generation && object.end > log->start;
 }
 
 // An upload of records that an unclean election lost may be their only copy. It stays until the log grows past it.
@@ -158,6 +159,8 @@ void store_audit::forget_commits() {
 void store_audit::before_remove(const std::string& key, process_id by) {
   refresh();
   check_root(key);
+  if (key.find("/obsolete-objects/") != std::string::npos) return world_.struck("tiered: queued deletion completed");
+  check_due_time(key);
   if (key.find("/topics/") == std::string::npos) return check_other_removal(key);
   if (tier::parse_start_mark(key)) return check_start_mark_removal(key);
   if (const auto old = before_recovery_.find(key); old != before_recovery_.end() && is_unexpired(old->second))
@@ -196,6 +199,7 @@ std::optional<violation> store_audit::pending_work() {
     if (key.find("/topics/") != std::string::npos && !is_referenced(key) && !may_stay_unreferenced(key))
       return violation{"no object is leaked", key + (committed_.contains(key) ? " is obsolete" : " is uncommitted")};
   }
+  if (auto overdue = overdue_deletion()) return overdue;
   return pending_root_work();
 }
 

@@ -57,6 +57,7 @@ class store_audit {
     partition_id partition;
     metadata::remote_generation generation;
     offset end;
+    std::optional<duration> obsolete_after{};
   };
   struct first_put {
     process_id by;
@@ -85,7 +86,14 @@ class store_audit {
   bool has_complete_checkpoint() const;
   std::optional<violation> pending_root_work() const;
 
+  // store_audit_undo.cpp
+  void note_obsolete_objects(duration after);
+  std::optional<duration> wait_start(const std::string& key) const;
+  void check_due_time(const std::string& key);
+  std::optional<violation> overdue_deletion() const;
+
   world& world_;
+  duration refreshed_at_{};
   metadata::image_ptr image_ = metadata::image::empty();
   std::map<std::string, committed_object> committed_;  // by key, including expired objects
   std::map<std::string, committed_object> before_recovery_;
