@@ -8,6 +8,7 @@
 #include "jackdaw/log/log_directory.hpp"
 #include "storage.hpp"
 #include "storage_check.hpp"
+#include "storage_deletions.hpp"
 #include "storage_format.hpp"
 #include "storage_restore.hpp"
 
@@ -125,6 +126,7 @@ void add_storage(command app, context& ctx) {
       print_random_uuid);
   add_storage_check_remote(noun, ctx);
   add_storage_restore(noun, ctx);
+  add_storage_deletions(noun, ctx);
   add_storage_migration(noun, ctx);
 }
 

@@ -28,13 +28,6 @@ struct storage_restore_options {
   bool execute = false;
 };
 
-// need() alone would add advice about connections to brokers.
-template <class T>
-T from_bucket(result<T> got) {
-  if (got) return need(std::move(got));
-  throw failure{got.error().code == errc::not_found ? exit_status::not_found : exit_status::failed, got.error().detail};
-}
-
 void run_survey_jobs(std::size_t count, const std::function<void(std::size_t)>& job) {
   constexpr std::size_t concurrent_requests = 32;
   std::atomic<std::size_t> next = 0;
@@ -60,23 +53,6 @@ std::vector<cell> describe_root(context& ctx, tier::object_store& bucket, const 
   const auto& roots = image.remote_roots();
   return {root, admin::format_time(snapshot->taken_at.value), static_cast<std::int64_t>(image.topic_count()), bytes,
           roots.size() > 1 ? cell(roots[roots.size() - 2]) : cell()};
-}
-
-// The newest root can be a trial, or an empty cluster that started on new disks, so only the operator can choose.
-std::string select_root(context& ctx, tier::object_store& bucket, const std::string& wanted) {
-  const auto roots = from_bucket(restore::list_roots(bucket));
-  if (roots.empty()) {
-    throw failure{exit_status::not_found,
-                  "no cluster found in " + bucket.url() + "; use the original cluster's jackdaw.remote.storage.url"};
-  }
-  if (std::ranges::find(roots, wanted) != roots.end()) return wanted;
-  if (wanted.empty() && roots.size() == 1) return roots.front();
-  table rows({{"root"}, {"snapshot_time"}, {"topics"}, {"remote_bytes"}, {"restored_from"}});
-  for (const auto& root : roots) rows.add(describe_root(ctx, bucket, root));
-  // Never truncated: the operator copies a root from here.
-  ctx.is_json() ? ctx.print(rows) : context::print(rows.text(0));
-  if (!wanted.empty()) throw failure{exit_status::not_found, "unknown root " + wanted + "; select one of those listed"};
-  throw usage(fmt::format("{} contains {} clusters; select one with --root", bucket.url(), roots.size()));
 }
 
 void reject_incomplete_transactions(const restore::survey& bucket) {
@@ -129,6 +105,23 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
 }
 
 }  // namespace
+
+// The newest root can be a trial, or an empty cluster that started on new disks, so only the operator can choose.
+std::string select_root(context& ctx, tier::object_store& bucket, const std::string& wanted) {
+  const auto roots = from_bucket(restore::list_roots(bucket));
+  if (roots.empty()) {
+    throw failure{exit_status::not_found,
+                  "no cluster found in " + bucket.url() + "; use the original cluster's jackdaw.remote.storage.url"};
+  }
+  if (std::ranges::find(roots, wanted) != roots.end()) return wanted;
+  if (wanted.empty() && roots.size() == 1) return roots.front();
+  table rows({{"root"}, {"snapshot_time"}, {"topics"}, {"remote_bytes"}, {"restored_from"}});
+  for (const auto& root : roots) rows.add(describe_root(ctx, bucket, root));
+  // Never truncated: the operator copies a root from here.
+  ctx.is_json() ? ctx.print(rows) : context::print(rows.text(0));
+  if (!wanted.empty()) throw failure{exit_status::not_found, "unknown root " + wanted + "; select one of those listed"};
+  throw usage(fmt::format("{} contains {} clusters; select one with --root", bucket.url(), roots.size()));
+}
 
 void add_storage_restore(command noun, context& ctx) {
   add_verb<storage_restore_options>(

@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""The undo period: deleted objects stay restorable until they are due or purged."""
+import json
+import time
+import unittest
+
+from tiered import HOUR, LATEST_TIERED, SEGMENT, TieredCluster, wait_for
+from tiered_backup_test import LOCAL, backed_up
+from tiered_restore_test import SNAPSHOTS, cli, end_offsets, jackdaw, restore
+
+
+class Undo(unittest.TestCase):
+    def test_deleted_objects_wait_until_they_are_purged_or_due(self):
+        cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
+        cluster.wait_for_claim()
+        bucket = ('--from', f'file://{cluster.store}')
+        tiered = [cluster.topic(name).write_segments(2).write_tail() for name in ('deleted', 'expired')]
+        backups = [cluster.topic(name, jackdaw_remote_backup='all', **LOCAL).write_tail() for name in ('dropped', 'emptied')]
+        topics = tiered + backups
+        for topic in tiered:
+            topic.wait_for_offset(LATEST_TIERED, 2 * SEGMENT - 1)
+        for topic in backups:
+            wait_for(lambda topic=topic: backed_up(topic), topic.written)
+
+        def ends(*options):
+            plan = restore(cluster.store, *options)
+            return [end_offsets(plan, topic.name) for topic in topics]
+
+        def waiting():
+            rows = json.loads(cli('-o', 'json', 'storage', 'deletions', *bucket))
+            return {row['topic'] for row in rows if row['bytes'] > 0}
+        expected = [[2 * SEGMENT]] * 2 + [[len(topic.written)] for topic in backups]
+        wait_for(ends, expected)
+        objects = [topic.objects('.log') for topic in topics]
+        before_ms = int(time.time() * 1000)
+        time.sleep(0.05)   # file times are coarse
+        for deleted, expired in tiered, backups:
+            deleted.delete()
+            expired.delete_records(len(expired.written))
+        wait_for(waiting, {topic.name for topic in topics})
+        snapshots = [path for path in cluster.root().glob('metadata/*.snapshot') if path.stat().st_mtime * 1000 < before_ms]
+
+        def has_rotated():
+            cluster.topic(f'other-{time.monotonic_ns()}', **LOCAL)
+            return max(snapshots).with_suffix('.snapshot.obsolete').exists()
+        wait_for(has_rotated)
+        self.assertEqual([topic.objects('.log') for topic in topics], objects)
+        self.assertEqual(ends('--before', before_ms), expected)
+        self.assertGreater(sum(cluster.metric(node, 'jackdaw_remote_deletions_waiting_bytes') for node in (1, 2, 3)), 0)
+
+        self.assertIn('--yes', jackdaw('storage', 'purge', *bucket, '--all').stderr)
+        for topic in tiered[0], backups[0]:
+            cli('storage', 'purge', *bucket, '--topic', topic.name, '--yes')
+            wait_for(topic.objects, [])
+        wait_for(waiting, {'expired', 'emptied'})
+        cluster.configure(jackdaw_remote_storage_undo_ms=1)
+        wait_for(lambda: [path for topic in topics for path in topic.objects('.log')], [])
+        wait_for(lambda: any(path.exists() for path in snapshots), False)
+
+
+if __name__ == '__main__':
+    unittest.main()
