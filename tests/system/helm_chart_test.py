@@ -178,6 +178,12 @@ class Rendering(unittest.TestCase):
                 self.assertIn({'name': key, 'valueFrom': {'secretKeyRef': {'name': 's3', 'key': key}}}, container(nodes)['env'])
         self.assertNotRegex(json.dumps(objects['Job/jackdaw-provision']), 'AWS_|serviceAccountName')
 
+    def test_only_a_new_install_gets_an_undo_period(self):
+        values = {'tieredStorage': {'url': 's3://bucket/a'}}
+        self.assertIn('undo.ms=86400000', template(values))
+        self.assertNotIn('undo.ms', template(values, '--is-upgrade'))
+        self.assertNotIn('undo.ms=86400000', template(values | {'config': {'jackdaw.remote.storage.undo.ms': 0}}))
+
     def test_the_secret_of_the_bucket_depends_on_the_cloud(self):
         azure, google = (container(render({'tieredStorage': {'existingSecret': 'keys', **values}})['StatefulSet/jackdaw'])
                          for values in ({'url': 'azblob://container/a', 'azureAccount': 'account'}, {'url': 'gs://bucket/a'}))

@@ -21,6 +21,16 @@ jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.c
 {{- with get (include "jackdaw.config" . | fromYaml) "jackdaw.self.healing.enable" }}
 jackdaw config set broker default jackdaw.self.healing.enable={{ lower . }}
 {{- end }}
+{{- $config := include "jackdaw.config" . | fromYaml }}
+{{- if and .Release.IsInstall (get $config "jackdaw.remote.storage.url") (not (hasKey $config "jackdaw.remote.storage.undo.ms")) }}
+# A rollback to this revision must not replace a value that was set since.
+configs=$(jackdaw config describe broker default)
+[[ $configs == *jackdaw.remote.storage.undo.ms* ]] ||
+  jackdaw config set broker default jackdaw.remote.storage.undo.ms=86400000
+{{- end }}
+{{- with get $config "jackdaw.remote.storage.undo.ms" }}
+jackdaw config set broker default jackdaw.remote.storage.undo.ms={{ . }}
+{{- end }}
 {{- range .Values.topics }}
 {{- $settings := list }}
 {{- range $key, $value := include "jackdaw.flatten" (list "" .config) | fromYaml }}
