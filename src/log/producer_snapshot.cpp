@@ -91,4 +91,11 @@ result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot)
   return producers.describe();
 }
 
+result<std::vector<std::byte>> as_foreign_snapshot(bytes_view snapshot) {
+  producer_table producers;
+  if (auto decoded = producers.decode_snapshot(snapshot, timestamp_ms{0}, INT64_MAX); !decoded) return decoded.error();
+  for (const auto& producer : producers.describe()) producers.forget_all_but_transaction(producer.id);
+  return producers.encode_snapshot();
+}
+
 }  // namespace jackdaw::log

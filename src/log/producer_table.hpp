@@ -134,6 +134,7 @@ class producer_table {
   }
   const std::map<offset, producer_id>& open() const noexcept { return open_; }
   void forget_open_transactions();
+  void forget_all_but_transaction(producer_id id);
   void high_watermark_moved(offset high_watermark);
   // The log's start has moved to `log_start`.
   void log_start_moved(offset log_start);
@@ -167,7 +168,6 @@ class producer_table {
 
  private:
   producer_entry& entry_of(producer_id id, producer_epoch epoch);
-  void forget_all_but_transaction(producer_id id);
   std::optional<offset> first_open_besides(producer_id id) const noexcept;
 
   std::unordered_map<producer_id, producer_entry> entries_;

@@ -108,7 +108,7 @@ void image::for_each_record(const std::function<void(record)>& yield) const {
   partitions_writer writer;
   for (const auto& [id, topic] : topics_) {
     partitions += static_cast<std::size_t>(topic->partition_count());
-    yield(topic_created{topic->name(), id});
+    yield(topic_created{topic->name(), id, topic->restored_epoch()});
     for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
       const auto& state = topic->partition(partition_id{p});
       if (is_compact) {

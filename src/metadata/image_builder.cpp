@@ -101,7 +101,7 @@ result<void> image_builder::on(const topic_created& r) {
     return fail(errc::corrupt, "duplicate creation of topic " + r.name + " with ID " + to_string(r.id));
   }
   next_.names_.set(edit_, r.name, r.id);
-  next_.topics_.set(edit_, r.id, topic_ptr(new topic(edit_, r.name, r.id)));
+  next_.topics_.set(edit_, r.id, topic_ptr(new topic(edit_, r.name, r.id, r.restored_epoch)));
   changes_.created_topics.insert({r.name, r.id});
   return {};
 }

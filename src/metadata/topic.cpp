@@ -50,6 +50,7 @@ void topic::replace(partition_id p, pooled_state_ptr pooled) {
 
 bool topic::operator==(const topic& other) const {
   if (name_ != other.name_ || id_ != other.id_ || partition_count_ != other.partition_count_) return false;
+  if (restored_epoch_ != other.restored_epoch_) return false;
   JD_ASSERT(chunks_.size() == other.chunks_.size(), chunks_.size(), other.chunks_.size(), name_);
   const auto same_state = [](const auto& a, const auto& b) { return a->state == b->state; };
   for (std::size_t i = 0; i < chunks_.size(); ++i) {

@@ -12,8 +12,8 @@ namespace jackdaw::log {
 
 using protocol::timestamp_type;
 
-// Which batches of a mirror topic have producer IDs that this cluster may also have issued. The log tracks only their
-// transactions, so that a local producer with the same ID is neither deduplicated nor fenced against them.
+// Which batches of a mirror or a restored topic have producer IDs that this cluster may also have issued. The log
+// tracks only their transactions, so that a local producer with the same ID is neither deduplicated nor fenced.
 struct foreign_producers {
   leader_epoch below_epoch{INT32_MIN};  // batches with a lower leader epoch were mirrored
   producer_id distinct_first{0};        // this cluster never issues the IDs in this range

@@ -24,6 +24,8 @@ struct producer_description {
 
 // All producers in the content of a .snapshot file, expired or not. errc::corrupt.
 result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot);
+// The snapshot of a log for which all these producers are foreign (log_config.hpp). errc::corrupt.
+result<std::vector<std::byte>> as_foreign_snapshot(bytes_view snapshot);
 
 // How far a producer is with its transactions in a partition.
 struct transaction_progress {

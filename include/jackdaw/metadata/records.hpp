@@ -87,6 +87,7 @@ struct feature_level_set {
 struct topic_created {
   std::string name;
   uuid id;
+  leader_epoch restored_epoch{0};  // batches with a lower leader epoch were restored from another topic
   bool operator==(const topic_created&) const = default;
 };
 

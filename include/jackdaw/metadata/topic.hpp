@@ -20,7 +20,8 @@ class topic : public boost::intrusive_ref_counter<topic> {
  public:
   static constexpr std::size_t chunk_size = 32;
 
-  topic(edit_id edit, std::string name, const uuid& id) : name_(std::move(name)), id_(id), edit_(edit) {}
+  topic(edit_id edit, std::string name, const uuid& id, leader_epoch restored_epoch = leader_epoch{0})
+      : name_(std::move(name)), id_(id), restored_epoch_(restored_epoch), edit_(edit) {}
   // A copy that shares the chunks, for `edit` to change.
   topic(edit_id edit, const topic& other)
       : boost::intrusive_ref_counter<topic>(),
@@ -29,10 +30,13 @@ class topic : public boost::intrusive_ref_counter<topic> {
         chunks_(other.chunks_),
         partition_count_(other.partition_count_),
         allocated_count_(other.allocated_count_),
+        restored_epoch_(other.restored_epoch_),
         edit_(edit) {}
 
   const std::string& name() const noexcept { return name_; }
   const uuid& id() const noexcept { return id_; }
+  // The first leader epoch of a topic that a topic restore created, and otherwise 0.
+  leader_epoch restored_epoch() const noexcept { return restored_epoch_; }
   // Partitions are 0 to partition_count() - 1.
   std::int32_t partition_count() const noexcept { return partition_count_; }
   // The number of partitions without `is_unallocated`.
@@ -60,6 +64,7 @@ class topic : public boost::intrusive_ref_counter<topic> {
   std::vector<boost::intrusive_ptr<chunk>> chunks_;
   std::int32_t partition_count_ = 0;
   std::int32_t allocated_count_ = 0;
+  leader_epoch restored_epoch_;
   edit_id edit_;
 };
 
