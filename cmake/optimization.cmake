@@ -26,7 +26,7 @@ set(JACKDAW_HOT_migration batch_file log_scan state_fold)
 
 set(JACKDAW_COLD_base "config/.*")
 set(JACKDAW_COLD_broker_shares dead_letters share_offsets)
-set(JACKDAW_COLD_broker_tiering checkpoints remote_logs sample_logs tiering_reports)
+set(JACKDAW_COLD_broker_tiering checkpoints remote_logs sample_logs tiering_reports topic_restores)
 set(JACKDAW_COLD_schema compatibility "tags/.*"
   "avro/(defaults|equality|links|parser|reasons|resolution|value_writer|writer)"
   "json/(comparison.*|content_model|differences|documents|loader.*|matching|uri)"

@@ -77,7 +77,8 @@ void add_backup(const listed_backup& backup, survey& out) {
 
 void inherit_tail(restore_point& point, const metadata::restored_tail& known, const result<tier::tail_plan>& stored) {
   if (point.end() > known.end) return;
-  if (!stored || (!point.log.ranges.empty() && point.log.end < stored->start)) {
+  const bool follows_remote_log = stored && (!point.log.ranges.empty() || !stored->archive.segments.empty());
+  if (!stored || (follows_remote_log && point.log.end < stored->start)) {
     if (point.end() < known.end) point.missing.push_back({point.end(), known.end});
     return;
   }

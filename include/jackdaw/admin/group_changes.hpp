@@ -19,6 +19,14 @@ failure group_is_active(const group_description& group);
 // The selected partitions with their current offsets. An empty selection means those that have an offset.
 moved_offsets partitions_to_reset(net::client& client, const committed_offsets& current,
                                   const partition_selection& selection);
+struct checkpoint_moves {
+  std::int64_t checkpoint_ms = 0;
+  moved_offsets moves;
+};
+// The selected partitions in which the group had an offset at the last checkpoint before `at_ms`. Throws if there are
+// none.
+checkpoint_moves moves_to_checkpoint(net::client& client, const std::string& group, std::int64_t at_ms,
+                                     const committed_offsets& current, const partition_selection& selection);
 // Asks for the offsets that the rules need, and makes the plans. A topic that is gone gets no plans; it is a failure
 // if `selection` names it.
 void plan_moves(net::client& client, const reset_target& target, const partition_selection& selection,

@@ -14,7 +14,7 @@
 namespace jackdaw::admin {
 
 struct reset_target {
-  enum class kind { offset, earliest, latest, time, shift, current, file };
+  enum class kind { offset, earliest, latest, time, shift, current, file, checkpoint };
   kind to = kind::current;
   std::int64_t value = 0;  // the offset, milliseconds since 1970, or how many records to shift by
 };
@@ -25,7 +25,7 @@ struct reset_input {
   offset log_start = no_offset;   // -1, here and for the end: not known
   offset log_end = no_offset;
   std::optional<offset> at_time;  // the first record that isn't older than the time asked for
-  std::optional<offset> in_file;
+  std::optional<offset> in_file;  // or in the checkpoint
 };
 
 struct reset_plan {

@@ -1,10 +1,12 @@
 #include "jackdaw/admin/group_changes.hpp"
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/share_groups.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/delete_groups.hpp"
+#include "jackdaw/protocol/messages/fetch_checkpoint_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "jackdaw/protocol/messages/offset_delete.hpp"
 
@@ -85,6 +87,32 @@ moved_offsets partitions_to_reset(net::client& client, const committed_offsets& 
     all[tp].in.current = at.value() < 0 ? std::nullopt : std::optional(at);
   }
   return all;
+}
+
+checkpoint_moves moves_to_checkpoint(net::client& client, const std::string& group, std::int64_t at_ms,
+                                     const committed_offsets& current, const partition_selection& selection) {
+  protocol::fetch_checkpoint_offsets_request request;
+  request.group_id = group;
+  request.at_ms = at_ms;
+  auto sent = client.call<protocol::fetch_checkpoint_offsets_response>(request);
+  if (!sent && sent.error().code == errc::unsupported)
+    throw failure(failure_kind::failed, "a reset to a checkpoint requires a Jackdaw release after 0.3.0");
+  const auto response = need(std::move(sent));
+  const auto& body = response.body;
+  if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
+  checkpoint_moves out{body.checkpoint_ms, {}};
+  for (const auto& entry : body.offsets) {
+    const topic_partition tp{entry.topic, entry.partition_index};
+    if (!is_selected(selection, tp)) continue;
+    auto& in = out.moves[tp].in;
+    in.in_file = entry.committed_offset;
+    if (const auto at = current.find(tp); at != current.end() && at->second.value() >= 0) in.current = at->second;
+  }
+  if (out.moves.empty()) {
+    throw failure{failure_kind::not_found, group_named(group) + " has no matching offsets in the checkpoint of " +
+                                               format_time(body.checkpoint_ms)};
+  }
+  return out;
 }
 
 void plan_moves(net::client& client, const reset_target& target, const partition_selection& selection,

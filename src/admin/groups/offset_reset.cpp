@@ -21,7 +21,8 @@ std::optional<offset> target_of(const reset_target& target, const reset_input& i
     case kind::latest: return in.log_end;
     case kind::time: return in.at_time.value_or(in.log_end);
     case kind::current: return in.current.value_or(in.log_end);
-    case kind::file: return in.in_file;
+    case kind::file:
+    case kind::checkpoint: return in.in_file;
     case kind::shift: break;
   }
   return in.current ? std::optional(shifted(*in.current, target.value)) : std::nullopt;

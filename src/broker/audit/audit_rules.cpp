@@ -13,7 +13,7 @@ using enum protocol::api_key;
 
 // clang-format off
 constexpr protocol::api_key creations[] = {
-    create_topics, create_acls, create_delegation_token, add_raft_voter};
+    create_topics, create_acls, create_delegation_token, add_raft_voter, restore_topic, create_restored_topic};
 constexpr protocol::api_key updates[] = {
     write_txn_markers, alter_configs, alter_replica_log_dirs, create_partitions, renew_delegation_token, elect_leaders,
     incremental_alter_configs, alter_partition_reassignments, alter_client_quotas, alter_user_scram_credentials,

@@ -31,6 +31,7 @@ constexpr std::int16_t inter_node_version(protocol::api_key key) noexcept {
     case api_key::alter_remote_logs:
     case api_key::api_versions:
     case api_key::assign_replicas_to_dirs:
+    case api_key::create_restored_topic:
     case api_key::describe_cluster_links:
     case api_key::describe_producers:
     case api_key::envelope:

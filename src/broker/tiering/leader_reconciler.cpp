@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "archive_copier.hpp"
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/log/mirrored_batches.hpp"
@@ -388,6 +389,7 @@ task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
   if (p == nullptr) co_return;
   tail_load load{key, epoch, log::directory_name(p->name()), *find_restored_tail(*shard_.image, key)};
   auto outcome = co_await load_plan(&load);
+  if (outcome) outcome = co_await copy_archive(&load);
   if (outcome) outcome = co_await start_log(&load);
   if (outcome) outcome = co_await load_sources(&load);
   if (outcome) outcome = co_await finish_tail(&load);
@@ -434,6 +436,29 @@ task<result<void>> leader_reconciler::load_plan(tail_load* load) {
   auto outcome = co_await read_store(read);
   if (!outcome) outcome = co_await skip_object(load, load->tail.key, outcome.error());
   co_return outcome;
+}
+
+// Fails with errc::closed if it has copied anything, because the log must then restart at the new tiered end.
+task<result<void>> leader_reconciler::copy_archive(tail_load* load) {
+  const auto& archive = load->plan.archive;
+  if (archive.segments.empty()) co_return result<void>();
+  const archive_copier copier{shard_, *commits_, load->key, load->epoch, archive};  // the plan came from a store
+  if (copier.is_done()) co_return result<void>();
+  const auto may_continue = [&] { return find_idle(load->key, load->epoch) != nullptr && !copier.is_done(); };
+  while (may_continue()) {
+    const auto next = copier.next_segment().range;
+    if (shard_.now.steady >= load->report_at) {
+      load->report_at = shard_.now.steady + tail_progress_interval;
+      shard_.log(log_level::info, fmt::format("Copying restored records (partition={} offset={} end_offset={})",
+                                              load->name, next.base.value(), load->plan.start.value()));
+    }
+    auto outcome = co_await copier.take_step();
+    if (outcome) continue;
+    outcome = co_await skip_object(load, tier::key_of(archive.where, next, tier::object_kind::log), outcome.error());
+    if (outcome && may_continue() && copier.next_segment().range == next) outcome = co_await copier.skip_segment();
+    if (!outcome) co_return outcome;
+  }
+  co_return interrupted_tail_load();
 }
 
 task<result<void>> leader_reconciler::start_log(tail_load* load) {

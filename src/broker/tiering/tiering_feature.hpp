@@ -47,5 +47,8 @@ inline local_retention& local_retention_of(const shard_state& shard) {
 
 void handle_alter_remote_logs(request_ptr r);
 task<> handle_sample_logs(request_ptr r);
+task<> handle_restore_topic(request_ptr r);
+void handle_create_restored_topic(request_ptr r);
+task<> handle_fetch_checkpoint_offsets(request_ptr r);
 
 }  // namespace jackdaw::broker

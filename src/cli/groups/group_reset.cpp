@@ -18,6 +18,7 @@ struct reset_options {
   bool to_latest = false;
   bool to_current = false;
   std::string to_datetime;
+  std::string to_checkpoint;
   std::string by_duration;
   std::optional<std::int64_t> shift_by;
   std::string from_file;
@@ -38,6 +39,8 @@ reset_target parse_target(const reset_options& o) {
     auto ms = need(parse_time_ms(o.to_datetime, wall_clock_ms()));
     given.push_back({kind::time, ms});
   }
+  if (!o.to_checkpoint.empty())
+    given.push_back({kind::checkpoint, need(parse_time_ms(o.to_checkpoint, wall_clock_ms()))});
   if (!o.by_duration.empty()) {
     auto ms = need(parse_duration_ms(o.by_duration));
     given.push_back({kind::time, wall_clock_ms() - ms});
@@ -45,7 +48,7 @@ reset_target parse_target(const reset_options& o) {
   if (given.size() != 1) {
     throw usage(
         "specify exactly one reset target: --to-earliest, --to-latest, --to-offset N, --to-datetime TIME, "
-        "--by-duration 1h, --shift-by N, --to-current or --from-file FILE");
+        "--by-duration 1h, --shift-by N, --to-current, --to-checkpoint TIME or --from-file FILE");
   }
   return given.front();
 }
@@ -58,10 +61,15 @@ file_offsets read_file(const reset_options& o) {
 }
 
 // What is committed, what the file names, and all partitions of a topic that --topic names.
-moved_offsets partitions_to_move(coordinators& directory, const reset_options& o, bool is_share,
-                                 const partition_selection& selection, const file_offsets& file) {
-  auto committed = fetch_positions(directory, o.name, is_share);
-  if (o.from_file.empty()) return partitions_to_reset(directory.client(), committed, selection);
+moved_offsets partitions_to_move(context& ctx, const reset_options& o, const reset_target& target,
+                                 const committed_offsets& committed, const partition_selection& selection,
+                                 const file_offsets& file) {
+  if (target.to == reset_target::kind::checkpoint) {
+    auto found = moves_to_checkpoint(ctx.client(), o.name, target.value, committed, selection);
+    ctx.note("offsets of the checkpoint of " + format_time(found.checkpoint_ms));
+    return std::move(found.moves);
+  }
+  if (o.from_file.empty()) return partitions_to_reset(ctx.client(), committed, selection);
   moved_offsets out;
   for (const auto& [tp, at] : file)
     if (is_selected(selection, tp)) out[tp].in.in_file = at;
@@ -105,7 +113,7 @@ void reset(context& ctx, const reset_options& o) {
   auto& client = ctx.client();
   coordinators directory(client);
   auto is_share = check_members(ctx, directory, o);
-  auto all = partitions_to_move(directory, o, is_share, selection, file);
+  auto all = partitions_to_move(ctx, o, target, fetch_positions(directory, o.name, is_share), selection, file);
   if (all.empty() && !o.from_file.empty()) throw usage(o.from_file + " contains no partitions for this group");
   if (all.empty()) {
     throw failure{exit_status::not_found,
@@ -130,6 +138,8 @@ void declare_reset(command verb, reset_options& o) {
   verb.add_flag("--to-latest", o.to_latest, "Reset to the end of the log");
   verb.add_option("--to-datetime", o.to_datetime,
                   "Reset to the first record since this time: 2026-05-01T10:20:30Z, epoch milliseconds, -1h");
+  verb.add_option("--to-checkpoint", o.to_checkpoint,
+                  "Reset to the offsets that the group had committed at the last checkpoint before this time");
   verb.add_option("--by-duration", o.by_duration, "Reset to this long ago: 90s, 1h, 7d, PT1H30M");
   verb.add_option("--shift-by", o.shift_by, "Shift offsets by this amount; negative values rewind");
   verb.add_flag("--to-current", o.to_current, "Keep committed offsets; reset other partitions to the end");

@@ -180,6 +180,7 @@ void add_topic(command app, context& ctx) {
       },
       add_partitions);
   add_topic_elect(noun, ctx);
+  add_topic_restore(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -1,0 +1,102 @@
+#include "jackdaw/admin/topic_restore.hpp"
+
+#include <set>
+#include <utility>
+
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/protocol/messages/restore_topic.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+topic_restore topic_restore_of(std::string name, const protocol::restore_topic_response& response) {
+  topic_restore out;
+  out.topic = std::move(name);
+  if (!response.topic_id.is_zero()) out.id = response.topic_id;
+  out.restore_point_ms = response.restore_point_ms;
+  out.replication_factor = response.replication_factor;
+  for (const auto& entry : response.configs) out.configs.emplace(entry.name, entry.value);
+  for (const auto& p : response.partitions) {
+    const partition_id index{static_cast<std::int32_t>(out.partitions.size())};
+    out.partitions.push_back({index, p.start_offset, p.end_offset, p.size_bytes});
+  }
+  for (const auto& entry : response.offsets)
+    out.offsets.push_back({std::string(entry.group_id), entry.partition_index, entry.committed_offset});
+  for (const auto text : response.losses) out.losses.emplace_back(text);
+  for (const auto text : response.warnings) out.warnings.emplace_back(text);
+  return out;
+}
+
+topic_restore send_topic_restore(net::client& client, const std::string& topic, const topic_restore_order& order,
+                                 bool validate_only) {
+  const auto name = order.new_name.value_or(topic);
+  protocol::restore_topic_request request;
+  request.topic = topic;
+  request.at_ms = order.at_ms;
+  request.new_name = name;
+  request.replication_factor = order.replication_factor.value_or(-1);
+  for (const auto& [key, value] : order.configs) request.configs.push_back({key, value, {}});
+  request.groups.assign(order.groups.begin(), order.groups.end());
+  request.all_groups = order.all_groups;
+  request.allow_incomplete = order.allow_incomplete;
+  request.validate_only = validate_only;
+  auto sent = client.call<protocol::restore_topic_response>(request);
+  if (!sent && sent.error().code == errc::unsupported)
+    throw failure(failure_kind::failed, "restoring a topic requires a Jackdaw release after 0.3.0");
+  const auto response = need(std::move(sent));
+  const auto code = response.body.error_code;
+  if (code == protocol::error_code::topic_already_exists) {
+    failure exists(failure_kind::already_exists, topic_named(name) + " exists, and a restore never overwrites a topic",
+                   "choose another name with --as");
+    exists.code = code;
+    throw failure(exists);
+  }
+  if (code != protocol::error_code::none)
+    throw refused("failed to restore " + topic_named(topic), code, response.body.error_message);
+  return topic_restore_of(name, response.body);
+}
+
+}  // namespace
+
+topic_restore preview_topic_restore(net::client& client, const std::string& topic, const topic_restore_order& order) {
+  return send_topic_restore(client, topic, order, true);
+}
+
+topic_restore start_topic_restore(coordinators& directory, const std::string& topic, const topic_restore_order& order) {
+  std::set<std::string> groups(order.groups.begin(), order.groups.end());
+  if (order.all_groups) {
+    const auto preview = preview_topic_restore(directory.client(), topic, order);
+    for (const auto& entry : preview.offsets) groups.insert(entry.group);
+  }
+  for (const auto& name : groups) {
+    const auto group = describe_group_or_none(directory, name);
+    if (!group.is_inactive()) throw group_is_active(group);
+  }
+  auto started = send_topic_restore(directory.client(), topic, order, false);
+  std::map<std::string, committed_offsets> commits;
+  for (const auto& entry : started.offsets) commits[entry.group][{started.topic, entry.partition}] = entry.committed;
+  for (const auto& commit : commits) {
+    const auto committed = attempt([&] {
+      const auto rejected = write_positions(directory, commit.first, false, commit.second);
+      if (!rejected.empty()) throw failure(rejected.front().cause);
+    });
+    if (!committed) started.failures.emplace_back(committed.error().reason());
+  }
+  return started;
+}
+
+std::vector<restored_partition> loading_partitions(net::client& client, const topic_restore& started) {
+  std::set<topic_partition> all;
+  for (const auto& p : started.partitions) all.emplace(started.topic, p.partition);
+  omissions unreachable;
+  const auto ends = log_ends(client, all, &unreachable);
+  auto loading = started.partitions;
+  std::erase_if(loading, [&](const restored_partition& p) {
+    const auto end = ends.find({started.topic, p.partition});
+    return end != ends.end() && end->second >= p.end;
+  });
+  return loading;
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,275 @@
+#include "jackdaw/restore/topic_plan.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "group_plan.hpp"
+#include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/location.hpp"
+#include "jackdaw/tier/reconciliation.hpp"
+#include "topic_store.hpp"
+
+namespace jackdaw::restore {
+namespace {
+
+// The throttles refer to the source's replicas, and the others would skip records or prevent the topic's own copy.
+bool is_restored_topic_config(std::string_view key) {
+  return !key.ends_with(".replication.throttled.replicas") && key != "jackdaw.remote.allow.missing.state" &&
+         key != "remote.log.copy.disable";
+}
+
+// The cluster restore then surveys and judges only that topic.
+result<metadata::image_ptr> image_with_only(const metadata::image_ptr& image, const uuid& topic) {
+  metadata::image_builder builder(image);
+  for (const auto& [id, other] : image->topics()) {
+    if (id == topic) continue;
+    if (const auto applied = builder.apply(metadata::topic_deleted{id}); !applied) return applied.error();
+  }
+  return builder.finish(image->position()).after;
+}
+
+// Complete or not, it shows what the bucket had. Without that, a restore from an earlier one would hide a loss.
+result<tier::checkpoint> load_newest_checkpoint(tier::object_store& store, const std::string& root) {
+  const auto listed = list_checkpoints(store, root);
+  if (!listed) return listed.error();
+  for (const auto& stored : *listed) {
+    auto loaded = tier::load_checkpoint(store, stored.checkpoint);
+    if (loaded || !tier::is_lost(loaded.error())) return loaded;
+  }
+  return tier::checkpoint{};
+}
+
+std::vector<offset_span> lost_spans_of(const restore_point& point, const tier::log_sample* newest) {
+  if (!point.missing.empty() || newest == nullptr || newest->is_missing) return point.missing;
+  const offset_span stored{std::max(newest->start, newest->stored_from), newest->stored_to};
+  if (stored.base >= stored.end) return {};
+  if (point.uploaded_end < stored.end) return {{std::max(stored.base, point.uploaded_end), stored.end}};
+  if (newest->is_backup && point.start() > stored.base) return {{stored.base, point.start()}};
+  return {};
+}
+
+result<void> add_archived_segments(tier::object_store& store, std::span<const tier::remote_range> ranges,
+                                   std::span<const offset_span> missing, tier::source_archive& archive) {
+  for (const auto& range : ranges) {
+    if (range.end <= archive.start) continue;
+    if (range.level == 0) {
+      const bool is_missing = std::ranges::any_of(missing, [&](const offset_span& span) {
+        return span.base < range.end && span.end > std::max(range.base, archive.start);
+      });
+      archive.segments.push_back({range, is_missing});
+      continue;
+    }
+    const auto children = tier::load_manifest(store, archive.where, range);
+    if (!children) return children.error();
+    if (auto added = add_archived_segments(store, *children, missing, archive); !added) return added;
+  }
+  return {};
+}
+
+// A cluster restore leaves this to the leader if the remote log needs no tail.
+result<std::vector<producer_id>> committed_at_end_of(tier::object_store& store, const tier::source_archive& archive) {
+  const auto index = tier::load_index(store, archive.where, archive.segments.back().range);
+  const auto state = index ? tier::load_replica_state(store, archive.where, *index) : index.error();
+  if (!state) return state.error();
+  std::vector<producer_id> committed;
+  // The leader reports an invalid snapshot.
+  if (const auto producers = log::describe_snapshot(state->producer_snapshot)) {
+    for (const auto& outcome : tier::outcomes_at(index->range.end, *producers, index->aborted)) {
+      if (outcome.is_committed) committed.push_back(outcome.id);
+    }
+  }
+  return committed;
+}
+
+class topic_planner {
+ public:
+  topic_planner(tier::object_store& store, const snapshot& source, const metadata::topic& topic)
+      : store_(store), source_(source), topic_(topic) {}
+
+  result<topic_plan> run(const job_runner& runner) {
+    if (const auto done = survey_topic(runner); !done) return done.error();
+    out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
+    out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
+    std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
+    const auto& first = topic_.partition(partition_id{0});
+    out_.replication_factor = static_cast<std::int16_t>(first.replicas.size() - first.removing_replicas.size());
+    for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {
+      if (const auto added = add_partition(partition_id{p}); !added) return added.error();
+    }
+    add_offsets();
+    report_checkpoint();
+    return std::move(out_);
+  }
+
+ private:
+  result<void> survey_topic(const job_runner& runner) {
+    const auto& image = *source_.image;
+    auto newest = load_newest_checkpoint(store_, image.remote_roots().back());
+    if (!newest) return newest.error();
+    newest_ = std::move(*newest);
+    auto surveyed = survey_bucket(store_, image, runner);
+    if (!surveyed) return surveyed.error();
+    bucket_ = std::move(*surveyed);
+    if (auto cut = apply_checkpoint(store_, image, runner, bucket_); !cut || bucket_.checkpoint) return cut;
+    return find_transactional_uploads(store_, source_, runner, bucket_);
+  }
+
+  result<void> add_partition(partition_id p) {
+    const auto found = bucket_.partitions.find({topic_.id(), p});
+    const auto point = found != bucket_.partitions.end() ? found->second : restore_point{};
+    const auto epoch = std::max({topic_.partition(p).leader_epoch, point.highest_epoch, bucket_.highest_backup_epoch});
+    out_.first_epoch = std::max(out_.first_epoch, epoch + 1);
+    report_partition(p, point);
+    auto& tail = out_.partitions.emplace_back().tail;
+    tail = point.tail.value_or(tier::tail_plan{point.end(), point.end(), {}, {}});
+    const auto where = tier::location_of(*source_.image, topic_.id(), p);
+    if (!where || point.log.ranges.empty()) return {};
+    tail.archive = {*where, point.log.start};
+    if (auto added = add_archived_segments(store_, point.log.ranges, point.missing, tail.archive); !added) return added;
+    if (point.tail || tail.archive.segments.empty()) return {};
+    auto committed = committed_at_end_of(store_, tail.archive);
+    if (!committed) return committed.error();
+    tail.committed = std::move(*committed);
+    return {};
+  }
+
+  void report_partition(partition_id p, const restore_point& point) {
+    const auto* sample = newest_.find(topic_.id(), p);
+    for (const auto& span : lost_spans_of(point, sample)) {
+      out_.losses.push_back(fmt::format("The objects of offsets {} to {} of {}-{} are deleted or corrupt",
+                                        span.base.value(), span.end.value() - 1, topic_.name(), p.value()));
+    }
+    has_records_ = has_records_ || point.start() < point.end();
+    if (sample == nullptr || sample->is_missing) return;
+    is_sampled_ = true;
+    omitted_offsets_ += std::max<std::int64_t>(sample->end - std::max(sample->start, point.end()), 0);
+  }
+
+  void add_offsets() {
+    plan groups;
+    plan_groups(source_, bucket_, producer_id{0}, source_.taken_at, groups);
+    // A later record replaces an earlier one.
+    std::map<std::pair<std::string, partition_id>, offset> offsets;
+    for (const auto& r : groups.records) {
+      const auto* commit = std::get_if<metadata::offsets_committed>(&r);
+      if (commit == nullptr) continue;
+      for (const auto& entry : commit->offsets) {
+        if (entry.topic == topic_.name() && topic_.has(entry.partition) && entry.offset >= offset{0})
+          offsets[{commit->group, entry.partition}] = entry.offset;
+      }
+    }
+    for (const auto& [key, committed] : offsets) out_.offsets.push_back({key.first, key.second, committed});
+  }
+
+  void report_checkpoint() {
+    if (!has_records_ && out_.losses.empty() && (omitted_offsets_ > 0 || !is_sampled_)) {
+      out_.losses.emplace_back(
+          "The bucket has no records of the topic from that time: it was neither tiered nor backed up, or nothing was "
+          "uploaded yet");
+    } else if (omitted_offsets_ > 0) {
+      out_.warnings.push_back(fmt::format(
+          "{} offsets at the end of the last checkpoint before that time are not restored", omitted_offsets_));
+    }
+    if (bucket_.is_checkpoint_damaged && out_.losses.empty())
+      out_.losses.emplace_back("Objects that the checkpoint needs are deleted or corrupt");
+    for (const auto& name : bucket_.torn_partitions)
+      out_.losses.push_back(name + " can lack part of a committed transaction");
+    if (!bucket_.checkpoint)
+      out_.warnings.emplace_back("No checkpoint before that time is complete, so all uploaded records are restored");
+  }
+
+  tier::object_store& store_;
+  const snapshot& source_;
+  const metadata::topic& topic_;
+  survey bucket_;
+  tier::checkpoint newest_;
+  topic_plan out_;
+  bool has_records_ = false;
+  bool is_sampled_ = false;
+  std::int64_t omitted_offsets_ = 0;
+};
+
+}  // namespace
+
+std::int64_t planned_partition::size_bytes() const noexcept {
+  std::int64_t total = 0;
+  for (const auto& segment : tail.archive.segments) total += segment.range.size_bytes;
+  for (const auto& source : tail.sources) {
+    for (const auto& part : source.chunks) total += part.size_bytes;
+  }
+  return total;
+}
+
+timestamp_ms planned_partition::oldest_timestamp() const noexcept {
+  if (!tail.archive.segments.empty()) return tail.archive.segments.front().range.retention_timestamp;
+  return tail.sources.empty() ? timestamp_ms{-1} : tail.sources.front().chunks.front().max_timestamp;
+}
+
+result<snapshot> load_snapshot_before(tier::object_store& store, std::span<const std::string> roots, timestamp_ms at) {
+  tier::earlier_store earlier(store, at);
+  // The roots before a cluster restore have offsets that were reused since.
+  const auto first = static_cast<std::size_t>(tier::first_root_of_cluster(roots).value());
+  for (auto root = roots.size(); root-- > first;) {
+    auto loaded = load_snapshot(earlier, roots[root]);
+    if (loaded || loaded.error().code != errc::not_found) return loaded;
+  }
+  return fail(errc::not_found,
+              "No metadata snapshot is older than that time. Choose a later time. To keep snapshots and deleted "
+              "objects longer, raise jackdaw.remote.storage.undo.ms");
+}
+
+result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::string> roots, std::string_view name,
+                              timestamp_ms at, const job_runner& run) {
+  auto source = load_snapshot_before(store, roots, at);
+  if (!source) return source.error();
+  const auto* named = source->image->find_topic(name);
+  if (named == nullptr) {
+    return fail(errc::not_found,
+                fmt::format("The last metadata snapshot before that time has no topic {}. It is {} s older. Choose a "
+                            "time before the deletion, and within jackdaw.remote.storage.undo.ms",
+                            name, std::max<std::int64_t>(at.value - source->taken_at.value, 0) / 1000));
+  }
+  const auto id = named->id();
+  auto image = image_with_only(source->image, id);
+  if (!image) return image.error();
+  source->image = std::move(*image);
+  tier::earlier_store earlier(store, at);
+  topic_store objects(earlier, id);
+  return topic_planner(objects, *source, *source->image->find_topic(id)).run(run);
+}
+
+std::vector<metadata::committed_offset> group_offsets_in(const snapshot& state, std::string_view group) {
+  std::set<producer_id> committing;
+  std::map<std::pair<std::string, partition_id>, metadata::committed_offset> latest;
+  const auto add = [&](std::span<const metadata::committed_offset> offsets) {
+    for (auto entry : offsets) {
+      const auto* topic = state.image->find_topic(entry.topic);
+      if (topic == nullptr || entry.offset < offset{0}) continue;
+      if (entry.topic_id.is_zero()) entry.topic_id = topic->id();
+      latest[{entry.topic, entry.partition}] = entry;
+    }
+  };
+  for (const auto& r : state.records) {
+    const auto* transaction = std::get_if<metadata::transaction_stored>(&r);
+    if (transaction != nullptr && transaction->state == metadata::transaction_state::prepare_commit)
+      committing.insert(transaction->producer_id);
+    const auto* commit = std::get_if<metadata::offsets_committed>(&r);
+    if (commit != nullptr && commit->group == group) add(commit->offsets);
+  }
+  for (const auto& r : state.records) {
+    const auto* pending = std::get_if<metadata::offsets_pending>(&r);
+    if (pending != nullptr && pending->group == group && committing.contains(pending->producer_id))
+      add(pending->offsets);
+  }
+  std::vector<metadata::committed_offset> offsets;
+  offsets.reserve(latest.size());
+  for (auto& [key, entry] : latest) offsets.push_back(std::move(entry));
+  return offsets;
+}
+
+}  // namespace jackdaw::restore
