@@ -3,6 +3,7 @@
 node 3 is read-only. Each request must also succeed for a super user, which proves that only access control rejected it."""
 import json
 import struct
+import tempfile
 import unittest
 
 import audit_records
@@ -49,8 +50,12 @@ class EveryRoute(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        store = cls.enterClassContext(tempfile.TemporaryDirectory())
         cls.cluster = Consoles(secured=True, settings=[*PLAIN_BROKER, 'auto.leader.rebalance.enable=false', audit_records.ENABLE,
-                                                       'offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'])
+                                                       'offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1',
+                                                       f'jackdaw.remote.storage.url=file://{store}',
+                                                       'jackdaw.remote.storage.snapshot.interval.ms=500',
+                                                       'remote.log.manager.task.interval.ms=100'])
         cls.cluster.brokers[3].arguments += ['--override', 'jackdaw.console.read.only=true']
         cls.enterClassContext(cls.cluster)
         cls.admin, cls.alice, cls.anonymous = (cls.cluster.api(2, user) for user in ('admin', 'alice', None))
@@ -60,6 +65,8 @@ class EveryRoute(unittest.TestCase):
         cls.create_hanging_transaction()
         cls.begin_transaction()
         create_examples(cls.cluster)
+        preview = next(route for route in cls.routes if route.name == 'previewTopicRestore')
+        wait_until(lambda: preview.call(cls.admin).status == 200, 'a snapshot with the examples')
         source = cls.enterClassContext(Consoles(nodes=1, settings=[OTHER_CLUSTER_ID]))
         cls.cluster.jackdaw('link', 'create', 'standby', '--from', source.servers())
 
@@ -90,6 +97,8 @@ class EveryRoute(unittest.TestCase):
         match name:
             case 'createTopic':
                 return {'topic': 'new'}
+            case 'restoreTopic':
+                return {'allow_incomplete': True}
             case 'createUser':
                 return {'user': 'new'}
             case 'createAcls':

@@ -14,6 +14,7 @@
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "jackdaw/protocol/messages/restore_topic.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
 
 namespace jackdaw::broker {
@@ -51,6 +52,7 @@ constexpr protocol::api_key reads[] = {
     describe_share_group_offsets,
     describe_statistics,
     describe_cluster_links,
+    fetch_checkpoint_offsets,
 };
 // Each must cause a cluster event that has the caller's principal.
 constexpr protocol::api_key changes[] = {
@@ -114,6 +116,7 @@ std::optional<request_traits> traits_of_body(protocol::api_key key, protocol::re
     case api_key::fetch: return fetch_traits(body, version);
     case api_key::call_schema_registry: return registry_traits(body, version);
     case api_key::create_topics: return traits_unless_validating<protocol::create_topics_request>(body, version);
+    case api_key::restore_topic: return traits_unless_validating<protocol::restore_topic_request>(body, version);
     case api_key::create_partitions:
       return traits_unless_validating<protocol::create_partitions_request>(body, version);
     case api_key::incremental_alter_configs:

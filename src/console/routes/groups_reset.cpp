@@ -33,7 +33,8 @@ inline json_type describe(tag<admin::reset_target::kind>) {
                        {"latest", T::latest},
                        {"time", T::time},
                        {"offset", T::offset},
-                       {"shift", T::shift}});
+                       {"shift", T::shift},
+                       {"checkpoint", T::checkpoint}});
 }
 
 inline json_type describe(tag<reset_topic>) {
@@ -98,7 +99,8 @@ namespace {
 admin::reset_target reset_target_of(const reset_preview_request& request) {
   using kind = admin::reset_target::kind;
   if (request.value.has_value() == (request.to == kind::earliest || request.to == kind::latest))
-    throw api_error(400, "value is required for time, offset and shift, and not allowed for earliest and latest");
+    throw api_error(
+        400, "value is required for time, checkpoint, offset and shift, and not allowed for earliest and latest");
   const auto value = request.value.value_or(0);
   if (value < 0 && request.to != kind::shift) throw api_error(400, "Invalid value: a time or an offset must be >= 0");
   return {request.to, value};
@@ -128,7 +130,9 @@ reset_preview preview_group_reset(api_call& call, const group_path& path, const 
   if (selection.empty()) {
     for (const auto& [tp, at] : current) call.reserve(2 * group_partition_bytes(tp.first));
   }
-  auto moves = admin::partitions_to_reset(call.client, current, selection);
+  auto moves = target.to == admin::reset_target::kind::checkpoint
+                   ? admin::moves_to_checkpoint(call.client, path.group, target.value, current, selection).moves
+                   : admin::partitions_to_reset(call.client, current, selection);
   admin::plan_moves(call.client, target, selection, moves);
   reset_preview preview;
   for (const auto& [tp, m] : moves) {

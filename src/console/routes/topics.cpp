@@ -225,6 +225,7 @@ void add_topic_routes(route_table& routes) {
   routes.change("DELETE", "/topics/{topic}", {"deleteTopic", "Delete a topic and all its records"}, delete_topic);
   add_partition_routes(routes);
   add_setting_routes(routes);
+  add_topic_restore_routes(routes);
 }
 
 }  // namespace jackdaw::console

@@ -8,6 +8,7 @@ namespace jackdaw::console {
 
 void add_partition_routes(route_table& routes);
 void add_setting_routes(route_table& routes);
+void add_topic_restore_routes(route_table& routes);
 void add_reassignment_routes(route_table& routes);
 void add_balance_routes(route_table& routes);
 

@@ -7,6 +7,7 @@ import { groupTable } from './groups/list.js';
 import records from './records.js';
 import { addPartitions, changeReplicationFactor, createTopic, deleteRecords, deleteTopic } from './topics/dialogs.js';
 import { partitions } from './topics/partitions.js';
+import { restoreTopic } from './topics/restore.js';
 import { settings } from './topics/settings.js';
 
 /** @import { Child, Page } from '../lib/kit.js' */
@@ -23,7 +24,11 @@ const metric = (title, sort, show, hint) =>
 
 const topicList = () => [
   pageHeader({
-    title: 'Topics', actions: actionButton('Create topic', createTopic, { kind: 'primary', icon: 'plus' }),
+    title: 'Topics',
+    actions: [
+      actionButton('Restore topic', () => restoreTopic()),
+      actionButton('Create topic', createTopic, { kind: 'primary', icon: 'plus' }),
+    ],
   }),
   pagedTable({
     label: 'Topics', path: 'topics', search: 'Search topics', sort: 'topic', key: (t) => t.topic,
@@ -66,6 +71,7 @@ function topicActions(topic) {
     actionButton('Add partitions', withTopic(addPartitions), { needs: onTopic('ALTER', topic) }),
     actionButton('Change replication factor', withTopic(changeReplicationFactor), { needs: onCluster('ALTER') }),
     actionButton('Elect preferred leaders', () => electLeaders(topic), { needs: onCluster('ALTER') }),
+    actionButton('Restore as a new topic', () => restoreTopic(topic), { needs: onTopic('READ', topic) }),
     actionButton('Delete records', withTopic(deleteRecords), { kind: 'danger', needs: onTopic('DELETE', topic) }),
     actionButton('Delete topic', withTopic(deleteTopic), { kind: 'danger', needs: onTopic('DELETE', topic) }));
 }

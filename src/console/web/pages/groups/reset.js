@@ -5,7 +5,7 @@ import { parseRanges } from './partitions.js';
 import { applyReset, changeTable } from './undo.js';
 
 const targets = [['earliest', 'Earliest offset'], ['latest', 'Latest offset'], ['time', 'Date and time'],
-  ['offset', 'Specific offset'], ['shift', 'Current offset, shifted']];
+  ['offset', 'Specific offset'], ['shift', 'Current offset, shifted'], ['checkpoint', 'Earlier committed offsets']];
 
 /** Suggestions for a topic field. @param {string} group */
 export async function topicsOf(group) {
@@ -18,7 +18,7 @@ export async function topicsOf(group) {
 function previewRequest({ to, topic, partitions, ...values }) {
   return {
     to,
-    value: to === 'time' ? new Date(values.time).getTime() : values[to] && integer(values[to]),
+    value: to === 'time' || to === 'checkpoint' ? new Date(values[to]).getTime() : values[to] && integer(values[to]),
     topics: topic ? [{ topic: topic.trim(), partitions: partitions ? parseRanges(partitions) : null }] : null,
   };
 }
@@ -55,6 +55,10 @@ export async function resetOffsets(group) {
     targetField({
       name: 'time', label: 'Local time', type: 'datetime-local', attributes: { step: 1 },
       value: format.time(Date.now() - 3_600_000), hint: 'Without a later record, a partition moves to its end.',
+    }),
+    targetField({
+      name: 'checkpoint', label: 'Committed before', type: 'datetime-local', attributes: { step: 1 },
+      hint: 'A local time. The last checkpoint in the bucket before it is used.',
     }),
     targetField({ name: 'offset', label: 'Offset', type: 'integer' }),
     targetField({ name: 'shift', label: 'Shift by', type: 'integer', hint: 'A negative number rewinds.' })),

@@ -1,0 +1,88 @@
+// The dialog that previews and starts the restore of a topic from the bucket.
+import {
+  api, field, format, formDialog, grid, h, href, navigate, notice, sleep, table, toast,
+} from '../../lib/kit.js';
+
+/** @typedef {{ partition: number, start: number, end: number, size_bytes: number }} Partition */
+
+const previewRows = 100;
+
+/** @param {import('../../lib/kit.js').Values} values */
+const requestOf = ({ time, name, retention, groups, incomplete }) => ({
+  at_ms: new Date(time).getTime(), new_name: name.trim() || null,
+  configs: retention ? { 'retention.ms': retention } : {},
+  all_groups: Boolean(groups), allow_incomplete: Boolean(incomplete),
+});
+
+/**
+ * Reports the partitions that serve their records. Continues after navigation, until the topic cannot be described.
+ * @param {string} topic @param {Partition[]} planned
+ */
+async function reportProgress(topic, planned) {
+  const { signal } = new AbortController();
+  // Partitions load concurrently, so a page of them stands for a larger topic.
+  const query = { topic, sort: 'partition', limit: 1000 };
+  for (let reported = 0; ;) {
+    await sleep(2000);
+    /** @type {{ items: { partition: number, end: number | null }[] }} */
+    const { items } = await api.get('topics/{topic}/partitions', query, signal);
+    const loaded = items.filter((p) => p.end !== null && p.end >= (planned[p.partition]?.end ?? 0)).length;
+    if (loaded === items.length) return toast(`Restored topic ${topic}`);
+    if (loaded > reported) toast(`Restored ${loaded} of ${items.length} partitions of ${topic}`, { tone: 'info' });
+    reported = loaded;
+  }
+}
+
+/** @param {string} [existing] A topic that still exists, so that its restore needs another name. */
+export function restoreTopic(existing) {
+  formDialog({
+    title: 'Restore topic', submit: 'Restore',
+    async preview(values) {
+      const plan = await api.query('topics/{topic}/restore/preview', { topic: values.topic.trim() }, requestOf(values));
+      /** @type {Partition[]} */
+      const partitions = plan.partitions;
+      const bytes = partitions.reduce((sum, p) => sum + Number(p.size_bytes), 0);
+      const groups = new Set(plan.offsets.map((/** @type {{ group: string }} */ entry) => entry.group));
+      return [
+        h('p', null, `Creates ${plan.topic} with ${format.count(partitions.length, 'partition')} and `,
+          `${format.bytes(bytes)}, as of ${format.time(plan.restore_point_ms)}.`,
+          groups.size > 0 && ` Restores the offsets of ${[...groups].join(', ')}.`),
+        table({
+          label: 'Preview', rows: partitions.slice(0, previewRows),
+          columns: [
+            { title: 'Partition', cell: (p) => p.partition },
+            { title: 'Start offset', type: 'number', cell: (p) => format.number(p.start) },
+            { title: 'End offset', type: 'number', cell: (p) => format.number(p.end) },
+            { title: 'Size', type: 'number', cell: (p) => format.bytes(p.size_bytes) },
+          ],
+        }),
+        [...plan.losses, ...plan.warnings].slice(0, previewRows).map((text) => notice('warning', text)),
+        plan.losses.length > 0
+          && field({ name: 'incomplete', label: 'I accept an incomplete restore', type: 'checkbox', required: true }),
+      ];
+    },
+    async onSubmit(values) {
+      const started = await api.post('topics/{topic}/restore', { topic: values.topic.trim() }, requestOf(values));
+      toast(`Restoring topic ${started.topic}`, { tone: 'info' });
+      for (const text of started.failures) toast(`Offsets were not restored: ${text}`, { tone: 'danger' });
+      reportProgress(started.topic, started.partitions).catch(() =>
+        toast(`The restore of ${started.topic} continues, but its progress is unknown.`, { tone: 'info' }));
+      navigate(href(['topics', started.topic]));
+    },
+  }, grid(
+    field({ name: 'topic', label: 'Topic', required: true, value: existing, hint: 'Its name at that time' }),
+    field({
+      name: 'time', label: 'Local time', type: 'datetime-local', required: true, attributes: { step: 1 },
+      hint: 'A time before the mistake',
+    })),
+  grid(
+    field({
+      name: 'name', label: 'New name', required: Boolean(existing), value: existing && `${existing}-restored`,
+      placeholder: 'The original name',
+    }),
+    field({
+      name: 'retention', label: 'Retention time', placeholder: 'As at that time',
+      hint: 'Such as 12h or 30d; -1 is unlimited', attributes: { pattern: '-1|\\d+ ?(ms|s|m|min|h|d)' },
+    })),
+  field({ name: 'groups', label: 'Restore the offsets of its consumer groups', type: 'checkbox' }));
+}
