@@ -115,14 +115,14 @@ const config_map& protection_guard::configs_after(config_resource type, std::str
 }
 
 std::vector<std::string> protection_guard::brokers_with_log_configs() const {
-  std::vector<std::string> names;
+  std::vector<std::string> affected;
   for (const auto& [id, broker] : image_.brokers()) {
     auto name = std::to_string(id.value());
     if (accepted_.contains(resource{config_resource::broker, name}) ||
         !log_configs_in(image_.configs(config_resource::broker, name)).empty())
-      names.push_back(std::move(name));
+      affected.push_back(std::move(name));
   }
-  return names;
+  return affected;
 }
 
 // With the cluster's defaults, and on each broker that overrides them.

@@ -134,10 +134,10 @@ void healer::watch_brokers(round& r) {
 // Progress is a log that grows between two samples. A broker that restarts or is fenced starts with new timers.
 void healer::watch_replicas(round& r) {
   for (auto& [id, broker] : brokers_) {
-    const auto& names = r.survey.out_of_sync[id];
-    std::erase_if(broker.out_of_sync, [&names](const auto& entry) { return !names.contains(entry.first); });
+    const auto& lagging = r.survey.out_of_sync[id];
+    std::erase_if(broker.out_of_sync, [&lagging](const auto& entry) { return !lagging.contains(entry.first); });
     bool is_any_catching_up = false;
-    for (const auto& name : names) {
+    for (const auto& name : lagging) {
       auto& replica = broker.out_of_sync.try_emplace(name, watched_replica{r.now}).first->second;
       if (r.samples.brokers.contains(id) && r.samples.requested_at >= replica.progressed_at) {
         const auto* reported = r.samples.find_log(id, name);
