@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
 """Which topics a cluster link mirrors, with which configs, and how it copies one again."""
+import select
 import shutil
+import socket
 import tarfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import older_data_test
 from broker import Broker
@@ -83,6 +86,23 @@ class Topics(LinkTest):
         self.assert_mirrored(source, target, 'orders')
         source.stop()
         self.wait_for(target, lambda: creates('during-the-outage'))
+
+    def test_automatic_creations_share_connections_to_an_unresponsive_source(self):
+        source, target = self.start(), self.start('auto.create.topics.enable=true', 'jackdaw.shards=1')
+        target.link_to(source, '--sync-interval', '60s')
+        source.stop()
+        unresponsive = self.enterContext(socket.create_server(('127.0.0.1', source.broker.port), backlog=128))
+        names = [f'topic-{number}' for number in range(20)]
+
+        def request(name):
+            target.request('metadata', 12, allowed=['UNKNOWN_TOPIC_OR_PARTITION'], allow_auto_topic_creation=True, topics=[{'name': name}])
+        with ThreadPoolExecutor(len(names)) as pool:
+            list(pool.map(request, names))
+        self.wait_for(target, lambda: set(names) <= set(target.topics()))
+        connections = []
+        while select.select([unresponsive], [], [], 0)[0]:
+            connections.append(self.enterContext(unresponsive.accept()[0]))
+        self.assertIn(len(connections), range(1, 10))
 
     def test_deleted_topic_returns_from_its_own_mirror_only_after_a_failover(self):
         east, west = self.linked()

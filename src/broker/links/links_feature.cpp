@@ -28,7 +28,8 @@ constinit const feature_definition links_feature::definition{
     .add_pools = [](const server_info&, node_pools& pools) { pools.features.add<link_pools>(); },
     .apis = api_notation::link_apis};
 
-links_feature::links_feature(shard_state& shard) : shard_(shard), partitions_(shard, shard.partitions) {}
+links_feature::links_feature(shard_state& shard)
+    : shard_(shard), partitions_(shard, shard.partitions), future_mirrors_(std::make_unique<future_mirrors>(shard)) {}
 
 links_feature::~links_feature() = default;
 
@@ -47,7 +48,7 @@ void links_feature::stop() {
 }
 
 task<> links_feature::remove_reserved_topics(std::vector<std::string>* names) {
-  return remove_future_mirrors(shard_, names);
+  return future_mirrors_->remove_from(names);
 }
 
 }  // namespace jackdaw::broker

@@ -9,6 +9,7 @@
 namespace jackdaw::broker {
 
 class cluster_links;
+class future_mirrors;
 
 // On every shard, also without a link.
 class links_feature final : public shard_feature {
@@ -31,6 +32,7 @@ class links_feature final : public shard_feature {
  private:
   shard_state& shard_;
   mirror_partitions partitions_;
+  std::unique_ptr<future_mirrors> future_mirrors_;
   std::unique_ptr<cluster_links> links_;
 };
 
