@@ -53,6 +53,17 @@ std::string mass_failure_reason(const metadata::image& image, const healing_surv
   return "rack " + *broker->rack + " is offline";
 }
 
+// A healthy replica can wait for a replication quota for any length of time: the throttled replicas take turns, and
+// in-sync replicas can use up the rate. The rates may be in the brokers' files, which the controller cannot see.
+bool has_throttled_replicas(const metadata::image& image, const std::string& topic) {
+  const auto& configs = image.configs(metadata::config_resource::topic, topic);
+  const auto is_set = [&configs](std::string_view key) {
+    const auto found = configs.find(key);
+    return found != configs.end() && !found->second.empty();
+  };
+  return is_set("leader.replication.throttled.replicas") || is_set("follower.replication.throttled.replicas");
+}
+
 healing_status missing_permission(const std::string& operation) {
   return {healing_phase::stalled, "the controller's principal lacks the " + operation + " permission on the cluster"};
 }
@@ -139,16 +150,19 @@ void healer::watch_replicas(round& r) {
     bool is_any_catching_up = false;
     for (const auto& name : lagging) {
       auto& replica = broker.out_of_sync.try_emplace(name, watched_replica{r.now}).first->second;
+      const bool is_offline = find_named_partition(r.image, name)->lost_replicas.contains(id);
       if (r.samples.brokers.contains(id) && r.samples.requested_at >= replica.progressed_at) {
         const auto* reported = r.samples.find_log(id, name);
         const std::int64_t bytes = reported != nullptr ? reported->bytes.value_or(-1) : -1;
-        if (!replica.bytes || bytes > *replica.bytes) replica.progressed_at = r.samples.requested_at;
+        const bool may_be_throttled = !is_offline && has_throttled_replicas(r.image, name.first);
+        if (!replica.bytes || bytes > *replica.bytes || may_be_throttled)
+          replica.progressed_at = r.samples.requested_at;
         replica.bytes = bytes;
         replica.has_failed = r.samples.requested_at - replica.progressed_at >= r.settings.offline_timeout;
       }
       if (replica.has_failed) {
         r.failed[id].insert(name);
-      } else if (!find_named_partition(r.image, name)->lost_replicas.contains(id)) {
+      } else if (!is_offline) {
         is_any_catching_up = true;
       }
     }

@@ -36,6 +36,17 @@ TEST_F(failed_replicas, exclude_a_replica_that_makes_progress) {
   expect_no_action(phase::completed, "");
 }
 
+TEST_F(failed_replicas, exclude_a_throttled_replica_unless_it_is_offline) {
+  config(metadata::config_resource::topic, "t", "follower.replication.throttled.replicas", "*");
+  leave_isr(3, 0);
+  run(200);
+  expect_no_action(phase::completed, "");
+  leave_isr(3, 1, true);
+  run(70, true);
+  EXPECT_TRUE(state("t", 0).replicas.contains(broker_id(3)));
+  EXPECT_FALSE(state("t", 1).replicas.contains(broker_id(3)));
+}
+
 TEST_F(failed_replicas, need_samples_as_evidence) {
   leave_isr(3, 0);
   silent_ = 3;
