@@ -4,7 +4,7 @@ import json
 import time
 import unittest
 
-from tiered import HOUR, LATEST_TIERED, SEGMENT, TieredCluster, wait_for
+from tiered import HOUR, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic, wait_for
 from tiered_backup_test import LOCAL, backed_up
 from tiered_restore_test import SNAPSHOTS, cli, end_offsets, jackdaw, restore
 
@@ -56,6 +56,44 @@ class Undo(unittest.TestCase):
         cluster.configure(jackdaw_remote_storage_undo_ms=1)
         wait_for(lambda: [path for topic in topics for path in topic.objects('.log')], [])
         wait_for(lambda: any(path.exists() for path in snapshots), False)
+
+    def test_a_topic_restore_postpones_the_deletion_of_its_source(self):
+        cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
+        cluster.wait_for_claim()
+        command = ('-b', cluster.servers(), 'topic', 'restore')
+        tiered = cluster.topic('tiered').write_segments(2).write_tail()
+        backup = cluster.topic('backup', jackdaw_remote_backup='all', **LOCAL).write_tail()
+        control = cluster.topic('control', jackdaw_remote_backup='all', **LOCAL).write_tail()
+        tiered.wait_for_offset(LATEST_TIERED, 2 * SEGMENT - 1)
+        wait_for(lambda: backed_up(control), control.written)
+        expected = {tiered: tiered.written[:2 * SEGMENT], backup: backup.written}
+        contents = {}
+        for topic, records in expected.items():
+            wait_for(lambda topic=topic: end_offsets(restore(cluster.store), topic.name), [len(records)])
+            # The restore retries this object. Its size is unchanged, so the plan does not detect the corruption.
+            blocker = topic.objects('.log')[0]
+            contents[blocker] = blocker.read_bytes()
+            blocker.write_bytes(bytes(len(contents[blocker])))
+            time.sleep(0.05)   # file times are coarse
+            cli(*command, topic.name, '--at', int(time.time() * 1000), '--as', f'{topic.name}-copy', '--execute', '--no-wait')
+        for topic in tiered, backup, control:
+            topic.delete()
+        cluster.configure(jackdaw_remote_storage_undo_ms=1)
+        wait_for(control.objects, [])
+        for _ in range(2):   # a whole sweep follows
+            later = cluster.topic(f'later-{time.monotonic_ns()}').write_segments(1).write_tail()
+            later.wait_for_offset(LATEST_TIERED, SEGMENT - 1)
+            later.delete()
+            wait_for(later.objects, [])
+        self.assertEqual([path for path in contents if not path.exists()], [])
+
+        for path, content in contents.items():
+            path.write_bytes(content)
+        for topic, records in expected.items():
+            copy = TieredTopic(cluster, f'{topic.name}-copy')
+            copy.wait_for_offset(LATEST, len(records))
+            self.assertEqual(copy.read(), records)
+            wait_for(topic.objects, [])
 
 
 if __name__ == '__main__':

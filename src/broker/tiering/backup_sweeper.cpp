@@ -192,7 +192,10 @@ task<result<void>> backup_sweeper::sweep_topic(std::size_t root, uuid topic, que
     const store_job put = [&](tier::object_store& store) { return tier::put_bytes(store, key, as_bytes(prefix)); };
     co_return co_await run_upkeep_job(shard_, put);
   }
-  if (!tier::has_waited(mark->second, store_time(shard_), grace_ms) && !queue->purges.covers(topic, mark->second)) {
+  bool is_due =
+      tier::has_waited(mark->second, store_time(shard_), grace_ms) || queue->purges.covers(topic, mark->second);
+  if (is_due) is_due = co_await queue->may_delete(topic);
+  if (!is_due) {
     queue->backup_marks.erase(mark);  // the sweep deletes the remaining marks
     if (listed_undo_ms_ == 0) co_return result<void>();
     const auto size = co_await measure_objects(shard_, prefix);

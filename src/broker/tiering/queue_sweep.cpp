@@ -1,9 +1,14 @@
 #include "queue_sweep.hpp"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/base/text.hpp"
+#include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
+#include "jackdaw/tier/tail_plan.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -11,6 +16,13 @@ namespace {
 bool is_pending_generation(const metadata::image& image, const tier::queued_deletion& entry) {
   return entry.recoveries == recovery_generation(image.position().term) &&
          image.remote_deletions().find(metadata::remote_deletion{entry.topic, entry.generation}) != nullptr;
+}
+
+std::optional<uuid> source_topic_of(const tier::tail_plan& plan) {
+  if (!plan.archive.segments.empty()) return plan.archive.where.topic;
+  if (plan.sources.empty()) return std::nullopt;
+  const auto path = split(plan.sources.front().key, '/');  // ROOT/topics/TOPIC-ID/... or ROOT/backups/TOPIC-ID/...
+  return path.size() > 2 ? parse_uuid(path[2]) : std::nullopt;
 }
 
 task<result<void>> store_queue_entry(shard_context& shard, std::string root, tier::queued_deletion entry) {
@@ -66,12 +78,51 @@ task<result<void>> queue_sweep::run() {
     if (page.has_more) after = page.objects.back().key;
     const auto groups = select(page);
     for (const auto& due : groups) {
-      const auto deleted = co_await delete_due(due);
+      const bool is_unused = co_await may_delete(due.back().topic);
+      auto deleted = outcome_;
+      if (is_unused) deleted = co_await delete_due(due);
       if (deleted) continue;
       for (const auto& entry : due) waiting_bytes += entry.size_bytes;
       if (outcome_) outcome_ = deleted;
       if (deleted.error().code == errc::unreachable || deleted.error().code == errc::timed_out) co_return deleted;
     }
+  }
+  co_return result<void>();
+}
+
+task<bool> queue_sweep::may_delete(uuid topic) {
+  auto allowed = co_await find_restore_sources();
+  if (allowed && restore_sources_.contains(topic)) {
+    allowed = fail(errc::closed, "a topic restore needs the objects");
+    if (outcome_) {
+      shard_.log(log_level::info, fmt::format("Remote deletion postponed (topic_id={}): a topic restore needs the "
+                                              "objects until the new topic has uploaded its records or is deleted",
+                                              to_string(topic)));
+    }
+  }
+  if (outcome_) outcome_ = allowed;
+  co_return allowed.has_value();
+}
+
+// Only the tail plans record the source. It is the same for all partitions of a topic.
+task<result<void>> queue_sweep::find_restore_sources() {
+  const auto image = shard_.image;
+  for (const auto& [partition, tail] : image->restored_tails()) {
+    const auto* topic = image->find_topic(partition.first);
+    if (topic == nullptr || topic->restored_epoch() <= leader_epoch{0} || inspected_restores_.contains(topic->id()))
+      continue;
+    std::optional<uuid> source;
+    const store_job load = [&source, key = tail.key](tier::object_store& store) -> result<void> {
+      const auto plan = tier::load_tail_plan(store, key);
+      if (!plan && !tier::is_lost(plan.error())) return plan.error();
+      if (plan) source = source_topic_of(*plan);
+      return {};
+    };
+    const auto loaded = co_await run_read_job(shard_, load, backup_listing_headroom);
+    if (!loaded) co_return loaded;
+    if (!source) continue;
+    restore_sources_.insert(*source);
+    inspected_restores_.insert(topic->id());
   }
   co_return result<void>();
 }

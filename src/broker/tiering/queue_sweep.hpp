@@ -26,6 +26,8 @@ class queue_sweep {
 
   // Deletes what is due. Fails only if the listing fails or the store is unavailable: an entry must not block others.
   task<result<void>> run();
+  // False while a topic restore reads the topic's objects, or if that is unknown. It counts as a failed deletion.
+  task<bool> may_delete(uuid topic);
   // The first failed deletion.
   const result<void>& deletion_outcome() const noexcept { return outcome_; }
 
@@ -37,6 +39,7 @@ class queue_sweep {
   using entries = std::vector<tier::queued_deletion>;
 
   bool is_due(const tier::queued_deletion& entry, timestamp_ms marked_at) const;
+  task<result<void>> find_restore_sources();
   std::vector<entries> select(const tier::object_page& page);
   task<result<void>> delete_due(entries due);
   task<result<void>> delete_generation(tier::queued_deletion entry);
@@ -48,6 +51,8 @@ class queue_sweep {
   generation_waits& waits_;
   std::string root_;
   result<void> outcome_;
+  std::set<uuid> restore_sources_;
+  std::set<uuid> inspected_restores_;  // the new topics whose source is known
 };
 
 }  // namespace jackdaw::broker
