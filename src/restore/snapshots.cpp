@@ -254,7 +254,8 @@ result<std::vector<stored_checkpoint>> list_checkpoints(tier::object_store& stor
   if (!existing) return existing.error();
   std::vector<stored_checkpoint> found;
   for (const auto& listed : *existing) {
-    if (listed.has_both_objects())
+    // Otherwise, one lost object could move a restore of all partitions back by the whole undo period.
+    if (listed.has_both_objects() && !listed.marked_at)
       found.push_back({listed.object, listed.checkpoint, listed.name.taken_at, listed.name.sequence});
   }
   return found;

@@ -73,10 +73,15 @@ class restore_checkpoints : public source_cluster {
 };
 
 TEST_F(restore_checkpoints, wait_for_the_undo_period_across_uploaders) {
-  const auto stored_count = [this] { return list_checkpoints(store, "root").value().size(); };
+  const auto stored_count = [this] {
+    std::size_t count = 0;
+    for (const auto& object : store.objects) count += object.first.ends_with(".checkpoint") ? 1U : 0U;
+    return count;
+  };
   uploader.set_undo_period(100, timestamp_ms{99});
   for (int end = 1; end <= 10; ++end) take(end, end);
   EXPECT_EQ(stored_count(), 10U);
+  EXPECT_EQ(list_checkpoints(store, "root").value().size(), snapshots_kept) << "a restore skips the waiting ones";
   EXPECT_GT(uploader.waiting_bytes(), 0);
   store.now = timestamp_ms{100};
   uploader = {};
