@@ -8,7 +8,8 @@
 namespace jackdaw::broker {
 namespace {
 
-task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> keys) {
+task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> keys, duration delay) {
+  if (delay > duration{}) co_await pause(shard, delay);
   co_await remove_objects(shard, std::move(keys), "upload abandoned");
 }
 
@@ -43,12 +44,12 @@ void led_log::request_sweep(offset from) {
     sweep_at = shard.now.steady + interval + interval / 1000 * static_cast<std::int64_t>(shard.random.below(500));
 }
 
-void led_log::discard(const metadata::remote_range& range) const {
+void led_log::discard(const metadata::remote_range& range, duration delay) const {
   using enum tier::object_kind;
   const auto where = location();
   std::vector<std::string> keys{tier::key_of(where, range, range.level > 0 ? manifest : index)};
   if (range.level == 0) keys.push_back(tier::key_of(where, range, log));
-  background->spawn(remove_discarded_objects(shard, std::move(keys)));
+  background->spawn(remove_discarded_objects(shard, std::move(keys), delay));
 }
 
 }  // namespace jackdaw::broker

@@ -169,7 +169,12 @@ task<result<void>> spill_to_manifest(led_log* led) {
   auto outcome = co_await run_upkeep_job(led->shard, write);
   if (outcome) {
     const auto committed = co_await led->commit(spill);
-    if (committed == commit_outcome::rejected) led->discard(spill.manifest);
+    const auto& image = *led->shard.image;
+    const auto& topic = led->key.topic_id;
+    // The manifest can have been committed just before its generation ended.
+    const bool has_generation = image.is_tiered(topic) && image.remote_generation_of(topic) == led->generation;
+    if (committed == commit_outcome::rejected)
+      led->discard(spill.manifest, duration_of_ms(has_generation ? 0 : led->shard.dynamic.remote.undo_ms));
     outcome = result_of_commit(committed);
   }
   led->request_sweep(children.back().base);
