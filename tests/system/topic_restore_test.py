@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""docs/operations/restoring-a-topic.md: one command undoes each mistake in a running cluster."""
+"""docs/operations/undoing-mistakes.md: one command undoes each mistake in a running cluster."""
 import json
 import threading
 import time
@@ -114,6 +114,8 @@ class TopicRestore(unittest.TestCase):
         content = blocker.read_bytes()
         at = now_ms()
         self.assertEqual(len(self.restore('source', at, '--as', 'copy', '-c', 'retention.ms=7200000')['warnings']), 1)
+        expiring = self.attempt('source', at, '--as', 'copy', '-c', 'retention.ms=1', '-c', 'local.retention.ms=1', '--execute')
+        self.assertIn('would delete all restored records', expiring.stderr)
         blocker.write_bytes(bytes(len(content)))
         self.restore('source', now_ms(), '--as', 'copy', '--execute', '--no-wait')
         copy = TieredTopic(cluster, 'copy')
@@ -152,7 +154,8 @@ class Permissions(unittest.TestCase):
     def test_each_permission_is_required(self):
         cluster = self.enterContext(Consoles(nodes=1, secured=True))
         alice = cluster.api(1, 'alice')
-        needed = [('READ', '--topic', 'orders'), ('CREATE', '--topic', 'copy'), ('READ', '--topic', 'copy'), ('READ', '--group', 'mail')]
+        needed = [('READ', '--topic', 'orders'), ('DESCRIBE_CONFIGS', '--topic', 'orders'), ('CREATE', '--topic', 'copy'),
+                  ('WRITE', '--topic', 'copy'), ('READ', '--topic', 'copy'), ('READ', '--group', 'mail')]
         for case, lacking in enumerate([*needed, None]):
             for operation, kind, name in needed:
                 if (operation, kind, name) != lacking:

@@ -36,6 +36,17 @@ task<controller::verdict> read_checkpoints(shard_state& shard, store_job job) {
   co_return verdict_of_bucket(outcome);
 }
 
+// -1 if the partition has no records, and INT64_MAX if their timestamps are unknown.
+std::int64_t newest_restored_timestamp_ms(const tier::tail_plan& tail) {
+  std::int64_t newest = -1;
+  const auto add = [&newest](timestamp_ms at) { newest = at.value < 0 ? INT64_MAX : std::max(newest, at.value); };
+  for (const auto& segment : tail.archive.segments) add(segment.range.retention_timestamp);
+  for (const auto& source : tail.sources) {
+    for (const auto& part : source.chunks) add(part.max_timestamp);
+  }
+  return newest;
+}
+
 // One RestoreTopic request. The client commits the groups' offsets itself, so the coordinator's checks apply to them.
 class topic_restorer {
  public:
@@ -71,9 +82,7 @@ class topic_restorer {
     out.topic_id = created_;
     out.restore_point_ms = plan_.restore_point.value;
     out.replication_factor = plan_.replication_factor;
-    if (is_allowed(r_, acl_operation::describe_configs, resource_type::topic, message_.topic)) {
-      for (const auto& [key, value] : plan_.configs) out.configs.push_back({key, value, {}});
-    }
+    for (const auto& [key, value] : plan_.configs) out.configs.push_back({key, value, {}});
     for (const auto& p : plan_.partitions) out.partitions.push_back({p.start(), p.tail.end, p.size_bytes(), {}});
     for (const auto& entry : plan_.offsets) out.offsets.push_back({entry.group, entry.partition, entry.committed, {}});
     out.losses.assign(plan_.losses.begin(), plan_.losses.end());
@@ -83,12 +92,19 @@ class topic_restorer {
  private:
   using code = protocol::error_code;
 
-  // The controller decides on the new topic. These checks only precede the slow planning.
+  // A restore copies records and configs, so it needs the permissions of a client that would copy them. The controller
+  // checks the creation again.
   controller::verdict check_request() const {
     const auto name = message_.new_name;
     const bool may_create = is_allowed(r_, acl_operation::create, resource_type::cluster, metadata::cluster_resource) ||
                             authorize(r_, acl_operation::create, resource_type::topic, name);
     if (!may_create) return controller::refuse(code::topic_authorization_failed, fmt::format("CREATE on {}", name));
+    if (!authorize(r_, acl_operation::write, resource_type::topic, name))
+      return controller::refuse(code::topic_authorization_failed, fmt::format("WRITE on {}", name));
+    if (!authorize(r_, acl_operation::describe_configs, resource_type::topic, message_.topic)) {
+      return controller::refuse(code::topic_authorization_failed,
+                                fmt::format("DESCRIBE_CONFIGS on {}", message_.topic));
+    }
     const bool commits_offsets = message_.all_groups || !message_.groups.empty();
     if (commits_offsets && !authorize(r_, acl_operation::read, resource_type::topic, name))
       return controller::refuse(code::topic_authorization_failed, fmt::format("READ on {}", name));
@@ -127,8 +143,9 @@ class topic_restorer {
     }
   }
 
-  // Requires configs that the controller has accepted.
-  void warn_of_retention() {
+  // Requires configs that the controller has accepted. The oldest records of a busy topic have always expired since the
+  // checkpoint, so only the expiry of all records is a loss.
+  void report_retention() {
     auto layers = layers_for_broker(*shard_.image, shard_.config());
     layers.resource = &plan_.configs;
     const auto config = effective_topic_config(layers);
@@ -138,6 +155,17 @@ class topic_restorer {
       return oldest >= 0 && shard_.now.wall.value - oldest > config.retention_ms;
     });
     if (expired == 0) return;
+    const bool all_expire = std::ranges::all_of(plan_.partitions, [&](const restore::planned_partition& p) {
+      const auto newest = newest_restored_timestamp_ms(p.tail);
+      return newest < 0 || shard_.now.wall.value - newest > config.retention_ms;
+    });
+    if (all_expire) {
+      plan_.losses.push_back(
+          fmt::format("retention.ms={} would delete all restored records immediately. To keep them, restore with a "
+                      "higher retention.ms",
+                      config.retention_ms));
+      return;
+    }
     plan_.warnings.push_back(
         fmt::format("Retention will delete the oldest restored records of {} of {} partitions immediately. To keep "
                     "them, restore with a higher retention.ms",
@@ -189,7 +217,7 @@ class topic_restorer {
     if (body.error_code != code::none)
       co_return controller::refuse(body.error_code, std::string(body.error_message.value_or("")));
     if (validate_only) {
-      warn_of_retention();
+      report_retention();
     } else {
       created_ = body.topic_id;
       shard_.log(log_level::info,

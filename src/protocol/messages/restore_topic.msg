@@ -27,7 +27,6 @@ response
   topic_id: uuid
   restore_point_ms: int64
   replication_factor: int16
-  # Empty without DESCRIBE_CONFIGS on the source.
   configs: [restored_config]
     name: string
     value: string
