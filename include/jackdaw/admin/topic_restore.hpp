@@ -1,4 +1,4 @@
-// Restores a topic from the cluster's bucket (docs/operations/restoring-a-topic.md). A broker reads the bucket.
+// Restores a topic from the cluster's bucket (docs/operations/undoing-mistakes.md). A broker reads the bucket.
 #pragma once
 
 #include <cstdint>

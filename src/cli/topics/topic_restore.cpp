@@ -153,7 +153,7 @@ void declare_topic_restore(command verb, topic_restore_options& o) {
   verb.add_flag("--allow-incomplete", o.allow_incomplete, "Restore even if records are lost or transactions are split");
   verb.add_flag("--execute", o.execute, "Create the topic (default: dry run)");
   verb.add_flag("--no-wait", o.no_wait, "Exit without waiting until the records are loaded");
-  verb.footer("The restore continues if this command is interrupted. See docs/operations/restoring-a-topic.md.");
+  verb.footer("The restore continues if this command is interrupted. See docs/operations/undoing-mistakes.md.");
 }
 
 }  // namespace
