@@ -24,6 +24,13 @@ bool can_append_backup(const tier::backup_chain& chain, const tier::tail_plan& p
          std::ranges::none_of(chain.segments, [&](const auto& index) { return index.cleaned_to > local.end; });
 }
 
+// The chain then has another history, for example that of a copy of the cluster. It must not replace acknowledged
+// records.
+bool contradicts_committed(const tier::backup_chain& chain, const tier::tail_plan& plan, const elected_log& local) {
+  return local.high_watermark > std::max(local.start, plan.start) &&
+         backup_epoch_at(chain, local.high_watermark - 1) != local.committed_epoch;
+}
+
 std::optional<backup_continuation> continuation_from(std::span<const tier::backup_chain> chains,
                                                      const elected_log& local) {
   const auto latest = latest_backup(chains, std::nullopt);
@@ -35,6 +42,7 @@ std::optional<backup_continuation> continuation_from(std::span<const tier::backu
   auto plan = *latest->tail;
   if (std::pair(backup_epoch_at(*chain, plan.end - 1), plan.end) <= std::pair(local.last_epoch, local.end))
     return std::nullopt;
+  if (contradicts_committed(*chain, plan, local)) return std::nullopt;
   const bool appends = can_append_backup(*chain, plan, local);
   plan.start = appends ? local.start : std::max(plan.start, local.start);
   return backup_continuation{std::move(plan), !appends};

@@ -239,6 +239,51 @@ class LostRecords(unittest.TestCase):
                         topic_data=[{'name': topic.name, 'partition_data': [{'index': 0, 'records': batch}]}])
         if committed is not None:
             cluster.request('end_txn', 1, committed=committed, **ids)
+        return ids
+
+    def fetch_committed(self, topic):
+        response = self.cluster.request('fetch', 4, replica_id=-1, max_bytes=1 << 20, isolation_level=1, topics=[
+            {'topic': topic.name, 'partitions': [{'partition': 0, 'fetch_offset': 0, 'partition_max_bytes': 1 << 20}]}])
+        return response['responses'][0]['partitions'][0]
+
+    def test_empty_partition_needs_no_store_after_a_power_loss(self):
+        cluster = self.cluster
+        topic = cluster.topic('empty', replicas=(3, 2), jackdaw_remote_backup='all', **LOCAL)
+        brokers = [cluster.brokers[node] for node in (3, 2)]
+        wait_for(lambda: all(any(pathlib.Path(broker.data).rglob('empty-0')) for broker in brokers))
+        cluster.wait_for_claim()
+        # A broker detects a power loss by the boot ID.
+        boot = pathlib.Path('/proc/sys/kernel/random/boot_id').read_bytes().strip()
+        with cluster.store_outage():
+            for broker in brokers:
+                broker.kill()
+            for broker in brokers:
+                for file in filter(pathlib.Path.is_file, pathlib.Path(broker.data).rglob('*')):
+                    if file.stat().st_size < 100_000 and boot in file.read_bytes():
+                        file.write_bytes(file.read_bytes().replace(boot, b'0' * 8 + boot[8:]))
+                broker.launch()
+            self.assertEqual(topic.write_tail().read(), topic.written)
+        cluster.wait_for()
+
+    def test_stale_replica_keeps_its_open_transaction(self):
+        cluster = self.cluster
+        topic = cluster.topic('stale', replicas=(3, 2), jackdaw_remote_backup='all', **LOCAL).write_tail()
+        ids = self.write_transaction(topic, 'surviving', None)
+        cluster.brokers[2].stop()
+        topic.write_tail()
+        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [21])
+        cluster.brokers[3].kill()
+        shutil.rmtree(cluster.brokers[3].data)
+        cluster.brokers[2].launch()
+        cluster.brokers[3].launch()
+        cluster.wait_for()
+        claims = set(cluster.root().glob('cluster-owner-*'))   # a restarted broker trusts only a later claim
+        wait_for(lambda: any(claim.exists() for claim in claims), False)
+        self.elect_unclean(topic)
+        topic.wait_for_offset(LATEST, 21)
+        cluster.request('end_txn', 1, committed=True, **ids)
+        wait_for(lambda: self.fetch_committed(topic)['last_stable_offset'], 22)
+        self.assertFalse(self.fetch_committed(topic)['aborted_transactions'])
 
     def test_lost_partition_continues_from_its_backup(self):
         cluster = self.cluster
@@ -256,9 +301,7 @@ class LostRecords(unittest.TestCase):
         broker.launch()
         topic.wait_for_offset(LATEST, 16)
         topic.move(1)
-        response = cluster.request('fetch', 4, replica_id=-1, max_bytes=1 << 20, isolation_level=1, topics=[
-            {'topic': 'lost', 'partitions': [{'partition': 0, 'fetch_offset': 0, 'partition_max_bytes': 1 << 20}]}])
-        partition = response['responses'][0]['partitions'][0]
+        partition = self.fetch_committed(topic)
         self.assertEqual(partition['last_stable_offset'], 16)
         self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10, 14])
         self.assertEqual(list(kafka.read_batches(partition['records']))[:10], topic.written)

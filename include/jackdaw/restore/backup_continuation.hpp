@@ -12,6 +12,8 @@ struct elected_log {
   offset end;
   leader_epoch last_epoch;  // of the last record; -1 without records
   leader_epoch elected_in;
+  offset high_watermark;
+  leader_epoch committed_epoch;  // of the record before the high watermark
 };
 
 struct backup_continuation {
@@ -20,7 +22,8 @@ struct backup_continuation {
 };
 
 // Nothing unless the backup under the last root of `where` is ahead of the log, by last leader epoch and then by end
-// offset. Fails if the store does, or lacks that root's marker. Blocks on the store.
+// offset, and agrees with the log's committed records. Fails if the store does, or lacks that root's marker. Blocks on
+// the store.
 result<std::optional<backup_continuation>> find_backup_continuation(tier::object_store& store,
                                                                     const tier::log_location& where,
                                                                     const elected_log& local);

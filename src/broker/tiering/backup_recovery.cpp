@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup_leaders.hpp"
+#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "restored_tails.hpp"
 #include "store_slots.hpp"
@@ -24,6 +25,7 @@ struct backup_load final : partition_attachment {
   leader_epoch finished_in;
   leader_epoch planned_in;
   restore::backup_continuation continuation;  // only valid in that epoch
+  offset aborts_from{0};  // the coordinator may still commit a transaction that began in the surviving log
 };
 
 error interrupted_backup_load() { return fail(errc::closed, "the leader has changed, or its log is busy"); }
@@ -39,9 +41,13 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
+// An empty log that was on the disk at startup is not lost: the partition may never have had records.
+bool is_replacement_log(const shard_context& shard, const partition& p) {
+  return p.log().size_bytes() == 0 && p.log().epochs().empty() && shard.storage().find(p.name()) == nullptr;
+}
+
 bool must_wait_for_backup(const shard_context& shard, const partition& p) {
-  return (p.log().size_bytes() == 0 && p.log().epochs().empty()) || has_backup_plan(p) ||
-         has_unfinished_backup_load(shard, p);
+  return is_replacement_log(shard, p) || has_backup_plan(p) || has_unfinished_backup_load(shard, p);
 }
 
 }  // namespace
@@ -93,8 +99,13 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   if (shard_.now.steady < store_failing_until_ && !must_wait_for_backup(shard_, *p))
     co_return fail(errc::unreachable, "the store has failed for another partition");
   const tier::log_location where{shard_.image->remote_roots(), key.topic_id, {}, key.partition};
-  const restore::elected_log local{p->log().log_start_offset(), p->log().log_end_offset(), p->last_record_epoch(),
-                                   epoch};
+  const offset committed = std::min(p->high_watermark(), p->log().log_end_offset());
+  const restore::elected_log local{p->log().log_start_offset(),
+                                   p->log().log_end_offset(),
+                                   p->last_record_epoch(),
+                                   epoch,
+                                   committed,
+                                   p->log().epochs().epoch_at(committed - 1).value_or(leader_epoch{})};
   std::optional<restore::backup_continuation> found;
   const leader_reconciler::store_read search = [&](tier::object_store& store) -> result<void> {
     auto continuation = restore::find_backup_continuation(store, where, local);
@@ -115,6 +126,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
                          found->plan.end.value()));
   auto& load = p->attachment<backup_load>();
   load.planned_in = epoch;
+  load.aborts_from = has_unfinished_backup_load(shard_, *p) ? offset{0} : local.end;
   load.continuation = std::move(*found);
   co_return outcome;
 }
@@ -124,6 +136,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
   if (p == nullptr) co_return interrupted_backup_load();
   if (!has_backup_plan(*p)) co_return result<void>();
   const auto plan = p->attachment<backup_load>().continuation.plan;
+  const offset aborts_from = p->attachment<backup_load>().aborts_from;
   if (p->attachment<backup_load>().continuation.restarts_log) {
     // The local records are quarantined, because the load can still fail.
     unique_function<std::optional<log_truncation>(partition&)> restart =
@@ -145,7 +158,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
     const auto marked = co_await store_removal_mark(key, epoch, plan.end, true);
     if (!marked) co_return marked;
   }
-  co_return co_await reconciler_.load_records(key, epoch, plan);
+  co_return co_await reconciler_.load_records(key, epoch, plan, aborts_from);
 }
 
 // The log ends before the backup does, so the leader keeps the backup's objects for the grace period.
@@ -157,7 +170,8 @@ task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoc
   shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
                                              log::directory_name(p->name()), loaded.end.value(), why.detail));
   if (!is_partly_loaded) co_return result<void>();
-  co_return co_await reconciler_.load_records(key, epoch, loaded);  // aborts the open transactions
+  const offset aborts_from = has_backup_plan(*p) ? p->attachment<backup_load>().aborts_from : offset{0};
+  co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from);  // only writes abort markers
 }
 
 task<result<void>> backup_recovery::store_removal_mark(partition_key key, leader_epoch epoch, offset end,

@@ -374,6 +374,7 @@ struct leader_reconciler::tail_load {
   std::uint64_t bytes = 0;
   time_point report_at{};
   protocol::record_reader reader{};
+  offset completes_from{0};
 };
 
 bool leader_reconciler::must_load_tail(const metadata::image& image, const partition& p) {
@@ -403,10 +404,12 @@ task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
   co_await report_and_back_off(key, "Failed to load restored records", outcome.error(), advice);
 }
 
-task<result<void>> leader_reconciler::load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan) {
+task<result<void>> leader_reconciler::load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan,
+                                                   offset completes_from) {
   const auto* p = find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_tail_load();
   tail_load load{key, epoch, log::directory_name(p->name()), {}, std::move(plan)};
+  load.completes_from = completes_from;
   load.report_at = shard_.now.steady + tail_progress_interval;
   auto outcome = co_await load_sources(&load);
   if (outcome) outcome = co_await finish_tail(&load);
@@ -560,7 +563,7 @@ task<result<void>> leader_reconciler::finish_tail(tail_load* load) {
   if (p == nullptr) co_return interrupted_tail_load();
   std::size_t markers = 0;
   for (const auto& producer : p->log().describe_producers()) {
-    if (!lacks_restored_marker(*p, producer, plan.end)) continue;
+    if (!lacks_restored_marker(*p, producer, plan.end) || producer.transaction_start < load->completes_from) continue;
     if (!append_marker(*p, producer, std::ranges::count(plan.committed, producer.id) != 0))
       co_return fail(errc::io, "the append to the local log failed");
     ++markers;

@@ -41,8 +41,9 @@ class leader_reconciler {
   // Does nothing if the attempt has become outdated while it waited for the log.
   task<> restart_log(partition_key key, leader_epoch epoch,
                      unique_function<std::optional<log_truncation>(partition&)> plan);
-  // Appends the plan's batches from the log end offset, which is at least its start, and completes open transactions.
-  task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan);
+  // Appends the plan's batches from the log end offset, which is at least its start, and completes the open
+  // transactions that began at or after `completes_from`.
+  task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan, offset completes_from);
   task<result<void>> read_store(store_read read);
   task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
 

@@ -14,6 +14,8 @@ struct lost_partition : ::testing::Test {
   std::string chain = tier::next_chain_name(leader_epoch{1}, "", 7);
   offset log_start{0};
   leader_epoch previous_epoch;
+  offset high_watermark{0};
+  leader_epoch committed_epoch;
 
   lost_partition() { EXPECT_TRUE(tier::store_marker(store, "root")); }
 
@@ -35,8 +37,9 @@ struct lost_partition : ::testing::Test {
     EXPECT_TRUE(tier::store_index(store, target, index, {}));
   }
   std::string decide(std::int64_t start, std::int64_t end, std::int32_t last_epoch, std::int32_t elected_in = 9) {
-    const auto found = find_backup_continuation(
-        store, where, {offset{start}, offset{end}, leader_epoch{last_epoch}, leader_epoch{elected_in}});
+    const auto found = find_backup_continuation(store, where,
+                                                {offset{start}, offset{end}, leader_epoch{last_epoch},
+                                                 leader_epoch{elected_in}, high_watermark, committed_epoch});
     if (!found) return "error";
     if (!*found) return "nothing";
     const auto& plan = (*found)->plan;
@@ -62,6 +65,18 @@ TEST_F(lost_partition, replaces_a_diverged_log) {
   back_up(10, 20, 3);
   EXPECT_EQ(decide(0, 15, 1), "restart 0-20");
   EXPECT_EQ(decide(4, 30, 2), "restart 4-20");
+}
+
+TEST_F(lost_partition, replaces_no_committed_records_with_another_history) {
+  back_up(0, 10, 1);
+  back_up(10, 20, 3);
+  committed_epoch = leader_epoch{1};
+  high_watermark = offset{10};
+  EXPECT_EQ(decide(0, 15, 1), "restart 0-20");
+  high_watermark = offset{11};
+  EXPECT_EQ(decide(0, 15, 1), "nothing");
+  high_watermark = offset{30};
+  EXPECT_EQ(decide(0, 30, 1), "nothing");
 }
 
 TEST_F(lost_partition, replaces_a_prefix_that_may_have_missed_a_tombstone) {
