@@ -82,13 +82,16 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr || !outcome) co_return;
   // After a failure, a later leadership only compares the log with the backup again.
-  if (log::removals(p->log()).source.leader == shard_.node_id())
-    co_await store_removal_mark(key, epoch, p->log().log_end_offset(), false);
+  // A mark that also covered the abort markers would make the leader upload the whole log again.
+  const auto removals = log::removals(p->log());
+  if (removals.source.leader == shard_.node_id())
+    co_await store_removal_mark(key, epoch, std::min(removals.mark.end, p->log().log_end_offset()), false);
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return;
   auto& load = p->attachment<backup_load>();
   load.finished_in = epoch;
   load.continuation = {};
+  load.aborts_from = offset{0};
 }
 
 task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch epoch) {
@@ -126,7 +129,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
                          found->plan.end.value()));
   auto& load = p->attachment<backup_load>();
   load.planned_in = epoch;
-  load.aborts_from = has_unfinished_backup_load(shard_, *p) ? offset{0} : local.end;
+  if (!has_unfinished_backup_load(shard_, *p)) load.aborts_from = local.end;
   load.continuation = std::move(*found);
   co_return outcome;
 }
@@ -170,7 +173,7 @@ task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoc
   shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
                                              log::directory_name(p->name()), loaded.end.value(), why.detail));
   if (!is_partly_loaded) co_return result<void>();
-  const offset aborts_from = has_backup_plan(*p) ? p->attachment<backup_load>().aborts_from : offset{0};
+  const offset aborts_from = p->attachment<backup_load>().aborts_from;
   co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from);  // only writes abort markers
 }
 
