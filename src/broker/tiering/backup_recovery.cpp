@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup_leaders.hpp"
+#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "restored_tails.hpp"
 #include "store_slots.hpp"
@@ -24,6 +25,7 @@ struct backup_load final : partition_attachment {
   leader_epoch finished_in;
   leader_epoch planned_in;
   restore::backup_continuation continuation;  // only valid in that epoch
+  offset aborts_from{0};  // the coordinator may still commit a transaction that began in the surviving log
 };
 
 error interrupted_backup_load() { return fail(errc::closed, "the leader has changed, or its log is busy"); }
@@ -39,9 +41,13 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
+// An empty log that was on the disk at startup is not lost: the partition may never have had records.
+bool is_replacement_log(const shard_context& shard, const partition& p) {
+  return p.log().size_bytes() == 0 && p.log().epochs().empty() && shard.storage().find(p.name()) == nullptr;
+}
+
 bool must_wait_for_backup(const shard_context& shard, const partition& p) {
-  return (p.log().size_bytes() == 0 && p.log().epochs().empty()) || has_backup_plan(p) ||
-         has_unfinished_backup_load(shard, p);
+  return is_replacement_log(shard, p) || has_backup_plan(p) || has_unfinished_backup_load(shard, p);
 }
 
 }  // namespace
@@ -76,13 +82,16 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr || !outcome) co_return;
   // After a failure, a later leadership only compares the log with the backup again.
-  if (log::removals(p->log()).source.leader == shard_.node_id())
-    co_await store_removal_mark(key, epoch, p->log().log_end_offset(), false);
+  // A mark that also covered the abort markers would make the leader upload the whole log again.
+  const auto removals = log::removals(p->log());
+  if (removals.source.leader == shard_.node_id())
+    co_await store_removal_mark(key, epoch, std::min(removals.mark.end, p->log().log_end_offset()), false);
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return;
   auto& load = p->attachment<backup_load>();
   load.finished_in = epoch;
   load.continuation = {};
+  load.aborts_from = offset{0};
 }
 
 task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch epoch) {
@@ -93,8 +102,13 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   if (shard_.now.steady < store_failing_until_ && !must_wait_for_backup(shard_, *p))
     co_return fail(errc::unreachable, "the store has failed for another partition");
   const tier::log_location where{shard_.image->remote_roots(), key.topic_id, {}, key.partition};
-  const restore::elected_log local{p->log().log_start_offset(), p->log().log_end_offset(), p->last_record_epoch(),
-                                   epoch};
+  const offset committed = std::min(p->high_watermark(), p->log().log_end_offset());
+  const restore::elected_log local{p->log().log_start_offset(),
+                                   p->log().log_end_offset(),
+                                   p->last_record_epoch(),
+                                   epoch,
+                                   committed,
+                                   p->log().epochs().epoch_at(committed - 1).value_or(leader_epoch{})};
   std::optional<restore::backup_continuation> found;
   const leader_reconciler::store_read search = [&](tier::object_store& store) -> result<void> {
     auto continuation = restore::find_backup_continuation(store, where, local);
@@ -115,6 +129,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
                          found->plan.end.value()));
   auto& load = p->attachment<backup_load>();
   load.planned_in = epoch;
+  if (!has_unfinished_backup_load(shard_, *p)) load.aborts_from = local.end;
   load.continuation = std::move(*found);
   co_return outcome;
 }
@@ -124,6 +139,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
   if (p == nullptr) co_return interrupted_backup_load();
   if (!has_backup_plan(*p)) co_return result<void>();
   const auto plan = p->attachment<backup_load>().continuation.plan;
+  const offset aborts_from = p->attachment<backup_load>().aborts_from;
   if (p->attachment<backup_load>().continuation.restarts_log) {
     // The local records are quarantined, because the load can still fail.
     unique_function<std::optional<log_truncation>(partition&)> restart =
@@ -145,7 +161,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
     const auto marked = co_await store_removal_mark(key, epoch, plan.end, true);
     if (!marked) co_return marked;
   }
-  co_return co_await reconciler_.load_records(key, epoch, plan);
+  co_return co_await reconciler_.load_records(key, epoch, plan, aborts_from);
 }
 
 // The log ends before the backup does, so the leader keeps the backup's objects for the grace period.
@@ -157,7 +173,8 @@ task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoc
   shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
                                              log::directory_name(p->name()), loaded.end.value(), why.detail));
   if (!is_partly_loaded) co_return result<void>();
-  co_return co_await reconciler_.load_records(key, epoch, loaded);  // aborts the open transactions
+  const offset aborts_from = p->attachment<backup_load>().aborts_from;
+  co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from);  // only writes abort markers
 }
 
 task<result<void>> backup_recovery::store_removal_mark(partition_key key, leader_epoch epoch, offset end,
