@@ -163,7 +163,9 @@ void healer::watch_replicas(round& r) {
       if (replica.has_failed) {
         r.failed[id].insert(name);
       } else if (!is_offline) {
-        is_any_catching_up = true;
+        // A throttled replica never counts as failed, so it must not pause healing forever.
+        const bool is_overdue = r.now - broker.since >= r.settings.offline_timeout;
+        if (!is_overdue || !has_throttled_replicas(r.image, name.first)) is_any_catching_up = true;
       }
     }
     broker.is_catching_up = broker.is_catching_up && is_any_catching_up;

@@ -41,9 +41,11 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
+bool is_empty_log(const partition& p) { return p.log().size_bytes() == 0 && p.log().epochs().empty(); }
+
 // An empty log that was on the disk at startup is not lost: the partition may never have had records.
 bool is_replacement_log(const shard_context& shard, const partition& p) {
-  return p.log().size_bytes() == 0 && p.log().epochs().empty() && shard.storage().find(p.name()) == nullptr;
+  return is_empty_log(p) && shard.storage().find(p.name()) == nullptr;
 }
 
 bool must_wait_for_backup(const shard_context& shard, const partition& p) {
@@ -62,7 +64,8 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   if (p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p)) return false;  // it has led in this epoch
   // A cluster that was started from copied or older disks must not load the original's later records.
   const auto owner = tiering_pools_of(shard).remote_owner.load();
-  if (owner == owner_state::other || (owner != owner_state::owned && !must_wait_for_backup(shard, p))) return false;
+  if (owner == owner_state::other) return false;
+  if (owner != owner_state::owned && !is_empty_log(p) && !must_wait_for_backup(shard, p)) return false;
   return find_restored_tail(image, p.key()) == nullptr &&
          is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
 }
@@ -72,7 +75,10 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   if (outcome) outcome = co_await load_records(key, epoch);
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr || (!outcome && outcome.error().code == errc::closed)) co_return;
-  if (!outcome && must_wait_for_backup(shard_, *p) && !p->log().config().remote_allow_missing_state) {
+  // The backup has records, but the ownership of the root is not yet verified.
+  const bool awaits_ownership = !outcome && outcome.error().code == errc::busy && is_empty_log(*p);
+  if (!outcome && (awaits_ownership || must_wait_for_backup(shard_, *p)) &&
+      !p->log().config().remote_allow_missing_state) {
     if (!has_unfinished_backup_load(shard_, *p))
       co_await store_removal_mark(key, epoch, p->log().log_end_offset() + 1, true);
     co_await reconciler_.report_and_back_off(key, backup_load_failure, outcome.error(), backup_load_advice);
