@@ -178,12 +178,6 @@ class Rendering(unittest.TestCase):
                 self.assertIn({'name': key, 'valueFrom': {'secretKeyRef': {'name': 's3', 'key': key}}}, container(nodes)['env'])
         self.assertNotRegex(json.dumps(objects['Job/jackdaw-provision']), 'AWS_|serviceAccountName')
 
-    def test_only_a_new_install_gets_an_undo_period(self):
-        values = {'tieredStorage': {'url': 's3://bucket/a'}}
-        self.assertIn('undo.ms=86400000', template(values))
-        self.assertNotIn('undo.ms', template(values, '--is-upgrade'))
-        self.assertNotIn('undo.ms=86400000', template(values | {'config': {'jackdaw.remote.storage.undo.ms': 0}}))
-
     def test_the_secret_of_the_bucket_depends_on_the_cloud(self):
         azure, google = (container(render({'tieredStorage': {'existingSecret': 'keys', **values}})['StatefulSet/jackdaw'])
                          for values in ({'url': 'azblob://container/a', 'azureAccount': 'account'}, {'url': 'gs://bucket/a'}))
@@ -249,6 +243,18 @@ class LocalProcesses(unittest.TestCase):
         for hook in 'Job/jackdaw-provision', 'Job/jackdaw-provision', 'Pod/jackdaw-test':
             self.run_hook(objects[hook])
         self.assertRegex(self.jackdaw('topic', 'describe', 'orders'), 'compact,delete')
+
+    def test_only_a_new_cluster_gets_an_undo_period(self):
+        (self.folder / 'bucket').mkdir()
+        values = {'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS,
+                  'config': {'jackdaw.remote.storage.url': f'file://{self.folder}/bucket'},
+                  'extraVolumes': [{'name': 'bucket', 'persistentVolumeClaim': {'claimName': 'bucket'}}],
+                  'extraVolumeMounts': [{'name': 'bucket', 'mountPath': f'{self.folder}/bucket'}]}
+        self.install(values)
+        self.assertRegex(self.jackdaw('config', 'describe', 'broker', 'default'), 'undo.ms +86400000')
+        self.jackdaw('config', 'unset', 'broker', 'default', 'jackdaw.remote.storage.undo.ms')
+        self.run_hook(render(values)['Job/jackdaw-provision'])
+        self.assertNotIn('undo.ms', self.jackdaw('config', 'describe', 'broker', 'default'))
 
     def test_single_node(self):
         self.install({'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS})

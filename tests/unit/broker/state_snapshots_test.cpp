@@ -46,9 +46,9 @@ TEST_F(snapshots_of_a_node, write_no_more_than_the_log_however_large_the_state_g
 class snapshots_for_others : public replication_test {
  protected:
   snapshots_for_others() : replication_test({"metadata.log.max.record.bytes.between.snapshots=2000"}) {}
-  void log_much(broker_id leader) {
+  void log_much(broker_id leader, int entries = 40) {
     const auto before = cluster.state(leader).metadata->raft()->snapshot().position.index;
-    for (int i = 0; cluster.state(leader).metadata->raft()->snapshot().position.index < before + 40; ++i) {
+    for (int i = 0; cluster.state(leader).metadata->raft()->snapshot().position.index < before + entries; ++i) {
       ASSERT_LT(i, 1000);
       submit([i](const metadata::image&, random_source&) {
         return std::vector<metadata::record>{metadata::config_changed{metadata::config_resource::topic, "t",
@@ -77,7 +77,7 @@ TEST_P(snapshots_for_others, one_stays_until_a_slow_follower_has_it_or_is_gone) 
     cluster.pause(late);
     const auto begun = sent().snapshot.position.index;
     if (is_gone) cluster.run_for(std::chrono::seconds(30));
-    log_much(leader);
+    log_much(leader, 20);  // within the four snapshot intervals that the leader retains for a transfer
     cluster.run_for(std::chrono::milliseconds(100));
     EXPECT_EQ(snapshots_on(cluster.disk(leader)).size(), is_gone ? 1u : 2u);
     EXPECT_EQ(sent().snapshot.position.index == begun, !is_gone);

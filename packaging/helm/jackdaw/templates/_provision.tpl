@@ -22,10 +22,11 @@ jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.c
 jackdaw config set broker default jackdaw.self.healing.enable={{ lower . }}
 {{- end }}
 {{- $config := include "jackdaw.config" . | fromYaml }}
-{{- if and .Release.IsInstall (get $config "jackdaw.remote.storage.url") (not (hasKey $config "jackdaw.remote.storage.undo.ms")) }}
-# A rollback to this revision must not replace a value that was set since.
+{{- if and (get $config "jackdaw.remote.storage.url") (not (hasKey $config "jackdaw.remote.storage.undo.ms")) }}
+# Only a new cluster gets this default. The chart itself cannot tell, because it must also render for `helm template`.
 configs=$(jackdaw config describe broker default)
-[[ $configs == *jackdaw.remote.storage.undo.ms* ]] ||
+topics=$(jackdaw topic list -o json)
+[[ $configs == *jackdaw.remote.storage.undo.ms* || $topics != '[]' ]] ||
   jackdaw config set broker default jackdaw.remote.storage.undo.ms=86400000
 {{- end }}
 {{- with get $config "jackdaw.remote.storage.undo.ms" }}
