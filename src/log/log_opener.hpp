@@ -44,7 +44,8 @@ struct log_opener {
   result<bool> keep_synced_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
                                    bool corrects_epochs);
   result<corrupt_range> synced_part(std::size_t index, corrupt_range range, std::uint64_t file_size);
-  result<void> note_intact_batches(segment& s, std::uint64_t end_position, bool corrects_epochs);
+  offset_bounds bounds_of(std::size_t index) const;
+  result<void> note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs);
   result<offset> last_indexed_offset(std::size_t index);
   result<bool> is_compaction_gap(offset from, offset to, offset last_indexed) const;
   void restore_epochs_from(offset start);

@@ -58,9 +58,17 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
   return imported->is_exact ? end < imported->end : checked.damage.empty() || checked.has_invalid_offsets;
 }
 
+// The active segment is not compacted, so it still has the batch that ended at the recovery point.
+offset_bounds log_opener::bounds_of(std::size_t index) const {
+  const bool is_active = index + 1 == log.state_->segments.size() && !imported;
+  return {next_records(index), is_active ? std::min(synced_end, options.recovery_point) : no_offset};
+}
+
 // Notes the synced batches before `end_position`, whose checksums the caller has verified. No checksum covers a batch's
 // epoch, so the checkpoint may have to correct it.
-result<void> log_opener::note_intact_batches(segment& s, std::uint64_t end_position, bool corrects_epochs) {
+result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs) {
+  segment& s = state().segments[index];
+  const auto bounds = bounds_of(index);
   header_scanner headers(*s.open_log_file(), s.size_bytes(), end_position, wait_mode::may_wait);
   for (;;) {
     const auto step = headers.next();
@@ -68,6 +76,7 @@ result<void> log_opener::note_intact_batches(segment& s, std::uint64_t end_posit
     const auto& batch = headers.header();
     if (*step != scan_step::found || batch.base_offset() < s.end() || batch.last_offset() >= options.recovery_point)
       return {};
+    if (bounds.is_displaced(batch, s.end())) return {};
     const auto epoch = corrects_epochs ? noted_epochs.epoch_at(batch.base_offset()) : std::nullopt;
     if (epoch && *epoch != batch.leader_epoch()) {
       say("corrected the leader epoch of the batch at offset " + std::to_string(batch.base_offset().value()) +
@@ -118,7 +127,7 @@ result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t po
     ranges = walk_from_before(0);
   if (!ranges) return ranges.error().code == errc::unsupported ? result<bool>(true) : ranges.error();
   for (const corrupt_range& found : *ranges) {
-    if (auto noted = note_intact_batches(s, found.position, corrects_epochs); !noted) return noted.error();
+    if (auto noted = note_intact_batches(index, found.position, corrects_epochs); !noted) return noted.error();
     if (s.size_bytes() != found.position || s.end() >= options.recovery_point || found.size_bytes == 0) return true;
     const auto range = synced_part(index, found, file_size);
     if (!range) return range.error();
@@ -126,7 +135,7 @@ result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t po
     report.corrupt_batches.push_back(s.end());
     s.note_batch({s.end(), range->offsets.end - 1, static_cast<std::uint32_t>(range->size_bytes), {-1}}, UINT32_MAX);
   }
-  if (auto noted = note_intact_batches(s, file_size, corrects_epochs); !noted) return noted.error();
+  if (auto noted = note_intact_batches(index, file_size, corrects_epochs); !noted) return noted.error();
   return true;
 }
 
@@ -136,7 +145,7 @@ result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t
   std::uint64_t from = 0;
   const auto check = [&] {
     from = s.size_bytes();
-    return check_segment(d, log.directory_, s, file_size, next_records(index), interval(), log.epochs_, noted_epochs,
+    return check_segment(d, log.directory_, s, file_size, bounds_of(index), interval(), log.epochs_, noted_epochs,
                          content.allows_epoch_decrease);
   };
   auto checked = check();

@@ -7,6 +7,23 @@
 #include "recovery.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+// The offset at which the batches before `position` end, or no_offset if the last of them is corrupt.
+result<offset> end_before(const segment_view& v, std::uint64_t position) {
+  if (position == 0) return v.base;
+  const auto start = boundary_at_or_before(v, position - 1, wait_mode::may_wait);
+  if (!start) return start.error();
+  for (batch_stream batches(*v.log_file, **start, position);;) {
+    const auto step = batches.next();
+    if (!step) return step.error();
+    if (*step != scan_step::found) return no_offset;
+    if (batches.next_position() == position)
+      return protocol::validate(batches.batch()) ? batches.batch().next_offset() : no_offset;
+  }
+}
+
+}  // namespace
 
 // Segments go from the last one on: if a crash or the disk stops it, the rest has no gap.
 result<void> log_upkeep::drop_newest(partition_log& log, std::size_t keep) {
@@ -59,8 +76,12 @@ result<void> partition_log::truncate_to(offset end) {
   if (!v) return v.error();
   auto place = find_batch(*v, end, wait_mode::may_wait);
   if (!place) return place.error();
-  const offset new_end = std::min(end, (*place)->base);
   std::uint64_t size = (*place)->position;
+  // No checksum covers a base offset, so the gap before a truncated batch may be records that must be fetched again.
+  const auto kept_end = end_before(*v, size);
+  if (!kept_end) return kept_end.error();
+  offset new_end = std::min(end, (*place)->base);
+  if (*kept_end != no_offset) new_end = std::min(new_end, std::max(*kept_end, log_start_));
   if (size == 0) {
     // No record of that segment stays: the one before it becomes the last.
     if (keep == 0) return log_upkeep::truncate_all(*this, new_end);
@@ -105,7 +126,7 @@ result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, 
   if (auto rewound = s.rewind(d, log.directory(), end, size, true); !rewound) return rewound.error();
   leader_epochs found;
   const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
-  auto checked = check_segment(d, log.directory(), s, size, offset{INT64_MAX}, interval, found, {}, true);
+  auto checked = check_segment(d, log.directory(), s, size, {}, interval, found, {}, true);
   if (!checked || checked->damage.empty() || s.end() >= end) return checked;
   // A corrupt batch stays, with those after it, until a repair replaces it and rebuilds the indexes.
   s.note_batch({s.end(), end - 1, static_cast<std::uint32_t>(size - s.size_bytes()), timestamp_ms{-1}}, UINT32_MAX);

@@ -72,7 +72,7 @@ void drop_orphans(directory_content& content) {
 constexpr std::int64_t segment_offsets_max = std::numeric_limits<std::int32_t>::max();
 
 // Why the batch can't come next; empty if it can.
-std::string why_not_next(const protocol::batch_view& batch, offset next, offset limit,
+std::string why_not_next(const protocol::batch_view& batch, offset next, offset_bounds bounds,
                          std::optional<leader_epoch> lowest_epoch) {
   if (batch.base_offset() < next || batch.last_offset_delta() < 0) {
     return "found a batch at offset " + std::to_string(batch.base_offset().value()) + ", expected " +
@@ -80,7 +80,9 @@ std::string why_not_next(const protocol::batch_view& batch, offset next, offset 
   }
   // Checksums don't cover the base offset.
   if (batch.last_offset() - next > segment_offsets_max) return "offset exceeds the range of a segment";
-  if (batch.last_offset() >= limit) return "offsets overlap the next segment";
+  if (batch.last_offset() >= bounds.limit) return "offsets overlap the next segment";
+  if (bounds.is_displaced(batch, next))
+    return "found a batch at offset " + std::to_string(batch.base_offset().value()) + " that skips the recovery point";
   // Checksums don't cover the epoch either, and batches of an earlier leader may lie behind a truncated file's end.
   if (lowest_epoch && batch.leader_epoch() < *lowest_epoch) {
     return "a batch with leader epoch " + std::to_string(batch.leader_epoch().value()) +
@@ -177,7 +179,7 @@ result<uuid> decode_partition_metadata(std::string_view text) {
 }
 
 result<segment_check> check_segment(disk& d, const std::string& directory, segment& s, std::uint64_t file_size,
-                                    offset limit, std::uint32_t index_interval_bytes, leader_epochs& epochs,
+                                    offset_bounds bounds, std::uint32_t index_interval_bytes, leader_epochs& epochs,
                                     const leader_epochs& noted, bool allows_epoch_decrease) {
   auto f = s.log_file(d, directory);
   if (!f) return f.error();
@@ -196,7 +198,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     if (first) epochs.truncate_from_end(std::max(batch.base_offset(), s.end()));
     first = false;
     if (auto valid = protocol::validate(batch); !valid) return segment_check{at, valid.error().detail};
-    std::string why = why_not_next(batch, s.end(), limit, allows_epoch_decrease ? std::nullopt : epochs.latest());
+    std::string why = why_not_next(batch, s.end(), bounds, allows_epoch_decrease ? std::nullopt : epochs.latest());
     if (!why.empty()) return segment_check{at, std::move(why), true};
     if (at != from) take_epochs_between(s.end(), batch, noted, epochs);
     s.note_batch({batch.base_offset(), batch.last_offset(), static_cast<std::uint32_t>(batch.size_bytes()),

@@ -52,16 +52,26 @@ result<directory_content> examine_directory(disk& d, const std::string& director
 // The file partition.metadata.
 result<uuid> decode_partition_metadata(std::string_view text);
 
-// Walks over a segment from its rewound end, checks every batch and notes it; stops before the first that is damaged or
-// has offsets from `limit` on. Returns where that is; the file's size if there is none. `noted` tells which epochs
-// began in gaps that compaction left.
+// What is known of a segment's offsets without its batches.
+struct offset_bounds {
+  offset limit{INT64_MAX};       // all batches are below it
+  offset batch_end = no_offset;  // a batch ends here
+
+  // Whether `batch` follows a gap, and would end at `batch_end` without it. No checksum covers a base offset.
+  bool is_displaced(const protocol::batch_view& batch, offset next) const noexcept {
+    return batch.base_offset() > next && next + batch.last_offset_delta() + 1 == batch_end;
+  }
+};
+
+// Verifies and notes the batches from a segment's rewound end. Stops before the first that is corrupt or contradicts
+// `bounds`, and returns its position, or the file's size. `noted` has the epochs that began in compaction gaps.
 struct segment_check {
   std::uint64_t valid_bytes = 0;
   std::string damage;                // in words; empty if all is well
   bool has_invalid_offsets = false;  // the batch is complete and has a correct CRC, so it is not a torn write
 };
 result<segment_check> check_segment(disk& d, const std::string& directory, segment& s, std::uint64_t file_size,
-                                    offset limit, std::uint32_t index_interval_bytes, leader_epochs& epochs,
+                                    offset_bounds bounds, std::uint32_t index_interval_bytes, leader_epochs& epochs,
                                     const leader_epochs& noted, bool allows_epoch_decrease);
 // Cuts a file, on the disk, too: a later crash must not mix the batches written there next with the old ones.
 result<void> cut_at(file& f, std::uint64_t size);

@@ -59,6 +59,38 @@ TEST_F(synced_corruption_test, no_bit_of_a_header_costs_a_later_batch_or_an_epoc
   }
 }
 
+TEST_F(synced_corruption_test, a_wrong_base_offset_of_the_last_batch_leaves_no_gap) {
+  for (const std::size_t value_bytes : {1U, 5000U}) {
+    for (std::size_t bit = 0; bit < 128; ++bit) {
+      const bool is_clean = bit >= 64;
+      ASSERT_NO_FATAL_FAILURE(fill(value_bytes));
+      if (is_clean) close();
+      flip(7, bit % 64);
+      reopen(is_clean);
+      SCOPED_TRACE(std::to_string(value_bytes) + " " + std::to_string(bit) + " " + report.detail);
+      ASSERT_EQ(log->log_end_offset(), offset{14});
+      ASSERT_TRUE(report.damaged_below_recovery_point);
+    }
+  }
+}
+
+TEST_F(synced_corruption_test, a_truncation_removes_the_gap_before_an_unsynced_batch_with_a_wrong_base_offset) {
+  for (const bool rolls : {false, true}) {
+    for (const std::size_t bit : {0U, 6U}) {  // offset 17, and 80
+      ASSERT_NO_FATAL_FAILURE(fill());
+      ASSERT_TRUE(!rolls || log->roll(now));
+      put(2, "unsynced", 1000, 2);
+      disk.flip_bit(rolls ? dir + "/00000000000000000016.log" : first_log_path(), (rolls ? 0 : original.size()) + 7,
+                    bit);
+      reopen();
+      ASSERT_TRUE(log->truncate_to(offset{18}));  // the leader's log end offset
+      EXPECT_EQ(log->log_end_offset(), offset{16}) << rolls << ' ' << bit;
+      put(2, "fetched", 1000, 2);
+      EXPECT_EQ(read_all().size(), 18U);
+    }
+  }
+}
+
 TEST_F(synced_corruption_test, the_checkpoint_corrects_an_epoch) {
   ASSERT_NO_FATAL_FAILURE(fill());
   flip(2, protocol::batch_field::leader_epoch * 8);
