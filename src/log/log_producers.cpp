@@ -45,6 +45,21 @@ result<void> recover_outcomes(const partition_log& log, producer_replay& replay,
   return {};
 }
 
+// Recovery trusts the entries below the recovery point, so those cannot wait for a flush.
+void sync_rebuilt_aborts(partition_log& log) {
+  auto& s = *log_upkeep::state_of(log);
+  result<void> synced;
+  offset last_synced = no_offset;
+  for (const auto& one : s.unsynced_aborts) {
+    if (one.entry.aborted.last_offset >= log.recovery_point() || one.segment == last_synced) continue;
+    last_synced = one.segment;
+    if (synced) synced = one.entry.index.entries->sync();
+    if (synced) synced = one.entry.index.checksums->sync();
+  }
+  if (synced && last_synced != no_offset) synced = log_upkeep::disk_of(log).sync_directory(log.directory());
+  if (!synced) s.suspect = synced.error();
+}
+
 }  // namespace
 
 result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_from) {
@@ -85,7 +100,9 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
       // No local records could replace the snapshot at the local log start offset.
       const bool is_irreplaceable = at == remote_until_ && at > log_start_;
       if (!bytes && is_irreplaceable && bytes.error().code != errc::not_found) return bytes.error();
-      if (bytes && s.producers.decode_snapshot(*bytes, now, config_->producer_id_expiration_ms)) {
+      const bool is_valid = bytes && s.producers.decode_snapshot(*bytes, now, config_->producer_id_expiration_ms);
+      // Compaction may have removed the marker of a transaction that is open in the snapshot.
+      if (is_valid && (at == first || at >= s.cleaned_to || !s.producers.first_open())) {
         s.producers.limit_transactions_end(at);
         if (auto done = recall_batches(at); !done) return done.error();
         return at;
@@ -129,6 +146,7 @@ result<void> log_upkeep::adopt(partition_log& log, producer_replay replay, offse
   s.unwritten_aborts = std::move(missing);
   s.wants_flush = s.wants_flush || !s.unwritten_aborts.empty();
   static_cast<void>(log.write_unwritten_aborts());  // tried again before each flush
+  sync_rebuilt_aborts(log);
   auto before = std::exchange(s.producers, std::move(replay.producers));
   if (s.gap) before = s.gap->from == replay.from ? std::move(s.gap->producers) : producer_table{};
   s.gap = replay.skipped

@@ -55,6 +55,51 @@ TEST_F(compacted_transactions_test, the_last_batch_of_a_producer_stays_without_i
   EXPECT_TRUE(append(batch_of({{"a", "4"}}, from_producer(7, 0, 4))).ok());
 }
 
+TEST_F(compacted_transactions_test, an_old_snapshot_does_not_reopen_a_transaction_whose_marker_is_gone) {
+  write({{"a", "1"}, {"b", "1"}}, from_producer(7, 0, 0, true));
+  write({{"kept", "1"}});
+  roll();
+  flush();
+  const std::string old_path = dir + "/00000000000000000003.snapshot";
+  const auto old_snapshot = disk.content(old_path);
+  end_transaction(7, false);
+  for (int i = 0; i < 4; ++i) {
+    wait(std::int64_t{2} * config.producer_id_expiration_ms);
+    log->expire_producers(now);
+    more(i);
+    compact();
+  }
+  ASSERT_THAT(kinds(), ::testing::Not(::testing::Contains(::testing::HasSubstr("marker"))));
+  const offset end = log->log_end_offset();
+  close();
+  for (const auto& name : files()) ASSERT_TRUE(!name.ends_with(".snapshot") || disk.remove(dir + "/" + name));
+  ASSERT_TRUE(disk.open(old_path, open_mode::create).value()->write_at(std::array{bytes_view(old_snapshot)}, 0));
+  open_options options{dir, topic, partition_id{0}, std::make_shared<const log_config>(config), true, end, offset{0},
+                       end, now};
+  log = partition_log::open(disk, options).value();
+  EXPECT_EQ(log->last_stable_offset(end), end);
+}
+
+TEST_F(compacted_transactions_test, a_rebuilt_transaction_index_survives_a_power_failure) {
+  write({{"a", "aborted"}}, from_producer(7, 0, 0, true));
+  end_transaction(7, false);
+  more(0);
+  roll();
+  close();
+  for (const auto& name : files()) ASSERT_TRUE(name.find(".txn") == std::string::npos || disk.remove(dir + "/" + name));
+  ASSERT_TRUE(disk.sync_directory(dir));
+  const std::string path = dir + "/00000000000000000003.snapshot";
+  const auto snapshot = disk.content(path);
+  ASSERT_TRUE(disk.remove(path));
+  open(false, true, offset{3});
+  log.reset();
+  disk.crash(crash_kind::worst);
+  // The next roll's snapshot can reach the disk without a flush.
+  ASSERT_TRUE(disk.open(path, open_mode::truncate).value()->write_at(std::array{bytes_view(snapshot)}, 0));
+  open(false, false, offset{3});
+  EXPECT_THAT(told(), ElementsAre("2 more=0"));
+}
+
 TEST_F(compacted_transactions_test, a_retry_of_the_last_five_batches_is_a_duplicate_after_a_restart) {
   for (int sequence = 0; sequence < 7; ++sequence) write({{"a", "1"}}, from_producer(7, 0, sequence));
   write({{"a", "2"}});
