@@ -7,6 +7,20 @@
 #include "txn_index.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+// The repair truncates the log at the first invalid batch, so it must not read the synced ones. If a corrupt header
+// hides where they end, the place is invalid, and only the unsynced batches are truncated.
+result<batch_place> first_unsynced(const segment_view& v, offset recovery_point) {
+  if (recovery_point <= v.base) return batch_place{0, 0, v.base};
+  if (recovery_point >= v.end) return batch_place{v.size_bytes, 0, v.end};
+  const auto place = find_batch(v, recovery_point, wait_mode::may_wait);
+  if (!place && place.error().code != errc::corrupt) return place.error();
+  return place ? batch_place{(*place)->position, 0, std::min((*place)->base, recovery_point)}
+               : batch_place{0, 0, recovery_point};
+}
+
+}  // namespace
 
 bool partition_log::wants_flush() const noexcept { return state_ && state_->wants_flush && !state_->suspect; }
 
@@ -105,12 +119,11 @@ result<repair_job> partition_log::prepare_repair() {
   for (std::size_t i = s.segment_of(recovery_point_); i < s.segments.size(); ++i) {
     auto v = s.segments[i].view(disk_, directory_);
     if (!v) return v.error();
-    // From an indexed batch at or below the recovery point: a few batches too many do no harm.
-    auto start = scan_start_for(*v, recovery_point_, wait_mode::may_wait);
+    const auto start = first_unsynced(*v, recovery_point_);
     if (!start) return start.error();
-    JD_ASSERT(**start <= v->size_bytes, **start, v->size_bytes, directory_);
+    JD_ASSERT(start->position <= v->size_bytes, start->position, v->size_bytes, directory_);
     const bool ends_file = i + 1 < s.segments.size() || s.reserved_to == 0;
-    job.ranges.push_back({v->log_file, **start, v->size_bytes, v->base, ends_file, {}});
+    job.ranges.push_back({v->log_file, start->position, v->size_bytes, start->base, ends_file, {}});
     std::erase(others, v->log_file);
   }
   for (const auto& one : s.unsynced_aborts) {

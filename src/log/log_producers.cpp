@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/log/removals.hpp"
 #include "log_tail_headers.hpp"
 #include "log_upkeep.hpp"
 #include "txn_index.hpp"
@@ -83,6 +84,7 @@ result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_fr
 result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
   state& s = *state_;
   const offset first = s.segments.front().base();
+  const offset compacted = std::max(s.cleaned_to, std::min(removals(*this).mark.end, log_end_));
   for (; !s.snapshots.empty(); s.snapshots.pop_back()) {
     const offset at = s.snapshots.back();
     const std::string path = segment_path(directory_, at, ".snapshot");
@@ -102,7 +104,9 @@ result<offset> partition_log::load_newest_snapshot(timestamp_ms now) {
       if (!bytes && is_irreplaceable && bytes.error().code != errc::not_found) return bytes.error();
       const bool is_valid = bytes && s.producers.decode_snapshot(*bytes, now, config_->producer_id_expiration_ms);
       // Compaction may have removed the marker of a transaction that is open in the snapshot.
-      if (is_valid && (at == first || at >= s.cleaned_to || !s.producers.first_open())) {
+      // Without earlier records, the replay opens such a transaction again if it has any that matter.
+      if (is_valid && at < compacted && at == first && !is_irreplaceable) s.producers.forget_open_transactions();
+      if (is_valid && (at == first || at >= compacted || !s.producers.first_open())) {
         s.producers.limit_transactions_end(at);
         if (auto done = recall_batches(at); !done) return done.error();
         return at;

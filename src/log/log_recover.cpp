@@ -65,30 +65,34 @@ offset_bounds log_opener::bounds_of(std::size_t index) const {
 }
 
 // Notes the synced batches before `end_position`, whose checksums the caller has verified. No checksum covers a batch's
-// epoch, so the checkpoint may have to correct it.
+// base offset or epoch, so the checkpoints may have to correct them.
 result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs) {
   segment& s = state().segments[index];
   const auto bounds = bounds_of(index);
   header_scanner headers(*s.open_log_file(), s.size_bytes(), end_position, wait_mode::may_wait);
+  const auto correct = [&](const std::string& name, std::size_t field, auto found, auto expected) -> result<void> {
+    if (found == expected) return {};
+    say("corrected the " + name + " of the batch at position " + std::to_string(headers.position()) + " from " +
+        std::to_string(found.value()) + " to " + std::to_string(expected.value()));
+    std::array<std::byte, sizeof(expected.value())> bytes{};
+    store_be(bytes.data(), expected.value());
+    const auto written = s.open_log_file()->write_at(std::array{bytes_view(bytes)}, headers.position() + field);
+    return written ? s.open_log_file()->sync() : written;
+  };
   for (;;) {
     const auto step = headers.next();
     if (!step) return step.error();
+    if (*step != scan_step::found) return {};
     const auto& batch = headers.header();
-    if (*step != scan_step::found || batch.base_offset() < s.end() || batch.last_offset() >= options.recovery_point)
-      return {};
-    if (bounds.is_displaced(batch, s.end())) return {};
-    const auto epoch = corrects_epochs ? noted_epochs.epoch_at(batch.base_offset()) : std::nullopt;
-    if (epoch && *epoch != batch.leader_epoch()) {
-      say("corrected the leader epoch of the batch at offset " + std::to_string(batch.base_offset().value()) +
-          " from " + std::to_string(batch.leader_epoch().value()) + " to " + std::to_string(epoch->value()));
-      std::array<std::byte, sizeof(std::int32_t)> field{};
-      store_be(field.data(), epoch->value());
-      const std::array<bytes_view, 1> parts{field};
-      auto written = s.open_log_file()->write_at(parts, headers.position() + protocol::batch_field::leader_epoch);
-      if (written) written = s.open_log_file()->sync();
-      if (!written) return written;
-    }
-    s.note_batch({batch.base_offset(), batch.last_offset(), headers.size_bytes(), batch.max_timestamp()}, interval());
+    const offset base = bounds.is_displaced(batch, s.end()) ? s.end() : batch.base_offset();
+    const offset last = base + batch.last_offset_delta();
+    if (base < s.end() || last >= options.recovery_point) return {};
+    const auto epoch = corrects_epochs ? noted_epochs.epoch_at(base) : std::nullopt;
+    auto done = correct("base offset", protocol::batch_field::base_offset, batch.base_offset(), base);
+    if (done && epoch)
+      done = correct("leader epoch", protocol::batch_field::leader_epoch, batch.leader_epoch(), *epoch);
+    if (!done) return done;
+    s.note_batch({base, last, headers.size_bytes(), batch.max_timestamp()}, interval());
   }
 }
 

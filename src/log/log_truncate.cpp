@@ -18,8 +18,13 @@ result<offset> end_before(const segment_view& v, std::uint64_t position) {
     const auto step = batches.next();
     if (!step) return step.error();
     if (*step != scan_step::found) return no_offset;
-    if (batches.next_position() == position)
-      return protocol::validate(batches.batch()) ? batches.batch().next_offset() : no_offset;
+    if (batches.next_position() != position) continue;
+    const auto& last = batches.batch();
+    if (!protocol::validate(last) || last.base_offset() < v.base) return no_offset;
+    // A base offset that is too low leads to an earlier batch.
+    const auto found = find_batch(v, last.base_offset(), wait_mode::may_wait);
+    if (!found) return found.error().code == errc::corrupt ? result<offset>(no_offset) : found.error();
+    return (*found)->position == batches.position() ? last.next_offset() : no_offset;
   }
 }
 
@@ -77,10 +82,11 @@ result<void> partition_log::truncate_to(offset end) {
   auto place = find_batch(*v, end, wait_mode::may_wait);
   if (!place) return place.error();
   std::uint64_t size = (*place)->position;
-  // No checksum covers a base offset, so the gap before a truncated batch may be records that must be fetched again.
-  const auto kept_end = end_before(*v, size);
-  if (!kept_end) return kept_end.error();
   offset new_end = std::min(end, (*place)->base);
+  // No checksum covers a base offset. Unless this log's compaction made it, the gap before a truncated batch may
+  // therefore be records that must be fetched again.
+  const auto kept_end = new_end <= s.cleaned_to ? result<offset>(no_offset) : end_before(*v, size);
+  if (!kept_end) return kept_end.error();
   if (*kept_end != no_offset) new_end = std::min(new_end, std::max(*kept_end, log_start_));
   if (size == 0) {
     // No record of that segment stays: the one before it becomes the last.
@@ -126,7 +132,7 @@ result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, 
   if (auto rewound = s.rewind(d, log.directory(), end, size, true); !rewound) return rewound.error();
   leader_epochs found;
   const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
-  auto checked = check_segment(d, log.directory(), s, size, {}, interval, found, {}, true);
+  auto checked = check_segment(d, log.directory(), s, size, {end}, interval, found, {}, true);
   if (!checked || checked->damage.empty() || s.end() >= end) return checked;
   // A corrupt batch stays, with those after it, until a repair replaces it and rebuilds the indexes.
   s.note_batch({s.end(), end - 1, static_cast<std::uint32_t>(size - s.size_bytes()), timestamp_ms{-1}}, UINT32_MAX);

@@ -94,7 +94,7 @@ TEST_F(compacted_transactions_test, a_rebuilt_transaction_index_survives_a_power
   open(false, true, offset{3});
   log.reset();
   disk.crash(crash_kind::worst);
-  // The next roll's snapshot can reach the disk without a flush.
+  // A snapshot whose deletion was not synced returns.
   ASSERT_TRUE(disk.open(path, open_mode::truncate).value()->write_at(std::array{bytes_view(snapshot)}, 0));
   open(false, false, offset{3});
   EXPECT_THAT(told(), ElementsAre("2 more=0"));

@@ -220,6 +220,19 @@ TEST_F(flush_test, a_job_from_before_the_repair_moves_nothing) {
   EXPECT_EQ(log->recovery_point(), offset{2});
 }
 
+TEST_F(flush_test, repair_keeps_the_records_after_a_corrupt_synced_batch) {
+  config.index_interval_bytes = 4096;
+  reconfigure();
+  for (int i = 0; i < 3; ++i) put(2, "a");
+  flush();
+  put(2, "b");
+  fail_flush();
+  disk.set_syncs_fail(false);
+  disk.flip_bit(first_log_path(), 70, 1);
+  repair();
+  EXPECT_EQ(log->log_end_offset(), offset{8});
+}
+
 TEST_F(flush_test, what_the_disk_gives_back_wrong_is_cut) {
   put(2, "a");
   flush();

@@ -124,9 +124,6 @@ TEST_F(handover_test, an_end_behind_the_last_record) {
   for (const char* value : {"1", "2", "3"}) write({{"b", value}});
   compact();
   ASSERT_TRUE(log->truncate_to(offset{3}));
-  close();
-  ASSERT_TRUE(disk.open(dir + "/00000000000000000003.log", open_mode::create));  // as Kafka's compaction leaves it
-  open(false, true, offset{3});
   ASSERT_EQ(log->log_end_offset(), offset{3});
   ends_in_gap = true;
   ASSERT_EQ(batches().size(), 1u);

@@ -68,8 +68,10 @@ TEST_F(synced_corruption_test, a_wrong_base_offset_of_the_last_batch_leaves_no_g
       flip(7, bit % 64);
       reopen(is_clean);
       SCOPED_TRACE(std::to_string(value_bytes) + " " + std::to_string(bit) + " " + report.detail);
-      ASSERT_EQ(log->log_end_offset(), offset{14});
-      ASSERT_TRUE(report.damaged_below_recovery_point);
+      const bool is_corrected = disk.content(first_log_path()) == original;
+      ASSERT_TRUE(is_corrected || bit % 64 != 48) << "offset 270";
+      ASSERT_EQ(log->log_end_offset(), offset{is_corrected ? 16 : 14});
+      ASSERT_EQ(report.damaged_below_recovery_point, !is_corrected);
     }
   }
 }
@@ -88,6 +90,19 @@ TEST_F(synced_corruption_test, a_truncation_removes_the_gap_before_an_unsynced_b
       put(2, "fetched", 1000, 2);
       EXPECT_EQ(read_all().size(), 18U);
     }
+  }
+}
+
+TEST_F(synced_corruption_test, a_wrong_base_offset_of_the_last_remaining_batch_does_not_move_a_truncation) {
+  for (std::size_t bit = 0; bit < 8; ++bit) {
+    ASSERT_NO_FATAL_FAILURE(fill());
+    ASSERT_TRUE(log->roll(now));
+    for (int i = 0; i < 5; ++i) put(1, std::string(5000, 'v'), 1000, 2);
+    const auto path = dir + "/00000000000000000016.log";
+    disk.flip_bit(path, size_of(path) / 5 * 3 + 7, bit);
+    const auto truncated = log->truncate_to(offset{20});
+    EXPECT_TRUE(truncated || truncated.error().code == errc::corrupt) << bit;
+    EXPECT_GE(log->log_end_offset(), offset{19}) << bit;
   }
 }
 
