@@ -13,9 +13,9 @@
 #include "jackdaw/link/settings.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/metadata/link_records.hpp"
-#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/frame.hpp"
+#include "jackdaw/tier/objects.hpp"
 #include "record_object.hpp"
 
 namespace jackdaw::restore {
@@ -231,9 +231,9 @@ result<void> snapshot_uploader::delete_due(tier::object_store& store, const std:
   for (const auto& listed : obsolete.snapshots) {
     const auto key = listed.name.key(root);
     const auto mark = obsolete_mark_key(key);
-    const bool is_due =
-        undo_ms_ == 0 || (listed.marked_at && tier::has_waited(*listed.marked_at, store_time_, undo_ms_));
-    if (is_due && !is_kept(key)) {
+    auto schedule = schedule_;
+    schedule.is_suspended = is_kept(key);
+    if (schedule.is_due(tier::deletion_wait::undo, listed.marked_at.value_or(timestamp_ms{-1}))) {
       if (!listed.checkpoint.key.empty()) due.push_back(listed.checkpoint.key);
       if (!listed.object.key.empty()) due.push_back(key);
       if (listed.marked_at) due_marks.push_back(mark);

@@ -76,14 +76,12 @@ result<std::vector<listed_backup_segment>> list_backup_segments(object_store& st
     summary.newest_chain = parsed->chain;
     if (parsed->is_range_mark) {
       range_marks.push_back(std::move(*parsed));
-      note_range_mark(summary.oldest_range_mark, object.modified);
+      summary.has_range_marks = true;
       return true;
     }
     if (summary.oldest_chain.empty()) summary.oldest_chain = parsed->chain;
     if (parsed->is_keep_mark) {
-      // The mark follows its chain's segments.
-      if (summary.oldest_chain == parsed->chain) summary.oldest_chain.clear();
-      summary.kept.emplace(parsed->chain, object.modified);
+      summary.kept.insert(parsed->chain);
       return true;
     }
     summary.newest_epoch = std::max(summary.newest_epoch, parsed->name.upload_epoch);
@@ -173,16 +171,6 @@ std::string keep_mark_key(const log_location& where, std::string_view chain) {
 std::string range_mark_key(const log_location& where, std::string_view chain, offset base, offset end) {
   return fmt::format("{}{}/{}", backup_prefix(where.roots.back(), where.topic, where.partition), chain,
                      range_mark_name(base, end));
-}
-
-void note_range_mark(std::optional<timestamp_ms>& oldest, timestamp_ms modified) {
-  if (modified.value >= 0) oldest = std::min(oldest.value_or(modified), modified);
-}
-
-std::string backup_marks_prefix(std::string_view own_root) { return fmt::format("{}/obsolete-backups/", own_root); }
-
-std::string backup_mark_key(std::string_view own_root, std::string_view root, const uuid& topic) {
-  return fmt::format("{}{}/{}", backup_marks_prefix(own_root), root, to_string(topic));
 }
 
 result<std::vector<backup_chain>> load_backup_chains(object_store& store, const log_location& where) {

@@ -1,10 +1,9 @@
 #include "jackdaw/tier/backup_removal.hpp"
 
 #include <algorithm>
-#include <set>
+#include <optional>
 #include <utility>
 
-#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 
 namespace jackdaw::tier {
@@ -21,27 +20,37 @@ struct backup_removal_planner {
   const backup_deletion& deletion;
   const backup_removal_rules& rules;
   std::vector<listed_object> objects{};
-  std::vector<listed_object> range_marks{};
-  std::set<std::string> kept_chains{};  // if `deletion` selects one, its grace period has ended
+  std::vector<queued_deletion> range_marks{};
   std::optional<backup_object> last_expired{};
-  bool has_queued_previous = false;
+  std::string unexpired_chain{};
+  std::optional<deletion_wait> previous_wait{};  // if the previous object was marked
   backup_removal out{};
+
+  queued_deletion entry_for(const backup_object& object, deletion_wait wait) const {
+    return {.topic = where.topic,
+            .partition = where.partition,
+            .chain = object.chain,
+            .base = object.name.base,
+            .end = object.name.end,
+            .wait = wait};
+  }
 
   bool add(const object_info& object) {
     auto parsed = parse_backup_key(object.key);
     if (!parsed) return true;
-    if (parsed->is_keep_mark) kept_chains.insert(parsed->chain);
-    auto& list = parsed->is_range_mark ? range_marks : objects;
-    list.push_back({std::move(*parsed), object});
+    if (parsed->is_keep_mark) out.kept_chains.insert(parsed->chain);
+    if (parsed->is_range_mark) {
+      range_marks.push_back(entry_for(*parsed, deletion_wait::grace));
+    } else {
+      objects.push_back({std::move(*parsed), object});
+    }
     return true;
   }
 
-  bool has_expired(const listed_object& mark) const {
-    return has_waited(mark.info.modified, rules.store_time, rules.grace_ms);
-  }
-
-  const listed_object* mark_of(const backup_object& object) const {
-    const auto mark = std::ranges::find_if(range_marks, [&](const auto& one) { return one.parsed.covers(object); });
+  queued_deletion* mark_of(const backup_object& object) {
+    const auto mark = std::ranges::find_if(range_marks, [&](const queued_deletion& one) {
+      return one.chain == object.chain && object.name.end > one.base && object.name.end <= one.end;
+    });
     return mark != range_marks.end() ? &*mark : nullptr;
   }
 
@@ -58,35 +67,38 @@ struct backup_removal_planner {
     return true;
   }
 
-  // Returns whether the object is deleted now. Call it in key order.
-  result<bool> decide(const listed_object& object) {
+  result<deletion_wait> wait_for(const listed_object& object) {
     const auto& parsed = object.parsed;
-    if (const auto* mark = mark_of(parsed)) return has_expired(*mark);
-    if (!deletion.selects(parsed, rules.own_epoch)) return false;
-    if (kept_chains.contains(parsed.chain) || rules.exceeds_retention_bytes) return true;
-    if (parsed.name.base >= rules.first_start) return true;
+    if (out.kept_chains.contains(parsed.chain)) return deletion_wait::grace;
+    if (rules.exceeds_retention_bytes || parsed.name.base >= rules.first_start) return deletion_wait::undo;
     // As in a local log, retention stops at the first segment that has not expired.
-    if (out.to_mark.empty() || out.to_mark.back().chain != parsed.chain) {
-      auto is_expired = exceeds_retention_ms(object);
-      if (!is_expired || *is_expired) return is_expired;
-      out.to_mark.push_back({parsed.chain, parsed.name.base, parsed.name.end});
-      note_range_mark(out.oldest_range_mark, rules.now);
-    }
-    out.to_mark.back().end = parsed.name.end;
-    return false;
+    const auto is_expired = unexpired_chain == parsed.chain ? result<bool>(false) : exceeds_retention_ms(object);
+    if (!is_expired) return is_expired.error();
+    if (*is_expired) return deletion_wait::undo;
+    unexpired_chain = parsed.chain;
+    return deletion_wait::grace;
   }
 
-  // An object under an expired mark has waited already. Call it in key order.
-  void apply(const listed_object& object, bool is_deleted) {
+  // Call it in key order.
+  result<void> decide(const listed_object& object) {
     const auto& parsed = object.parsed;
-    const bool is_queued = is_deleted && rules.has_undo_period && !parsed.is_keep_mark && mark_of(parsed) == nullptr;
-    const bool follows_queued = std::exchange(has_queued_previous, is_queued);
-    if (is_deleted && !is_queued) out.objects.push_back(object.info.key);
-    if (!is_queued) return;
-    if (!follows_queued || out.to_queue.back().chain != parsed.chain)
-      out.to_queue.push_back({parsed.chain, parsed.name.base, parsed.name.end});
-    out.to_queue.back().end = parsed.name.end;
-    out.to_queue.back().size_bytes += static_cast<std::int64_t>(object.info.size_bytes);
+    const auto size_bytes = static_cast<std::int64_t>(object.info.size_bytes);
+    const auto previous = std::exchange(previous_wait, std::nullopt);
+    auto* mark = mark_of(parsed);
+    if (mark != nullptr) mark->size_bytes += size_bytes;
+    if (mark != nullptr || !deletion.selects(parsed, rules.own_epoch)) return {};
+    const auto wait = wait_for(object);
+    if (!wait) return wait.error();
+    // A keep mark is deleted after the range marks that replace it are stored.
+    if (parsed.is_keep_mark || (*wait == deletion_wait::undo && !rules.has_undo_period)) {
+      out.objects.push_back(object.info.key);
+      return {};
+    }
+    if (previous != *wait || out.to_mark.back().chain != parsed.chain) out.to_mark.push_back(entry_for(parsed, *wait));
+    out.to_mark.back().end = parsed.name.end;
+    out.to_mark.back().size_bytes += size_bytes;
+    previous_wait = *wait;
+    return {};
   }
 };
 
@@ -99,16 +111,16 @@ result<backup_removal> plan_backup_removal(object_store& store, const log_locati
                                       [&planner](const object_info& object) { return planner.add(object); });
   if (!listed) return listed.error();
   for (const auto& object : planner.objects) {
-    const auto is_deleted = planner.decide(object);
-    if (!is_deleted) return is_deleted.error();
-    planner.apply(object, *is_deleted);
+    if (const auto decided = planner.decide(object); !decided) return decided.error();
   }
-  for (const auto& mark : planner.range_marks) {
-    if (planner.has_expired(mark)) {
-      planner.out.expired_marks.push_back(mark.info.key);
-    } else {
-      note_range_mark(planner.out.oldest_range_mark, mark.info.modified);
-    }
+  if (planner.range_marks.empty()) return std::move(planner.out);
+  const auto queued = list_queued_ranges(store, where);
+  if (!queued) return queued.error();
+  for (auto& mark : planner.range_marks) {
+    const auto is_its_entry = [&mark](const queued_deletion& entry) {
+      return entry.chain == mark.chain && entry.base == mark.base && entry.end == mark.end;
+    };
+    if (std::ranges::none_of(*queued, is_its_entry)) planner.out.to_queue.push_back(std::move(mark));
   }
   return std::move(planner.out);
 }

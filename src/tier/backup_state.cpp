@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "jackdaw/tier/deletion_queue.hpp"
-
 namespace jackdaw::tier {
 namespace {
 
@@ -17,7 +15,7 @@ constexpr std::uint64_t small_backup_segment_bytes = 1U << 20U;
 bool is_prefix_of_log(const backup_listing& listing, const backed_up_log& local, const log::leader_epochs& epochs) {
   const auto& head = listing.head;
   // A kept chain is deleted only once a newer one replaces it.
-  if (!listing.kept.empty() && listing.kept.rbegin()->first > head.chain) return false;
+  if (!listing.kept.empty() && *listing.kept.rbegin() > head.chain) return false;
   if (head.chain.empty() || head.from > local.start || head.to <= local.start) return false;
   if (std::max(head.to, head.cleaned_to) > local.end || epochs.epoch_at(head.to - 1) != head.last_epoch) return false;
   return head.cleaned_to <= head.to || epochs.epoch_at(head.cleaned_to - 1) == listing.cleaned_epoch;
@@ -44,7 +42,6 @@ std::vector<backup_listing::tip> chains_with_lost_records(const backup_listing& 
 }
 
 bool backup_deletion::selects(const backup_object& object, leader_epoch own_epoch) const noexcept {
-  if (std::ranges::find(kept, object.chain) != kept.end()) return false;
   if (object.is_keep_mark) return object.chain < chain;
   if (object.name.upload_epoch > own_epoch) return false;
   return object.name.end <= start || object.chain < chain ||
@@ -54,8 +51,7 @@ bool backup_deletion::selects(const backup_object& object, leader_epoch own_epoc
 void backup_state::load(backup_listing listing, const backed_up_log& local, const log::leader_epochs& epochs) {
   is_loaded_ = true;
   if (is_prefix_of_log(listing, local, epochs)) stored_ = planned_ = reported_ = listing.head;
-  kept_ = std::move(listing.kept);
-  oldest_range_mark_ = listing.oldest_range_mark;
+  has_unchecked_marks_ = listing.has_range_marks;
   segments_ = std::move(listing.segments);
   oldest_chain_ = std::move(listing.oldest_chain);
   newest_chain_ = std::move(listing.newest_chain);
@@ -63,6 +59,7 @@ void backup_state::load(backup_listing listing, const backed_up_log& local, cons
 
 bool backup_state::verify(const backup_listing& listing) {
   newest_chain_ = std::max(newest_chain_, listing.newest_chain);
+  has_unchecked_marks_ = listing.has_range_marks;
   const auto& head = listing.head;
   const offset from = std::max(stored_.from, permitted_.start);
   if (from >= stored_.to || (head.chain == stored_.chain && head.from <= from && head.to >= stored_.to)) return true;
@@ -156,34 +153,17 @@ void backup_state::sample(log_sample& sample, checkpoint_id id, checkpoint_id re
 std::optional<backup_deletion> backup_state::due_deletion() const {
   const bool has_expired = !segments_.empty() && segments_.front().end <= permitted_.start;
   const bool has_older = !oldest_chain_.empty() && oldest_chain_ < permitted_.chain;
-  if (!has_expired && !has_older && !has_expired_range_mark_ && abandoned_.empty()) return std::nullopt;
+  if (!has_expired && !has_older && !has_unchecked_marks_ && abandoned_.empty()) return std::nullopt;
   auto deletion = permitted_;
   deletion.abandoned = abandoned_;
-  for (const auto& entry : kept_) deletion.kept.push_back(entry.first);
   return deletion;
 }
 
-void backup_state::deleted(const backup_deletion& deletion, std::optional<timestamp_ms> oldest_range_mark) {
-  oldest_range_mark_ = oldest_range_mark;
-  has_expired_range_mark_ = false;
+void backup_state::deleted(const backup_deletion& deletion) {
+  has_unchecked_marks_ = false;
   std::erase_if(segments_, [&](const auto& segment) { return segment.end <= deletion.start; });
   oldest_chain_ = std::max(oldest_chain_, deletion.chain);
   for (const auto& chain : deletion.abandoned) std::erase(abandoned_, chain);
-}
-
-bool backup_state::has_expired_mark(timestamp_ms now, std::int64_t grace_ms) const noexcept {
-  return (oldest_range_mark_ && has_waited(*oldest_range_mark_, now, grace_ms)) ||
-         std::ranges::any_of(kept_, [&](const auto& entry) { return has_waited(entry.second, now, grace_ms); });
-}
-
-void backup_state::expire_kept(timestamp_ms now, std::int64_t grace_ms) {
-  has_expired_range_mark_ = oldest_range_mark_ && has_waited(*oldest_range_mark_, now, grace_ms);
-  std::erase_if(kept_, [&](const auto& entry) {
-    const auto& [chain, marked_at] = entry;
-    if (!has_waited(marked_at, now, grace_ms)) return false;
-    oldest_chain_ = oldest_chain_.empty() ? chain : std::min(oldest_chain_, chain);
-    return true;
-  });
 }
 
 }  // namespace jackdaw::tier

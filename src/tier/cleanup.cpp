@@ -74,12 +74,12 @@ cleanup_job cleanup_job::of_orphans(const log_location& where, sweep_view view, 
     if (predates_recovery && name.kind == object_kind::index) ++kept.before_recovery;
     if (predates_recovery) return false;
     if (name.end <= leader.remote.start) {
-      kept.has_expired = leader.has_undo_period;
-      return !leader.has_undo_period;
+      kept.has_expired = leader.schedule.has_undo_period();
+      return !kept.has_expired;
     }
     // An object of unknown age is kept.
     if (modified.value < 0) return false;
-    if (modified < leader.written_before) return true;
+    if (leader.schedule.is_due(deletion_wait::grace, modified)) return true;
     kept.young_from = std::min(kept.young_from.value_or(name.base), name.base);
     return false;
   };

@@ -71,11 +71,13 @@ decltype(tier::find_rival) true_rival asm("__real_" JACKDAW_FIND_RIVAL);
 decltype(tier::find_rival) seen_rival asm("__wrap_" JACKDAW_FIND_RIVAL);
 decltype(metadata::has_claimed_address) true_address asm("__real_" JACKDAW_HAS_CLAIMED_ADDRESS);
 decltype(metadata::has_claimed_address) seen_address asm("__wrap_" JACKDAW_HAS_CLAIMED_ADDRESS);
-decltype(tier::has_waited) true_wait asm("__real_" JACKDAW_HAS_WAITED);
-decltype(tier::has_waited) seen_wait asm("__wrap_" JACKDAW_HAS_WAITED);
+using due_rule = bool(const tier::deletion_schedule*, tier::deletion_wait, timestamp_ms, timestamp_ms) noexcept;
+due_rule true_due asm("__real_" JACKDAW_IS_DUE);
+due_rule seen_due asm("__wrap_" JACKDAW_IS_DUE);
 
-bool seen_wait(timestamp_ms marked_at, timestamp_ms store_time, std::int64_t wait_ms) noexcept {
-  return injected == tiering_bug::skips_undo || true_wait(marked_at, store_time, wait_ms);
+bool seen_due(const tier::deletion_schedule* schedule, tier::deletion_wait wait, timestamp_ms since,
+              timestamp_ms purged_at) noexcept {
+  return (injected == tiering_bug::skips_undo && since.value >= 0) || true_due(schedule, wait, since, purged_at);
 }
 
 const tier::remote_claim* seen_rival(const tier::remote_claim& own,
@@ -109,7 +111,7 @@ result<tier::segment_index> seen_index(tier::object_store& store, const tier::lo
 
 tier::cleanup_job seen_orphans(const tier::log_location& where, tier::sweep_view view, offset from,
                                tier::sweep_remainder& kept) {
-  if (injected == tiering_bug::skips_grace) view.written_before = timestamp_ms{INT64_MAX};
+  if (injected == tiering_bug::skips_grace) view.schedule.store_time = timestamp_ms{INT64_MAX};
   return true_orphans(where, std::move(view), injected == tiering_bug::skips_sweep ? offset{INT32_MAX} : from, kept);
 }
 

@@ -142,6 +142,7 @@ bool store_audit::is_lost_tail(const std::string& key) const {
 void store_audit::before_put(const std::string& key, bytes_view content, process_id by) {
   check_root(key);
   puts_.try_emplace(key, first_put{by, world_.time().now()});
+  check_mark(key);
   const auto& objects = world_.store()->bucket().objects;
   const auto old = objects.find(key);
   if (old != objects.end() && !std::ranges::equal(old->second, content))

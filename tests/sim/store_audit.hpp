@@ -89,6 +89,7 @@ class store_audit {
   // store_audit_undo.cpp
   void note_obsolete_objects(duration after);
   std::optional<duration> wait_start(const std::string& key) const;
+  void check_mark(const std::string& key);
   void check_due_time(const std::string& key);
   std::optional<violation> overdue_deletion() const;
 

@@ -37,6 +37,20 @@ std::optional<duration> store_audit::wait_start(const std::string& key) const {
   return start;
 }
 
+// A restore treats the objects under a mark as deleted.
+void store_audit::check_mark(const std::string& key) {
+  const auto object = tier::parse_backup_key(key);
+  auto& objects = world_.store()->bucket().objects;
+  const bool is_mark = key.ends_with(".obsolete") || (object && object->is_range_mark);
+  if (!is_mark || !world_.scenario().must_restore || objects.contains(key)) return;
+  refresh();
+  objects[key] = {};
+  const bool is_restorable = has_complete_checkpoint();
+  objects.erase(key);
+  if (!is_restorable && has_complete_checkpoint())
+    world_.violated("a complete checkpoint stays", "the last one needs the objects under the mark " + key);
+}
+
 void store_audit::check_due_time(const std::string& key) {
   const auto undo_period = world_.store()->undo_period;
   const auto start = undo_period > duration{} ? wait_start(key) : std::nullopt;
@@ -56,7 +70,9 @@ std::optional<violation> store_audit::overdue_deletion() const {
   const auto overdue_before = world_.time().now() - world_.store()->undo_period - std::chrono::seconds(10);
   for (const auto& [key, content] : world_.store()->bucket().objects) {
     const bool is_snapshot_mark = key.starts_with(root) && key.ends_with(".obsolete");
-    if (tier::parse_queue_key(root, key) || (is_snapshot_mark && puts_.at(key).at < overdue_before))
+    const auto object = key.starts_with(root) ? tier::parse_backup_key(key) : std::nullopt;
+    if (tier::parse_queue_key(root, key) || (object && object->is_range_mark) ||
+        (is_snapshot_mark && puts_.at(key).at < overdue_before))
       return violation{"due objects are deleted", key + " is still waiting"};
   }
   return std::nullopt;

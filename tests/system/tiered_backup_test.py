@@ -15,6 +15,10 @@ from tiered_restore_test import jackdaw, restore
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2}
 
 
+def grace_entries(topic):
+    return list((topic.cluster.root() / 'obsolete-objects' / 'waiting' / topic.id).glob('*_grace'))
+
+
 def chains(topic):
     return sorted({path.parent.name for path in topic.objects('.index')})
 
@@ -208,8 +212,11 @@ class LostRecords(unittest.TestCase):
         self.assertEqual([value for _, value in topic.written if value.decode() in dump],
                          [value for _, value in topic.written[:20]])
 
-        os.utime(mark, (1, 1))
+        [entry] = [entry for entry in grace_entries(topic) if f'_{0:020}_{20:020}_' in entry.name]
+        entry.unlink()   # release 0.3.0 stores only the mark
         topic.move(2)
+        wait_for(entry.exists)
+        os.utime(entry, (1, 1))
         wait_for(mark.exists, False)
         topic.write_tail()
         wait_for(lambda: backed_up(topic), topic.written[30:])
@@ -326,8 +333,8 @@ class LostRecords(unittest.TestCase):
         time.sleep(2)   # several checkpoints
         self.assertEqual([record for path in sorted(chain.glob('*.log'))
                           for record in kafka.read_batches(path.read_bytes())], lost)
-        os.utime(chain / 'keep', (1, 1))
-        topic.move(2)
+        wait_for(lambda: len(grace_entries(topic)), 1)
+        os.utime(grace_entries(topic)[0], (1, 1))
         wait_for(lambda: [path for path in topic.objects() if path.parent == chain], [])
         self.assertEqual(backed_up(topic), topic.written)
 

@@ -12,6 +12,7 @@
 
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/tier/checkpoint_tracker.hpp"
+#include "jackdaw/tier/deletion_schedule.hpp"
 #include "jackdaw/tier/object_store.hpp"
 
 namespace jackdaw::restore {
@@ -35,13 +36,9 @@ class snapshot_uploader {
   // if any. Uploads nothing if only the claim has changed since the newest snapshot. Then deletes obsolete snapshots.
   result<void> upload(tier::object_store& store, const metadata::image& image, const record_source& others,
                       timestamp_ms now, const timed_checkpoint* checkpoint = nullptr);
-  // Until the next call, upload() deletes only the snapshots and checkpoints that this uploader stored.
-  void keep_others(bool is_enabled) noexcept { keeps_others_ = is_enabled; }
-  // With an undo period, upload() marks obsolete snapshots, and a later call deletes them.
-  void set_undo_period(std::int64_t undo_ms, timestamp_ms store_time) noexcept {
-    undo_ms_ = undo_ms;
-    store_time_ = store_time;
-  }
+  // upload() marks the obsolete snapshots that are not due, and a later call deletes them. A suspension does not apply
+  // to those that this uploader stored.
+  void set_schedule(const tier::deletion_schedule& schedule) noexcept { schedule_ = schedule; }
   // Of the marked snapshots and checkpoints in the last listing.
   std::int64_t waiting_bytes() const noexcept { return waiting_bytes_; }
 
@@ -59,7 +56,7 @@ class snapshot_uploader {
                                     listing& existing);
   void select_obsolete(const listing& existing, listing& obsolete);
   result<void> delete_due(tier::object_store& store, const std::string& root, const listing& obsolete);
-  bool is_kept(const std::string& key) const { return keeps_others_ && !own_keys_.contains(key); }
+  bool is_kept(const std::string& key) const { return schedule_.is_suspended && !own_keys_.contains(key); }
 
   struct uploaded {
     std::string key;
@@ -70,9 +67,7 @@ class snapshot_uploader {
   std::set<std::string> own_keys_;  // of snapshots
   tier::checkpoint_tracker checkpoints_;
   std::optional<timestamp_ms> oldest_checkpoint_time_;
-  bool keeps_others_ = false;
-  std::int64_t undo_ms_ = 0;
-  timestamp_ms store_time_{-1};
+  tier::deletion_schedule schedule_;
   std::int64_t waiting_bytes_ = 0;
   std::vector<std::string> deleted_;
 };

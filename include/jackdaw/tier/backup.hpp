@@ -9,8 +9,8 @@
 // it wasteful or impossible to continue.
 #pragma once
 
-#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -43,16 +43,10 @@ struct backup_object {
 // Nothing unless `key` is a .log object, an index or a mark of a backup. Other objects are never deleted.
 std::optional<backup_object> parse_backup_key(std::string_view key);
 
-// A keep mark starts the grace period of a chain with records that the log has lost.
+// No leader continues a chain with a keep mark, which has records that the log has lost.
 std::string keep_mark_key(const log_location& where, std::string_view chain);
-// A range mark starts the grace period of the objects that end in (base, end]. Listings treat them as deleted.
+// Listings omit the objects that end in (base, end], while they wait in the deletion queue.
 std::string range_mark_key(const log_location& where, std::string_view chain, offset base, offset end);
-// Ignores an unknown modification time, because such a mark never expires.
-void note_range_mark(std::optional<timestamp_ms>& oldest, timestamp_ms modified);
-
-// A mark in the cluster's own root starts the grace period before a topic's backup in `root` is deleted.
-std::string backup_marks_prefix(std::string_view own_root);
-std::string backup_mark_key(std::string_view own_root, std::string_view root, const uuid& topic);
 
 // The partition's chains under the last root of `where`, the most recently written first. None is empty. The first can
 // be a copy that was never completed. Blocks on the store.
@@ -97,8 +91,9 @@ struct backup_listing {
     offset log_start{0};
     leader_epoch last_epoch{};
   };
-  std::map<std::string, timestamp_ms> kept{};  // the chains with a keep mark, and its modification time
-  std::optional<timestamp_ms> oldest_range_mark{};
+  std::set<std::string> kept{};  // the chains with a keep mark
+  bool has_range_marks = false;
+  std::string oldest_chain{};
   std::string newest_chain{};
   leader_epoch newest_epoch{};
 
@@ -107,7 +102,6 @@ struct backup_listing {
   leader_epoch cleaned_epoch{};     // of its last index
   std::vector<segment> segments{};  // of that chain, ascending
   std::vector<tip> tips{};
-  std::string oldest_chain{};
 };
 
 // Lists the partition under the last root of `where`, and loads one index per chain. Blocks on the store.

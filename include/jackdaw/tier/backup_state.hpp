@@ -37,7 +37,6 @@ struct backup_deletion {
   offset start{0};
   std::string chain{};
   std::vector<std::string> abandoned{};  // chains that are selected too
-  std::vector<std::string> kept{};       // chains that are not
 
   bool selects(const backup_object& object, leader_epoch own_epoch) const noexcept;
   bool operator==(const backup_deletion&) const = default;
@@ -70,11 +69,7 @@ class backup_state {
   // ---- Checkpoints
   void sample(log_sample& sample, checkpoint_id id, checkpoint_id restorable);
   std::optional<backup_deletion> due_deletion() const;
-  void deleted(const backup_deletion& deletion, std::optional<timestamp_ms> oldest_range_mark = {});
-  // Stops keeping the chains and ranges whose grace period has ended. Not while a deletion is running.
-  void expire_kept(timestamp_ms now, std::int64_t grace_ms);
-  // Whether expire_kept() would end a grace period.
-  bool has_expired_mark(timestamp_ms now, std::int64_t grace_ms) const noexcept;
+  void deleted(const backup_deletion& deletion);
 
  private:
   struct sampled_range {
@@ -91,11 +86,9 @@ class backup_state {
   backup_extent planned_;
   backup_extent reported_;  // `stored_`, or an earlier value if only that can restore the last sample
   std::vector<backup_listing::segment> segments_;  // of the last chain that was written
-  std::string oldest_chain_;                       // that is not kept
+  std::string oldest_chain_;
   std::string newest_chain_;
-  std::map<std::string, timestamp_ms> kept_;
-  std::optional<timestamp_ms> oldest_range_mark_;
-  bool has_expired_range_mark_ = false;
+  bool has_unchecked_marks_ = false;  // a listing had range marks, which may lack their queue entries
   // This leader's chains that have not reached their offset here, or their `cleaned_to`. Samples omit them, so no
   // checkpoint relies on them.
   std::map<std::string, offset> partial_;

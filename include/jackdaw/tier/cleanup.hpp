@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "jackdaw/tier/deletion_schedule.hpp"
 #include "jackdaw/tier/objects.hpp"
 
 namespace jackdaw::tier {
@@ -15,8 +16,7 @@ struct sweep_view {
   leader_epoch epoch;
   offset local_start;
   offset high_watermark;
-  timestamp_ms written_before{INT64_MAX};  // newer orphans are in their grace period
-  bool has_undo_period = false;            // expired objects are left to the deletion queue
+  deletion_schedule schedule{.store_time = {INT64_MAX}};  // with an undo period, expired objects are left to the queue
 };
 
 // The unreferenced objects that a sweep did not delete.

@@ -1,8 +1,9 @@
-// The rule for deletions in the bucket: an object stays at its key until the mark that announced its deletion has
-// waited for the undo period, or for a grace period if that is longer. The queue holds marks that no leader tracks:
+// The queue of deletions that are not due yet (deletion_schedule.hpp). Any broker adds entries, and only the
+// maintenance broker deletes their objects.
 //
+//   ROOT/obsolete-backups/BACKUP-ROOT/TOPIC-ID
 //   ROOT/obsolete-objects/purge/TOPIC-ID/RANDOM
-//   ROOT/obsolete-objects/waiting/TOPIC-ID/GENERATION_PARTITION_CHAIN_RECOVERIES_BASE_END_BYTES
+//   ROOT/obsolete-objects/waiting/TOPIC-ID/GENERATION_PARTITION_CHAIN_RECOVERIES_BASE_END_BYTES[_grace]
 #pragma once
 
 #include <map>
@@ -10,17 +11,16 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-#include "jackdaw/tier/backup_removal.hpp"
+#include "jackdaw/tier/backup.hpp"
+#include "jackdaw/tier/deletion_schedule.hpp"
 
 namespace jackdaw::tier {
 
-// Both times are from the store's clock. False if either is unknown.
-bool has_waited(timestamp_ms marked_at, timestamp_ms store_time, std::int64_t wait_ms) noexcept;
-
-// A whole generation, the expired objects of a tiered partition, or the objects under a backup's range mark. An entry
-// has no keys, so its deletion is decided again when it is due.
+// A topic's whole backup or generation, the expired objects of a tiered partition, or the objects under a backup's
+// range mark. An entry has no keys, so its deletion is decided again when it is due.
 struct queued_deletion {
   uuid topic;
   metadata::remote_generation generation{0};
@@ -30,29 +30,36 @@ struct queued_deletion {
   offset base{0};
   offset end{0};
   std::int64_t size_bytes = 0;
+  deletion_wait wait = deletion_wait::undo;
+  std::string backup_root{};
 
-  bool is_generation() const noexcept { return partition < partition_id{0}; }
+  static queued_deletion of_backup(std::string root, const uuid& topic) {
+    return {.topic = topic, .wait = deletion_wait::grace, .backup_root = std::move(root)};
+  }
+  bool is_whole_backup() const noexcept { return !backup_root.empty(); }
+  bool is_generation() const noexcept { return partition < partition_id{0} && !is_whole_backup(); }
   // Such entries are listed together, in offset order.
   bool differs_only_in_range(const queued_deletion& other) const noexcept;
   bool operator==(const queued_deletion&) const = default;
 };
 
-// Contains the marks of obsolete backups, then the purge requests, and then the entries.
 std::string obsolete_prefix(std::string_view root);
 std::string queue_key(std::string_view root, const queued_deletion& entry);
 // Nothing unless queue_key() can produce `key`.
 std::optional<queued_deletion> parse_queue_key(std::string_view root, std::string_view key);
 result<void> enqueue_deletion(object_store& store, std::string_view root, const queued_deletion& entry);
+// The entries for the range marks of one partition. Blocks on the store.
+result<std::vector<queued_deletion>> list_queued_ranges(object_store& store, const log_location& where);
 
-std::string purge_prefix(std::string_view root);
 std::string purge_key(std::string_view root, const uuid& topic, const uuid& random);
 
-// A request ends the wait of its topic's earlier marks. A later mistake can therefore still be undone.
+// A request ends the wait of its topic's earlier entries. A later mistake can therefore still be undone.
 class purge_requests {
  public:
-  // Ignores other objects.
-  void add(std::string_view root, const object_info& object);
-  bool covers(const uuid& topic, timestamp_ms marked_at) const;
+  // Blocks on the store.
+  static result<purge_requests> list(object_store& store, std::string_view root);
+  // -1 if the topic has no request.
+  timestamp_ms latest(const uuid& topic) const;
   const std::vector<std::string>& keys() const noexcept { return keys_; }
 
  private:
@@ -60,9 +67,14 @@ class purge_requests {
   std::vector<std::string> keys_;
 };
 
+// To be deleted in this order. Without its mark, an object would be part of its chain again.
+struct range_removal {
+  std::vector<std::string> objects;
+  std::vector<std::string> marks;
+};
 // For due entries of one chain. An object stays while another range mark covers it too. Blocks on the store.
-result<backup_removal> plan_range_removal(object_store& store, const std::string& root,
-                                          std::span<const queued_deletion> due);
+result<range_removal> plan_range_removal(object_store& store, const std::string& root,
+                                         std::span<const queued_deletion> due);
 
 // The total size of the objects under `prefix`. Blocks on the store.
 result<std::int64_t> stored_bytes(object_store& store, const std::string& prefix);

@@ -1,10 +1,10 @@
-// The step that deletes a partition's expired and replaced backup objects.
+// The step that deletes or queues a partition's expired and replaced backup objects.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "backup_steps.hpp"
-#include "jackdaw/tier/deletion_queue.hpp"
+#include "jackdaw/tier/backup_removal.hpp"
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
@@ -18,50 +18,32 @@ tier::backup_removal_rules removal_rules_of(const led_backup& led, const partiti
           .exceeds_retention_bytes = config.cleanup_delete && config.retention_bytes >= 0 &&
                                      p.log().size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
           .now = led.shard.now.wall,
-          .store_time = store_time(led.shard),
-          .grace_ms = grace_period_ms(led.shard),
-          .has_undo_period = led.shard.dynamic.remote.undo_ms > 0};
+          .has_undo_period = deletion_schedule_of(led.shard).has_undo_period()};
 }
 
 // A leader cannot tell its predecessor's DeleteRecords from its predecessor's loss, so a warning needs other evidence.
-task<result<void>> keep_backup_range(led_backup* led, tier::backup_removal::range range, offset missing_before) {
-  const auto key = tier::range_mark_key(led->location(), range.chain, range.base, range.end);
-  const store_job put = [&](tier::object_store& store) { return tier::put_bytes(store, key, as_bytes(range.chain)); };
-  const auto outcome = co_await run_upkeep_job(led->shard, put);
-  if (!outcome) co_return outcome;
-  const auto values = fmt::format("partition={}-{} first_offset={} backup_end={} prefix={} grace_ms={}",
-                                  led->topic_name, led->key.partition.value(), range.base.value(), range.end.value(),
-                                  key.substr(0, key.rfind('/') + 1), grace_period_ms(led->shard));
+void report_kept_range(const led_backup& led, const tier::queued_deletion& range, offset missing_before) {
+  const auto key = tier::keep_mark_key(led.location(), range.chain);
+  const auto values = fmt::format("partition={}-{} first_offset={} backup_end={} prefix={} grace_ms={}", led.topic_name,
+                                  led.key.partition.value(), range.base.value(), range.end.value(),
+                                  key.substr(0, key.rfind('/') + 1), grace_period_ms(led.shard));
   if (range.base >= missing_before) {
-    led->shard.log(log_level::info,
-                   fmt::format("Keeping backup objects below the log start offset ({}): it advanced before this "
-                               "leader was elected, usually because of DeleteRecords",
-                               values));
-    co_return outcome;
+    return led.shard.log(log_level::info,
+                         fmt::format("Keeping backup objects below the log start offset ({}): it advanced before this "
+                                     "leader was elected, usually because of DeleteRecords",
+                                     values));
   }
-  led->report_problem(
+  led.report_problem(
       fmt::format("Backup has records that the log has lost ({}): the log start offset advanced, but this leader "
                   "applied neither retention nor DeleteRecords. These objects are deleted after the grace period. To "
-                  "recover the records, download the .log objects, read them with `jackdaw log dump --deep --print`, "
-                  "and produce them again",
+                  "recover the records, download the .log objects, print them with `jackdaw log dump --export`, and "
+                  "import them",
                   values));
-  co_return outcome;
 }
 
-// If only the mark is stored, a leader deletes the objects after the grace period.
-task<result<void>> queue_backup_range(led_backup* led, tier::backup_removal::range range) {
-  const auto where = led->location();
-  const auto key = tier::range_mark_key(where, range.chain, range.base, range.end);
-  const tier::queued_deletion entry{.topic = where.topic,
-                                    .partition = where.partition,
-                                    .chain = range.chain,
-                                    .base = range.base,
-                                    .end = range.end,
-                                    .size_bytes = range.size_bytes};
-  const store_job put = [&](tier::object_store& store) {
-    const auto marked = tier::put_bytes(store, key, as_bytes(range.chain));
-    return marked ? tier::enqueue_deletion(store, where.roots.back(), entry) : marked;
-  };
+task<result<void>> mark_backup_range(led_backup* led, tier::queued_deletion range) {
+  const auto key = tier::range_mark_key(led->location(), range.chain, range.base, range.end);
+  const store_job put = [&](tier::object_store& store) { return tier::put_bytes(store, key, as_bytes(range.chain)); };
   co_return co_await run_upkeep_job(led->shard, put);
 }
 
@@ -85,16 +67,20 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
   };
   auto outcome = co_await run_upkeep_job(led->shard, plan, backup_listing_headroom);
   for (const auto& range : removal.to_mark) {
-    if (outcome && !led->has_ended) outcome = co_await keep_backup_range(led, range, missing_before);
+    if (!outcome || led->has_ended) break;
+    outcome = co_await mark_backup_range(led, range);
+    // A kept chain was reported with its keep mark.
+    if (outcome && range.wait == tier::deletion_wait::grace && !removal.kept_chains.contains(range.chain))
+      report_kept_range(*led, range, missing_before);
+    if (outcome) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
   }
   for (const auto& range : removal.to_queue) {
-    if (outcome && !led->has_ended) outcome = co_await queue_backup_range(led, range);
+    if (outcome && !led->has_ended) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
   }
   if (led->has_ended) co_return fail(errc::closed, "the leadership has ended");
   const std::string reason = "backup is expired or replaced";
   if (outcome) outcome = co_await remove_objects(led->shard, std::move(removal.objects), reason);
-  if (outcome) outcome = co_await remove_objects(led->shard, std::move(removal.expired_marks), reason);
-  if (outcome) led->state.deleted(deletion, removal.oldest_range_mark);
+  if (outcome) led->state.deleted(deletion);
   co_return outcome;
 }
 

@@ -192,14 +192,10 @@ void backup_leaders::start_steps(const led_backup_ptr& led) {
 void backup_leaders::check_all() {
   timer_ = {};
   auto period = backup_check_period(shard_);
-  const auto grace_ms = grace_period_ms(shard_);
-  const auto grace_now = store_time(shard_);
   for (auto& entry : led_) {
     auto& led = entry.second;
     const auto* p = observe(led);
     period = std::min(period, p != nullptr ? request_due_backup(*led, *p) : first_backup_check_within);
-    if (!led->deletion.is_running) led->state.expire_kept(grace_now, grace_ms);
-    if (led->state.has_expired_mark(shard_.now.wall, grace_ms)) request_store_time(shard_);
     start_steps(led);
   }
   const auto image = shard_.image;

@@ -80,8 +80,8 @@ task<result<void>> keep_backup_chain(led_backup* led, tier::backup_listing::tip 
   led->report_problem(
       fmt::format("Backup has records that the log has lost (partition={}-{} backup_end={} log_start={} log_end={} "
                   "prefix={} grace_ms={}): these objects are deleted after the grace period. To recover the "
-                  "records, download the .log objects, read them with `jackdaw log dump --deep --print`, and "
-                  "produce them again",
+                  "records, download the .log objects, print them with `jackdaw log dump --export`, and "
+                  "import them",
                   led->topic_name, led->key.partition.value(), tip.end.value(), log_start.value(), log_end.value(),
                   key.substr(0, key.rfind('/') + 1), grace_period_ms(led->shard)));
   co_return outcome;

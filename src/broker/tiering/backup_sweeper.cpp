@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "backup_leaders.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/backup.hpp"
 #include "partitions/partition_store.hpp"
@@ -37,32 +36,6 @@ struct backup_topic_cursor {
   }
 };
 
-// Deletes the backup objects under `prefix`, one page at a time.
-task<result<void>> delete_obsolete_backup(shard_context& shard, std::string prefix, std::function<bool()> is_obsolete) {
-  const std::string reason = "backup is obsolete";
-  std::string after;
-  tier::object_page page{.objects = {}, .has_more = true};
-  const store_job list = [&](tier::object_store& store) -> result<void> {
-    auto next = store.list(prefix, after);
-    if (!next) return next.error();
-    page = std::move(*next);
-    return {};
-  };
-  while (page.has_more) {
-    const auto listed = co_await run_upkeep_job(shard, list, backup_listing_headroom);
-    if (!listed) co_return listed;
-    std::vector<std::string> keys;
-    for (const auto& object : page.objects) {
-      if (tier::parse_backup_key(object.key) && is_obsolete()) keys.push_back(object.key);
-    }
-    if (page.has_more) after = page.objects.back().key;
-    if (keys.empty()) continue;
-    const auto removed = co_await remove_objects(shard, std::move(keys), reason);
-    if (!removed) co_return removed;
-  }
-  co_return result<void>();
-}
-
 }  // namespace
 
 void backup_sweeper::apply(const metadata::delta& change) {
@@ -82,7 +55,7 @@ void backup_sweeper::stop() {
 }
 
 bool backup_sweeper::must_wait(const metadata::remote_deletion& deletion) const {
-  return shard_.dynamic.remote.undo_ms > 0 && !generations_.ended.contains(deletion);
+  return deletion_schedule_of(shard_).has_undo_period() && !generations_.ended.contains(deletion);
 }
 
 task<> backup_sweeper::run() {
@@ -113,30 +86,8 @@ task<> backup_sweeper::run() {
 // A failed listing is repeated at the next check.
 task<bool> backup_sweeper::has_purge_request() {
   if (!check_deletions_allowed(shard_)) co_return false;
-  const auto root = shard_.image->remote_roots().back();
-  tier::purge_requests found;
-  const store_job list = [&](tier::object_store& store) {
-    return tier::for_each_object(store, tier::purge_prefix(root), [&](const tier::object_info& object) {
-      found.add(root, object);
-      return found.keys().empty();
-    });
-  };
-  co_await run_read_job(shard_, list, backup_listing_headroom);
-  co_return !found.keys().empty();
-}
-
-// A restored tail refers to inherited backups. Without one, the cluster's own backups have replaced them.
-bool backup_sweeper::may_sweep(std::size_t root) const {
-  const auto& image = *shard_.image;
-  return root + 1 == image.remote_roots().size() ||
-         (root >= first_writable_root(shard_) && image.restored_tails().empty());
-}
-
-bool backup_sweeper::is_obsolete(std::size_t root, const uuid& topic) const {
-  const auto& image = *shard_.image;
-  if (root + 1 != image.remote_roots().size()) return may_sweep(root);
-  const auto* found = image.find_topic(topic);
-  return found == nullptr || !is_backed_up(image, shard_.config(), *found);
+  const auto found = co_await list_purge_requests(shard_);
+  co_return (found && !found->keys().empty());
 }
 
 task<result<void>> backup_sweeper::sweep() {
@@ -147,64 +98,37 @@ task<result<void>> backup_sweeper::sweep() {
   auto outcome = co_await queue.run();
   if (!outcome) co_return outcome;
   listed_undo_ms_ = undo_ms;
-  for (std::size_t root = 0; outcome && root < shard_.image->remote_roots().size(); ++root) {
-    if (may_sweep(root)) outcome = co_await sweep_root(root, &queue);
-  }
   counters.waiting_record_bytes = queue.waiting_bytes;
-  if (!outcome) co_return outcome;
-  std::vector<std::string> keys;
-  keys.reserve(queue.backup_marks.size());
-  for (const auto& mark : queue.backup_marks) keys.push_back(mark.first);
-  const std::string reason = "backup is deleted or in use again";
-  outcome = co_await remove_objects(shard_, std::move(keys), reason);
-  if (outcome) outcome = queue.deletion_outcome();
-  const std::string purge_reason = "purge is complete";
-  if (outcome) outcome = co_await remove_objects(shard_, queue.purges.keys(), purge_reason);
-  co_return outcome;
+  const auto roots = shard_.image->remote_roots();
+  for (const auto& root : roots) {
+    if (outcome && may_delete_backups(shard_, root))
+      outcome = co_await queue_obsolete_backups(root, &queue.queued_backups);
+  }
+  co_return outcome ? queue.deletion_outcome() : outcome;
 }
 
-task<result<void>> backup_sweeper::sweep_root(std::size_t root, queue_sweep* queue) {
-  backup_topic_cursor cursor{tier::backups_prefix(shard_.image->remote_roots()[root])};
+task<result<void>> backup_sweeper::queue_obsolete_backups(std::string root, const std::set<std::string>* queued) {
+  const auto own_root = shard_.image->remote_roots().back();
+  backup_topic_cursor cursor{tier::backups_prefix(root)};
   const store_job list = [&cursor](tier::object_store& store) { return cursor.advance(store); };
   while (cursor.has_more) {
     auto outcome = co_await run_upkeep_job(shard_, list, backup_listing_headroom);
     for (const auto& topic : cursor.topics) {
-      if (outcome && is_obsolete(root, topic)) outcome = co_await sweep_topic(root, topic, queue);
+      const auto entry = tier::queued_deletion::of_backup(root, topic);
+      if (!outcome || !is_obsolete_backup(shard_, root, topic) || queued->contains(tier::queue_key(own_root, entry)))
+        continue;
+      const auto* known = shard_.image->find_topic(topic);
+      shard_.log(log_level::warning,
+                 fmt::format("Backup is obsolete and will be deleted (topic={} prefix={} grace_ms={}): the topic was "
+                             "deleted, is no longer backed up, or has a backup in a newer root. If this is unexpected, "
+                             "check that jackdaw.log.remote.backup and log.cleanup.policy are the same on all brokers",
+                             known != nullptr ? known->name() : to_string(topic), tier::backup_prefix(root, topic),
+                             grace_period_ms(shard_)));
+      outcome = co_await queue_deletion(shard_, own_root, entry);
     }
     if (!outcome) co_return outcome;
   }
   co_return result<void>();
-}
-
-task<result<void>> backup_sweeper::sweep_topic(std::size_t root, uuid topic, queue_sweep* queue) {
-  const auto roots = shard_.image->remote_roots();
-  const auto prefix = tier::backup_prefix(roots[root], topic);
-  const auto key = tier::backup_mark_key(roots.back(), roots[root], topic);
-  const auto grace_ms = grace_period_ms(shard_);
-  const auto mark = queue->backup_marks.find(key);
-  if (mark == queue->backup_marks.end()) {
-    const auto* known = shard_.image->find_topic(topic);
-    shard_.log(log_level::warning,
-               fmt::format("Backup is obsolete and will be deleted (topic={} prefix={} grace_ms={}): the topic was "
-                           "deleted, is no longer backed up, or has a backup in a newer root. If this is unexpected, "
-                           "check that jackdaw.log.remote.backup and log.cleanup.policy are the same on all brokers",
-                           known != nullptr ? known->name() : to_string(topic), prefix, grace_ms));
-    const store_job put = [&](tier::object_store& store) { return tier::put_bytes(store, key, as_bytes(prefix)); };
-    co_return co_await run_upkeep_job(shard_, put);
-  }
-  bool is_due =
-      tier::has_waited(mark->second, store_time(shard_), grace_ms) || queue->purges.covers(topic, mark->second);
-  if (is_due) is_due = co_await queue->may_delete(topic);
-  if (!is_due) {
-    queue->backup_marks.erase(mark);  // the sweep deletes the remaining marks
-    if (listed_undo_ms_ == 0) co_return result<void>();
-    const auto size = co_await measure_objects(shard_, prefix);
-    if (!size) co_return size.error();
-    queue->waiting_bytes += *size;
-    co_return result<void>();
-  }
-  const std::function<bool()> is_still_obsolete = [&] { return is_obsolete(root, topic); };
-  co_return co_await delete_obsolete_backup(shard_, prefix, is_still_obsolete);
 }
 
 }  // namespace jackdaw::broker

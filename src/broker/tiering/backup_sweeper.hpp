@@ -1,7 +1,5 @@
-// On the maintenance broker: deletes the backups of topics that were deleted or are no longer backed up, and those in
-// inherited roots. A backup is first marked, and deleted only if it is still obsolete after the grace period. The image
-// can be stale, and this broker's static default can differ from the leader's. Each sweep also processes the
-// deletion queue, which shares the listing of those marks.
+// On the maintenance broker: processes the deletion queue, and adds the entries that no leader can. Those are for ended
+// generations, and for the backups of deleted topics, of topics that are no longer backed up, and in inherited roots.
 #pragma once
 
 #include "jackdaw/metadata/image_builder.hpp"
@@ -24,10 +22,7 @@ class backup_sweeper {
   task<> run();
   task<bool> has_purge_request();
   task<result<void>> sweep();
-  task<result<void>> sweep_root(std::size_t root, queue_sweep* queue);
-  task<result<void>> sweep_topic(std::size_t root, uuid topic, queue_sweep* queue);
-  bool may_sweep(std::size_t root) const;
-  bool is_obsolete(std::size_t root, const uuid& topic) const;
+  task<result<void>> queue_obsolete_backups(std::string root, const std::set<std::string>* queued);
 
   shard_context& shard_;
   partition_store& partitions_;

@@ -8,8 +8,7 @@
 namespace jackdaw::broker {
 namespace {
 
-task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> keys, duration delay) {
-  if (delay > duration{}) co_await pause(shard, delay);
+task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> keys) {
   co_await remove_objects(shard, std::move(keys), "upload abandoned");
 }
 
@@ -44,12 +43,15 @@ void led_log::request_sweep(offset from) {
     sweep_at = shard.now.steady + interval + interval / 1000 * static_cast<std::int64_t>(shard.random.below(500));
 }
 
-void led_log::discard(const metadata::remote_range& range, duration delay) const {
+void led_log::discard(const metadata::remote_range& range) const {
+  // The range can have been committed just before its generation ended. It is then due with the generation.
+  const metadata::remote_deletion ended{key.topic_id, generation};
+  if (deletion_schedule_of(shard).has_undo_period() && shard.image->remote_deletions().find(ended) != nullptr) return;
   using enum tier::object_kind;
   const auto where = location();
   std::vector<std::string> keys{tier::key_of(where, range, range.level > 0 ? manifest : index)};
   if (range.level == 0) keys.push_back(tier::key_of(where, range, log));
-  background->spawn(remove_discarded_objects(shard, std::move(keys), delay));
+  background->spawn(remove_discarded_objects(shard, std::move(keys)));
 }
 
 }  // namespace jackdaw::broker

@@ -60,7 +60,7 @@ struct led_log {
   // Orphans may end above `from`. The sweep is delayed, so that it finds late writes and covers many uploads.
   void request_sweep(offset from);
   // Deletes the objects of a range that will never be committed, in the background. Failures are left to the sweep.
-  void discard(const metadata::remote_range& range, duration delay = {}) const;
+  void discard(const metadata::remote_range& range) const;
 
   shard_context& shard;
   partition_store& partitions;

@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <functional>
 #include <utility>
 
+#include "backup_leaders.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/tier/discovery.hpp"
@@ -25,12 +28,53 @@ std::optional<uuid> source_topic_of(const tier::tail_plan& plan) {
   return path.size() > 2 ? parse_uuid(path[2]) : std::nullopt;
 }
 
-task<result<void>> store_queue_entry(shard_context& shard, std::string root, tier::queued_deletion entry) {
-  const store_job put = [&](tier::object_store& store) { return tier::enqueue_deletion(store, root, entry); };
-  co_return co_await run_upkeep_job(shard, put);
+// One page at a time, so that a large listing holds no worker.
+task<result<void>> for_each_page(shard_context& shard, std::string prefix,
+                                 std::function<task<result<void>>(const tier::object_page*)> visit) {
+  std::string after;
+  tier::object_page page{.objects = {}, .has_more = true};
+  const store_job list = [&](tier::object_store& store) -> result<void> {
+    auto next = store.list(prefix, after);
+    if (!next) return next.error();
+    page = std::move(*next);
+    return {};
+  };
+  result<void> outcome;
+  while (outcome && page.has_more) {
+    outcome = co_await run_upkeep_job(shard, list, backup_listing_headroom);
+    if (outcome && page.has_more) after = page.objects.back().key;
+    if (outcome) outcome = co_await visit(&page);
+  }
+  co_return outcome;
 }
 
 }  // namespace
+
+// A restored tail refers to inherited backups. Without one, the cluster's own backups have replaced them.
+bool may_delete_backups(const shard_context& shard, const std::string& root) {
+  const auto& roots = shard.image->remote_roots();
+  const auto writable = std::span(roots).subspan(first_writable_root(shard));
+  return root == roots.back() ||
+         (std::ranges::find(writable, root) != writable.end() && shard.image->restored_tails().empty());
+}
+
+bool is_obsolete_backup(const shard_context& shard, const std::string& root, const uuid& topic) {
+  const auto& image = *shard.image;
+  if (root != image.remote_roots().back()) return may_delete_backups(shard, root);
+  const auto* found = image.find_topic(topic);
+  return found == nullptr || !is_backed_up(image, shard.config(), *found);
+}
+
+task<result<tier::purge_requests>> list_purge_requests(shard_context& shard) {
+  result<tier::purge_requests> found = tier::purge_requests();
+  const store_job list = [&found, root = shard.image->remote_roots().back()](tier::object_store& store) {
+    found = tier::purge_requests::list(store, root);
+    return result<void>();
+  };
+  const auto outcome = co_await run_read_job(shard, list, backup_listing_headroom);
+  if (!outcome) co_return outcome.error();
+  co_return found;
+}
 
 task<result<void>> enqueue_generations(shard_context& shard, tiering_activity* counters, generation_waits* waits) {
   const auto image = shard.image;
@@ -50,7 +94,7 @@ task<result<void>> enqueue_generations(shard_context& shard, tiering_activity* c
       waits->ended.insert(deletion);
       continue;
     }
-    const auto stored = co_await store_queue_entry(shard, image->remote_roots().back(), entry);
+    const auto stored = co_await queue_deletion(shard, image->remote_roots().back(), entry);
     if (!stored) co_return stored;
     waits->queued.insert(deletion);
     counters->waiting_record_bytes += entry.size_bytes;
@@ -62,31 +106,58 @@ queue_sweep::queue_sweep(shard_context& shard, tiering_activity& counters, gener
     : shard_(shard), counters_(counters), waits_(waits), root_(shard.image->remote_roots().back()) {}
 
 task<result<void>> queue_sweep::run() {
-  const auto prefix = tier::obsolete_prefix(root_);
-  std::string after;
-  tier::object_page page{.objects = {}, .has_more = true};
-  const store_job list = [&](tier::object_store& store) -> result<void> {
-    auto next = store.list(prefix, after);
-    if (!next) return next.error();
-    page = std::move(*next);
-    return {};
-  };
+  auto purges = co_await list_purge_requests(shard_);
+  if (!purges) co_return purges.error();
+  purges_ = std::move(*purges);
   waits_.queued.clear();
-  while (page.has_more) {
-    const auto listed = co_await run_upkeep_job(shard_, list, backup_listing_headroom);
-    if (!listed) co_return listed;
-    if (page.has_more) after = page.objects.back().key;
-    const auto groups = select(page);
-    for (const auto& due : groups) {
-      const bool is_unused = co_await may_delete(due.back().topic);
-      auto deleted = outcome_;
-      if (is_unused) deleted = co_await delete_due(due);
-      if (deleted) continue;
-      for (const auto& entry : due) waiting_bytes += entry.size_bytes;
-      if (outcome_) outcome_ = deleted;
-      if (deleted.error().code == errc::unreachable || deleted.error().code == errc::timed_out) co_return deleted;
+  const auto visit = [this](const tier::object_page* page) { return process(page); };
+  const auto listed = co_await for_each_page(shard_, tier::obsolete_prefix(root_), visit);
+  const std::string reason = "purge is complete";
+  if (listed && outcome_) outcome_ = co_await remove_objects(shard_, purges_.keys(), reason);
+  co_return listed;
+}
+
+// Groups the due entries, so that a partition costs one deletion however often it has expired records.
+task<result<void>> queue_sweep::process(const tier::object_page* page) {
+  const auto schedule = deletion_schedule_of(shard_);
+  if (outcome_) outcome_ = check_deletions_allowed(shard_);  // so that a suspension postpones the purge requests too
+  std::vector<entries> groups;
+  for (const auto& object : page->objects) {
+    auto entry = tier::parse_queue_key(root_, object.key);
+    if (!entry) continue;
+    if (entry->is_whole_backup()) queued_backups.insert(object.key);
+    if (entry->is_generation() && is_pending_generation(*shard_.image, *entry))
+      waits_.queued.insert({entry->topic, entry->generation});
+    if (!schedule.is_due(entry->wait, object.modified, purges_.latest(entry->topic))) {
+      const auto kept = co_await keep_waiting(*entry);
+      if (outcome_) outcome_ = kept;
+      continue;
     }
+    if (groups.empty() || !groups.back().back().differs_only_in_range(*entry)) groups.emplace_back();
+    groups.back().push_back(std::move(*entry));
   }
+  for (const auto& due : groups) {
+    const bool is_unused = co_await may_delete(due.back().topic);
+    auto deleted = outcome_;
+    if (is_unused) deleted = co_await delete_due(due);
+    if (deleted) continue;
+    if (outcome_) outcome_ = deleted;
+    if (deleted.error().code == errc::unreachable || deleted.error().code == errc::timed_out) co_return deleted;
+    for (const auto& entry : due) co_await keep_waiting(entry);
+  }
+  co_return result<void>();
+}
+
+// A backup that is in use again loses its entry, so that a later deletion waits for a full grace period.
+task<result<void>> queue_sweep::keep_waiting(tier::queued_deletion entry) {
+  waiting_bytes += entry.size_bytes;
+  if (!entry.is_whole_backup()) co_return result<void>();
+  const std::string reason = "backup is in use again";
+  if (!is_obsolete_backup(shard_, entry.backup_root, entry.topic))
+    co_return co_await remove_entries(entries(1, entry), reason);
+  const auto size = co_await measure_objects(shard_, tier::backup_prefix(entry.backup_root, entry.topic));
+  if (!size) co_return size.error();
+  waiting_bytes += *size;
   co_return result<void>();
 }
 
@@ -127,47 +198,35 @@ task<result<void>> queue_sweep::find_restore_sources() {
   co_return result<void>();
 }
 
-bool queue_sweep::is_due(const tier::queued_deletion& entry, timestamp_ms marked_at) const {
-  const auto undo_ms = shard_.dynamic.remote.undo_ms;
-  return undo_ms == 0 || tier::has_waited(marked_at, store_time(shard_), undo_ms) ||
-         purges.covers(entry.topic, marked_at);
-}
-
-// Groups the due entries, so that a partition costs one deletion however often it has expired records.
-std::vector<queue_sweep::entries> queue_sweep::select(const tier::object_page& page) {
-  const auto marks_prefix = tier::backup_marks_prefix(root_);
-  std::vector<entries> groups;
-  for (const auto& object : page.objects) {
-    if (object.key.starts_with(marks_prefix) && parse_uuid(object.key.substr(object.key.rfind('/') + 1)))
-      backup_marks.emplace(object.key, object.modified);
-    purges.add(root_, object);
-    auto entry = tier::parse_queue_key(root_, object.key);
-    if (!entry) continue;
-    if (entry->is_generation() && is_pending_generation(*shard_.image, *entry))
-      waits_.queued.insert({entry->topic, entry->generation});
-    if (!is_due(*entry, object.modified)) {
-      waiting_bytes += entry->size_bytes;
-      continue;
-    }
-    if (groups.empty() || !groups.back().back().differs_only_in_range(*entry)) groups.emplace_back();
-    groups.back().push_back(std::move(*entry));
-  }
-  return groups;
-}
-
 task<result<void>> queue_sweep::delete_due(entries due) {
-  if (const auto allowed = check_deletions_allowed(shard_); !allowed) co_return allowed;
   const auto& last = due.back();
-  auto deletion = last.is_generation() ? delete_generation(last)
-                  : last.chain.empty() ? delete_expired(last)
-                                       : delete_backup_ranges(due);
+  auto deletion = last.is_whole_backup() ? delete_backup(last)
+                  : last.is_generation() ? delete_generation(last)
+                  : last.chain.empty()   ? delete_expired(last)
+                                         : delete_backup_ranges(due);
   const auto deleted = co_await std::move(deletion);
   if (!deleted) co_return deleted;
-  std::vector<std::string> keys;
-  keys.reserve(due.size());
-  for (const auto& entry : due) keys.push_back(tier::queue_key(root_, entry));
   const std::string reason = "queued deletion is complete";
-  co_return co_await remove_objects(shard_, std::move(keys), reason);
+  co_return co_await remove_entries(due, reason);
+}
+
+task<result<void>> queue_sweep::remove_entries(entries done, std::string reason) {
+  std::vector<std::string> keys;
+  keys.reserve(done.size());
+  for (const auto& entry : done) keys.push_back(tier::queue_key(root_, entry));
+  return remove_objects(shard_, std::move(keys), std::move(reason));
+}
+
+task<result<void>> queue_sweep::delete_backup(tier::queued_deletion entry) {
+  const auto remove_page = [this, &entry](const tier::object_page* page) {
+    std::vector<std::string> keys;
+    const bool is_obsolete = is_obsolete_backup(shard_, entry.backup_root, entry.topic);
+    for (const auto& object : page->objects) {
+      if (is_obsolete && tier::parse_backup_key(object.key)) keys.push_back(object.key);
+    }
+    return remove_objects(shard_, std::move(keys), "backup is obsolete");
+  };
+  co_return co_await for_each_page(shard_, tier::backup_prefix(entry.backup_root, entry.topic), remove_page);
 }
 
 // If this broker's image is only stale, the deletion gets a new entry.
@@ -192,7 +251,7 @@ task<result<void>> queue_sweep::delete_expired(tier::queued_deletion entry) {
     // The records may be in the log again, or have expired a second time only recently.
     entry.recoveries = recoveries;
     entry.end = std::min(entry.end, start);
-    co_return co_await store_queue_entry(shard_, root_, entry);
+    co_return co_await queue_deletion(shard_, root_, entry);
   }
   if (start < entry.end) co_return fail(errc::closed, "this broker's metadata lacks the log start offset");
   const auto roots = writable_roots(shard_);
@@ -205,7 +264,7 @@ task<result<void>> queue_sweep::delete_expired(tier::queued_deletion entry) {
 }
 
 task<result<void>> queue_sweep::delete_backup_ranges(entries due) {
-  tier::backup_removal removal;
+  tier::range_removal removal;
   const store_job plan = [&removal, &due, root = root_](tier::object_store& store) -> result<void> {
     auto planned = tier::plan_range_removal(store, root, due);
     if (!planned) return planned.error();
@@ -215,7 +274,7 @@ task<result<void>> queue_sweep::delete_backup_ranges(entries due) {
   auto outcome = co_await run_upkeep_job(shard_, plan, backup_listing_headroom);
   const std::string reason = "backup is expired or replaced";
   if (outcome) outcome = co_await remove_objects(shard_, std::move(removal.objects), reason);
-  if (outcome) outcome = co_await remove_objects(shard_, std::move(removal.expired_marks), reason);
+  if (outcome) outcome = co_await remove_objects(shard_, std::move(removal.marks), reason);
   co_return outcome;
 }
 

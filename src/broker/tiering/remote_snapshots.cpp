@@ -84,11 +84,12 @@ checkpoint_query checkpoint_query_for(shard_state& s, const snapshot_duty& duty)
 
 // While deletions are suspended, the snapshots from before the restart may be the only ones of the original cluster.
 // Their timestamps are from other clocks, so only this broker's own uploads are known to be later.
-bool must_keep_other_snapshots(shard_state& s) {
-  if (!metadata::has_remote_ownership(*s.image)) return false;
+tier::deletion_schedule snapshot_schedule(shard_state& s) {
+  auto schedule = deletion_schedule_of(s);
   // The upload's own verification can still find a restart or a dispute.
   const bool is_verified = tiering_pools_of(s).remote_root.lock()->verified_until > s.now.steady;
-  return !is_verified || !check_deletions_allowed(s).has_value();
+  schedule.is_suspended = metadata::has_remote_ownership(*s.image) && (schedule.is_suspended || !is_verified);
+  return schedule;
 }
 
 // With a checkpoint, or with a partial copy of the metadata log, the groups are not from the image's position. A
@@ -102,8 +103,7 @@ task<result<void>> upload_committed_state(shard_state& s, snapshot_duty* duty, c
   parts.groups = std::move(groups);
   const restore::record_source others = [&parts](const auto& yield) { parts.for_each_record(yield); };
   const auto now = s.now.wall;
-  duty->uploader.keep_others(must_keep_other_snapshots(s));
-  duty->uploader.set_undo_period(s.dynamic.remote.undo_ms, store_time(s));
+  duty->uploader.set_schedule(snapshot_schedule(s));
   const store_job upload = [&](tier::object_store& store) {
     auto uploaded = duty->uploader.upload(store, *image, others, now, cut ? &*cut : nullptr);
     parts.groups = coordinator::group_table();  // too large to free on shard 0

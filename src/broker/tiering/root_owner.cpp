@@ -21,10 +21,7 @@ std::int64_t rank_among_candidates(const shard_context& shard) {
   return rank;
 }
 
-bool needs_claim_listing(shard_context& shard) {
-  const auto status = tiering_pools_of(shard).remote_root.lock();
-  return status->has_seen_rival || status->needs_store_time;
-}
+bool has_seen_rival(shard_context& shard) { return tiering_pools_of(shard).remote_root.lock()->has_seen_rival; }
 
 bool has_claimed_address(const shard_context& shard) {
   const auto* broker = shard.image->find_broker(shard.node_id());
@@ -98,7 +95,7 @@ task<> root_owner::run() {
     const auto interval = claim_interval(shard_);
     const bool is_due = shard_.now.steady >= renewal_due();
     // An untrusted claim and a rival are watched. A rival that a job has seen may only mean that this broker lags.
-    const bool is_watching = !needs_root() && (!view_.is_trusted() || needs_claim_listing(shard_));
+    const bool is_watching = !needs_root() && (!view_.is_trusted() || has_seen_rival(shard_));
     if (is_due && needs_root()) {
       co_await create_root(shard_, &commits_);
     } else if (is_due || (is_watching && shard_.now.steady >= next_check)) {

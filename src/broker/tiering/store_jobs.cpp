@@ -7,7 +7,6 @@
 
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
-#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/objects.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
@@ -56,14 +55,7 @@ task<result<void>> verify_store(shard_context& shard, work_class workers) {
   co_return result<void>();
 }
 
-task<result<void>> run_owned_job(shard_context& shard, work_class workers, store_job job, bool is_deletion,
-                                 const job_report* report, bool is_verified = false) {
-  if (!is_verified) {
-    const auto verified = co_await verify_store(shard, workers);
-    if (!verified) co_return verified;
-  }
-  // The listing can have shown a dispute.
-  if (const auto allowed = is_deletion ? check_deletions_allowed(shard) : result<void>(); !allowed) co_return allowed;
+task<result<void>> run_verified_job(shard_context& shard, work_class workers, store_job job, const job_report* report) {
   // A job that waited while the cluster moved to another root still has the keys of the old one.
   const auto& roots = shard.image->remote_roots();
   const auto first = roots.begin() + static_cast<std::ptrdiff_t>(first_writable_root(shard));
@@ -87,7 +79,10 @@ task<result<void>> run_deletion_job(shard_context& shard, store_job job, const j
   if (const auto allowed = check_deletions_allowed(shard); !allowed) co_return allowed;
   const auto deletion_slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_deletions);
   const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_cleanups);
-  co_return co_await run_owned_job(shard, work_class::remote_control, job, true, report);
+  auto outcome = co_await verify_store(shard, work_class::remote_control);
+  if (outcome) outcome = check_deletions_allowed(shard);  // the listing can have shown a dispute
+  if (outcome) outcome = co_await run_verified_job(shard, work_class::remote_control, job, report);
+  co_return outcome;
 }
 
 // A failed request can have deleted its keys too.
@@ -123,33 +118,31 @@ task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard) 
   if (!listed) co_return listed;
   status->dispute = std::move(dispute);
   status->store_time = claimed_at;
-  status->needs_store_time = false;
   status->has_seen_rival = tier::find_rival(status->view.claim, *listed) != nullptr;
   status->verified_until =
       status->view.permits_writes(*listed) ? shard.now.steady + 2 * claim_interval(shard) : time_point::min();
   co_return listed;
 }
 
-timestamp_ms store_time(const shard_context& shard) {
-  const auto status = tiering_pools_of(shard).remote_root.lock();
-  return std::min(shard.now.wall, status->store_time);
+tier::deletion_schedule deletion_schedule_of(shard_context& shard) {
+  const auto store_time = tiering_pools_of(shard).remote_root.lock()->store_time;
+  return {std::min(shard.now.wall, store_time), shard.dynamic.remote.undo_ms, shard.config().remote.orphan_grace_ms,
+          !check_deletions_allowed(shard).has_value()};
 }
 
-std::int64_t grace_period_ms(const shard_context& shard) {
-  return std::max(shard.config().remote.orphan_grace_ms, shard.dynamic.remote.undo_ms);
-}
-
-void request_store_time(shard_context& shard) {
-  const auto status = tiering_pools_of(shard).remote_root.lock();
-  status->needs_store_time = status->view.claim.sequence != 0;
+std::int64_t grace_period_ms(shard_context& shard) {
+  return deletion_schedule_of(shard).wait_ms(tier::deletion_wait::grace);
 }
 
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job, const job_report* report) {
-  return run_owned_job(shard, workers, std::move(job), false, report);
+  const auto verified = co_await verify_store(shard, workers);
+  if (!verified) co_return verified;
+  co_return co_await run_verified_job(shard, workers, std::move(job), report);
 }
 
 task<result<void>> run_backup_upload(shard_context& shard, store_job job, bool is_retry) {
-  if (!is_retry && !is_store_verified(shard)) {
+  if (is_retry) co_return co_await run_store_job(shard, work_class::remote_write, std::move(job));
+  if (!is_store_verified(shard)) {
     // A checkpoint starts all uploads together. One verifies the store, and the others use its result.
     const auto slot = co_await acquire_store_slot(shard, &tiering_pools_of(shard).remote_verifications);
     if (!is_store_verified(shard)) {
@@ -157,7 +150,7 @@ task<result<void>> run_backup_upload(shard_context& shard, store_job job, bool i
       if (!verified) co_return verified;
     }
   }
-  co_return co_await run_owned_job(shard, work_class::remote_write, std::move(job), false, nullptr, !is_retry);
+  co_return co_await run_verified_job(shard, work_class::remote_write, std::move(job), nullptr);
 }
 
 task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t headroom) {
@@ -223,6 +216,11 @@ task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters,
     co_return outcome;
   }
   co_return result<void>();
+}
+
+task<result<void>> queue_deletion(shard_context& shard, std::string root, tier::queued_deletion entry) {
+  const store_job put = [&](tier::object_store& store) { return tier::enqueue_deletion(store, root, entry); };
+  co_return co_await run_upkeep_job(shard, put);
 }
 
 task<result<void>> delete_generation_objects(shard_context& shard, tiering_activity* counters,

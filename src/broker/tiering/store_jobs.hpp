@@ -9,6 +9,7 @@
 #include "context/node_pools.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/tier/cleanup.hpp"
+#include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/ownership.hpp"
 #include "partitions/tiering_activity.hpp"
 #include "store_slots.hpp"
@@ -39,13 +40,11 @@ task<result<void>> run_read_job(shard_context& shard, store_job job, std::size_t
 inline constexpr std::size_t backup_listing_headroom = 1;
 // Lists the claims to the root, and lets jobs rely on the result for a while if it permits writes.
 task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard);
-// The time to compare with modification times: the store's clock had reached it at the last read_claims(), and so has
-// this broker's. A broker clock that is ahead therefore ends no grace period. -1 if unknown, as below feature level 4.
-timestamp_ms store_time(const shard_context& shard);
-// Refreshes store_time() within a claim interval. A broker that runs no jobs does not list the claims otherwise.
-void request_store_time(shard_context& shard);
-// How long objects wait that may be the only copy of lost records.
-std::int64_t grace_period_ms(const shard_context& shard);
+// Both the store's clock, at the last read_claims(), and this broker's have reached its time. A broker clock that is
+// ahead therefore ends no wait. The time is unknown below feature level 4.
+tier::deletion_schedule deletion_schedule_of(shard_context& shard);
+// For messages.
+std::int64_t grace_period_ms(shard_context& shard);
 // How often the maintenance broker renews the claim.
 duration claim_interval(const shard_context& shard);
 
@@ -60,6 +59,7 @@ void log_deletions(shard_context& shard, std::span<const std::string> keys, std:
 // Every deletion of a segment, index, manifest or backup goes through these two. `counters` can be null.
 task<result<void>> remove_objects(shard_context& shard, std::vector<std::string> keys, std::string reason);
 task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters, uuid topic, tier::cleanup_job job);
+task<result<void>> queue_deletion(shard_context& shard, std::string root, tier::queued_deletion entry);
 // In all writable roots.
 task<result<void>> delete_generation_objects(shard_context& shard, tiering_activity* counters,
                                              metadata::remote_deletion deletion);

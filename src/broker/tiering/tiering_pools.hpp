@@ -27,9 +27,8 @@ struct root_status {
   tier::root_view view;
   time_point verified_until = time_point::min();  // until then, a job needs no listing of its own
   bool has_seen_rival = false;
-  std::string dispute{};          // the keys of the disputes in the last listing, separated by commas
-  timestamp_ms store_time{-1};    // of the newest claim in the last listing; -1 if unknown
-  bool needs_store_time = false;  // shard 0 lists the claims soon
+  std::string dispute{};        // the keys of the disputes in the last listing, separated by commas
+  timestamp_ms store_time{-1};  // of the newest claim in the last listing; -1 if unknown
 };
 
 // Every member is thread-safe.

@@ -169,12 +169,7 @@ task<result<void>> spill_to_manifest(led_log* led) {
   auto outcome = co_await run_upkeep_job(led->shard, write);
   if (outcome) {
     const auto committed = co_await led->commit(spill);
-    const auto& image = *led->shard.image;
-    const auto& topic = led->key.topic_id;
-    // The manifest can have been committed just before its generation ended.
-    const bool has_generation = image.is_tiered(topic) && image.remote_generation_of(topic) == led->generation;
-    if (committed == commit_outcome::rejected)
-      led->discard(spill.manifest, duration_of_ms(has_generation ? 0 : led->shard.dynamic.remote.undo_ms));
+    if (committed == commit_outcome::rejected) led->discard(spill.manifest);
     outcome = result_of_commit(committed);
   }
   led->request_sweep(children.back().base);
@@ -253,8 +248,9 @@ task<result<void>> delete_expired_objects(led_log* led) {
   const metadata::mark_deleted mark{led->remote().start};
   const auto counted = led->undeleted;
   const bool includes_inherited = first_writable_root(led->shard) == 0;
-  auto deletion = led->shard.dynamic.remote.undo_ms > 0 ? queue_expired_objects(led, mark.deleted_to, counted.bytes)
-                                                        : delete_expired_now(led, mark.deleted_to);
+  auto deletion = deletion_schedule_of(led->shard).has_undo_period()
+                      ? queue_expired_objects(led, mark.deleted_to, counted.bytes)
+                      : delete_expired_now(led, mark.deleted_to);
   const auto deleted = co_await std::move(deletion);
   if (!deleted) co_return deleted;
   if (includes_inherited) led->inherited_deleted_to = mark.deleted_to;
@@ -277,14 +273,9 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   if (led->shard.now.steady < led->late_writes_until) led->request_sweep(from);
   const auto where = led->location();
   // Without ownership, another cluster's objects would look like orphans.
-  const bool has_owner = led->shard.image->claim().sequence != 0;
-  const auto written_before = subtract_ms(store_time(led->shard), grace_period_ms(led->shard));
-  const tier::sweep_view view{led->remote(),
-                              led->epoch,
-                              local_start,
-                              high_watermark,
-                              has_owner ? written_before : timestamp_ms{0},
-                              led->shard.dynamic.remote.undo_ms > 0};
+  auto schedule = deletion_schedule_of(led->shard);
+  if (led->shard.image->claim().sequence == 0) schedule.store_time = timestamp_ms{-1};
+  const tier::sweep_view view{led->remote(), led->epoch, local_start, high_watermark, schedule};
   tier::sweep_remainder kept;
   const auto job = tier::cleanup_job::of_orphans(where, view, from, kept);
   auto outcome = co_await run_partition_cleanup(led, job);

@@ -156,12 +156,8 @@ task<result<void>> commit_segment(led_log* led, pending_upload* upload) {
   // Otherwise the new leader decides: it may need the segment to fill a gap.
   const auto& image = *led->shard.image;
   const auto& topic = led->key.topic_id;
-  if (!image.is_tiered(topic) || image.remote_generation_of(topic) != led->generation) {
-    // The image cannot show whether the range was committed just before its generation ended.
-    led->discard(append.range, duration_of_ms(led->shard.dynamic.remote.undo_ms));
-  } else if (is_passed) {
+  if (is_passed || !image.is_tiered(topic) || image.remote_generation_of(topic) != led->generation)
     led->discard(append.range);
-  }
   co_return interrupted_upload();
 }
 

@@ -28,9 +28,9 @@ struct storage_deletions_options {
 struct waiting_topic {
   std::string name;
   std::int64_t size_bytes = 0;
-  std::optional<timestamp_ms> since;  // of the oldest mark
-  bool is_backup_marked = false;
-  bool lacks_backup_mark = false;  // the topic was deleted after the last sweep
+  std::optional<timestamp_ms> since;  // of the oldest entry
+  bool is_backup_queued = false;
+  bool lacks_backup_entry = false;  // the topic was deleted after the last sweep
 };
 using waiting_topics = std::map<uuid, waiting_topic>;
 
@@ -54,10 +54,10 @@ void add_obsolete_backups(tier::object_store& bucket, const metadata::image& ima
   for (const auto& directory : from_bucket(bucket.directories(tier::backups_prefix(root)))) {
     const auto id = parse_uuid(directory);
     if (!id) continue;
-    const bool is_marked = found.contains(*id) && found.at(*id).is_backup_marked;
-    if (!is_marked && image.find_topic(*id) != nullptr) continue;
+    const bool is_queued = found.contains(*id) && found.at(*id).is_backup_queued;
+    if (!is_queued && image.find_topic(*id) != nullptr) continue;
     auto& topic = found[*id];
-    topic.lacks_backup_mark = !is_marked;
+    topic.lacks_backup_entry = !is_queued;
     topic.size_bytes += from_bucket(tier::stored_bytes(bucket, tier::backup_prefix(root, *id)));
     topic.name = topic_name_in_backup(bucket, image, *id);
   }
@@ -68,12 +68,11 @@ waiting_topics list_waiting_topics(tier::object_store& bucket, const std::string
   waiting_topics found;
   from_bucket(tier::for_each_object(bucket, tier::obsolete_prefix(root), [&](const tier::object_info& object) {
     const auto entry = tier::parse_queue_key(root, object.key);
-    const auto id = entry ? std::optional(entry->topic) : parse_uuid(object.key.substr(object.key.rfind('/') + 1));
-    if (!id || (!entry && object.key != tier::backup_mark_key(root, root, *id))) return true;
-    auto& topic = found[*id];
+    if (!entry || (entry->is_whole_backup() && entry->backup_root != root)) return true;
+    auto& topic = found[entry->topic];
     topic.since = std::min(topic.since.value_or(object.modified), object.modified);
-    topic.size_bytes += entry ? entry->size_bytes : 0;
-    topic.is_backup_marked = topic.is_backup_marked || !entry;
+    topic.size_bytes += entry->size_bytes;
+    topic.is_backup_queued = topic.is_backup_queued || entry->is_whole_backup();
     return true;
   }));
   add_obsolete_backups(bucket, *image, found);
@@ -122,10 +121,8 @@ void request_purge(context& ctx, const storage_deletions_options& o) {
   }
   auto random = seeded_random();
   for (const auto& [id, topic] : topics) {
-    if (topic.lacks_backup_mark) {
-      const auto prefix = tier::backup_prefix(root, id);
-      from_bucket(tier::put_bytes(*bucket, tier::backup_mark_key(root, root, id), as_bytes(prefix)));
-    }
+    if (topic.lacks_backup_entry)
+      from_bucket(tier::enqueue_deletion(*bucket, root, tier::queued_deletion::of_backup(root, id)));
     const auto key = tier::purge_key(root, id, random_uuid(random));
     from_bucket(tier::put_bytes(*bucket, key, as_bytes(key)));
   }

@@ -78,17 +78,17 @@ TEST_F(restore_checkpoints, wait_for_the_undo_period_across_uploaders) {
     for (const auto& object : store.objects) count += object.first.ends_with(".checkpoint") ? 1U : 0U;
     return count;
   };
-  uploader.set_undo_period(100, timestamp_ms{99});
+  uploader.set_schedule({timestamp_ms{99}, 100});
   for (int end = 1; end <= 10; ++end) take(end, end);
   EXPECT_EQ(stored_count(), 10U);
   EXPECT_EQ(list_checkpoints(store, "root").value().size(), snapshots_kept) << "a restore skips the waiting ones";
   EXPECT_GT(uploader.waiting_bytes(), 0);
   store.now = timestamp_ms{100};
   uploader = {};
-  uploader.set_undo_period(100, store.now);
+  uploader.set_schedule({store.now, 100});
   take(11, 11);
   EXPECT_EQ(stored_count(), snapshots_kept + 1) << "the checkpoint that has just become obsolete waits";
-  uploader.set_undo_period(0, store.now);
+  uploader.set_schedule({store.now, 0});
   take(12, 12);
   EXPECT_EQ(stored_ids(), (std::vector<std::int64_t>{12, 11, 10, 9, 8}));
 }
@@ -193,7 +193,7 @@ TEST_F(restore_checkpoints, of_the_original_stay_whatever_the_clock_of_a_copy_sh
   int end = 10;
   for (const std::int64_t clock : {0, 1'000'000}) {
     uploader = {};
-    uploader.keep_others(true);
+    uploader.set_schedule({.is_suspended = true});
     last_id = clock;
     const auto before = stored_ids();
     while (last_id < clock + 8) {
@@ -204,7 +204,7 @@ TEST_F(restore_checkpoints, of_the_original_stay_whatever_the_clock_of_a_copy_sh
     ASSERT_EQ(after.size(), snapshots_kept + before.size());
     EXPECT_EQ(std::vector(after.begin() + std::ptrdiff_t{snapshots_kept}, after.end()), before);
   }
-  uploader.keep_others(false);
+  uploader.set_schedule({});
   take(100, 100);
   EXPECT_EQ(stored_ids().size(), snapshots_kept);
 }

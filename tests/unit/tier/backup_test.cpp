@@ -64,14 +64,12 @@ struct backups : stored_log {
   std::vector<std::int64_t> delete_due(const backup_removal_rules& rules) {
     sample(state.stored().to.value());
     sample(state.stored().to.value(), checkpoints);
-    state.expire_kept(rules.store_time, rules.grace_ms);
     if (const auto deletion = state.due_deletion()) {
       const auto removal = plan_backup_removal(store, where, *deletion, rules).value();
       for (const auto& range : removal.to_mark)
         EXPECT_TRUE(put_bytes(store, range_mark_key(where, range.chain, range.base, range.end), {}));
       for (const auto& key : removal.objects) store.objects.erase(key);
-      for (const auto& key : removal.expired_marks) store.objects.erase(key);
-      state.deleted(*deletion, removal.oldest_range_mark);
+      state.deleted(*deletion);
     }
     std::vector<std::int64_t> ends;
     for (const auto& [key, content] : store.objects) {
@@ -230,8 +228,7 @@ TEST_F(backups, unexplained_log_start_keeps_objects_and_continues_the_chain) {
   local.start = offset{25};
   elect(2);
   local.start = offset{40};
-  backup_removal_rules rules{
-      .own_epoch = own_epoch, .first_start = offset{25}, .retention_ms = 85, .now = {100}, .grace_ms = 1'000'000};
+  backup_removal_rules rules{.own_epoch = own_epoch, .first_start = offset{25}, .retention_ms = 85, .now = {100}};
   EXPECT_EQ(delete_due(rules), (backup_ends{20, 30, 50}));  // 10 has expired, and this leader deleted 40
   EXPECT_FALSE(restore(10, 20));
   elect(3);
@@ -245,16 +242,21 @@ TEST_F(backups, unexplained_log_start_keeps_objects_and_continues_the_chain) {
   EXPECT_EQ(delete_due(rules), (backup_ends{20, 30, 70}));  // although their chain is replaced
 }
 
-TEST_F(backups, range_mark_expires_by_the_time_of_the_store) {
+TEST_F(backups, kept_chain_is_queued_for_the_grace_period_once_it_is_replaced) {
   const auto chain = back_up(10);
-  store.now = timestamp_ms{1000};
-  ASSERT_TRUE(put_bytes(store, range_mark_key(where, chain, offset{0}, offset{10}), {}));
-  for (const std::int64_t time : {-1, 1099, 1100}) {
-    const backup_removal_rules rules{.own_epoch = own_epoch, .now = {1'000'000}, .store_time = {time}, .grace_ms = 100};
-    const auto removal = plan_backup_removal(store, where, {}, rules).value();
-    EXPECT_EQ(removal.objects.empty(), time < 1100);
-    EXPECT_EQ(removal.expired_marks.empty(), time < 1100);
-  }
+  back_up(20);
+  const auto keep_mark = keep_mark_key(where, chain);
+  ASSERT_TRUE(put_bytes(store, keep_mark, {}));
+  elect(2);
+  EXPECT_EQ(delete_due({.own_epoch = own_epoch}), (backup_ends{10, 20}));
+  EXPECT_TRUE(store.objects.contains(keep_mark));
+  const auto next = back_up(5);
+  const auto removal = plan_backup_removal(store, where, {offset{0}, next}, {.own_epoch = own_epoch}).value();
+  ASSERT_EQ(removal.to_mark.size(), 1U);
+  EXPECT_EQ(removal.to_mark[0].wait, deletion_wait::grace);
+  EXPECT_EQ(delete_due({.own_epoch = own_epoch}), (backup_ends{10, 20, 5}));
+  EXPECT_FALSE(store.objects.contains(keep_mark));
+  EXPECT_EQ(plan_range_removal(store, where.roots.back(), removal.to_mark).value().objects.size(), 4U);
 }
 
 TEST_F(backups, retention_bytes_explains_the_log_start) {

@@ -11,7 +11,7 @@ namespace {
 struct remote_cleanup : stored_log {
   leader_epoch epoch{2};
   sweep_remainder remainder;
-  timestamp_ms written_before{INT64_MAX};
+  deletion_schedule schedule{.store_time = {INT64_MAX}, .grace_ms = 1};
 
   result<void> run(cleanup_job job) {
     while (!job.is_done()) {
@@ -20,8 +20,8 @@ struct remote_cleanup : stored_log {
     return {};
   }
   result<void> sweep(std::int64_t local_start = 0) {
-    return run(cleanup_job::of_orphans(where, {remote, epoch, offset{local_start}, offset{5000}, written_before},
-                                       offset{0}, remainder));
+    return run(cleanup_job::of_orphans(where, {remote, epoch, offset{local_start}, offset{5000}, schedule}, offset{0},
+                                       remainder));
   }
   void add_foreign_objects() {
     const auto prefix = partition_prefix(where, where.own_root());
@@ -73,7 +73,7 @@ TEST_F(remote_cleanup, sweep_keeps_orphans_during_their_grace_period) {
   commit_segments(4);
   upload(20, 30);
   const auto kept = store.objects;
-  written_before = timestamp_ms{0};
+  schedule.store_time = timestamp_ms{0};
   ASSERT_TRUE(sweep());
   EXPECT_EQ(store.objects, kept);
   EXPECT_EQ(remainder.young_from, offset{20});

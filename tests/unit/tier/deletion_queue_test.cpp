@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "jackdaw/tier/backup_removal.hpp"
 #include "support/memory_store.hpp"
 
 namespace jackdaw::tier {
@@ -32,16 +33,28 @@ struct queued_backup : ::testing::Test {
   }
 };
 
-TEST(deletion_rule, needs_both_times) {
-  EXPECT_TRUE(has_waited(timestamp_ms{5}, timestamp_ms{15}, 10));
-  EXPECT_FALSE(has_waited(timestamp_ms{5}, timestamp_ms{14}, 10));
-  EXPECT_FALSE(has_waited(timestamp_ms{-1}, timestamp_ms{15}, 0));
-  EXPECT_FALSE(has_waited(timestamp_ms{5}, timestamp_ms{-1}, 0));
-  EXPECT_FALSE(has_waited(timestamp_ms{5}, timestamp_ms{15}, INT64_MAX));
+TEST(deletion_rule, needs_both_times_and_the_longer_period) {
+  using enum deletion_wait;
+  const auto is_due = [](std::int64_t now, deletion_wait wait, std::int64_t since, std::int64_t grace_ms = 0) {
+    return deletion_schedule{{now}, 10, grace_ms}.is_due(wait, {since});
+  };
+  EXPECT_TRUE(is_due(15, undo, 5, 100));
+  EXPECT_FALSE(is_due(14, undo, 5));
+  EXPECT_FALSE(is_due(14, grace, 5));
+  EXPECT_FALSE(is_due(104, grace, 5, 100));
+  EXPECT_TRUE(is_due(105, grace, 5, 100));
+  EXPECT_FALSE(is_due(15, undo, -1));
+  EXPECT_FALSE(is_due(-1, undo, 5));
+  EXPECT_FALSE(is_due(15, grace, 5, INT64_MAX));
+  EXPECT_TRUE(deletion_schedule{}.is_due(undo, {-1}));
+  EXPECT_FALSE(deletion_schedule{}.is_due(grace, {5}));
+  EXPECT_FALSE(deletion_schedule{.is_suspended = true}.is_due(undo, {5}, {5}));
 }
 
 TEST_F(queued_backup, keys_are_parsed_strictly) {
-  for (const auto& one : {entry(10, 20), queued_deletion{.topic = where.topic, .size_bytes = 9}}) {
+  for (const auto& one : {entry(10, 20), queued_deletion{.topic = where.topic, .size_bytes = 9},
+                          queued_deletion{.topic = where.topic, .wait = deletion_wait::grace},
+                          queued_deletion::of_backup("old", where.topic)}) {
     const auto key = queue_key("root", one);
     EXPECT_TRUE(parse_queue_key("root", key) == one) << key;
     EXPECT_FALSE(parse_queue_key("root", key + ".copy"));
@@ -50,11 +63,13 @@ TEST_F(queued_backup, keys_are_parsed_strictly) {
 }
 
 TEST_F(queued_backup, purge_covers_only_earlier_marks_of_its_topic) {
-  purge_requests purges;
-  purges.add("root", {purge_key("root", where.topic, uuid{5, 5}), 1, timestamp_ms{100}});
-  EXPECT_TRUE(purges.covers(where.topic, timestamp_ms{100}));
-  EXPECT_FALSE(purges.covers(where.topic, timestamp_ms{101}));
-  EXPECT_FALSE(purges.covers(uuid{5, 5}, timestamp_ms{1}));
+  store.now = timestamp_ms{100};
+  ASSERT_TRUE(put_bytes(store, purge_key("root", where.topic, uuid{5, 5}), {}));
+  const auto purges = purge_requests::list(store, "root").value();
+  const deletion_schedule schedule{.grace_ms = 1000};
+  EXPECT_TRUE(schedule.is_due(deletion_wait::grace, {100}, purges.latest(where.topic)));
+  EXPECT_FALSE(schedule.is_due(deletion_wait::grace, {101}, purges.latest(where.topic)));
+  EXPECT_FALSE(schedule.is_due(deletion_wait::grace, {1}, purges.latest(uuid{5, 5})));
 }
 
 TEST_F(queued_backup, expired_objects_are_queued_once) {
@@ -62,12 +77,17 @@ TEST_F(queued_backup, expired_objects_are_queued_once) {
   const backup_removal_rules rules{.own_epoch = leader_epoch{1}, .has_undo_period = true};
   const auto first = plan_backup_removal(store, where, {offset{20}}, rules).value();
   EXPECT_TRUE(first.objects.empty());
-  ASSERT_EQ(first.to_queue.size(), 1U);
-  EXPECT_EQ(first.to_queue[0].end, offset{20});
-  EXPECT_EQ(first.to_queue[0].size_bytes, 200);
+  ASSERT_EQ(first.to_mark.size(), 1U);
+  EXPECT_EQ(first.to_mark[0].end, offset{20});
+  EXPECT_EQ(first.to_mark[0].size_bytes, 200);
   add_mark(0, 20);
   const auto second = plan_backup_removal(store, where, {offset{20}}, rules).value();
-  EXPECT_TRUE(second.objects.empty() && second.to_queue.empty());
+  EXPECT_TRUE(second.objects.empty() && second.to_mark.empty());
+  ASSERT_EQ(second.to_queue.size(), 1U) << "a mark without an entry";
+  EXPECT_EQ(second.to_queue[0].wait, deletion_wait::grace);
+  EXPECT_EQ(second.to_queue[0].size_bytes, 200);
+  ASSERT_TRUE(enqueue_deletion(store, "root", first.to_mark[0]));
+  EXPECT_TRUE(plan_backup_removal(store, where, {offset{20}}, rules).value().to_queue.empty());
 }
 
 TEST_F(queued_backup, only_the_last_covering_mark_deletes_an_object) {
@@ -78,7 +98,7 @@ TEST_F(queued_backup, only_the_last_covering_mark_deletes_an_object) {
   const std::vector due{entry(0, 20), entry(20, 30)};  // the second has no mark
   const auto removal = plan_range_removal(store, "root", due).value();
   EXPECT_EQ(removal.objects, std::vector{first});
-  EXPECT_EQ(removal.expired_marks, std::vector{mark});
+  EXPECT_EQ(removal.marks, std::vector{mark});
 }
 
 }  // namespace
