@@ -140,7 +140,7 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   // Only a Jackdaw source reports its removals. Those that a first copy meets concern records that it never received.
   // A negative ID shows that the source only assumes removals, for example after an upgrade.
   const auto mark = protocol::removal_mark::from(data.unknown_tags);
-  // The mirror follows the source's log start offset, so no deleted key can survive below it.
+  // No deleted key survives below the source's log start offset, except in a protected mirror, which accepts that.
   const bool has_records = mirror.log_end > std::max(mirror.log_start, p.source_start);
   if (mark.end <= mirror.log_end || !has_records || mark.id < 0) p.has_passed_removals = mark.end <= mirror.log_end;
   auto stop = missed_removals(key, p, mirror.log_end, mark.end);
@@ -152,7 +152,8 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   report_start(key, p, {std::min(data.log_start_offset, from), data.high_watermark});
   // The response belongs to the fetcher, and the log does not change replicated batches.
   const mutable_bytes batches(const_cast<std::byte*>(usable.bytes.data()), usable.bytes.size());
-  const mirror_write write{mirror.log_end, batches, p.source_start};
+  if (mirror.log_end == offset{0}) p.copy_start = p.source_start;
+  const auto write = write_for(key, p, batches);
   owner_call call{key, write};
   if (batches.empty() && mirror.log_end < from && data.high_watermark == from)
     call.own_batch = empty_batch_before(from);
@@ -169,7 +170,7 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   if (batches.empty() && call.own_batch.empty()) {
     p.backoff = {};
     if (mirror.log_end == offset{0}) unrecorded_.insert(key);
-    if (mirror.log_start >= p.source_start) return;
+    if (mirror.log_start >= write.wanted_log_start()) return;
   }
   out.writes.push_back(std::move(call));
 }

@@ -137,6 +137,12 @@ void fetch_state::fail(const mirror_key& key, partition& p, std::string why, tim
   back_off(key, p, milliseconds(20), now);
 }
 
+mirror_write fetch_state::write_for(const mirror_key& key, const partition& p, mutable_bytes batches) const {
+  mirror_write write{p.position->log_end, batches, p.source_start};
+  if (topics_.at(key.topic).source.is_protected) write.keep_from = p.copy_start;
+  return write;
+}
+
 std::vector<owner_call> fetch_state::take_due(time_point now) {
   std::vector<owner_call> calls;
   while (next_due() <= now) {
@@ -145,8 +151,8 @@ std::vector<owner_call> fetch_state::take_due(time_point now) {
     schedule(call.key, p, std::nullopt);
     p.is_backing_off = false;
     if (std::exchange(p.read_replica, broker_id{}) != broker_id{}) leave_session(call.key, p);
-    if (p.position && p.position->log_start < p.source_start)
-      call.write = mirror_write{p.position->log_end, {}, p.source_start};
+    if (!p.position) continue;
+    if (const auto write = write_for(call.key, p); p.position->log_start < write.wanted_log_start()) call.write = write;
   }
   return calls;
 }
@@ -165,7 +171,7 @@ void fetch_state::on_outcome(const mirror_key& key, const mirror_outcome& outcom
   if (!p->position || p->position->is_backlogged) return back_off(key, *p, milliseconds(2), now);
   place(key, *p);
   // The log start offset cannot pass the high watermark, and the source may send no further row.
-  if (!p->due && p->position->log_start < std::min(p->source_start, p->position->log_end))
+  if (!p->due && p->position->log_start < std::min(write_for(key, *p).wanted_log_start(), p->position->log_end))
     schedule(key, *p, now + milliseconds(100));
 }
 

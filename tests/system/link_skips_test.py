@@ -33,6 +33,37 @@ class Skips(LinkTest):
         self.wait_for(target, lambda: target.log(topic).stable, source.offset(topic))
         self.assertEqual((target.values(topic), target.state(topic)), (source.values(topic), 'mirroring'))
 
+    def test_protected_mirror_ignores_deletions_at_the_source_and_applies_its_own_retention(self):
+        eager = ('log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0')
+        source, target = self.start('log.initial.task.delay.ms=3600000'), self.start(*eager)
+        target.run('config', 'set', 'broker', 'default', 'jackdaw.log.deletion.protection=true')
+        topics, kept = ('orders', 'promoted', 'app-repartition'), numbers(2, 10) + numbers(20, 30)
+        for topic in topics:
+            source.create(topic)
+            source.write(topic, numbers(2))
+            source.write(topic, numbers(2, 10))
+            source.delete_records(topic, 2)
+        source.create('expired', retention_ms=60_000)
+        source.write('expired', numbers(5), timestamp_ms=now_ms() - 3_600_000)
+        target.link_to(source)
+        for topic in topics:
+            self.assert_mirrored(source, target, topic)
+        self.wait_for(target, lambda: target.bounds('expired'), (5, 5))
+        self.assertEqual(source.bounds('expired'), (0, 5))
+        target.stop()
+        for topic in topics:
+            source.write(topic, numbers(10, 20))
+            source.write(topic, numbers(20, 30))
+            source.delete_records(topic, 20)
+        target.broker.start()
+        self.assert_mirrored(source, target, 'app-repartition')
+        self.wait_for(target, lambda: [target.values('orders'), target.values('promoted')], [kept, kept])
+        self.assertEqual(skips(target), [(10, 10, 19)])
+        target.link('promote', '--topics', 'promoted', '--quiet-period', '100ms', '--execute')
+        self.assertEqual((target.state('promoted'), target.values('promoted')), ('promoted', kept))
+        target.run('config', 'set', 'broker', 'default', 'jackdaw.log.deletion.protection=false')
+        self.assert_mirrored(source, target, 'orders')
+
     def test_skipped_offsets_are_reported_and_survive_a_restart_and_a_promotion(self):
         source, target = self.linked()
         target.stop()

@@ -32,6 +32,7 @@ struct mirror_source {
   bool is_active = false;  // false: paused or stopped, so only the last known lag is kept
   bool is_stopped = false;
   std::optional<duration> delete_retention{};  // of a compacted topic
+  bool is_protected = false;                   // the mirror keeps the records that the source deletes
   bool operator==(const mirror_source&) const = default;
 };
 
@@ -206,6 +207,7 @@ class fetch_state {
     std::optional<time_point> due;
     duration backoff{};
     offset source_start{0};  // confirmed by the source's leader
+    offset copy_start{0};    // `source_start` when the first batch was fetched; 0 if an earlier fetcher did that
     source_start_reports starts;
     time_point paused_at{};             // when a backoff last removed it from a session
     bool has_begun = false;             // the source's log start offset was known, so a later one means skipped records
@@ -243,6 +245,8 @@ class fetch_state {
   using row = protocol::fetch_response::partition_data;
 
   partition* find(const mirror_key& key);
+  // The partition must have a position.
+  mirror_write write_for(const mirror_key& key, const partition& p, mutable_bytes batches = {}) const;
   // Puts the partition into the session in which it belongs, if any.
   void place(const mirror_key& key, partition& p);
   void leave_session(const mirror_key& key, partition& p);

@@ -1,6 +1,7 @@
 // What a link's fetcher and the owner of a mirror partition tell each other.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -24,6 +25,10 @@ struct mirror_write {
   offset from;            // the log end offset for which the batches were fetched
   mutable_bytes batches;  // complete and in order; may be empty
   offset source_log_start;
+  // Set for a mirror with deletion protection, which keeps its records from this offset on.
+  std::optional<offset> keep_from{};
+
+  offset wanted_log_start() const noexcept { return std::min(source_log_start, keep_from.value_or(source_log_start)); }
 };
 
 struct mirror_outcome {

@@ -4,6 +4,7 @@
 #include "link_shards.hpp"
 #include "link_sync.hpp"
 #include "mirror_fetcher.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 
@@ -28,6 +29,9 @@ void cluster_links::apply(const metadata::delta& change) {
   for (const auto& c : change.configs) {
     const auto* topic = c.type == metadata::config_resource::topic ? shard_.image->find_topic(c.name) : nullptr;
     if (topic != nullptr && shard_.image->find_mirror(topic->id()) != nullptr) update_topic(topic->id());
+    if (c.type != metadata::config_resource::broker || c.name != metadata::default_broker_resource) continue;
+    // The cluster default for deletion protection may have changed.
+    for (const auto& [id, mirror] : shard_.image->mirrors()) update_topic(id);
   }
   for (const auto& [id, p] : change.allocated_partitions) update_partition(id, p);
   for (auto& [name, parts] : links_) {
@@ -105,10 +109,11 @@ void cluster_links::update_partition(const uuid& id, partition_id p) {
   }
   const bool is_active = mirror->state == metadata::mirror_state::mirroring && !parts.stored->is_paused;
   const auto& configs = shard_.image->configs(metadata::config_resource::topic, topic.name());
-  parts.fetcher->partitions().add(
-      {id, p},
-      {topic.name(), mirror->source_topic_id, is_active, is_stopped(mirror->state), link::delete_retention_of(configs)},
-      shard_.now.steady);
+  const bool is_protected = has_protected_records(*shard_.image, shard_.config(), topic.name());
+  parts.fetcher->partitions().add({id, p},
+                                  {topic.name(), mirror->source_topic_id, is_active, is_stopped(mirror->state),
+                                   link::delete_retention_of(configs), is_protected},
+                                  shard_.now.steady);
 }
 
 }  // namespace jackdaw::broker

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <span>
 
 #include "jackdaw/log/mirrored_batches.hpp"
 #include "jackdaw/metadata/link_records.hpp"
@@ -58,10 +60,11 @@ link::mirror_outcome mirror_appends::append(const partition_key& key, const link
   const bool is_mirroring = shard_.image->find_mirror(key.topic_id)->state == metadata::mirror_state::mirroring;
   const bool applies = is_mirroring && p->may_start(operation::append) && p->log().log_end_offset() == write.from;
   const bool is_appended = applies && (write.batches.empty() || append_mirrored(*p, write, outcome.problem));
-  if (is_appended) advance_log_start(*p, write.source_log_start);
+  if (is_appended) advance_log_start(*p, write.wanted_log_start());
   outcome.position = mirror_position_of(*p);
   // A busy log needs a backoff. Without one, an idle source would never repeat a response that had no records.
-  if (applies && !is_appended && outcome.problem.empty() && outcome.position->log_end == write.from)
+  const offset end = outcome.position->log_end;
+  if (applies && !is_appended && outcome.problem.empty() && (end == write.from || end < write.source_log_start))
     outcome.position->is_backlogged = true;
   return outcome;
 }
@@ -75,7 +78,12 @@ bool mirror_appends::append_mirrored(partition& p, const link::mirror_write& wri
   }
   if (plan->restart_at && !restart_log(p, *plan->restart_at, problem)) return false;
   const bool skips = !plan->restart_at && write.from > offset{0} && write.from < write.source_log_start;
-  if (skips && !pass_skipped_offsets(p, plan->pieces.front(), write.source_log_start, problem)) return false;
+  if (skips) {
+    const auto first = plan->pieces.front();
+    const bool may_append = write.keep_from ? leave_gap(p, first, write.source_log_start, problem)
+                                            : pass_skipped_offsets(p, first, write.source_log_start, problem);
+    if (!may_append) return false;
+  }
   return std::ranges::all_of(plan->pieces, [&](mutable_bytes piece) {
     return append_batches(p, piece, log::append_origin::replication, problem);
   });
@@ -96,9 +104,9 @@ bool mirror_appends::append_batches(partition& p, mutable_bytes batches, log::ap
   return outcome.ok();
 }
 
-void mirror_appends::advance_log_start(partition& p, offset source_log_start) {
+void mirror_appends::advance_log_start(partition& p, offset start) {
   const offset before = p.log().log_start_offset();
-  static_cast<void>(p.set_log_start(std::min(source_log_start, p.high_watermark()), start_reason::source));
+  static_cast<void>(p.set_log_start(std::min(start, p.high_watermark()), start_reason::source));
   // Otherwise followers learn of it only when their fetch times out.
   if (p.log().log_start_offset() != before) partitions_.cursors().wake(p);
 }
@@ -119,8 +127,8 @@ bool mirror_appends::abort_mirrored_transactions(partition& p) {
 }
 
 // ---- records that the source has deleted. The skipped offsets may have held the markers of the mirror's open
-// transactions, so those must be aborted or discarded. Their records are below the new log start offset. They may also
-// have held any producer's last batches, so the log must forget all sequence numbers.
+// transactions, so those must be aborted or discarded. They may also have held any producer's last batches, so the log
+// must forget all sequence numbers.
 
 namespace {
 
@@ -129,16 +137,27 @@ constexpr std::size_t skip_markers_max = 1000;
 
 // A follower that has not fetched from this leader may have some of the skipped records, and open transactions among
 // them. Only a restart makes it discard those.
-bool have_all_followers_fetched(const shard_context& shard, const partition& p) {
-  return std::ranges::all_of(
-      shard.image->find_partition(p.topic_id(), p.name().partition)->replicas,
-      [&](broker_id id) { return id == shard.node_id() || p.as_leading()->core.follower_end(id).has_value(); });
+std::optional<broker_id> find_absent_follower(const shard_context& shard, const partition& p) {
+  for (const broker_id id : shard.image->find_partition(p.topic_id(), p.name().partition)->replicas) {
+    if (id != shard.node_id() && !p.as_leading()->core.follower_end(id)) return id;
+  }
+  return std::nullopt;
+}
+
+bool has_open_transaction(const log::producer_description& producer) { return producer.transaction_start != no_offset; }
+
+// Where the skipped offsets end. DeleteRecords can leave the log start offset inside a batch, which the source then
+// returns whole. An empty batch that only marks the log start offset can be omitted.
+offset end_of_skip(const protocol::batch_view& next, offset source_start) {
+  const bool only_marks_start = next.record_count() == 0 && next.next_offset() == source_start;
+  return only_marks_start ? source_start : std::min(next.base_offset(), source_start);
 }
 
 // A marker without a producer epoch also removes the producer's state, on every replica and in every replay.
-std::vector<std::vector<std::byte>> abort_markers_before(const partition& p, const protocol::batch_view& next) {
+std::vector<std::vector<std::byte>> abort_markers_before(const partition& p, const protocol::batch_view& next,
+                                                         std::span<const log::producer_description> producers) {
   std::vector<std::vector<std::byte>> markers;
-  for (const auto& producer : p.log().describe_producers()) {
+  for (const auto& producer : producers) {
     auto bytes = protocol::encode_marker({producer.id, producer_epoch{}, producer.coordinator_epoch, false},
                                          next.max_timestamp());
     protocol::mutable_batch marker(bytes);
@@ -154,20 +173,50 @@ std::vector<std::vector<std::byte>> abort_markers_before(const partition& p, con
 bool mirror_appends::pass_skipped_offsets(partition& p, bytes_view batches, offset source_start, std::string& problem) {
   const offset end = p.log().log_end_offset();
   const protocol::batch_view next(batches);
-  // DeleteRecords can leave the log start offset inside a batch, which the source then returns whole.
-  const bool only_marks_start = next.record_count() == 0 && next.next_offset() == source_start;
-  if (next.base_offset() <= end && !only_marks_start) return true;
-  const offset skipped_end = std::min(next.base_offset(), source_start);
-  auto markers = abort_markers_before(p, next);
+  const offset skip_end = end_of_skip(next, source_start);
+  if (skip_end <= end) return true;
+  auto markers = abort_markers_before(p, next, p.log().describe_producers());
   // The records go first, so that no consumer sees a committed transaction as partly aborted.
   advance_log_start(p, source_start);
-  if (p.log().log_start_offset() < end || std::ssize(markers) > skipped_end - end ||
-      markers.size() > skip_markers_max || !have_all_followers_fetched(shard_, p)) {
-    return restart_log(p, only_marks_start ? source_start : skipped_end, problem) && !only_marks_start;
+  if (p.log().log_start_offset() < end || std::ssize(markers) > std::min(next.base_offset(), skip_end) - end ||
+      markers.size() > skip_markers_max || find_absent_follower(shard_, p)) {
+    return restart_log(p, skip_end, problem) && skip_end <= next.base_offset();
   }
   return std::ranges::all_of(markers, [&](std::vector<std::byte>& marker) {
     return append_batches(p, marker, log::append_origin::replication, problem);
   });
+}
+
+// A restart would delete the records, so this waits where pass_skipped_offsets() restarts the log.
+bool mirror_appends::leave_gap(partition& p, bytes_view batches, offset source_start, std::string& problem) {
+  const protocol::batch_view next(batches);
+  const std::int64_t skipped = end_of_skip(next, source_start) - p.log().log_end_offset();
+  if (skipped <= 0) return true;
+  if (const auto absent = find_absent_follower(shard_, p)) {
+    problem = fmt::format(
+        "waiting for the replica on broker {}, which may hold some of the skipped offsets; start that broker, or "
+        "reassign the "
+        "partition",
+        absent->value());
+    return false;
+  }
+  auto producers = p.log().describe_producers();
+  if (const auto open = std::ranges::count_if(producers, has_open_transaction); open > skipped) {
+    problem = fmt::format(
+        "the source deleted {} offsets before they were copied, too few to abort the {} open transactions of this "
+        "protected mirror; to delete its records and continue, set jackdaw.deletion.protection=false on it",
+        skipped, open);
+    return false;
+  }
+  // Producers whose markers do not fit keep their last sequence numbers.
+  std::ranges::stable_sort(producers, std::ranges::greater{}, has_open_transaction);
+  const auto fitting = std::min(producers.size(), static_cast<std::size_t>(skipped));
+  producers.resize(std::min(fitting, skip_markers_max));
+  for (auto& marker : abort_markers_before(p, next, producers)) {
+    if (!append_batches(p, marker, log::append_origin::replication, problem)) return false;
+  }
+  // The fetcher repeats the write for the remaining markers.
+  return fitting <= skip_markers_max && p.log().log_end_offset() <= next.base_offset();
 }
 
 }  // namespace jackdaw::broker

@@ -29,9 +29,11 @@ class mirror_appends {
   bool append_mirrored(partition& p, const link::mirror_write& write, std::string& problem);
   // Before batches that continue the log at or after `source_start`. False if they must not be appended.
   bool pass_skipped_offsets(partition& p, bytes_view batches, offset source_start, std::string& problem);
+  // The same for a protected mirror, which keeps its records.
+  bool leave_gap(partition& p, bytes_view batches, offset source_start, std::string& problem);
   bool restart_log(partition& p, offset start, std::string& problem);
   static bool append_batches(partition& p, mutable_bytes batches, log::append_origin origin, std::string& problem);
-  void advance_log_start(partition& p, offset source_log_start);
+  void advance_log_start(partition& p, offset start);
 
   shard_context& shard_;
   partition_store& partitions_;

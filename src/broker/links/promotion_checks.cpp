@@ -7,6 +7,7 @@
 #include "context/calls.hpp"
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -155,6 +156,7 @@ task<> check_log_starts(const link_session* session, const metadata::image* imag
   local_log_starts starts;
   std::map<broker_id, protocol::list_offsets_request> requests;
   for (const auto& [name, source] : *ends) {
+    if (has_protected_records(*image, session->shard.config(), name)) continue;  // its log start offset never follows
     const auto& topic = *image->find_topic(name);
     auto& local = starts[name];
     local.assign(std::min(source.size(), static_cast<std::size_t>(topic.partition_count())), offset{0});

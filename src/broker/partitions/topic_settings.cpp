@@ -1,5 +1,6 @@
 #include "topic_settings.hpp"
 
+#include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/metadata/records.hpp"
 
 namespace jackdaw::broker {
@@ -17,6 +18,11 @@ config_layers layers_for_topic(const metadata::image& image, const broker_config
   auto layers = layers_for_broker(image, config);
   layers.resource = &image.configs(metadata::config_resource::topic, topic);
   return layers;
+}
+
+bool has_protected_records(const metadata::image& image, const broker_config& config, std::string_view topic) {
+  return find_protection_violation(topic, topic_operation::delete_records, layers_for_topic(image, config, topic))
+      .has_value();
 }
 
 }  // namespace jackdaw::broker

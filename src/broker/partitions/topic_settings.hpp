@@ -12,6 +12,9 @@ namespace jackdaw::broker {
 config_layers layers_for_topic(const metadata::image& image, const broker_config& config, std::string_view topic);
 config_layers layers_for_broker(const metadata::image& image, const broker_config& config);
 
+// Whether deletion protection rejects DeleteRecords for the topic. Such a mirror ignores its source's deletions too.
+bool has_protected_records(const metadata::image& image, const broker_config& config, std::string_view topic);
+
 using jackdaw::setting;
 
 // A broker setting as it is now on this broker.

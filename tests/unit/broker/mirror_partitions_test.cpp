@@ -15,6 +15,7 @@ namespace {
 
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
+using ::testing::StartsWith;
 
 class mirror_partitions : public replication_test {
  protected:
@@ -61,7 +62,7 @@ class mirror_partitions : public replication_test {
   }
   link::mirror_outcome copy(broker_id to, std::vector<std::byte> batches, std::int64_t source_start = 0) {
     auto& mirrors = mirrors_of(cluster.state(to, shard_of(0)));
-    auto outcome = mirrors.append({topic, partition_id{0}}, {end_at(to), batches, offset{source_start}});
+    auto outcome = mirrors.append({topic, partition_id{0}}, {end_at(to), batches, offset{source_start}, keep_from});
     cluster.shard(to, shard_of(0)).end_of_batch({cluster.now(), cluster.wall_clock(to)});
     return outcome;
   }
@@ -90,6 +91,8 @@ class mirror_partitions : public replication_test {
     return static_cast<std::size_t>(
         std::ranges::count_if(entries, [](const auto& e) { return e.name.starts_with("t-0.failback."); }));
   }
+
+  std::optional<offset> keep_from;  // as the fetcher sets it for a protected mirror
 };
 
 TEST_P(mirror_partitions, replicate_the_offsets_epochs_and_log_start_of_the_source) {
@@ -156,6 +159,38 @@ TEST_P(mirror_partitions, are_backlogged_while_a_skip_waits_for_a_busy_log) {
       [this] { return copy(n1, source_batch(10, 3, "b"), 10).position.value().log_end == offset{11}; }));
   ASSERT_TRUE(reaches(11));
   expect_everywhere({"10/3:b"});
+}
+
+TEST_P(mirror_partitions, keep_protected_records_and_abort_open_transactions_at_a_skip) {
+  ASSERT_NO_FATAL_FAILURE(start_mirror());
+  keep_from = offset{0};
+  copy(n1, source_batch(0, 3, "a"));
+  copy(n1, source_batch(1, 3, "open", from_producer(7, 2, 0, true)), 1);
+  copy(n1, source_batch(2, 3, "open", from_producer(8, 2, 0, true)), 2);
+  ASSERT_TRUE(reaches(3));
+  EXPECT_THAT(copy(n1, source_batch(4, 3, "b"), 4).problem, HasSubstr("too few to abort the 2 open transactions"));
+  EXPECT_EQ(copy(n1, source_batch(10, 3, "c"), 10).problem, "");
+  ASSERT_TRUE(reaches(11));
+  for (const auto id : cluster.ids()) {
+    EXPECT_THAT(content_at(id),
+                ElementsAre("0/3:a", "1/3:open", "2/3:open", StartsWith("3/3:"), StartsWith("4/3:"), "10/3:c"));
+    EXPECT_EQ(at(id)->last_stable_offset(), offset{11});
+  }
+}
+
+TEST_P(mirror_partitions, skip_after_protected_records_only_when_all_followers_have_fetched) {
+  ASSERT_NO_FATAL_FAILURE(start_mirror());
+  keep_from = offset{0};
+  copy(n1, source_batch(0, 3, "a"));
+  ASSERT_TRUE(reaches(1));
+  cluster.shut_down(n3);
+  client.forget(n3);
+  change_mirror({}, 2000);
+  EXPECT_THAT(copy(n1, source_batch(10, 3, "b"), 10).problem, HasSubstr("waiting for the replica on broker"));
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return copy(n1, source_batch(10, 3, "b"), 10).problem.empty(); }));
+  ASSERT_TRUE(reaches(11));
+  expect_everywhere({"0/3:a", "10/3:b"});
 }
 
 TEST_P(mirror_partitions, reject_writes_until_the_promotion_and_keep_their_order) {

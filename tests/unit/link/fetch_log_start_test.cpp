@@ -47,6 +47,20 @@ TEST_F(link_log_start, one_fetch_response_deletes_nothing) {
   EXPECT_EQ(deleted_below(), offset{0});
 }
 
+TEST_F(link_log_start, a_protected_mirror_follows_it_only_after_the_protection_is_lifted) {
+  state_.add(key, {"orders", source_id, true, false, std::nullopt, true}, now_);
+  row(10).log_start_offset = offset{6};
+  fetch();
+  confirm_start(6);
+  EXPECT_EQ(deleted_below(), offset{0});
+  EXPECT_EQ(state_.next_due(), time_point::max()) << "the fetcher must not poll for the log start offset";
+  records_ = batch_at(10, 5);
+  row(15).log_start_offset = offset{6};
+  EXPECT_EQ(fetch().writes.at(0).write->keep_from, offset{0});
+  state_.add(key, {"orders", source_id, true}, now_);
+  EXPECT_EQ(deleted_below(), offset{6});
+}
+
 TEST_F(link_log_start, a_failed_check_is_repeated) {
   row(10).log_start_offset = offset{6};
   fetch();
