@@ -80,6 +80,8 @@ constexpr type_info rows[] = {
     {corrupt_records_found, "corrupt_records_found", "Corrupt records found", partitions, describe, warning},
     {corrupt_records_repaired, "corrupt_records_repaired", "Corrupt records repaired", partitions},
     {corrupt_records_discarded, "corrupt_records_discarded", "Corrupt records discarded", admin, describe, warning},
+    {backup_transaction_aborted, "backup_transaction_aborted", "Transaction aborted at the end of a backup", admin,
+     describe, warning},
     {link_created, "link_created", "Cluster link created", admin},
     {link_changed, "link_changed", "Cluster link changed", admin},
     {link_deleted, "link_deleted", "Cluster link deleted", admin},

@@ -289,7 +289,7 @@ class LostRecords(unittest.TestCase):
         cluster = self.cluster
         topic = cluster.topic('lost', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_tail()
         for name, committed, end in ('aborted', False, 12), ('committed', True, 14), ('open', None, 15):
-            self.write_transaction(topic, name, committed)
+            producer = self.write_transaction(topic, name, committed)['producer_id']
             topic.wait_for_offset(LATEST, end)
         wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [15])
         first = chains(topic)
@@ -300,6 +300,8 @@ class LostRecords(unittest.TestCase):
             broker.stop()   # the next election can be clean
         broker.launch()
         topic.wait_for_offset(LATEST, 16)
+        broker.said(rf'Aborting a transaction .*partition=lost-0 producer_id={producer} .*first_offset=14 last_offset=14',
+                    rf'aborted at the end of a backup .*topic=lost partition=0 producer_id={producer} first_offset=14 last_offset=14')
         topic.move(1)
         partition = self.fetch_committed(topic)
         self.assertEqual(partition['last_stable_offset'], 16)

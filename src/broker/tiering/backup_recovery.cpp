@@ -52,6 +52,25 @@ bool must_wait_for_backup(const shard_context& shard, const partition& p) {
   return is_replacement_log(shard, p) || has_backup_plan(p) || has_unfinished_backup_load(shard, p);
 }
 
+// The coordinator cannot decide such a transaction: it keeps only a producer's latest one, and does not repeat a marker
+// that the lost log acknowledged. A commit could also expose a transaction whose later records are lost.
+void report_backup_abort(shard_context& shard, const partition& p, const log::producer_description& producer,
+                         offset end) {
+  const offset last = end - 1;
+  shard.log(log_level::warning,
+            fmt::format("Aborting a transaction that is open at the end of the backup (partition={} producer_id={} "
+                        "producer_epoch={} first_offset={} last_offset={}). It may be committed in other partitions. "
+                        "A read_uncommitted consumer can still read its records",
+                        log::directory_name(p.name()), producer.id.value(), producer.epoch.value(),
+                        producer.transaction_start.value(), last.value()));
+  shard.report_event(events::event(events::event_type::backup_transaction_aborted)
+                         .with("topic", p.name().topic)
+                         .with("partition", p.name().partition.value())
+                         .with("producer_id", producer.id.value())
+                         .with("first_offset", producer.transaction_start.value())
+                         .with("last_offset", last.value()));
+}
+
 }  // namespace
 
 bool backup_recovery::is_needed(const shard_context& shard, const partition& p) {
@@ -129,10 +148,12 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   if (p == nullptr || p->log().log_end_offset() != local.end) co_return interrupted_backup_load();
   if (tiering_pools_of(shard_).remote_owner != owner_state::owned)
     co_return fail(errc::busy, "this cluster has not yet verified that it owns its root in the store");
-  shard_.log(log_level::warning,
-             fmt::format("Loading lost records from the backup (partition={} log_end={} backup_start={} backup_end={})",
-                         log::directory_name(p->name()), local.end.value(), found->plan.start.value(),
-                         found->plan.end.value()));
+  shard_.log(
+      log_level::warning,
+      fmt::format("Loading lost records from the backup (partition={} log_end={} backup_start={} backup_end={}). "
+                  "Any later records are lost, including those of transactions that are committed in other partitions",
+                  log::directory_name(p->name()), local.end.value(), found->plan.start.value(),
+                  found->plan.end.value()));
   auto& load = p->attachment<backup_load>();
   load.planned_in = epoch;
   if (!has_unfinished_backup_load(shard_, *p)) load.aborts_from = local.end;
@@ -167,7 +188,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
     const auto marked = co_await store_removal_mark(key, epoch, plan.end, true);
     if (!marked) co_return marked;
   }
-  co_return co_await reconciler_.load_records(key, epoch, plan, aborts_from);
+  co_return co_await reconciler_.load_records(key, epoch, plan, aborts_from, report_backup_abort);
 }
 
 // The log ends before the backup does, so the leader keeps the backup's objects for the grace period.
@@ -180,7 +201,8 @@ task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoc
                                              log::directory_name(p->name()), loaded.end.value(), why.detail));
   if (!is_partly_loaded) co_return result<void>();
   const offset aborts_from = p->attachment<backup_load>().aborts_from;
-  co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from);  // only writes abort markers
+  // Only writes abort markers.
+  co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from, report_backup_abort);
 }
 
 task<result<void>> backup_recovery::store_removal_mark(partition_key key, leader_epoch epoch, offset end,

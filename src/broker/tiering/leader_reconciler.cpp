@@ -375,6 +375,7 @@ struct leader_reconciler::tail_load {
   time_point report_at{};
   protocol::record_reader reader{};
   offset completes_from{0};
+  marker_report report_marker = nullptr;
 };
 
 bool leader_reconciler::must_load_tail(const metadata::image& image, const partition& p) {
@@ -405,11 +406,12 @@ task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
 }
 
 task<result<void>> leader_reconciler::load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan,
-                                                   offset completes_from) {
+                                                   offset completes_from, marker_report report) {
   const auto* p = find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_tail_load();
   tail_load load{key, epoch, log::directory_name(p->name()), {}, std::move(plan)};
   load.completes_from = completes_from;
+  load.report_marker = report;
   load.report_at = shard_.now.steady + tail_progress_interval;
   auto outcome = co_await load_sources(&load);
   if (outcome) outcome = co_await finish_tail(&load);
@@ -564,6 +566,7 @@ task<result<void>> leader_reconciler::finish_tail(tail_load* load) {
   std::size_t markers = 0;
   for (const auto& producer : p->log().describe_producers()) {
     if (!lacks_restored_marker(*p, producer, plan.end) || producer.transaction_start < load->completes_from) continue;
+    if (load->report_marker != nullptr) load->report_marker(shard_, *p, producer, plan.end);
     if (!append_marker(*p, producer, std::ranges::count(plan.committed, producer.id) != 0))
       co_return fail(errc::io, "the append to the local log failed");
     ++markers;

@@ -36,14 +36,17 @@ class leader_reconciler {
 
   // ---- Also used by backup_recovery.
   using store_read = std::function<result<void>(tier::object_store&)>;
+  using marker_report = void (*)(shard_context&, const partition&, const log::producer_description&, offset plan_end);
   // Null if the attempt is outdated or the log is busy.
   partition* find_idle(const partition_key& key, leader_epoch epoch) const;
   // Does nothing if the attempt has become outdated while it waited for the log.
   task<> restart_log(partition_key key, leader_epoch epoch,
                      unique_function<std::optional<log_truncation>(partition&)> plan);
   // Appends the plan's batches from the log end offset, which is at least its start, and completes the open
-  // transactions that began at or after `completes_from`.
-  task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan, offset completes_from);
+  // transactions that began at or after `completes_from`. Calls `report` before each marker, so that a crash cannot
+  // leave one unreported.
+  task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan, offset completes_from,
+                                  marker_report report);
   task<result<void>> read_store(store_read read);
   task<> report_and_back_off(partition_key key, const char* what, error why, const char* advice);
 
