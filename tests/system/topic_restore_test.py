@@ -75,7 +75,7 @@ class TopicRestore(unittest.TestCase):
         position = Application(cluster, 'east').position   # aborts the open transaction
         expected = [(f'east-{order}', 'invoice') for order in range(position)]
         wait_for(lambda: committed_records(servers, 'invoices'), expected)
-        cli('-b', servers, 'group', 'reset', 'mail', '-t', 'invoices', '--to-offset', 4, '--execute')
+        cli('-b', servers, 'group', 'reset', 'mail', '-t', 'invoices', '-t', 'orders', '--to-offset', 4, '--execute')
         self.wait_for_snapshots(3)
         states = committed_records(servers, 'state')
         for topic in orders, invoices, state:
@@ -92,6 +92,12 @@ class TopicRestore(unittest.TestCase):
         self.restore('state', at, '--execute')
         self.assertEqual((committed_records(servers, 'invoices'), committed_records(servers, 'state')), (expected, states))
         self.assertEqual(self.committed('mail', 'invoices'), 4)
+
+        cli('-b', servers, 'group', 'reset', 'mail', '--to-offset', 1, '--execute')
+        reset = ('-b', servers, 'group', 'reset', 'mail', '--to-checkpoint', at, '--execute')
+        self.assertEqual(jackdaw(*reset, '-t', 'invoices').returncode, 1)
+        self.assertIn("Skipped: topic 'invoices' was restored", jackdaw(*reset).stderr)
+        self.assertEqual((self.committed('mail', 'invoices'), self.committed('mail', 'orders')), (1, 4))
 
         orders.configure(local_retention_ms=604800, retention_ms=604800)
         orders.wait_for_offset(EARLIEST, 3 * SEGMENT)

@@ -22,9 +22,10 @@ moved_offsets partitions_to_reset(net::client& client, const committed_offsets& 
 struct checkpoint_moves {
   std::int64_t checkpoint_ms = 0;
   moved_offsets moves;
+  std::vector<std::string> warnings;  // one for each skipped topic
 };
 // The selected partitions in which the group had an offset at the last checkpoint before `at_ms`. Throws if there are
-// none.
+// none. A topic that has replaced the checkpoint's gets no target; it is a failure if `selection` names it.
 checkpoint_moves moves_to_checkpoint(net::client& client, const std::string& group, std::int64_t at_ms,
                                      const committed_offsets& current, const partition_selection& selection);
 // Asks for the offsets that the rules need, and makes the plans. A topic that is gone gets no plans; it is a failure

@@ -1,8 +1,11 @@
 #include "jackdaw/admin/group_changes.hpp"
 
+#include <algorithm>
+
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/share_groups.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/delete_groups.hpp"
@@ -38,6 +41,12 @@ failure commit_rejection(const std::string& group, error_code code) {
   return {failure_kind::failed,
           group_named(group) + " became active, so no offsets were changed; stop its members first",
           "see: jackdaw group describe " + word_for_shell(group)};
+}
+
+std::string replaced_topic_text(const std::string& topic) {
+  return topic_named(topic) +
+         " was restored or created again after the checkpoint, so the checkpoint's offsets do not apply to it; choose "
+         "a later time, or restore the topic together with its groups' offsets";
 }
 
 std::size_t delete_share_topics(coordinators& directory, const std::string& name,
@@ -100,14 +109,22 @@ checkpoint_moves moves_to_checkpoint(net::client& client, const std::string& gro
   const auto response = need(std::move(sent));
   const auto& body = response.body;
   if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
-  checkpoint_moves out{body.checkpoint_ms, {}};
+  checkpoint_moves out{body.checkpoint_ms, {}, {}};
+  std::set<std::string> replaced;
   for (const auto& entry : body.offsets) {
     const topic_partition tp{entry.topic, entry.partition_index};
     if (!is_selected(selection, tp)) continue;
     auto& in = out.moves[tp].in;
-    in.in_file = entry.committed_offset;
+    if (entry.committed_offset != no_offset) {
+      in.in_file = entry.committed_offset;
+    } else if (replaced.insert(tp.first).second) {
+      out.warnings.push_back(replaced_topic_text(tp.first));
+    }
     if (const auto at = current.find(tp); at != current.end() && at->second.value() >= 0) in.current = at->second;
   }
+  const bool has_target = std::ranges::any_of(out.moves, [](const auto& m) { return m.second.in.in_file.has_value(); });
+  if (!replaced.empty() && (!selection.empty() || !has_target))
+    throw failure(failure_kind::failed, out.warnings.front());
   if (out.moves.empty()) {
     throw failure{failure_kind::not_found, group_named(group) + " has no matching offsets in the checkpoint of " +
                                                format_time(body.checkpoint_ms)};

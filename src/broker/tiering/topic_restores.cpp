@@ -236,13 +236,6 @@ class topic_restorer {
   uuid created_;
 };
 
-// The offsets of a deleted topic also apply to a restored one, but not to another topic of that name.
-bool applies_to_current_topic(const metadata::image& image, const metadata::committed_offset& entry) {
-  const auto* topic = image.find_topic(entry.topic);
-  return topic != nullptr && topic->has(entry.partition) &&
-         (topic->id() == entry.topic_id || topic->restored_epoch() > leader_epoch{0});
-}
-
 }  // namespace
 
 task<> handle_restore_topic(request_ptr r) {
@@ -294,9 +287,11 @@ task<> handle_fetch_checkpoint_offsets(request_ptr r) {
   response.error_code = verdict.code;
   response.error_message = sentence_of(*r, verdict);
   for (const auto& entry : offsets) {
-    if (applies_to_current_topic(*shard.image, entry) &&
-        is_allowed(*r, acl_operation::describe, resource_type::topic, entry.topic))
-      response.offsets.push_back({entry.topic, entry.partition, entry.offset, {}});
+    const auto* topic = shard.image->find_topic(entry.topic);
+    if (topic == nullptr || !is_allowed(*r, acl_operation::describe, resource_type::topic, entry.topic)) continue;
+    // Even a restored topic can have other records at that offset: its source and restore point are not recorded.
+    const offset committed = topic->id() == entry.topic_id ? entry.offset : no_offset;
+    if (topic->has(entry.partition)) response.offsets.push_back({entry.topic, entry.partition, committed, {}});
   }
   r->respond(response);
 }

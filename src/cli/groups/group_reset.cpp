@@ -67,6 +67,7 @@ moved_offsets partitions_to_move(context& ctx, const reset_options& o, const res
   if (target.to == reset_target::kind::checkpoint) {
     auto found = moves_to_checkpoint(ctx.client(), o.name, target.value, committed, selection);
     ctx.note("offsets of the checkpoint of " + format_time(found.checkpoint_ms));
+    for (const auto& text : found.warnings) ctx.note("Skipped: " + text);
     return std::move(found.moves);
   }
   if (o.from_file.empty()) return partitions_to_reset(ctx.client(), committed, selection);
@@ -82,10 +83,11 @@ cell known(offset at) { return at.value() < 0 ? cell{} : cell{at.value()}; }
 
 void print_moves(context& ctx, const reset_options& o, const moved_offsets& all) {
   if (o.do_export) return context::print(format_offsets_file(planned_offsets(all)));
+  const char* without_target = o.to_checkpoint.empty() ? "nothing committed to shift" : "topic was replaced";
   table rows({{"topic"}, {"partition"}, {"current"}, {"new"}, {"log_start"}, {"log_end"}, {"note"}});
   for (const auto& [tp, m] : all) {
     cell note;
-    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic is gone" : "nothing committed to shift");
+    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic is gone" : without_target);
     if (m.plan && m.plan->is_clamped) note = std::string("moved into the log");
     rows.add({tp.first, std::int64_t{tp.second.value()}, m.in.current ? cell{m.in.current->value()} : cell{},
               m.plan ? cell{m.plan->to.value()} : cell{}, known(m.in.log_start), known(m.in.log_end), note});

@@ -21,6 +21,7 @@ struct reset_preview {
   std::size_t unchanged = 0;
   std::size_t clamped = 0;
   std::size_t members = 0;
+  std::vector<std::string> warnings;
 };
 
 struct reset_request {
@@ -66,7 +67,8 @@ inline json_type describe(tag<reset_preview>) {
                      {field("changes", &T::changes),
                       field("unchanged", &T::unchanged, "Partitions already at the target, or with no offset to shift"),
                       field("clamped", &T::clamped, "Partitions whose target was limited to the log's start or end"),
-                      field("members", &T::members, "Members that must stop before the reset")});
+                      field("members", &T::members, "Members that must stop before the reset"),
+                      field("warnings", &T::warnings, "Why topics are skipped")});
 }
 
 inline json_type describe(tag<reset_request>) {
@@ -130,11 +132,16 @@ reset_preview preview_group_reset(api_call& call, const group_path& path, const 
   if (selection.empty()) {
     for (const auto& [tp, at] : current) call.reserve(2 * group_partition_bytes(tp.first));
   }
-  auto moves = target.to == admin::reset_target::kind::checkpoint
-                   ? admin::moves_to_checkpoint(call.client, path.group, target.value, current, selection).moves
-                   : admin::partitions_to_reset(call.client, current, selection);
-  admin::plan_moves(call.client, target, selection, moves);
   reset_preview preview;
+  admin::moved_offsets moves;
+  if (target.to == admin::reset_target::kind::checkpoint) {
+    auto found = admin::moves_to_checkpoint(call.client, path.group, target.value, current, selection);
+    moves = std::move(found.moves);
+    preview.warnings = std::move(found.warnings);
+  } else {
+    moves = admin::partitions_to_reset(call.client, current, selection);
+  }
+  admin::plan_moves(call.client, target, selection, moves);
   for (const auto& [tp, m] : moves) {
     if (!m.plan) continue;
     if (m.plan->is_clamped) ++preview.clamped;

@@ -34,10 +34,13 @@ export async function resetOffsets(group) {
   formDialog({
     title: 'Reset offsets', submit: 'Reset offsets', size: 'wide',
     async preview(values) {
-      const { changes, unchanged, clamped } =
+      const { changes, unchanged, clamped, warnings } =
         await api.query('groups/{group}/offsets/preview', { group }, previewRequest(values));
+      /** @type {string[]} */
+      const skipped = warnings.map((/** @type {string} */ text) => `Skipped: ${text}.`);
       if (!changes.length) {
-        throw new Error(unchanged ? 'No offset would change.' : 'The group has no committed offsets. Enter a topic.');
+        const cause = unchanged ? 'No offset would change.' : 'The group has no committed offsets. Enter a topic.';
+        throw new Error([cause, ...skipped].join(' '));
       }
       previewed = changes;
       return [
@@ -45,6 +48,7 @@ export async function resetOffsets(group) {
           unchanged > 0 && ` and ${format.number(unchanged)} will not`, '. You can undo this until the group commits.'),
         clamped > 0 && notice('info',
           `The target is outside the log in ${format.count(clamped, 'partition')}, so its start or end is used.`),
+        skipped.map((text) => notice('warning', text)),
         changeTable(changes),
       ];
     },
