@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup_leaders.hpp"
+#include "backup_wait.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "restored_tails.hpp"
@@ -41,15 +42,17 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
-bool is_empty_log(const partition& p) { return p.log().size_bytes() == 0 && p.log().epochs().empty(); }
-
-// An empty log that was on the disk at startup is not lost: the partition may never have had records.
-bool is_replacement_log(const shard_context& shard, const partition& p) {
-  return is_empty_log(p) && shard.storage().find(p.name()) == nullptr;
+elected_log_state elected_state_of(const shard_context& shard, const partition& p) {
+  if (has_backup_plan(p) || has_unfinished_backup_load(shard, p)) return elected_log_state::loading;
+  if (p.log().size_bytes() != 0 || !p.log().epochs().empty()) return elected_log_state::has_records;
+  return shard.storage().find(p.name()) == nullptr ? elected_log_state::missing : elected_log_state::empty;
 }
 
-bool must_wait_for_backup(const shard_context& shard, const partition& p) {
-  return is_replacement_log(shard, p) || has_backup_plan(p) || has_unfinished_backup_load(shard, p);
+backup_wait backup_wait_of(const shard_context& shard, const partition& p, bool awaits_ownership = false) {
+  return decide_backup_wait({.log = elected_state_of(shard, p),
+                             .owner = tiering_pools_of(shard).remote_owner.load(),
+                             .awaits_ownership = awaits_ownership,
+                             .allows_missing = p.log().config().remote_allow_missing_state});
 }
 
 // The coordinator cannot decide such a transaction: it keeps only a producer's latest one, and does not repeat a marker
@@ -81,10 +84,7 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   const auto* load = p.find_attachment<backup_load>();
   if (load != nullptr && load->finished_in == p.epoch()) return false;
   if (p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p)) return false;  // it has led in this epoch
-  // A cluster that was started from copied or older disks must not load the original's later records.
-  const auto owner = tiering_pools_of(shard).remote_owner.load();
-  if (owner == owner_state::other) return false;
-  if (owner != owner_state::owned && !is_empty_log(p) && !must_wait_for_backup(shard, p)) return false;
+  if (!backup_wait_of(shard, p).searches) return false;
   return find_restored_tail(image, p.key()) == nullptr &&
          is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
 }
@@ -94,10 +94,7 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   if (outcome) outcome = co_await load_records(key, epoch);
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr || (!outcome && outcome.error().code == errc::closed)) co_return;
-  // The backup has records, but the ownership of the root is not yet verified.
-  const bool awaits_ownership = !outcome && outcome.error().code == errc::busy && is_empty_log(*p);
-  if (!outcome && (awaits_ownership || must_wait_for_backup(shard_, *p)) &&
-      !p->log().config().remote_allow_missing_state) {
+  if (!outcome && backup_wait_of(shard_, *p, outcome.error().code == errc::busy).retries) {
     if (!has_unfinished_backup_load(shard_, *p))
       co_await store_removal_mark(key, epoch, p->log().log_end_offset() + 1, true);
     co_await reconciler_.report_and_back_off(key, backup_load_failure, outcome.error(), backup_load_advice);
@@ -124,7 +121,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_backup_load();
   if (has_backup_plan(*p)) co_return result<void>();
-  if (shard_.now.steady < store_failing_until_ && !must_wait_for_backup(shard_, *p))
+  if (shard_.now.steady < store_failing_until_ && !backup_wait_of(shard_, *p).ignores_backoff)
     co_return fail(errc::unreachable, "the store has failed for another partition");
   const tier::log_location where{shard_.image->remote_roots(), key.topic_id, {}, key.partition};
   const offset committed = std::min(p->high_watermark(), p->log().log_end_offset());
