@@ -1,5 +1,6 @@
 #include "jackdaw/admin/token_requests.hpp"
 
+#include "common/required_release.hpp"
 #include "jackdaw/protocol/messages/expire_delegation_token.hpp"
 #include "jackdaw/protocol/messages/renew_delegation_token.hpp"
 #include "jackdaw/protocol/messages/revoke_delegation_tokens.hpp"
@@ -71,10 +72,8 @@ std::int32_t revoke_tokens(net::client& client, const std::string& user, bool va
   protocol::revoke_delegation_tokens_request request;
   request.principal = principal;
   request.validate_only = validate_only;
-  auto response = client.call<protocol::revoke_delegation_tokens_response>(request);
-  if (!response && response.error().code == errc::unsupported)
-    throw failure(failure_kind::failed, "revoking a user's delegation tokens requires a Jackdaw release after 0.2.0");
-  const auto answered = need(std::move(response));
+  const auto answered = need_release_after("0.2.0", "revoking a user's delegation tokens",
+                                           client.call<protocol::revoke_delegation_tokens_response>(request));
   if (answered.body.error_code != error_code::none)
     throw refused("failed to revoke delegation tokens", answered.body.error_code, answered.body.error_message);
   return answered.body.token_count;

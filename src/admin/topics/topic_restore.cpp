@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "common/required_release.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
 #include "jackdaw/protocol/messages/restore_topic.hpp"
@@ -41,10 +42,8 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
   request.all_groups = order.all_groups;
   request.allow_incomplete = order.allow_incomplete;
   request.validate_only = validate_only;
-  auto sent = client.call<protocol::restore_topic_response>(request);
-  if (!sent && sent.error().code == errc::unsupported)
-    throw failure(failure_kind::failed, "restoring a topic requires a Jackdaw release after 0.3.0");
-  const auto response = need(std::move(sent));
+  const auto response =
+      need_release_after("0.3.0", "restoring a topic", client.call<protocol::restore_topic_response>(request));
   const auto code = response.body.error_code;
   if (code == protocol::error_code::topic_already_exists) {
     failure exists(failure_kind::already_exists, topic_named(name) + " exists, and a restore never overwrites a topic",

@@ -23,7 +23,7 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
     const auto& skipped = shard_.image->skipped_producer_ids();
     of_log.is_mirror = mirror->is_read_only();
     of_log.foreign = {of_log.is_mirror ? leader_epoch{INT32_MAX} : mirror->promoted_epoch, skipped.first, skipped.end};
-  } else if (topic.restored_epoch() > leader_epoch{0}) {
+  } else if (is_restored_topic(topic)) {
     // The producers of restored batches can still be running, with other sequence numbers for this topic.
     of_log.foreign.below_epoch = topic.restored_epoch();
   }

@@ -26,4 +26,9 @@ T setting(const metadata::image& image, const broker_config& config, std::string
   return setting<T>(config_scope::topic, name, layers_for_topic(image, config, topic));
 }
 
+// Whether a topic restore created the topic.
+inline bool is_restored_topic(const metadata::topic& topic) noexcept {
+  return topic.restored_epoch() > leader_epoch{0};
+}
+
 }  // namespace jackdaw::broker

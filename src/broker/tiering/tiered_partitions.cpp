@@ -7,6 +7,7 @@
 #include "jackdaw/tier/backup.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "leader_reconciler.hpp"
+#include "partitions/topic_settings.hpp"
 #include "remote_leaders.hpp"
 #include "remote_reads.hpp"
 #include "restored_tails.hpp"
@@ -25,9 +26,7 @@ struct backup_hold final : partition_attachment {
 // Another in-sync replica may then have committed records that are not uploaded. After a restore, none has.
 bool lacks_own_uploads(const metadata::image& image, const partition& p) {
   // A topic restore copies its ranges to the cluster's own root.
-  if (find_restored_tail(image, p.key()) != nullptr &&
-      image.find_topic(p.topic_id())->restored_epoch() > leader_epoch{0})
-    return false;
+  if (find_restored_tail(image, p.key()) != nullptr && is_restored_topic(*image.find_topic(p.topic_id()))) return false;
   const auto* remote = image.find_remote_log(p.topic_id(), p.name().partition);
   return remote != nullptr && !remote->ranges.empty() &&
          remote->ranges.back().root.value() >= tier::first_root_of_cluster(image.remote_roots()).value() &&
