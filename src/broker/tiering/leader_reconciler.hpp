@@ -43,8 +43,7 @@ class leader_reconciler {
   task<> restart_log(partition_key key, leader_epoch epoch,
                      unique_function<std::optional<log_truncation>(partition&)> plan);
   // Appends the plan's batches from the log end offset, which is at least its start, and completes the open
-  // transactions that began at or after `completes_from`. Calls `report` before each marker, so that a crash cannot
-  // leave one unreported.
+  // transactions that began at or after `completes_from`. Calls `report` before each marker.
   task<result<void>> load_records(partition_key key, leader_epoch epoch, tier::tail_plan plan, offset completes_from,
                                   marker_report report);
   task<result<void>> read_store(store_read read);
