@@ -12,6 +12,7 @@
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "jackdaw/tier/tail_plan.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -180,8 +181,7 @@ task<result<void>> queue_sweep::find_restore_sources() {
   const auto image = shard_.image;
   for (const auto& [partition, tail] : image->restored_tails()) {
     const auto* topic = image->find_topic(partition.first);
-    if (topic == nullptr || topic->restored_epoch() <= leader_epoch{0} || inspected_restores_.contains(topic->id()))
-      continue;
+    if (topic == nullptr || !is_restored_topic(*topic) || inspected_restores_.contains(topic->id())) continue;
     std::optional<uuid> source;
     const store_job load = [&source, key = tail.key](tier::object_store& store) -> result<void> {
       const auto plan = tier::load_tail_plan(store, key);
