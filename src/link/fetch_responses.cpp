@@ -170,7 +170,7 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   if (batches.empty() && call.own_batch.empty()) {
     p.backoff = {};
     if (mirror.log_end == offset{0}) unrecorded_.insert(key);
-    if (mirror.log_start >= write.wanted_log_start()) return;
+    if (!write.moves_start(mirror)) return;
   }
   out.writes.push_back(std::move(call));
 }

@@ -152,7 +152,7 @@ std::vector<owner_call> fetch_state::take_due(time_point now) {
     p.is_backing_off = false;
     if (std::exchange(p.read_replica, broker_id{}) != broker_id{}) leave_session(call.key, p);
     if (!p.position) continue;
-    if (const auto write = write_for(call.key, p); p.position->log_start < write.wanted_log_start()) call.write = write;
+    if (const auto write = write_for(call.key, p); write.moves_start(*p.position)) call.write = write;
   }
   return calls;
 }

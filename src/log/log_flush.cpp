@@ -9,15 +9,20 @@
 namespace jackdaw::log {
 namespace {
 
-// The repair truncates the log at the first invalid batch, so it must not read the synced ones. If a corrupt header
-// hides where they end, the place is invalid, and only the unsynced batches are truncated.
+// The repair truncates the log at the first invalid batch, so it must not read the synced ones. If the last of them
+// cannot be found, the place is invalid, and only the unsynced batches are truncated.
 result<batch_place> first_unsynced(const segment_view& v, offset recovery_point) {
   if (recovery_point <= v.base) return batch_place{0, 0, v.base};
   if (recovery_point >= v.end) return batch_place{v.size_bytes, 0, v.end};
   const auto place = find_batch(v, recovery_point, wait_mode::may_wait);
-  if (!place && place.error().code != errc::corrupt) return place.error();
-  return place ? batch_place{(*place)->position, 0, std::min((*place)->base, recovery_point)}
-               : batch_place{0, 0, recovery_point};
+  if (place) return batch_place{(*place)->position, 0, std::min((*place)->base, recovery_point)};
+  const auto from =
+      place.error().code == errc::corrupt ? scan_start_for(v, recovery_point - 1, wait_mode::may_wait) : place.error();
+  if (!from) return from.error();
+  const auto end =
+      find_valid_batch(*v.log_file, std::max<std::uint64_t>(**from, 1) - 1, v.size_bytes, v.base, recovery_point);
+  if (!end) return end.error();
+  return batch_place{end->value_or(0), 0, recovery_point};
 }
 
 }  // namespace

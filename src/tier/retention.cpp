@@ -18,6 +18,7 @@ std::int64_t local_only_bytes(const log::local_segment& segment, const metadata:
 struct expiry_walk {
   const topic_config& config;
   timestamp_ms now;
+  offset limit;
   metadata::advance_start change;
   std::int64_t bytes_left = 0;
   const char* reason = "log_start_offset";
@@ -29,7 +30,7 @@ struct expiry_walk {
 
   bool expire(offset end, std::int64_t bytes, std::optional<timestamp_ms> newest) {
     const bool is_old = limits_time() && newest && add_ms(*newest, config.retention_ms) < now;
-    if (end > change.start && !is_old && !reaches_size_limit(bytes_left - bytes)) return false;
+    if (end > change.start && (end > limit || (!is_old && !reaches_size_limit(bytes_left - bytes)))) return false;
     if (end > change.start) reason = is_old ? "retention.ms" : "retention.bytes";
     change.start = std::max(change.start, end);
     bytes_left -= bytes;
@@ -93,7 +94,7 @@ offset required_start(const metadata::remote_log& remote, const local_view& loca
 
 expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path& manifests, const local_view& local,
                         const topic_config& config) {
-  expiry_walk walk{config, local.now, {required_start(remote, local)}};
+  expiry_walk walk{config, local.now, local.retention_below, {required_start(remote, local)}};
   for (const auto& range : remote.ranges) walk.bytes_left += range.size_bytes;
   for (const auto& segment : local.segments) walk.bytes_left += local_only_bytes(segment, remote);
 

@@ -2,6 +2,7 @@
 """A link continues, and reports its true state, when the source deletes records first, throttles or redirects it."""
 import tempfile
 import threading
+import time
 import unittest
 
 import tiered
@@ -48,8 +49,11 @@ class Skips(LinkTest):
         target.link_to(source)
         for topic in topics:
             self.assert_mirrored(source, target, topic)
+        self.assert_mirrored(source, target, 'expired')
+        time.sleep(0.3)   # several rounds of retention
+        self.assertEqual(target.bounds('expired'), (0, 5), 'the source still has these records')
+        source.delete_records('expired', 5)
         self.wait_for(target, lambda: target.bounds('expired'), (5, 5))
-        self.assertEqual(source.bounds('expired'), (0, 5))
         target.stop()
         for topic in topics:
             source.write(topic, numbers(10, 20))

@@ -18,6 +18,7 @@ struct mirror_position {
   offset log_end;
   leader_epoch last_epoch;     // of the last record; -1 if the log is empty
   bool is_backlogged = false;  // the followers or the disk must catch up first
+  offset source_log_start{0};  // of the last write to this leader
   bool operator==(const mirror_position&) const = default;
 };
 
@@ -29,6 +30,10 @@ struct mirror_write {
   std::optional<offset> keep_from{};
 
   offset wanted_log_start() const noexcept { return std::min(source_log_start, keep_from.value_or(source_log_start)); }
+  // Whether the write is needed without batches. The source's log start offset limits a protected mirror's retention.
+  bool moves_start(const mirror_position& at) const noexcept {
+    return at.log_start < wanted_log_start() || (keep_from && at.source_log_start < source_log_start);
+  }
 };
 
 struct mirror_outcome {

@@ -24,10 +24,10 @@ struct backup_removal_rules {
 
 // To be applied in the order of the fields. An entry without its mark could later match a newer mark.
 struct backup_removal {
-  std::vector<queued_deletion> to_mark{};   // each needs a range mark, and then its entry
-  std::vector<queued_deletion> to_queue{};  // for range marks that lack an entry, such as those of release 0.3.0
+  std::vector<queued_deletion> to_mark{};  // each needs a range mark, and then its entry
   std::vector<std::string> objects{};
-  std::set<std::string> kept_chains{};  // for messages
+  std::vector<queued_deletion> to_queue{};  // for range marks that lack an entry, such as those of release 0.3.0
+  std::set<std::string> kept_chains{};      // for messages
 };
 
 // Lists the partition under the last root of `where`. Blocks on the store.

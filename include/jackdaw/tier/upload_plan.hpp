@@ -33,7 +33,8 @@ struct local_view {
   offset last_stable;
   offset high_watermark;
   timestamp_ms now;
-  offset source_start{0};  // of a mirror: its source has deleted the records below this offset
+  offset source_start{0};             // of a mirror: its source has deleted the records below this offset
+  offset retention_below{INT64_MAX};  // no segment that ends above it expires
 };
 
 struct upload_plan {

@@ -17,6 +17,11 @@ namespace {
 
 constexpr std::int64_t mirror_backlog_bytes = 8 << 20;
 
+struct source_progress final : partition_attachment {
+  leader_epoch epoch;  // of this leader
+  offset log_start{0};
+};
+
 link::mirror_position mirror_position_of(const partition& p) {
   const offset end = p.log().log_end_offset();
   const bool is_behind = p.high_watermark() < end && p.readers().unseen.total() > mirror_backlog_bytes;
@@ -26,7 +31,8 @@ link::mirror_position mirror_position_of(const partition& p) {
           .last_stable = p.last_stable_offset(),
           .log_end = end,
           .last_epoch = p.last_record_epoch(),
-          .is_backlogged = is_behind || !p.may_start(operation::roll)};
+          .is_backlogged = is_behind || !p.may_start(operation::roll),
+          .source_log_start = known_source_start(p)};
 }
 
 // The epoch history does not cover a transaction's first records if they were deleted. Its producer then shows its
@@ -40,6 +46,11 @@ bool began_in_source(const log::partition_log& log, const log::producer_descript
 }
 
 }  // namespace
+
+offset known_source_start(const partition& p) {
+  const auto* known = p.find_attachment<source_progress>();
+  return known != nullptr && known->epoch == p.epoch() ? known->log_start : offset{0};
+}
 
 partition* mirror_appends::find_led(const partition_key& key) {
   if (!metadata::is_read_only_mirror(*shard_.image, key.topic_id)) return nullptr;
@@ -61,6 +72,11 @@ link::mirror_outcome mirror_appends::append(const partition_key& key, const link
   const bool applies = is_mirroring && p->may_start(operation::append) && p->log().log_end_offset() == write.from;
   const bool is_appended = applies && (write.batches.empty() || append_mirrored(*p, write, outcome.problem));
   if (is_appended) advance_log_start(*p, write.wanted_log_start());
+  if (is_appended && write.keep_from) {
+    auto& known = p->attachment<source_progress>();
+    known.epoch = p->epoch();
+    known.log_start = write.source_log_start;
+  }
   outcome.position = mirror_position_of(*p);
   // A busy log needs a backoff. Without one, an idle source would never repeat a response that had no records.
   const offset end = outcome.position->log_end;
@@ -194,9 +210,8 @@ bool mirror_appends::leave_gap(partition& p, bytes_view batches, offset source_s
   if (skipped <= 0) return true;
   if (const auto absent = find_absent_follower(shard_, p)) {
     problem = fmt::format(
-        "waiting for the replica on broker {}, which may hold some of the skipped offsets; start that broker, or "
-        "reassign the "
-        "partition",
+        "waiting for the replica on broker {}, which may hold some of the skipped offsets; start that broker or "
+        "reassign the partition, before the source deletes more records",
         absent->value());
     return false;
   }

@@ -9,6 +9,9 @@
 
 namespace jackdaw::broker {
 
+// The source's log start offset, as far as this leader of a protected mirror knows it; otherwise 0.
+offset known_source_start(const partition& p);
+
 class mirror_appends {
  public:
   mirror_appends(shard_context& shard, partition_store& partitions) : shard_(shard), partitions_(partitions) {}

@@ -84,6 +84,9 @@ void mirror_partitions::limit(const partition& p, deletion_limits& limits) const
   const auto& log = p.log();
   if (p.is_mirror() && log.log_start_offset() == log.log_end_offset() && log.epochs().latest() >= applied_fork_epoch(p))
     limits.keeps_last_epoch = true;
+  // Other segment boundaries or outdated configs must not make retention delete records that the source still has.
+  if (p.is_mirror())
+    limits.retention_below = std::min(limits.retention_below, std::max(log.log_start_offset(), known_source_start(p)));
 }
 
 // ---- promotion

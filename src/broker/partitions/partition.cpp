@@ -326,7 +326,7 @@ bool partition::update_log_start() {
 partition::maintenance::~maintenance() {
   JD_ASSERT(p_.log().log_end_offset() == end_, p_.log().log_end_offset().value(), end_.value(), p_.name_.topic);
   if (p_.log().log_start_offset() != start_) p_.host_.on_offsets_changed(p_);
-  if (p_.log().wants_flush() || p_.log().needs_repair()) p_.host_.make_durable(p_);
+  if (p_.log().wants_flush() || (p_.log().needs_repair() && !needed_repair_)) p_.host_.make_durable(p_);
 }
 
 task<result<void>> partition::truncate(log_lease lease, log_truncation wanted) {

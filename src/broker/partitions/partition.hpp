@@ -238,7 +238,11 @@ class partition {
 
   class maintenance {
    public:
-    explicit maintenance(partition& p) : p_(p), start_(p.log().log_start_offset()), end_(p.log().log_end_offset()) {}
+    explicit maintenance(partition& p)
+        : p_(p),
+          start_(p.log().log_start_offset()),
+          end_(p.log().log_end_offset()),
+          needed_repair_(p.log().needs_repair()) {}
     maintenance(const maintenance&) = delete;
     maintenance& operator=(const maintenance&) = delete;
     ~maintenance();
@@ -247,6 +251,7 @@ class partition {
     partition& p_;
     offset start_;
     offset end_;
+    bool needed_repair_;
   };
 
   template <class T>

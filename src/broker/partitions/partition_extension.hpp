@@ -20,9 +20,10 @@ struct append_item;
 
 // What a log must keep. An extension only tightens these.
 struct deletion_limits {
-  bool keeps_segments = false;       // retention and compaction skip the log
-  bool keeps_last_epoch = false;     // even if it has no records
-  offset removals_below{INT64_MAX};  // compaction keeps the tombstones and transaction markers from this offset on
+  bool keeps_segments = false;        // retention and compaction skip the log
+  bool keeps_last_epoch = false;      // even if it has no records
+  offset retention_below{INT64_MAX};  // retention keeps the segments that end above this offset
+  offset removals_below{INT64_MAX};   // compaction keeps the tombstones and transaction markers from this offset on
 };
 
 class partition_extension {

@@ -28,8 +28,7 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
     of_log.foreign.below_epoch = topic.restored_epoch();
   }
   if (of_log.is_mirror && !has_protected_records(*shard_.image, shard_.config(), topic.name())) {
-    // Only the source's log start offset deletes records. Other segment boundaries or outdated configs would make local
-    // retention delete records that the source still has. A protected mirror ignores that offset, so it needs its own.
+    // Only the source's log start offset deletes records. For a protected mirror, it only limits the retention.
     of_log.local_retention_ms = of_log.effective_local_retention_ms();
     of_log.local_retention_bytes = of_log.effective_local_retention_bytes();
     of_log.retention_ms = of_log.retention_bytes = -1;

@@ -74,12 +74,13 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
       report_kept_range(*led, range, missing_before);
     if (outcome) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
   }
-  for (const auto& range : removal.to_queue) {
-    if (outcome && !led->has_ended) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
-  }
   if (led->has_ended) co_return fail(errc::closed, "the leadership has ended");
   const std::string reason = "backup is expired or replaced";
   if (outcome) outcome = co_await remove_objects(led->shard, std::move(removal.objects), reason);
+  // These come last, because a full store must not prevent the deletion.
+  for (const auto& range : removal.to_queue) {
+    if (outcome && !led->has_ended) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
+  }
   if (outcome) led->state.deleted(deletion);
   co_return outcome;
 }

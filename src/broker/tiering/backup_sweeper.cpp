@@ -98,7 +98,7 @@ task<result<void>> backup_sweeper::sweep() {
   auto outcome = co_await queue.run();
   if (!outcome) co_return outcome;
   listed_undo_ms_ = undo_ms;
-  counters.waiting_record_bytes = queue.waiting_bytes;
+  counters.waiting_record_bytes = undo_ms > 0 ? queue.waiting_bytes : 0;
   const auto roots = shard_.image->remote_roots();
   for (const auto& root : roots) {
     if (outcome && may_delete_backups(shard_, root))

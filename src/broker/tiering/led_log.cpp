@@ -32,7 +32,8 @@ tier::local_view led_log::view_of(const broker::partition& p) const {
           .last_stable = p.last_stable_offset(),
           .high_watermark = p.high_watermark(),
           .now = shard.now.wall,
-          .source_start = p.source_start()};
+          .source_start = p.source_start(),
+          .retention_below = p.limits().retention_below};
 }
 
 void led_log::request_sweep(offset from) {

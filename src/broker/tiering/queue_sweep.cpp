@@ -156,6 +156,7 @@ task<result<void>> queue_sweep::keep_waiting(tier::queued_deletion entry) {
   const std::string reason = "backup is in use again";
   if (!is_obsolete_backup(shard_, entry.backup_root, entry.topic))
     co_return co_await remove_entries(entries(1, entry), reason);
+  if (!deletion_schedule_of(shard_).has_undo_period()) co_return result<void>();  // saves a listing at each sweep
   const auto size = co_await measure_objects(shard_, tier::backup_prefix(entry.backup_root, entry.topic));
   if (!size) co_return size.error();
   waiting_bytes += *size;

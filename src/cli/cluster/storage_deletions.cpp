@@ -30,6 +30,7 @@ struct waiting_topic {
   std::int64_t size_bytes = 0;
   std::optional<timestamp_ms> since;  // of the oldest entry
   bool is_backup_queued = false;
+  bool may_have_lost_records = false;
   bool lacks_backup_entry = false;  // the topic was deleted after the last sweep
 };
 using waiting_topics = std::map<uuid, waiting_topic>;
@@ -72,6 +73,7 @@ waiting_topics list_waiting_topics(tier::object_store& bucket, const std::string
     auto& topic = found[entry->topic];
     topic.since = std::min(topic.since.value_or(object.modified), object.modified);
     topic.size_bytes += entry->size_bytes;
+    if (entry->wait == tier::deletion_wait::grace && !entry->is_whole_backup()) topic.may_have_lost_records = true;
     topic.is_backup_queued = topic.is_backup_queued || entry->is_whole_backup();
     return true;
   }));
@@ -114,6 +116,11 @@ void request_purge(context& ctx, const storage_deletions_options& o) {
   }
   ctx.print(waiting_topic_rows(topics));
   if (topics.empty()) return;
+  for (const auto& [id, topic] : topics) {
+    if (!topic.may_have_lost_records) continue;
+    ctx.note(fmt::format("warning: the objects of topic {} may be the only copy of records that its log has lost",
+                         topic.name.empty() ? to_string(id) : topic.name));
+  }
   if (!o.yes) {
     const auto is_confirmed = confirm("These objects will be deleted permanently, and cannot be restored. Continue?");
     if (!is_confirmed) throw usage("this permanently deletes records; add --yes to confirm");

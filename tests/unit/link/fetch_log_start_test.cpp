@@ -13,7 +13,7 @@ class link_log_start : public link_fetching {
     now_ += seconds(1);
     offset start{0};
     for (const auto& call : state_.take_due(now_)) {
-      if (call.write) start = std::max(start, call.write->source_log_start);
+      if (call.write) start = std::max(start, call.write->wanted_log_start());
     }
     mirror_ends_at(10);
     return start;

@@ -220,17 +220,21 @@ TEST_F(flush_test, a_job_from_before_the_repair_moves_nothing) {
   EXPECT_EQ(log->recovery_point(), offset{2});
 }
 
-TEST_F(flush_test, repair_keeps_the_records_after_a_corrupt_synced_batch) {
+TEST_F(flush_test, repair_keeps_the_records_after_corrupt_synced_batches) {
   config.index_interval_bytes = 4096;
   reconfigure();
   for (int i = 0; i < 3; ++i) put(2, "a");
   flush();
-  put(2, "b");
-  fail_flush();
-  disk.set_syncs_fail(false);
-  disk.flip_bit(first_log_path(), 70, 1);
-  repair();
-  EXPECT_EQ(log->log_end_offset(), offset{8});
+  const auto batch_bytes = log->size_bytes() / 3;
+  for (const std::size_t position : {std::size_t{70}, batch_bytes + protocol::batch_field::length}) {
+    const offset end{put(2, "b") + 2};
+    fail_flush();
+    disk.set_syncs_fail(false);
+    disk.flip_bit(first_log_path(), position, 1);
+    repair();
+    EXPECT_FALSE(log->needs_repair());
+    EXPECT_EQ(log->log_end_offset(), end);
+  }
 }
 
 TEST_F(flush_test, what_the_disk_gives_back_wrong_is_cut) {

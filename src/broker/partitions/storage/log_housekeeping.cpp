@@ -33,7 +33,7 @@ task<> log_housekeeping::apply_retention_to_all() {
     if (!p.may_start(operation::retention) || p.limits().keeps_segments) return;
     logs.push_back(p.key());
     p.maintain([this](log::partition_log& log) { static_cast<void>(log.roll_if_old(shard_.now.wall)); });
-    auto job = p.log().prepare_retention(p.high_watermark(), shard_.now.wall);
+    auto job = p.log().prepare_retention(std::min(p.high_watermark(), p.limits().retention_below), shard_.now.wall);
     if (!job.needs_disk()) return apply_retention(p, job);
     to_read.push_back({log_lease(p, operation::retention), std::move(job)});
   });
