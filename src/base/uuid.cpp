@@ -2,47 +2,28 @@
 
 #include <array>
 
-#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/base64.hpp"
+#include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/base/guid.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/random.hpp"
 
 namespace jackdaw {
-namespace {
-
-constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr std::size_t text_size = 22;
-
-// The 6 bits that stand at `index` of 22; the last character holds 2 bits and 4 zeros.
-unsigned six_bits(const uuid& id, std::size_t index) {
-  JD_ASSERT(index < text_size, index);
-  const int shift = 128 - 6 * static_cast<int>(index + 1);
-  const auto all = (static_cast<unsigned __int128>(id.high) << 64) | id.low;
-  return static_cast<unsigned>(shift >= 0 ? (all >> shift) & 63 : (all << -shift) & 63);
-}
-
-}  // namespace
 
 std::string to_string(const uuid& id) {
-  std::string text(text_size, '\0');
-  for (std::size_t i = 0; i < text_size; ++i) text[i] = alphabet[six_bits(id, i)];
-  return text;
+  std::array<std::byte, 16> bytes{};
+  store_be(bytes.data(), id.high);
+  store_be(bytes.data() + 8, id.low);
+  return to_base64url(as_text(bytes));
 }
 
 std::optional<uuid> parse_uuid(std::string_view text) {
-  if (text.size() != text_size) return std::nullopt;
-  unsigned __int128 all = 0;
-  for (std::size_t i = 0; i < text_size; ++i) {
-    const auto digit = alphabet.find(text[i]);
-    if (digit == std::string_view::npos) return std::nullopt;
-    if (i + 1 < text_size) {
-      all = (all << 6) | digit;
-    } else {
-      if ((digit & 15) != 0) return std::nullopt;
-      all = (all << 2) | (digit >> 4);
-    }
-  }
-  return uuid{static_cast<std::uint64_t>(all >> 64), static_cast<std::uint64_t>(all)};
+  const auto bytes = from_base64url(text);
+  // An ID has exactly one text form.
+  if (!bytes || bytes->size() != 16 || to_base64url(*bytes) != text) return std::nullopt;
+  const std::byte* at = as_bytes(*bytes).data();
+  return uuid{load_be<std::uint64_t>(at), load_be<std::uint64_t>(at + 8)};
 }
 
 std::string guid_text(const uuid& id) {
@@ -55,7 +36,7 @@ uuid random_uuid(random_source& random) {
     uuid id{random.next(), random.next()};
     id.high = (id.high & ~0xf000ULL) | 0x4000ULL;
     id.low = (id.low & ~(3ULL << 62)) | (2ULL << 62);
-    if (alphabet[six_bits(id, 0)] != '-') return id;
+    if (!to_string(id).starts_with('-')) return id;
   }
 }
 

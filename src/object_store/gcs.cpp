@@ -7,9 +7,9 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include "credential_files.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/free_by.hpp"
 #include "jackdaw/disk/whole_file.hpp"
-#include "jackdaw/security/base64.hpp"
 
 namespace jackdaw::store {
 namespace {
@@ -28,14 +28,6 @@ std::string string_at(const boost::json::value& document, std::string_view point
   boost::system::error_code ignored;
   const auto* value = document.find_pointer(pointer, ignored);
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
-std::string jwt_part(std::string_view bytes) {
-  auto text = security::to_base64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
 }
 
 result<std::string> sign_rs256(const std::string& pem, const std::string& text) {
@@ -64,10 +56,11 @@ result<std::string> exchange_signed_jwt(http_pool& http, const boost::json::valu
   const boost::json::object header{{"alg", "RS256"}, {"typ", "JWT"}, {"kid", string_at(key, "/private_key_id")}};
   const boost::json::object claims{
       {"iss", string_at(key, "/client_email")}, {"scope", gcs_scope}, {"aud", url}, {"iat", now}, {"exp", now + 3600}};
-  const auto payload = jwt_part(boost::json::serialize(header)) + '.' + jwt_part(boost::json::serialize(claims));
+  const auto payload =
+      to_base64url(boost::json::serialize(header)) + '.' + to_base64url(boost::json::serialize(claims));
   const auto signature = sign_rs256(string_at(key, "/private_key"), payload);
   if (!signature) return signature.error();
-  const auto jwt = payload + '.' + jwt_part(*signature);
+  const auto jwt = payload + '.' + to_base64url(*signature);
   return post_form(http, *server, {{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", jwt}},
                    jwt);
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::protocol {
@@ -67,19 +68,6 @@ void json_printer::value(std::string_view text) {
   text_ += '"';
 }
 
-void json_printer::value(bytes_view bytes) {
-  constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  separate();
-  text_ += '"';
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    const std::size_t left = std::min<std::size_t>(3, bytes.size() - i);
-    std::uint32_t group = 0;
-    for (std::size_t k = 0; k < 3; ++k) {
-      group = (group << 8) | (k < left ? std::to_integer<std::uint32_t>(bytes[i + k]) : 0);
-    }
-    for (std::size_t k = 0; k < 4; ++k) text_ += k <= left ? alphabet[(group >> (18 - 6 * k)) & 63] : '=';
-  }
-  text_ += '"';
-}
+void json_printer::value(bytes_view bytes) { item('"' + to_base64(as_text(bytes)) + '"'); }
 
 }  // namespace jackdaw::protocol

@@ -1,7 +1,6 @@
 #include "readable_text.hpp"
 
 #include <fmt/format.h>
-#include <google/protobuf/stubs/strutil.h>
 
 #include <algorithm>
 #include <boost/multiprecision/cpp_int.hpp>
@@ -70,18 +69,9 @@ std::optional<std::int64_t> utc_offset_seconds(std::string_view text) {
 
 }  // namespace
 
-std::string base64_text(bytes_view bytes) {
-  std::string text;
-  const auto raw = as_text(bytes);
-  if (!raw.empty()) google::protobuf::Base64Escape({raw.data(), raw.size()}, &text);
-  return text;
-}
-
-// The decoder skips white space and needs no padding, so it would accept most plain text. Encoding again detects that.
 std::optional<std::string> parse_base64(std::string_view text) {
-  std::string bytes;
-  if (!text.empty() && !google::protobuf::Base64Unescape({text.data(), text.size()}, &bytes)) return std::nullopt;
-  if (base64_text(as_bytes(bytes)) != text) return std::nullopt;
+  auto bytes = from_base64(text);
+  if (bytes && to_base64(*bytes) != text) return std::nullopt;
   return bytes;
 }
 

@@ -7,13 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/result.hpp"
 
 namespace jackdaw::schema {
 
-std::string base64_text(bytes_view bytes);
-// Accepts only the text that base64_text returns, so that plain text is rarely mistaken for base64.
+// Accepts only the text that to_base64 returns, so that plain text is rarely mistaken for base64.
 std::optional<std::string> parse_base64(std::string_view text);
 
 // Conversion between binary and decimal digits takes quadratic time, so the size is bounded. This allows 1,232 digits.

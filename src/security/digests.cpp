@@ -3,7 +3,6 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <algorithm>
 
 #include <array>
 
@@ -38,37 +37,6 @@ std::string hmac_of(scram_mechanism mechanism, std::string_view key, std::string
                           out.data(), &size);
   JD_ASSERT(made != nullptr, static_cast<int>(mechanism));
   return {reinterpret_cast<const char*>(out.data()), size};
-}
-
-std::string to_base64(std::string_view bytes) {
-  std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0');  // the encoder ends with a zero
-  const int size =
-      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()), bytes_of(bytes), static_cast<int>(bytes.size()));
-  out.resize(static_cast<std::size_t>(size));
-  return out;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  // The decoder skips blanks at both ends, which belong to no base64 here.
-  if (!text.empty() && (text.front() <= ' ' || text.back() <= ' ')) return std::nullopt;
-  std::string out(text.size() / 4 * 3, '\0');
-  const int size =
-      EVP_DecodeBlock(reinterpret_cast<unsigned char*>(out.data()), bytes_of(text), static_cast<int>(text.size()));
-  if (size < 0) return std::nullopt;
-  std::size_t padding = 0;
-  while (padding < text.size() && text[text.size() - 1 - padding] == '=') ++padding;
-  if (padding > 2) return std::nullopt;
-  out.resize(static_cast<std::size_t>(size) - padding);
-  return out;
-}
-
-std::optional<std::string> from_base64url(std::string_view text) {
-  std::string plain(text);
-  std::replace(plain.begin(), plain.end(), '-', '+');
-  std::replace(plain.begin(), plain.end(), '_', '/');
-  while (plain.size() % 4 != 0) plain += '=';
-  return from_base64(plain);
 }
 
 bool are_same_secrets(std::string_view a, std::string_view b) noexcept {

@@ -15,9 +15,6 @@ namespace jackdaw::security {
 std::string hash_of(metadata::scram_mechanism mechanism, std::string_view text);
 std::string hmac_of(metadata::scram_mechanism mechanism, std::string_view key, std::string_view text);
 
-// Of web tokens and their keys: without padding, and with - and _ (RFC 4648, 5).
-std::optional<std::string> from_base64url(std::string_view text);
-
 // Takes as long whatever differs, so that nobody finds a secret letter by letter. Lengths may show.
 bool are_same_secrets(std::string_view a, std::string_view b) noexcept;
 

@@ -1,14 +1,11 @@
-// Base64 with the standard alphabet and padding (RFC 4648).
+// Makes the base64 functions available as security::to_base64 and security::from_base64.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
+#include "jackdaw/base/base64.hpp"
 
 namespace jackdaw::security {
 
-std::string to_base64(std::string_view bytes);
-// Nothing if the text is invalid or lacks its padding.
-std::optional<std::string> from_base64(std::string_view text);
+using jackdaw::from_base64;
+using jackdaw::to_base64;
 
 }  // namespace jackdaw::security

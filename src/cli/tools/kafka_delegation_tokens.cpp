@@ -4,21 +4,19 @@
 #include <boost/algorithm/string/trim.hpp>
 #include <ctime>
 
-#include <boost/beast/core/detail/base64.hpp>
 #include "given_flags.hpp"
 #include "jackdaw/admin/token_requests.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/security/token.hpp"
 
 namespace jackdaw::cli::kafka_delegation_tokens {
 namespace {
 
-// The reverse of security::password_of_token; nothing for a text that is no base64.
+// The reverse of security::password_of_token, with any amount of padding. Nothing if the text is empty or invalid.
 std::optional<std::string> hmac_of_password(std::string_view password) {
-  std::string hmac(password.size(), '\0');
-  const auto [written, read] = boost::beast::detail::base64::decode(hmac.data(), password.data(), password.size());
-  if (written == 0 || password.find_first_not_of('=', read) != std::string_view::npos) return std::nullopt;
-  hmac.resize(written);
-  return hmac;
+  password = password.substr(0, password.find_last_not_of('=') + 1);
+  if (password.empty() || password.find_first_of("-_") != std::string_view::npos) return std::nullopt;
+  return from_base64url(password);
 }
 
 std::vector<token_principal> principals_of(const given_flags& given, std::string_view name) {

@@ -193,7 +193,7 @@ result<std::int64_t> parse_readable_integer(const readable_type& as, std::string
 std::optional<std::string> readable_bytes(const readable_type& as, bytes_view bytes) {
   if (as.kind == readable_kind::decimal) return decimal_text(bytes, as.scale);
   if (as.kind == readable_kind::uuid) return uuid_text_of(bytes);
-  if (as.kind != readable_kind::duration) return base64_text(bytes);
+  if (as.kind != readable_kind::duration) return to_base64(as_text(bytes));
   duration_fields fields{};
   std::memcpy(fields.data(), bytes.data(), sizeof fields);
   return iso_duration_text({fields[0], fields[1], split_time_of(fields[2], as.scale)});

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 #include <google/protobuf/descriptor.pb.h>
-#include <google/protobuf/stubs/strutil.h>
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver.h>
 #include <google/protobuf/util/type_resolver_util.h>
@@ -9,6 +8,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/schema/schema.hpp"
 #include "protobuf/extent.hpp"
 #include "protobuf/file_comparison.hpp"
@@ -133,9 +133,7 @@ result<std::string> protobuf_schema::formatted(std::string_view format) const {
     types_.file->CopyTo(&description);
     if (types_.has_substitutes) restore_written_names(description);
     description.set_name("default");
-    std::string base64;
-    pb::Base64Escape(description.SerializeAsString(), &base64);
-    return base64;
+    return to_base64(description.SerializeAsString());
   }
   if (format != "ignore_extensions") return canonical_;
   const auto read = read_source(canonical_, "The Protobuf schema");

@@ -97,7 +97,7 @@ std::string scalar_json(const wire_field& value) {
   }
 }
 
-std::string base64_json(std::string_view bytes) { return '"' + base64_text(as_bytes(bytes)) + '"'; }
+std::string base64_json(std::string_view bytes) { return '"' + to_base64(bytes) + '"'; }
 
 std::optional<std::uint64_t> parse_scalar_bits(const scalar_field& field, const json_schema::json_value& json) {
   if (const bool* truth = json.boolean()) return parse_number_bits(field, *truth ? "true" : "false");

@@ -5,10 +5,10 @@
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/stubs/strutil.h>
 
 #include <algorithm>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/schema/schema.hpp"
 #include "protobuf/extent.hpp"
 #include "protobuf/options.hpp"
@@ -119,9 +119,8 @@ void join_extensions(const pb::DescriptorProto& type, continuations& continued) 
 result<std::unique_ptr<source>> read_description(std::string_view base64, std::string_view name,
                                                  text_locations wanted) {
   pb::FileDescriptorProto file;
-  std::string bytes;
-  if (!pb::Base64Unescape(pb::StringPiece(base64.data(), base64.size()), &bytes) ||
-      !file.ParsePartialFromString(bytes) || !file.IsInitialized()) {
+  const auto bytes = from_base64url(base64);
+  if (!bytes || !file.ParsePartialFromString(*bytes) || !file.IsInitialized()) {
     return fail(errc::invalid_argument,
                 fmt::format("{} is neither .proto source nor a base64-encoded FileDescriptorProto.", name));
   }

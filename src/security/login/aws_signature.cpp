@@ -91,12 +91,8 @@ std::string msk_iam_payload(const msk_identity& identity, std::string_view host,
 std::string msk_iam_token(const msk_identity& identity, timestamp_ms now) {
   // The URL is only signed. Nothing connects to this host.
   const auto host = "kafka." + std::string(identity.region) + ".amazonaws.com";
-  auto token = to_base64("https://" + host + "/?" + aws_query(presigned_msk_connect(identity, host, now)) +
-                         "&User-Agent=jackdaw-link");
-  std::ranges::replace(token, '+', '-');
-  std::ranges::replace(token, '/', '_');
-  std::erase(token, '=');
-  return token;
+  return to_base64url("https://" + host + "/?" + aws_query(presigned_msk_connect(identity, host, now)) +
+                      "&User-Agent=jackdaw-link");
 }
 
 }  // namespace jackdaw::security

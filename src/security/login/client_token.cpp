@@ -36,14 +36,6 @@ boost::json::array list_of(std::string_view text) {
   return items;
 }
 
-std::string for_url(std::string_view bytes) {
-  auto text = to_base64(bytes);
-  while (text.ends_with('=')) text.pop_back();
-  std::replace(text.begin(), text.end(), '+', '-');
-  std::replace(text.begin(), text.end(), '/', '_');
-  return text;
-}
-
 error bad_option(std::string_view name, std::string_view value) {
   return fail(errc::invalid_argument, std::string(name) + "=\"" + std::string(value) + "\" is not an integer");
 }
@@ -77,7 +69,7 @@ result<client_token> make_unsigned_token(const std::map<std::string, std::string
   client_token token{std::string(subject->as_string()), {}};
   claims["iat"] = now.value / ms_per_second;
   claims["exp"] = now.value / ms_per_second + lifetime;
-  token.text = for_url(R"({"alg":"none"})") + '.' + for_url(boost::json::serialize(claims)) + '.';
+  token.text = to_base64url(R"({"alg":"none"})") + '.' + to_base64url(boost::json::serialize(claims)) + '.';
   return token;
 }
 
