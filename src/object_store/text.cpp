@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
-#include <cstring>
 #include <ctime>
+
+#include "jackdaw/base/iso_8601.hpp"
 
 namespace jackdaw::store {
 namespace {
@@ -51,13 +52,14 @@ std::optional<wall_time> parse_http_date(const std::string& text) {
   return wall_time(std::chrono::seconds(::timegm(&fields)));
 }
 
+// Ignores the fraction, and any text but a numeric offset after it, such as "UTC".
 std::optional<wall_time> parse_iso_8601(const std::string& text) {
-  std::tm fields{};
-  const char* rest = ::strptime(text.c_str(), "%FT%T", &fields);
-  if (rest == nullptr) return std::nullopt;
-  std::tm zone{};
-  ::strptime(rest + std::strspn(rest, ".0123456789"), "%z", &zone);
-  return wall_time(std::chrono::seconds(::timegm(&fields) - zone.tm_gmtoff));
+  const auto local = trim(text).substr(0, std::string_view("1970-01-01T00:00:00").size());
+  const auto rest = trim(text).substr(local.size());
+  const auto zone = trim(rest.substr(std::min(rest.find_first_not_of(".0123456789"), rest.size())));
+  const auto at =
+      parse_iso_date_time(std::string(local).append(zone.substr(0, zone.find_first_not_of("+-:0123456789"))));
+  return at ? std::optional(wall_time(std::chrono::seconds(at->time.seconds))) : std::nullopt;
 }
 
 timestamp_ms to_timestamp(std::optional<wall_time> time) {

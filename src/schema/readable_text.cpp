@@ -57,16 +57,6 @@ std::string twos_complement_of(bool is_negative, std::string_view digits) {
   return bytes;
 }
 
-std::optional<std::int64_t> utc_offset_seconds(std::string_view text) {
-  if (text == "Z" || text == "z") return 0;
-  const bool is_negative = remove_sign(text);
-  if (text.size() != 2 && text.size() != 4 && (text.size() != 5 || text[2] != ':')) return std::nullopt;
-  const auto hours = number_of_digits(text.substr(0, 2));
-  const auto minutes = number_of_digits(text.size() == 2 ? "0" : text.substr(text.size() - 2));
-  if (!hours || !minutes || *hours > 23 || *minutes > 59) return std::nullopt;
-  return (*hours * 60 + *minutes) * (is_negative ? -60 : 60);
-}
-
 }  // namespace
 
 std::optional<std::string> parse_base64(std::string_view text) {
@@ -161,43 +151,6 @@ std::optional<std::string> iso_date_time_text(split_time time, int fraction_digi
   const auto date = iso_date_text(days);
   if (!date) return std::nullopt;
   return *date + 'T' + *iso_time_text({time.seconds - days * seconds_in_day, time.nanos}, fraction_digits);
-}
-
-std::optional<std::int64_t> parse_iso_date(std::string_view text) {
-  if (text.size() != 10 || text[4] != '-' || text[7] != '-') return std::nullopt;
-  const auto year = number_of_digits(text.substr(0, 4));
-  const auto month = number_of_digits(text.substr(5, 2));
-  const auto day = number_of_digits(text.substr(8, 2));
-  if (!year || !month || !day) return std::nullopt;
-  const auto date = std::chrono::year{static_cast<int>(*year)} / static_cast<int>(*month) / static_cast<int>(*day);
-  if (!date.ok()) return std::nullopt;
-  return std::chrono::sys_days{date}.time_since_epoch().count();
-}
-
-std::optional<split_time> parse_iso_time(std::string_view text) {
-  if (text.size() < 5 || text[2] != ':') return std::nullopt;
-  if (text.size() > 5 && (text.size() < 8 || text[5] != ':')) return std::nullopt;
-  if (text.size() > 8 && (text.size() == 9 || text.size() > 9 + nano_digits || text[8] != '.')) return std::nullopt;
-  std::string fraction(text.size() > 9 ? text.substr(9) : std::string_view());
-  fraction.resize(nano_digits, '0');
-  const auto hours = number_of_digits(text.substr(0, 2));
-  const auto minutes = number_of_digits(text.substr(3, 2));
-  const auto seconds = number_of_digits(text.size() > 5 ? text.substr(6, 2) : "0");
-  const auto nanos = number_of_digits(fraction);
-  if (!hours || !minutes || !seconds || !nanos || *hours > 23 || *minutes > 59 || *seconds > 59) return std::nullopt;
-  return split_time{*hours * 3600 + *minutes * 60 + *seconds, static_cast<std::int32_t>(*nanos)};
-}
-
-std::optional<parsed_date_time> parse_iso_date_time(std::string_view text) {
-  if (text.size() < 11 || (text[10] != 'T' && text[10] != 't' && text[10] != ' ')) return std::nullopt;
-  const std::string_view clock = text.substr(11);
-  const std::size_t offset_at = clock.find_first_of("Zz+-");
-  const bool has_offset = offset_at != std::string_view::npos;
-  const auto days = parse_iso_date(text.substr(0, 10));
-  const auto time = parse_iso_time(clock.substr(0, offset_at));
-  const auto offset = utc_offset_seconds(has_offset ? clock.substr(offset_at) : "Z");
-  if (!days || !time || !offset) return std::nullopt;
-  return parsed_date_time{{*days * seconds_in_day + time->seconds - *offset, time->nanos}, has_offset};
 }
 
 }  // namespace jackdaw::schema

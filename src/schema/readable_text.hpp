@@ -9,6 +9,7 @@
 
 #include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/iso_8601.hpp"
 #include "jackdaw/base/result.hpp"
 
 namespace jackdaw::schema {
@@ -35,11 +36,6 @@ std::optional<decimal_number> parse_decimal(std::string_view text);
 result<std::string> unscaled_bytes(const decimal_number& number, std::int32_t scale,
                                    std::optional<std::int64_t> precision = std::nullopt);
 
-// Seconds since 1970-01-01T00:00:00 or since midnight, rounded down, and the remaining nanoseconds.
-struct split_time {
-  std::int64_t seconds = 0;
-  std::int32_t nanos = 0;
-};
 // A unit is 10^-fraction_digits seconds: 3 for milliseconds, 9 for nanoseconds.
 split_time split_time_of(std::int64_t units, int fraction_digits);
 // Nothing if the time is not a whole number of units, or if the number exceeds 64 bits.
@@ -49,14 +45,5 @@ std::optional<std::int64_t> time_units_of(split_time time, int fraction_digits);
 std::optional<std::string> iso_date_text(std::int64_t days);                          // "2024-01-31"
 std::optional<std::string> iso_time_text(split_time time, int fraction_digits);       // "09:30:00.000"
 std::optional<std::string> iso_date_time_text(split_time time, int fraction_digits);  // "2024-01-31T09:30:00.000"
-
-struct parsed_date_time {
-  split_time time;  // in UTC if the text has an offset
-  bool has_offset = false;
-};
-std::optional<std::int64_t> parse_iso_date(std::string_view text);  // days since 1970-01-01
-std::optional<split_time> parse_iso_time(std::string_view text);    // The seconds and the fraction are optional.
-// A space may replace the "T". The optional offset is "Z", "+01", "+0100" or "+01:00".
-std::optional<parsed_date_time> parse_iso_date_time(std::string_view text);
 
 }  // namespace jackdaw::schema

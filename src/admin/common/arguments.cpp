@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <limits>
 
+#include "jackdaw/base/iso_8601.hpp"
 #include "jackdaw/base/text.hpp"
 
 namespace jackdaw::admin {
@@ -52,97 +54,16 @@ constexpr unit byte_units[] = {{"", 1},       {"B", 1},    {"k", kibi},  {"K", k
                                {"GiB", gibi}, {"T", tebi}, {"TB", tebi}, {"TiB", tebi}};
 constexpr unit time_units[] = {{"", 1000}, {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};
 
-// Takes an amount of `u` off the front of `text`, if it is one; false when that is too large.
-bool take_amount(std::string_view& text, const unit& u, std::int64_t& sum_ms) {
-  const auto end = text.find_first_not_of("0123456789");
-  if (end == 0 || end == std::string_view::npos || text.substr(end, 1) != u.name) return true;
-  const auto ms = with_unit(text.substr(0, end + 1), std::span(&u, 1));
-  if (!ms || sum_ms > std::numeric_limits<std::int64_t>::max() - *ms) return false;
-  sum_ms += *ms;
-  text.remove_prefix(end + 1);
-  return true;
-}
-
-// What is behind the point of "1.25S", in milliseconds; leaves "1S".
-std::optional<std::int64_t> take_fraction_ms(std::string& seconds) {
-  const auto point = seconds.find_first_of(".,");
-  if (point == std::string::npos) return 0;
-  const auto digits = std::min(seconds.find_first_not_of("0123456789", point + 1), seconds.size()) - point - 1;
-  const auto ms = number<std::int64_t>(seconds.substr(point + 1, digits).append("000").substr(0, 3));
-  if (seconds.substr(point + 1 + digits) != "S") return std::nullopt;
-  seconds.erase(point, digits + 1);
-  return ms;
-}
-
-// ISO 8601 as Kafka's tools take it: days, hours, minutes and seconds.
-std::optional<std::int64_t> iso_duration_ms(std::string_view text) {
-  constexpr unit day{"D", 86'400'000};
-  constexpr unit of_time[] = {{"H", 3'600'000}, {"M", 60'000}, {"S", 1000}};
+// As in Kafka's tools: either case, and a point or a comma, which must follow a digit.
+std::optional<std::int64_t> iso_argument_ms(std::string_view text) {
   std::string upper(text);
-  std::transform(upper.begin(), upper.end(), upper.begin(),
-                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
-  auto fraction = take_fraction_ms(upper);
-  if (!fraction || !upper.starts_with('P') || upper.size() == 1 || upper.ends_with('T')) return std::nullopt;
-  std::string_view rest = std::string_view(upper).substr(1);
-  std::int64_t ms = *fraction;
-  if (!take_amount(rest, day, ms)) return std::nullopt;
-  if (rest.starts_with('T')) {
-    rest.remove_prefix(1);
-    for (const unit& u : of_time)
-      if (!take_amount(rest, u, ms)) return std::nullopt;
-  }
-  return rest.empty() ? std::optional(ms) : std::nullopt;
-}
-
-// "+02:00", "-0530", "Z" or nothing, in minutes.
-std::optional<int> zone_minutes(std::string_view zone) {
-  if (zone.empty() || zone == "Z") return 0;
-  const int sign = zone[0] == '-' ? -1 : 1;
-  if (zone[0] != '+' && zone[0] != '-') return std::nullopt;
-  std::string digits(zone.substr(1));
-  std::erase(digits, ':');
-  const auto value = number<int>(digits);
-  if (digits.size() != 4 || !value) return std::nullopt;
-  return sign * (*value / 100 * 60 + *value % 100);
-}
-
-// YYYY-MM-DD[THH:MM[:SS[.mmm]]][zone].
-std::optional<std::int64_t> calendar_ms(std::string_view text) {
-  const auto field = [&](std::size_t at, std::size_t size) {
-    return at + size <= text.size() ? number<int>(text.substr(at, size)) : std::nullopt;
-  };
-  const auto year = field(0, 4);
-  const auto month = field(5, 2);
-  const auto day = field(8, 2);
-  if (!year || !month || !day || text[4] != '-' || text[7] != '-') return std::nullopt;
-  const std::chrono::year_month_day date{std::chrono::year(*year), std::chrono::month(static_cast<unsigned>(*month)),
-                                         std::chrono::day(static_cast<unsigned>(*day))};
-  if (!date.ok()) return std::nullopt;
-  std::int64_t ms = std::chrono::sys_days(date).time_since_epoch().count() * std::int64_t{86'400'000};
-  if (text.size() == 10) return ms;
-  const auto hour = field(11, 2);
-  const auto minute = field(14, 2);
-  if ((text[10] != 'T' && text[10] != ' ') || !hour || !minute || text[13] != ':' || *hour > 23 || *minute > 59) {
+  for (char& c : upper) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  std::ranges::replace(upper, ',', '.');
+  const auto parsed = parse_iso_duration(upper, iso_syntax::argument);
+  if (!parsed) return std::nullopt;
+  if (const auto point = upper.find('.'); point != std::string::npos && std::isdigit(upper[point - 1]) == 0)
     return std::nullopt;
-  }
-  ms += *hour * 3'600'000 + *minute * 60'000;
-  std::size_t at = 16;
-  if (at < text.size() && text[at] == ':') {
-    const auto second = field(at + 1, 2);
-    if (!second || *second > 60) return std::nullopt;
-    ms += *second * 1000;
-    at += 3;
-  }
-  if (at < text.size() && text[at] == '.') {
-    const auto size = std::min(text.find_first_not_of("0123456789", at + 1), text.size()) - at - 1;
-    const auto fraction = number<int>(std::string(text.substr(at + 1, size)).append("00").substr(0, 3));
-    if (size == 0 || !fraction) return std::nullopt;
-    ms += *fraction;
-    at += 1 + size;
-  }
-  const auto zone = zone_minutes(text.substr(at));
-  if (!zone) return std::nullopt;
-  return ms - *zone * std::int64_t{60'000};
+  return iso_duration_ms(*parsed);
 }
 
 }  // namespace
@@ -196,7 +117,7 @@ result<std::uint64_t> parse_bytes(std::string_view text) {
 
 result<std::int64_t> parse_duration_ms(std::string_view text) {
   auto ms = with_unit(text, time_units);
-  if (!ms) ms = iso_duration_ms(text);
+  if (!ms) ms = iso_argument_ms(text);
   if (!ms) return bad(text, "a duration such as 500ms, 10s, 5m, 2h, 7d or PT1H30M");
   return *ms;
 }
@@ -209,7 +130,8 @@ result<std::int64_t> parse_time_ms(std::string_view text, std::int64_t now_ms) {
     return now_ms - *back;
   }
   if (const auto ms = number<std::int64_t>(text)) return *ms;
-  if (const auto ms = calendar_ms(text)) return *ms;
+  if (const auto at = parse_iso_date_time(text, iso_syntax::argument))
+    return at->time.seconds * 1000 + at->time.nanos / 1'000'000;
   return bad(text, "a time such as 2024-05-01T10:20:30Z, 1714558830000, -1h or now");
 }
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "jackdaw/base/config_lookup.hpp"
-#include "text.hpp"
+#include "jackdaw/base/iso_8601.hpp"
 
 namespace jackdaw {
 namespace {
@@ -16,30 +16,14 @@ std::int32_t bounded(const std::string& name, const config_layers& layers) {
   return std::clamp(setting<std::int32_t>(config_scope::group, "share." + name, layers), least, std::max(least, most));
 }
 
-// The whole milliseconds of a duration PnDTnHnMn.nS, which was checked when it was set.
-std::int64_t iso_duration_ms(std::string_view s) {
-  std::int64_t sum = 0;
-  for (std::size_t at = 0; at < s.size();) {
-    const auto end = s.find_first_not_of("0123456789.", at);
-    if (end == at) {  // P, T
-      ++at;
-      continue;
-    }
-    if (end == std::string_view::npos) break;
-    const auto number = config_text::to_number<double>(s.substr(at, end - at)).value_or(0);
-    const double unit_ms = s[end] == 'D' ? 86'400'000 : s[end] == 'H' ? 3'600'000 : s[end] == 'M' ? 60'000 : 1000;
-    constexpr double most = 9e18;
-    sum = static_cast<std::int64_t>(std::min(most, static_cast<double>(sum) + number * unit_ms));
-    at = end + 1;
-  }
-  return sum;
-}
-
 share_start start_of(const std::string& text) {
   constexpr std::string_view prefix = "by_duration:";
   if (text == "earliest") return {share_start::kind::earliest, 0};
   if (!text.starts_with(prefix)) return {share_start::kind::latest, 0};
-  return {share_start::kind::since, iso_duration_ms(std::string_view(text).substr(prefix.size()))};
+  constexpr std::int64_t ms_max = 9'000'000'000'000'000'000;
+  const auto parsed = parse_iso_duration(std::string_view(text).substr(prefix.size()), iso_syntax::argument);
+  JD_ASSERT(parsed.has_value(), text);  // setting() returns only valid values.
+  return {share_start::kind::since, std::min(iso_duration_ms(*parsed).value_or(ms_max), ms_max)};
 }
 
 }  // namespace

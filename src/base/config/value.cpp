@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/iso_8601.hpp"
 #include "text.hpp"
 
 namespace jackdaw {
@@ -87,30 +88,7 @@ std::string listed(std::string_view values) { return config_text::join(config_te
 
 // PnDTnHnMn.nS, all parts but one may be missing, and the whole must be more than zero.
 bool is_positive_iso_duration(std::string_view s) {
-  if (!s.starts_with('P')) return false;
-  s.remove_prefix(1);
-  bool in_time = false;
-  bool positive = false;
-  bool any = false;
-  std::string_view order = "DTHMS";
-  while (!s.empty()) {
-    if (s.front() == 'T' && !in_time) {
-      in_time = true;
-      any = false;
-      s.remove_prefix(1);
-      continue;
-    }
-    const auto digits = s.find_first_not_of("0123456789.");
-    if (digits == 0 || digits == std::string_view::npos) return false;
-    const auto unit = order.find(s[digits]);
-    if (unit == std::string_view::npos || s[digits] == 'T' || (s[digits] == 'D') == in_time) return false;
-    if (s.substr(0, digits).find('.') != std::string_view::npos && s[digits] != 'S') return false;
-    order.remove_prefix(unit + 1);
-    positive = positive || s.substr(0, digits).find_first_of("123456789") != std::string_view::npos;
-    any = true;
-    s.remove_prefix(digits + 1);
-  }
-  return any && positive;
+  return parse_iso_duration(s, iso_syntax::argument) && s.find_first_of("123456789") != std::string_view::npos;
 }
 
 result<config_value> parse_string(const config_key& key, std::string_view text) {

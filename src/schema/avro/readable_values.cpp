@@ -17,51 +17,7 @@ namespace {
 using duration_fields = std::array<std::uint32_t, 3>;  // months, days, milliseconds
 static_assert(std::endian::native == std::endian::little, "Avro's byte order");
 
-struct iso_duration {
-  std::int64_t months = 0;
-  std::int64_t days = 0;
-  split_time time;
-};
-
 error expected_form(std::string_view form) { return fail(errc::invalid_argument, fmt::format("expected {}", form)); }
-
-// Removes a component such as "12D" and returns its number, or 0 if the text does not start with that component.
-std::int64_t take_component(std::string_view& text, char unit) {
-  constexpr std::size_t digits_max = 13;  // No sum of components can overflow.
-  const std::size_t end = text.find_first_not_of("0123456789");
-  if (end == 0 || end > digits_max || text[end] != unit) return 0;
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  text.remove_prefix(end + 1);
-  return number;
-}
-
-// "P1Y2M3W4DT5H6M7.5S", with at least one component.
-std::optional<iso_duration> parse_iso_duration(std::string_view text) {
-  if (text.size() < 3 || !text.starts_with('P') || text.ends_with('T')) return std::nullopt;
-  text.remove_prefix(1);
-  iso_duration parsed;
-  parsed.months = 12 * take_component(text, 'Y');
-  parsed.months += take_component(text, 'M');
-  parsed.days = 7 * take_component(text, 'W');
-  parsed.days += take_component(text, 'D');
-  if (text.empty()) return parsed;
-  if (!text.starts_with('T')) return std::nullopt;
-  text.remove_prefix(1);
-  parsed.time.seconds = 3600 * take_component(text, 'H');
-  parsed.time.seconds += 60 * take_component(text, 'M');
-  const std::size_t size = text.size();
-  const bool has_fraction = text.find('.') != std::string_view::npos;
-  parsed.time.seconds += take_component(text, has_fraction ? '.' : 'S');
-  if (has_fraction) {
-    const std::size_t digits = text.size() - 1;
-    if (text.size() == size || digits == 0 || digits > 9) return std::nullopt;
-    std::int64_t nanos = take_component(text, 'S');
-    for (std::size_t i = digits; i < 9; ++i) nanos *= 10;
-    parsed.time.nanos = static_cast<std::int32_t>(nanos);
-  }
-  return text.empty() ? std::optional(parsed) : std::nullopt;
-}
 
 split_time negated_time(split_time time) {
   if (time.nanos == 0) return {-time.seconds, 0};

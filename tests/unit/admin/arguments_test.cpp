@@ -59,7 +59,8 @@ TEST(arguments, durations_are_read_as_kafka_takes_them) {
   EXPECT_EQ(parse_duration_ms("PT0.5S").value(), 500);
   EXPECT_EQ(parse_duration_ms("PT1M1,2345S").value(), 61'234);
   EXPECT_EQ(parse_duration_ms("PT0S").value(), 0);
-  for (const auto* text : {"P", "PT", "P1DT", "P1H", "PT1D", "PT1M1H", "PT1H1H", "P1", "1D", "T1H", "PT 1H", "P1Y"}) {
+  for (const auto* text :
+       {"P", "PT", "P1DT", "P1H", "PT1D", "PT1M1H", "PT1H1H", "P1", "1D", "T1H", "PT 1H", "P1Y", "PT.S"}) {
     EXPECT_EQ(parse_duration_ms(text).error().code, errc::invalid_argument) << text;
   }
   for (const auto* text : {"PT1.5H", "PT1.5", "PT.S5", "-PT1H", "PT-1H", "P99999999999999D", "PT9223372036854775S9"}) {

@@ -29,6 +29,7 @@ TEST(share_config, says_where_a_group_begins) {
   EXPECT_EQ(start("earliest"), (share_start{share_start::kind::earliest, 0}));
   EXPECT_EQ(start("latest"), (share_start{share_start::kind::latest, 0}));
   EXPECT_EQ(start("by_duration:P1DT2H3M4.5S"), (share_start{share_start::kind::since, 93'784'500}));
+  EXPECT_EQ(start("by_duration:PT1.001S"), (share_start{share_start::kind::since, 1001}));
   EXPECT_EQ(start("by_duration:PT1H"), (share_start{share_start::kind::since, 3'600'000}));
 }
 
