@@ -21,6 +21,7 @@ include(cmake/dependencies.cmake)
 
 # One library per module, and what it may link: the same arrows that tests/tidy reads.
 jackdaw_module(base        LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
+target_link_libraries(jackdaw_base PRIVATE Boost::url)
 jackdaw_module(metrics     LINKS jackdaw_base PkgConfig::ZLIB)
 jackdaw_module(audit       LINKS jackdaw_base fmt::fmt Boost::json)
 jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)

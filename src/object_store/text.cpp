@@ -32,18 +32,6 @@ bool is_header_value(std::string_view text) {
   return text.size() <= length_max && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
 }
 
-std::string uri_encode(std::string_view text, std::string_view kept) {
-  std::string encoded;
-  for (const char& c : text) {
-    if (is_made_of({&c, 1}, "-._~") || kept.find(c) != std::string_view::npos) {
-      encoded += c;
-    } else {
-      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return encoded;
-}
-
 wall_time host_time() { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); }
 
 std::optional<wall_time> parse_http_date(const std::string& text) {

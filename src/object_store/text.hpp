@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include "jackdaw/base/text.hpp"
+#include "jackdaw/base/uri.hpp"
 #include "jackdaw/object_store/open.hpp"
 
 namespace jackdaw::store {
@@ -17,8 +18,6 @@ std::optional<std::uint64_t> parse_unsigned(std::string_view text);
 bool is_made_of(std::string_view text, std::string_view others);
 // Whether it is printable ASCII of a length that servers accept.
 bool is_header_value(std::string_view text);
-// Percent-encodes everything except RFC 3986's unreserved characters and those in `kept`.
-std::string uri_encode(std::string_view text, std::string_view kept = {});
 
 wall_time host_time();
 std::optional<wall_time> parse_http_date(const std::string& text);

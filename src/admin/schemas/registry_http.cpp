@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/uri.hpp"
 #include "jackdaw/net/cancellation.hpp"
 #include "jackdaw/net/oauth_token.hpp"
 #include "jackdaw/net/outlets.hpp"
@@ -14,31 +15,15 @@ namespace {
 
 constexpr const char* registry_content_type = "application/vnd.schemaregistry.v1+json";
 
-std::string percent_encoded(std::string_view text) {
-  static constexpr char digits[] = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-                          c == '_' || c == '.' || c == '~';
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_plain) {
-      out += c;
-    } else {
-      out += {'%', digits[byte >> 4], digits[byte & 15]};
-    }
-  }
-  return out;
-}
-
 // Below the path of the registry's own URL.
 std::string http_target_of(const registry_question& question, std::string_view base) {
   while (base.ends_with('/')) base.remove_suffix(1);
   std::string out(base);
-  for (const auto& part : question.path) out += '/' + percent_encoded(part);
+  for (const auto& part : question.path) out += '/' + uri_encode(part);
   if (question.path.empty()) out += '/';
   char between = '?';
   for (const auto& [name, value] : question.query) {
-    out += std::exchange(between, '&') + percent_encoded(name) + '=' + percent_encoded(value);
+    out += std::exchange(between, '&') + uri_encode(name) + '=' + uri_encode(value);
   }
   return out;
 }

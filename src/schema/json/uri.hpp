@@ -1,4 +1,5 @@
-// Addresses as RFC 3986 has them, of which references between schemas need little.
+// Addresses as RFC 3986 has them, of which references between schemas need little. Boost.URL would reject
+// identifiers that stored schemas have: a relative base, spaces, UTF-8 and a lone '%'.
 #pragma once
 
 #include <string>

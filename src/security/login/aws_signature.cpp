@@ -7,13 +7,15 @@
 
 #include "digests.hpp"
 #include "jackdaw/base/text.hpp"
+#include "jackdaw/base/uri.hpp"
 
 namespace jackdaw::security {
 namespace {
 
 constexpr auto aws_hash = metadata::scram_mechanism::sha_256;
 
-std::string aws_hex(std::string_view bytes, std::string_view digits = "0123456789abcdef") {
+std::string aws_hex(std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
   std::string hex;
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
@@ -26,14 +28,7 @@ using aws_parameters = std::vector<std::pair<std::string, std::string>>;
 
 std::string aws_query(const aws_parameters& parameters) {
   std::string query;
-  for (const auto& [name, value] : parameters) {
-    query += (query.empty() ? "" : "&") + name + '=';
-    for (const char c : value) {
-      const bool is_unreserved = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                                 c == '-' || c == '_' || c == '.' || c == '~';
-      query += is_unreserved ? std::string(1, c) : '%' + aws_hex({&c, 1}, "0123456789ABCDEF");
-    }
-  }
+  for (const auto& [name, value] : parameters) query += (query.empty() ? "" : "&") + name + '=' + uri_encode(value);
   return query;
 }
 
