@@ -7,6 +7,7 @@
 
 #include "claim_filter.hpp"
 #include "digests.hpp"
+#include "jackdaw/base/uri.hpp"
 #include "json_text.hpp"
 
 namespace jackdaw::security {
@@ -14,31 +15,8 @@ namespace {
 
 constexpr auto oidc_hash = metadata::scram_mechanism::sha_256;
 
-std::string oidc_base64url(std::string_view bytes) {
-  auto text = to_base64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
-
-std::string form_encode(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~') {
-      encoded += c;
-    } else {
-      const std::size_t byte = static_cast<unsigned char>(c);
-      encoded += {'%', digits[byte / 16], digits[byte % 16]};
-    }
-  }
-  return encoded;
-}
-
 std::string form_field(std::string_view name, std::string_view value) {
-  return '&' + std::string(name) + '=' + form_encode(value);
+  return '&' + std::string(name) + '=' + uri_encode(value);
 }
 
 // A fragment cannot change the redirect's host or path. The size limit keeps the cookie below 4 KiB.
@@ -69,15 +47,15 @@ oidc_state_signer::oidc_state_signer(std::string_view cluster_key, std::string_v
     : key_(hmac_of(oidc_hash, hmac_of(oidc_hash, cluster_key, "OpenID Connect state"), configured_secret)) {}
 
 std::string oidc_state_signer::derive(std::string_view purpose, std::string_view text) const {
-  return oidc_base64url(hmac_of(oidc_hash, key_, std::string(purpose) + ':' + std::string(text)));
+  return to_base64url(hmac_of(oidc_hash, key_, std::string(purpose) + ':' + std::string(text)));
 }
 
 std::string oidc_state_signer::cookie_name() const { return "jackdaw_oidc_" + derive("name", {}).substr(0, 8); }
 
 // EXPIRES.RANDOM.RETURN_TO.SIGNATURE. The attempt's secrets are derived from it, so the browser never has the verifier.
 std::string oidc_state_signer::sign(std::string_view random, std::string_view return_to, timestamp_ms expires) const {
-  const auto payload = std::to_string(expires.value) + '.' + oidc_base64url(random) + '.' +
-                       oidc_base64url(is_console_view(return_to) ? return_to : "#/");
+  const auto payload = std::to_string(expires.value) + '.' + to_base64url(random) + '.' +
+                       to_base64url(is_console_view(return_to) ? return_to : "#/");
   return payload + '.' + derive("signature", payload);
 }
 
@@ -132,7 +110,7 @@ std::string oidc_authorization_url(const oidc_client& client, const oidc_endpoin
   return endpoints.authorization + (has_query ? '&' : '?') + "response_type=code" + form_field("client_id", client.id) +
          form_field("redirect_uri", client.redirect_uri) + form_field("scope", client.scope) +
          form_field("state", attempt.state) + form_field("nonce", attempt.nonce) +
-         form_field("code_challenge", oidc_base64url(hash_of(oidc_hash, attempt.code_verifier))) +
+         form_field("code_challenge", to_base64url(hash_of(oidc_hash, attempt.code_verifier))) +
          form_field("code_challenge_method", "S256");
 }
 
@@ -147,7 +125,7 @@ oidc_token_request make_oidc_token_request(const oidc_client& client, const oidc
                     form_field("code_verifier", attempt.code_verifier);
   if (endpoints.needs_secret_in_body)
     return {body + form_field("client_id", client.id) + form_field("client_secret", client.secret), {}};
-  return {body, form_encode(client.id) + ':' + form_encode(client.secret)};  // RFC 6749, 2.3.1
+  return {body, uri_encode(client.id) + ':' + uri_encode(client.secret)};  // RFC 6749, 2.3.1
 }
 
 result<std::string> parse_oidc_token_response(int status, std::string_view json) {

@@ -18,14 +18,6 @@ std::string session_hmac(std::string_view key, std::string_view text) {
   return hmac_of(metadata::scram_mechanism::sha_256, key, text);
 }
 
-std::string to_cookie_text(std::string_view bytes) {
-  auto text = to_base64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
-
 bool parse_session_time(std::string_view text, timestamp_ms& out) {
   return std::from_chars(text.data(), text.data() + text.size(), out.value).ec == std::errc{} && out.value >= 0;
 }
@@ -76,16 +68,16 @@ session_signer::session_signer(std::string_view cluster_key, std::string_view co
     : key_(session_hmac(cluster_key, configured_secret)) {}
 
 std::string session_signer::cookie_name() const {
-  return "jackdaw_session_" + to_cookie_text(session_hmac(key_, "cookie name").substr(0, 6));
+  return "jackdaw_session_" + to_base64url(session_hmac(key_, "cookie name").substr(0, 6));
 }
 
 std::string session_signer::sign(const session_claims& claims, std::string_view credential) const {
   std::string cookie{static_cast<char>(claims.origin), '.'};
-  for (const auto& field : {to_cookie_text(claims.subject), to_cookie_text(claims.id),
-                            std::to_string(claims.issued.value), std::to_string(claims.expires.value)})
+  for (const auto& field : {to_base64url(claims.subject), to_base64url(claims.id), std::to_string(claims.issued.value),
+                            std::to_string(claims.expires.value)})
     cookie.append(field).push_back('.');
-  if (!claims.group_hashes.empty()) cookie.append(to_cookie_text(claims.group_hashes)).push_back('.');
-  return cookie + to_cookie_text(session_hmac(key_, cookie + std::string(credential)));
+  if (!claims.group_hashes.empty()) cookie.append(to_base64url(claims.group_hashes)).push_back('.');
+  return cookie + to_base64url(session_hmac(key_, cookie + std::string(credential)));
 }
 
 bool session_signer::verify(std::string_view cookie, const session_claims& claims, std::string_view credential) const {
