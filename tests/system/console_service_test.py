@@ -68,7 +68,7 @@ class Listener(unittest.TestCase):
         self.assert_error(self.api.fetch('GET', '/%zz'), 400)
         self.assert_error(self.api.fetch('POST', '/'), 405)
         self.assert_error(self.api.request('OPTIONS', '/topics'), 405)
-        self.assert_error(self.api.request('GET', '/topics', headers={'X-Large': 'x' * 20_000}), 431)
+        self.assert_error(self.api.request('GET', '/topics', headers={'X-Large': 'x' * 66_000}), 431)
         self.assert_error(self.api.request('POST', '/topics', {'topic': 'a'}, {'Content-Type': 'text/plain'}), 415)
         self.assert_error(self.api.request('POST', '/session', b'{'), 400)
 

@@ -71,8 +71,8 @@ class HttpLogin(unittest.TestCase):
         path.write_text(json.dumps({'keys': [{'kty': 'RSA', 'kid': 'one', 'alg': 'RS256', 'n': base64url(number), 'e': 'AQAB'}]}))
         return path
 
-    def token(self, user, expires_in_s=600):
-        claims = {'sub': user, 'aud': 'kafka', 'iss': 'issuer', 'exp': int(time.time()) + expires_in_s}
+    def token(self, user, expires_in_s=600, **more):
+        claims = {'sub': user, 'aud': 'kafka', 'iss': 'issuer', 'exp': int(time.time()) + expires_in_s, **more}
         signed = '.'.join(base64url(json.dumps(part).encode()) for part in ({'alg': 'RS256', 'kid': 'one'}, claims))
         signature = subprocess.run(['openssl', 'dgst', '-sha256', '-sign', self.issuer], input=signed.encode(), check=True,
                                    capture_output=True)
@@ -178,7 +178,7 @@ class HttpLogin(unittest.TestCase):
         self.assertEqual(self.get('/metrics', basic('admin', admins))[0], 200, 'a user of PLAIN')
         self.assertEqual(self.get('/subjects', port=self.registry)[0], 401)
         self.assertEqual(self.get('/subjects', basic('admin', admins), port=self.registry)[::2], (200, '[]'))
-        self.assertEqual(self.get('/metrics', 'Bearer ' + self.token('prometheus'))[0], 200)
+        self.assertEqual(self.get('/metrics', 'Bearer ' + self.token('prometheus', groups=[f'{n:036}' for n in range(900)]))[0], 200)
         self.assertEqual(self.get('/metrics', 'Bearer ' + self.token('prometheus', -600))[0], 401)
         self.assertEqual(self.get('/metrics', 'Bearer ' + self.token('prometheus')[:-8] + 'AAAAAAAA')[0], 401)
         self.assertEqual(self.jackdaw('security', 'certificate', 'scraper', '--directory', self.keys).returncode, 0)

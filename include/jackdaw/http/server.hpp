@@ -55,7 +55,7 @@ struct listener_options {
 
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.
 struct connection_limits {
-  std::size_t header_bytes_max = 16 * 1024;
+  std::size_t header_bytes_max = 64 * 1024;         // fits a bearer token with the maximum number of groups
   std::size_t body_bytes_max = 16 * 1024 * 1024;    // as it is sent, and unpacked
   std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered
   int busy_status = 503;                            // beyond bodies_bytes_max

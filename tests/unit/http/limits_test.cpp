@@ -19,8 +19,8 @@ std::string post_of(std::size_t claimed, std::size_t sent) {
 TEST(http_limits, a_head_may_not_grow_by_one_line_or_by_many) {
   running_server server;
   std::string many;
-  for (int i = 0; i < 2000; ++i) many += "X-" + std::to_string(i) + ": 12345\r\n";
-  for (const auto& lines : {"X-Long: " + std::string(17'000, 'x') + "\r\n", many}) {
+  for (int i = 0; i < 5000; ++i) many += "X-" + std::to_string(i) + ": 12345\r\n";
+  for (const auto& lines : {"X-Long: " + std::string(66'000, 'x') + "\r\n", many}) {
     EXPECT_EQ(client(server.port).ask("GET /x", lines + "\r\n").status, 431);
     // The same in pieces, each a small one.
     client c(server.port);
@@ -29,7 +29,7 @@ TEST(http_limits, a_head_may_not_grow_by_one_line_or_by_many) {
     }
     EXPECT_EQ(c.receive().value_or(reply{}).status, 431);
   }
-  const auto fits = "X-Long: " + std::string(16'000, 'x') + "\r\n\r\n";
+  const auto fits = "X-Long: " + std::string(65'000, 'x') + "\r\n\r\n";
   EXPECT_EQ(client(server.port).ask("GET /x", fits).status, 200);
 }
 
