@@ -20,6 +20,7 @@ error oidc_busy() { return fail(errc::busy, "too many requests to the identity p
 
 // verify_token names the settings of a SASL listener.
 error with_oidc_setting_names(error invalid, const oidc_settings& settings) {
+  if (invalid.code != errc::invalid_argument) return invalid;  // the UserInfo request failed
   const std::pair<std::string_view, std::string_view> names[] = {
       {"sasl.oauthbearer.expected.issuer", "jackdaw.console.oidc.issuer.url"},
       {"sasl.oauthbearer.expected.audience", "jackdaw.console.oidc.client.id"},
@@ -31,6 +32,13 @@ error with_oidc_setting_names(error invalid, const oidc_settings& settings) {
     if (const auto at = invalid.detail.find(from); at != std::string::npos) invalid.detail.replace(at, from.size(), to);
   }
   return fail(errc::invalid_argument, "invalid ID token: " + invalid.detail);
+}
+
+result<void> check_oidc_endpoint(const std::string& url, std::string_view issuer) {
+  // A remote provider must not direct requests to plaintext ports of this machine.
+  if (is_https_or_loopback(url) && (!issuer.starts_with("https:") || url.starts_with("https:"))) return {};
+  return fail(errc::corrupt, "the discovery document has an endpoint that is not a valid https:// URL: " +
+                                 security::printable_oidc_text(url));
 }
 
 }  // namespace
@@ -113,12 +121,28 @@ result<security::oidc_endpoints> oidc_provider::fetch_endpoints() const {
   auto endpoints = security::parse_oidc_discovery(*document, issuer);
   if (!endpoints) return endpoints;
   for (const auto& url : {endpoints->authorization, endpoints->token, endpoints->jwks}) {
-    // A remote provider must not direct requests to plaintext ports of this machine.
-    if (!is_https_or_loopback(url) || (issuer.starts_with("https:") && !url.starts_with("https:")))
-      return fail(errc::corrupt, "the discovery document has an endpoint that is not a valid https:// URL: " +
-                                     security::printable_oidc_text(url));
+    if (const auto checked = check_oidc_endpoint(url, issuer); !checked) return checked.error();
   }
   return endpoints;
+}
+
+result<std::string> oidc_provider::fetch_userinfo(const std::string& url, const std::string& access_token) const {
+  const auto unknown = [](std::string_view why) {
+    return fail(errc::unreachable,
+                fmt::format("the user's groups are unknown, because the ID token lacks the groups claim and the "
+                            "UserInfo request failed: {}",
+                            why));
+  };
+  if (const auto checked = check_oidc_endpoint(url, settings_.client.issuer); !checked)
+    return unknown(checked.error().detail);
+  if (access_token.empty()) return unknown("the token response has no valid access_token");
+  net::http_question request;
+  request.headers.emplace_back("Authorization", "Bearer " + access_token);
+  auto response = send(url, std::move(request), {});
+  if (!response) return unknown(response.error().detail);
+  if (response->status != 200)
+    return unknown(security::describe_oauth_error(response->status, response->body, access_token));
+  return std::move(response->body);
 }
 
 result<security::verified_token> oidc_provider::fetch_identity(const security::oidc_attempt& attempt,
@@ -130,8 +154,8 @@ result<security::verified_token> oidc_provider::fetch_identity(const security::o
   request.headers.emplace_back("Content-Type", "application/x-www-form-urlencoded");
   const auto response = send(endpoints->token, std::move(request), form.basic_credentials);
   if (!response) return response.error();
-  const auto id_token = security::parse_oidc_token_response(response->status, response->body);
-  if (!id_token) return id_token.error();
+  const auto tokens = security::parse_oidc_token_response(response->status, response->body, settings_.client.secret);
+  if (!tokens) return tokens.error();
   const auto key_set = fetch(endpoints->jwks);
   if (!key_set) return key_set.error();
   auto keys = security::issuer_keys::parse(*key_set);
@@ -146,8 +170,11 @@ result<security::verified_token> oidc_provider::fetch_identity(const security::o
   rules.nonce = attempt.nonce;
   rules.subject_claim = settings_.principal_claim;
   rules.groups_claim = settings_.groups_claim;
+  rules.requires_groups = settings_.requires_groups;
+  if (!endpoints->userinfo.empty())
+    rules.fetch_userinfo = [&] { return fetch_userinfo(endpoints->userinfo, tokens->access); };
   rules.claim_check = settings_.claim_check.filter;
-  auto verified = security::verify_token(*id_token, rules, net::system_now().wall);
+  auto verified = security::verify_token(tokens->id, rules, net::system_now().wall);
   if (!verified) return with_oidc_setting_names(verified.error(), settings_);
   return verified;
 }

@@ -36,6 +36,7 @@ class oidc_provider {
   result<net::http_answer> send(const std::string& url, net::http_question request, std::string credentials) const;
   result<std::string> fetch(const std::string& url) const;
   result<security::oidc_endpoints> fetch_endpoints() const;
+  result<std::string> fetch_userinfo(const std::string& url, const std::string& access_token) const;
   result<security::verified_token> fetch_identity(const security::oidc_attempt& attempt, const std::string& code) const;
 
   const oidc_settings& settings_;

@@ -111,6 +111,11 @@ result<oidc_settings> read_oidc_settings(const broker_config& config, const cons
   auto groups_claim = read_console_groups_claim(config);
   if (!groups_claim) return groups_claim.error();
   out.groups_claim = std::move(*groups_claim);
+  constexpr std::string_view required_key = "jackdaw.oauth.groups.claim.required";
+  out.requires_groups = value_of_listener(config, config.console_listeners.front().name, required_key).boolean();
+  if (out.requires_groups && !out.groups_claim.is_set())
+    return fail(errc::invalid_argument,
+                fmt::format("Invalid {}: it requires jackdaw.oauth.groups.claim", required_key));
   if (const auto file = text("jackdaw.console.oidc.ca.file"); !file.empty()) {
     auto tls = read_provider_trust(file);
     if (!tls) return fail(errc::invalid_argument, "Invalid jackdaw.console.oidc.ca.file: " + tls.error().detail);
@@ -123,7 +128,7 @@ result<oidc_settings> read_oidc_settings(const broker_config& config, const cons
 
 std::string oidc_settings::fingerprint() const {
   return client.issuer + '\0' + client.id + '\0' + client.scope + '\0' + principal_claim + '\0' + principal_prefix +
-         '\0' + groups_claim.text + '\0' + claim_check.text;
+         '\0' + groups_claim.text + '\0' + claim_check.text + (requires_groups ? "\nrequired" : "");
 }
 
 bool is_https_or_loopback(const std::string& url) {

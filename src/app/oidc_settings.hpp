@@ -24,6 +24,7 @@ struct oidc_settings {
   std::string principal_claim;
   std::string principal_prefix;
   security::claim_path groups_claim;
+  bool requires_groups = false;
   security::oidc_claim_check claim_check;
   std::int64_t session_timeout_ms = 0;
   std::shared_ptr<const net::tls_context> tls;  // null: the system's certificate authorities

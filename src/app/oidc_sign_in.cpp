@@ -72,9 +72,10 @@ void oidc_sign_in::redeem(const console::oidc_response& response, std::string_vi
   if (!response.issuer.empty() && response.issuer != settings_.client.issuer)  // RFC 9207
     return reject(sign_in, "rejected", "the iss parameter does not match jackdaw.console.oidc.issuer.url");
   if (!response.error.empty() || response.code.empty()) {
+    const auto description = security::printable_oidc_text(response.error_description);
     return reject(sign_in, "denied",
                   "the identity provider returned the error \"" + security::printable_oidc_text(response.error) +
-                      "\" instead of an authorization code");
+                      "\" instead of an authorization code" + (description.empty() ? "" : ": ") + description);
   }
   provider_.redeem(std::move(*attempt), response.code,
                    [this, sign_in = std::move(sign_in)](result<security::verified_token> token) mutable {

@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 
 #include "jackdaw/net/http_client.hpp"
+#include "jackdaw/security/oidc.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -44,8 +45,9 @@ result<http_answer> send_oauth_request(const oauth_client& client, const std::sh
   return http_client(*endpoint, options).ask(request);
 }
 
-result<oauth_token> parse_oauth_response(const http_answer& response) {
-  if (response.status != 200) return fail(errc::invalid_argument, fmt::format("HTTP status {}", response.status));
+result<oauth_token> parse_oauth_response(const http_answer& response, std::string_view secret) {
+  if (response.status != 200)
+    return fail(errc::invalid_argument, security::describe_oauth_error(response.status, response.body, secret));
   boost::system::error_code problem;
   const auto body = boost::json::parse(response.body, problem);
   const auto* fields = body.if_object();
@@ -62,7 +64,7 @@ result<oauth_token> parse_oauth_response(const http_answer& response) {
 
 result<oauth_token> request_oauth_token(const oauth_client& client, const std::shared_ptr<const cancellation>& cancel) {
   const auto response = send_oauth_request(client, cancel);
-  auto token = response ? parse_oauth_response(*response) : result<oauth_token>(response.error());
+  auto token = response ? parse_oauth_response(*response, client.secret) : result<oauth_token>(response.error());
   if (token) return token;
   return fail(token.error().code,
               fmt::format("cannot get an OAuth token from {}: {}", client.endpoint, token.error().detail));

@@ -90,6 +90,17 @@ class SingleSignOn(unittest.TestCase):
         self.browser.sign_in(groups=groups[:-1])
         self.assertEqual(self.browser.request('GET', '/acls').status, 403)
 
+    def test_groups_from_userinfo(self):
+        self.addCleanup(setattr, self.provider, 'overrides', {})
+        self.provider.overrides = {'userinfo_endpoint': f'{self.provider.issuer}/userinfo'}
+        self.provider.userinfo = 503, {}
+        self.assert_failed(self.browser.sign_in(), 'unavailable')
+        self.assertEqual(self.browser.sign_in(groups=[]), '#/topics')
+        self.provider.userinfo = 200, {'sub': 'carol', 'groups': ['contractors']}
+        self.browser.sign_in()
+        self.cluster.jackdaw('acl', 'add', 'Group:contractors', 'describe', '--topic', 'payroll')
+        wait_until(lambda: self.browser.session()['groups'] == ['contractors'], 'the ACL to apply')
+
     def test_rejects_invalid_id_tokens(self):
         for claims in ({'nonce': 'other'}, {'nonce': None}, {'iss': 'https://other.example'}, {'aud': 'other'}, {'exp': 1}, {'sub': ''},
                        {'aud': [CLIENT_ID, 'other'], 'azp': 'other'}, {'key': self.provider.other_key}, {'alg': 'none'}):
@@ -193,6 +204,15 @@ class Settings(unittest.TestCase):
             with self.subTest(more), Broker(settings(provider.issuer, *listener, *more), port=port):
                 browser = Browser(types.SimpleNamespace(console_ports={1: console_port}), provider)
                 self.assertEqual([name for name, claims in users.items() if browser.sign_in(**claims) == '#/topics'], admitted)
+
+    def test_a_required_groups_claim_and_error_descriptions(self):
+        more = ['jackdaw.oauth.groups.claim=groups', 'listener.name.console.jackdaw.oauth.groups.claim.required=true']
+        with Provider() as provider, Consoles(nodes=1, settings=settings(provider.issuer, *more)) as cluster:
+            browser = Browser(cluster, provider)
+            browser.finish({'state': browser.authorize()['state'], 'error': 'access_denied', 'error_description': 'Not assigned'})
+            wait_until(lambda: 'Not assigned' in cluster.brokers[1].output(), 'the log line')
+            self.assertEqual(browser.sign_in(), '?sign_in_error=rejected#/topics')
+            self.assertEqual(browser.sign_in(groups=[]), '#/topics')
 
     def test_an_open_cluster_requires_sign_in_and_stops_during_an_outage(self):
         with (Provider() as provider, Consoles(nodes=1, settings=settings(provider.issuer)) as cluster,

@@ -25,7 +25,8 @@ class TokenEndpoint(http.server.BaseHTTPRequestHandler):
         parts = {'alg': 'none'}, {'sub': 'link', 'iat': int(time.time()), 'exp': int(time.time()) + 600}
         token = ''.join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip('=') + '.' for part in parts)
         is_valid = self.headers['Authorization'] == 'Basic ' + base64.b64encode(f'link:{SECRET}'.encode()).decode()
-        response = '200 OK\r\n\r\n' + json.dumps({'access_token': token, 'expires_in': 600}) if is_valid else '401 No\r\n\r\n'
+        rejection = '401 No\r\n\r\n' + json.dumps({'error_description': f'{SECRET}-wrong has expired'})
+        response = '200 OK\r\n\r\n' + json.dumps({'access_token': token, 'expires_in': 600}) if is_valid else rejection
         self.wfile.write(b'HTTP/1.0 ' + response.encode())
 
 
@@ -80,7 +81,7 @@ class Authentication(LinkTest):
         common = ('security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=OAUTHBEARER',
                   f'sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:{issuer.server_port}/token')
         jaas = f'sasl.jaas.config={BEARER} clientId="link" clientSecret="{SECRET}%s";'
-        self.assert_rejected(self.create_link(address, *common, jaas % '-wrong'), 'HTTP status 401')
+        self.assert_rejected(self.create_link(address, *common, jaas % '-wrong'), 'HTTP status 401: [hidden] has expired')
         self.assert_mirrors(source, self.create_link(address, *common, jaas % ''))
 
     def test_mtls_uses_neither_the_keystore_nor_the_truststore_of_the_broker(self):

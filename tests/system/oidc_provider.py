@@ -35,8 +35,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         provider = self.server.provider
         provider.requests.append(self.path)
         provider.responsive.wait()
+        if self.path == '/userinfo':
+            is_authorized = self.headers['Authorization'] == 'Bearer opaque'
+            return self.respond(*provider.userinfo) if is_authorized else self.respond(401, {})
         documents = {'/.well-known/openid-configuration': provider.discovery(), '/keys': provider.key_set}
-        self.respond(provider.status, documents[self.path])
+        return self.respond(provider.status, documents[self.path])
 
     def do_POST(self):
         form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers['Content-Length'])).decode()))
@@ -63,6 +66,7 @@ class Provider:
         modulus = bytes.fromhex(openssl('rsa', '-in', self.key, '-noout', '-modulus').decode().strip().removeprefix('Modulus='))
         self.key_set = {'keys': [{'kty': 'RSA', 'kid': 'one', 'alg': 'RS256', 'n': base64url(modulus), 'e': 'AQAB'}]}
         self.codes, self.requests, self.status, self.overrides = {}, [], 200, {}
+        self.userinfo = 200, {'sub': 'carol'}   # used if `overrides` has the endpoint
         self.responsive = threading.Event()
         self.responsive.set()
         self.server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)

@@ -29,6 +29,7 @@ struct oidc_response {
   std::string code;
   std::string state;
   std::string error;
+  std::string error_description;
   std::string issuer;
 };
 

@@ -37,6 +37,7 @@ struct oidc_endpoints {
   std::string authorization;
   std::string token;
   std::string jwks;
+  std::string userinfo;               // empty: the provider has none
   bool needs_secret_in_body = false;  // the provider does not support HTTP Basic authentication
 };
 
@@ -79,8 +80,15 @@ struct oidc_token_request {
 };
 oidc_token_request make_oidc_token_request(const oidc_client& client, const oidc_endpoints& endpoints,
                                            const oidc_attempt& attempt, std::string_view code);
-// Returns the ID token. Errors contain only the provider's error code.
-result<std::string> parse_oidc_token_response(int status, std::string_view json);
+
+struct oidc_tokens {
+  std::string id;
+  std::string access;  // empty unless it is valid in an HTTP header
+};
+result<oidc_tokens> parse_oidc_token_response(int status, std::string_view json, std::string_view client_secret);
+
+// The status, `error` and `error_description` of a failed response (RFC 6749, 5.2), without the secret.
+std::string describe_oauth_error(int status, std::string_view json, std::string_view secret);
 
 // Untrusted text for a log line: truncated, and in printable ASCII.
 std::string printable_oidc_text(std::string_view text);

@@ -63,6 +63,7 @@ struct token_rules {
   std::int64_t refresh_ms = 3'600'000;
   std::int64_t keys_expiry_ms = 0;     // keys that cannot be refreshed for this long are dropped; 0: never
   std::vector<std::string> audiences;  // one of them has to be named; empty: any
+  bool splits_audience = false;        // as in Strimzi, a string `aud` is a list separated by spaces
   std::string issuer;                  // empty: any
   std::string subject_claim = "sub";
   std::vector<principal_claim> principal_claims{};    // replace subject_claim; the first one in the token applies
@@ -70,9 +71,12 @@ struct token_rules {
   bool requires_bearer_type = false;                  // not checked for an ID token
   std::vector<std::string> option_warnings{};         // logged at startup
   claim_path groups_claim{};                          // jackdaw.oauth.groups.claim; not set: tokens have no groups
+  bool requires_groups = false;                       // jackdaw.oauth.groups.claim.required
   // For an OpenID Connect ID token. Empty: not checked.
   std::string nonce{};
   std::string authorized_party{};  // the client ID; `azp` may be absent only if the token has a single audience
+  // Returns the UserInfo response, and can block. Called only for a valid token that lacks the groups claim.
+  std::function<result<std::string>()> fetch_userinfo{};
   std::int64_t skew_ms = 30'000;
   std::shared_ptr<key_source> source = std::make_shared<key_source>();
 };

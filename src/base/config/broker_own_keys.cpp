@@ -155,6 +155,10 @@ constexpr key_row broker_own_table[] = {
      "the prefix `listener.name.NAME.` sets it for one listener",
      "Token claim that lists the groups for `Group:` ACLs: a name such as `groups`, or a path such as "
      "`$.realm_access.roles`. If unset, tokens have no groups."},
+    {"jackdaw.oauth.groups.claim.required", boolean, "false", any, read_only, low, honoured,
+     "the prefix `listener.name.NAME.` sets it for one listener",
+     "Reject tokens and single sign-on users that lack the groups claim. If `false`, they have no groups, so no "
+     "group's DENY ACL applies to them."},
     {"jackdaw.orphans.retention.ms", &broker_config::orphans_retention_ms, "604800000", at_least(-1), read_only, low,
      honoured, "",
      "Retention time of orphaned logs, which were quarantined because their partitions are not in the cluster "

@@ -35,7 +35,7 @@ std::string why_unread(std::string_view rest) {
   if (rest == "sasl.jaas.config")
     return has_mechanism ? "" : "it requires a SASL mechanism prefix, as in plain.sasl.jaas.config";
   if (rest.starts_with("sasl.oauthbearer.") || rest == "connections.max.reauth.ms" ||
-      rest == "jackdaw.oauth.groups.claim")
+      rest.starts_with("jackdaw.oauth."))
     return {};
   const bool is_of_listeners = rest.starts_with("ssl.") || rest.starts_with("sasl.kerberos.") ||
                                rest == "sasl.enabled.mechanisms" || rest.starts_with("sasl.mechanism.");

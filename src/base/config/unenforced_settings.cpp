@@ -88,7 +88,7 @@ std::optional<std::string> why_unenforced_if_dynamic(std::string_view key, std::
   if (row == nullptr || row->effect == config_effect::ignored) return std::nullopt;
   // In Kafka, these settings only select how a node authenticates to other nodes.
   if (key.starts_with("sasl.mechanism.") || key == "sasl.kerberos.service.name") return std::nullopt;
-  if (!key.starts_with("sasl.") && key != "connections.max.reauth.ms" && key != "jackdaw.oauth.groups.claim")
+  if (!key.starts_with("sasl.") && key != "connections.max.reauth.ms" && !key.starts_with("jackdaw.oauth."))
     return std::nullopt;
   return name + " has no effect as a dynamic config: set it in server.properties and restart the node";
 }

@@ -27,8 +27,8 @@ inline json_type describe(tag<oidc_start_response>) {
 
 inline json_type describe(tag<oidc_response>) {
   using T = oidc_response;
-  return object_type(
-      {}, {field("code", &T::code), field("state", &T::state), field("error", &T::error), field("iss", &T::issuer)});
+  return object_type({}, {field("code", &T::code), field("state", &T::state), field("error", &T::error),
+                          field("error_description", &T::error_description), field("iss", &T::issuer)});
 }
 
 namespace {
@@ -76,6 +76,7 @@ void serve_oidc_callback(oidc_flow& flow, const http::request& request, http::re
     if (name == "code") response.code = value;
     if (name == "state") response.state = value;
     if (name == "error") response.error = value;
+    if (name == "error_description") response.error_description = value;
     if (name == "iss") response.issuer = value;
   }
   flow.finish(std::move(response), http::cookies_of(request), request.peer_address,

@@ -3,8 +3,12 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <charconv>
+#include <cstdlib>
 #include <memory>
 #include <optional>
 
@@ -17,10 +21,13 @@ namespace {
 
 namespace json = boost::json;
 using truth = claim_filter::truth;
+using dialect = claim_filter::dialect;
 using predicate = claim_filter::predicate;
 
 truth truth_of(bool value) { return value ? truth::yes : truth::no; }
-truth negated(truth t) { return t == truth::unknown ? t : truth_of(t == truth::no); }
+truth negated(truth t) { return t == truth::yes || t == truth::no ? truth_of(t == truth::no) : t; }
+// The result for operands whose types do not suit the operator.
+truth mismatch(dialect rules, truth in_strimzi) { return rules == dialect::strict ? truth::unknown : in_strimzi; }
 
 // Exact for all 64-bit integers.
 long double number_of(const json::value& v) {
@@ -28,75 +35,136 @@ long double number_of(const json::value& v) {
   return v.is_uint64() ? static_cast<long double>(v.as_uint64()) : static_cast<long double>(v.as_double());
 }
 
-truth is_less(const json::value& a, const json::value& b) {
-  return a.is_number() && b.is_number() ? truth_of(number_of(a) < number_of(b)) : truth::unknown;
+// Empty for null and for an object.
+std::string text_of(const json::value& v) {
+  if (v.is_string()) return std::string(std::string_view(v.as_string()));
+  if (!v.is_double()) return v.is_null() || v.is_structured() ? std::string() : json::serialize(v);
+  std::array<char, 400> digits{};  // enough for any double
+  auto* end = std::to_chars(digits.data(), digits.data() + digits.size(), v.as_double(), std::chars_format::fixed).ptr;
+  const std::string text(digits.data(), end);
+  return text.find('.') == std::string::npos ? text + ".0" : text;
 }
 
-truth is_equal(const json::value& a, const json::value& b) {
-  if (a.is_number() && b.is_number()) return std::min(negated(is_less(a, b)), negated(is_less(b, a)));
-  return a.kind() == b.kind() || a.is_null() || b.is_null() ? truth_of(a == b) : truth::unknown;
+// A number and a string are compared in the type of the left operand.
+bool is_equal_after_conversion(const json::value& a, const json::value& b) {
+  static const RE2 decimal(R"([+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?)");
+  if (a.is_string() && b.is_number()) return text_of(a) == text_of(b);
+  return a.is_number() && b.is_string() && RE2::FullMatch(text_of(b), decimal) &&
+         std::strtold(text_of(a).c_str(), nullptr) == std::strtold(text_of(b).c_str(), nullptr);
 }
 
-truth is_in(const json::value& item, const json::value& list) {
-  if (!list.is_array()) return list.is_null() ? truth::no : truth::unknown;
+truth is_equal(const json::value& a, const json::value& b, dialect rules) {
+  if (a.is_number() && b.is_number()) return truth_of(number_of(a) == number_of(b));
+  if (a.kind() == b.kind() || a.is_null() || b.is_null()) return truth_of(a == b);
+  return mismatch(rules, truth_of(is_equal_after_conversion(a, b)));
+}
+
+template <class order>
+truth is_ordered(const json::value& a, const json::value& b, dialect rules) {
+  if (a.is_number() && b.is_number()) return truth_of(order()(number_of(a), number_of(b)));
+  return mismatch(rules, truth_of(a.is_string() && b.is_string() && order()(text_of(a), text_of(b))));
+}
+
+// The result of a list operator if it cannot use this operand.
+std::optional<truth> reject_list(const json::value& list, dialect rules) {
+  if (!list.is_array()) return mismatch(rules, list.is_object() ? truth::no : truth::error);
+  const auto is_nested = [](const json::value& item) { return item.is_structured(); };
+  if (rules != dialect::strict && std::ranges::any_of(list.as_array(), is_nested)) return truth::error;
+  return std::nullopt;
+}
+
+truth is_in(const json::value& item, const json::value& list, dialect rules) {
+  if (rules == dialect::strict && list.is_null()) return truth::no;
+  if (const auto rejected = reject_list(list, rules)) return *rejected;
   auto found = truth::no;
-  for (const auto& each : list.as_array()) found = std::max(found, is_equal(item, each));
+  for (const auto& each : list.as_array()) found = std::max(found, is_equal(item, each, rules));
   return found;
 }
 
-truth is_any_of(const json::value& items, const json::value& list) {
-  if (!items.is_array() || !list.is_array()) return truth::unknown;
-  auto found = truth::no;
-  for (const auto& each : items.as_array()) found = std::max(found, is_in(each, list));
-  return found;
+enum class quantifier : std::uint8_t { any, none, all };
+
+template <quantifier wanted>
+truth are_in(const json::value& items, const json::value& list, dialect rules) {
+  if (const auto rejected = reject_list(list, rules)) return *rejected;
+  if (const auto rejected = reject_list(items, rules)) return *rejected;
+  auto found = truth_of(wanted == quantifier::all);
+  for (const auto& each : items.as_array()) {
+    const auto one = is_in(each, list, rules);
+    found = wanted == quantifier::all ? std::min(found, one) : std::max(found, one);
+  }
+  return wanted == quantifier::none ? negated(found) : found;
 }
 
-truth is_subset_of(const json::value& items, const json::value& list) {
-  if (!items.is_array() || !list.is_array()) return truth::unknown;
-  auto all = truth::yes;
-  for (const auto& each : items.as_array()) all = std::min(all, is_in(each, list));
-  return all;
+// A path alone tests for existence, but its author may have meant the value of a Boolean claim.
+truth is_present(const json::value& claim, dialect rules) {
+  return claim.is_null() || (claim.is_bool() && !claim.as_bool()) ? mismatch(rules, truth::yes) : truth::yes;
 }
 
-truth is_greater(const json::value& a, const json::value& b) { return is_less(b, a); }
+bool ignores_case(const RE2& pattern) {
+  return !pattern.options().case_sensitive() || pattern.pattern().find("(?i") != std::string::npos;
+}
+
+truth matches(const json::value& subject, const RE2& pattern, dialect rules) {
+  if (rules == dialect::strict && !subject.is_string()) return truth::unknown;
+  const auto is_match = [&pattern](const json::value& item) {
+    auto text = text_of(item);
+    // Unlike Java, RE2 would take the Kelvin sign for a K and the long s for an S.
+    static const RE2 folds_to_ascii(R"([\x{212A}\x{17F}])");
+    if (ignores_case(pattern)) RE2::GlobalReplace(&text, folds_to_ascii, "\xEF\xBF\xBD");
+    return RE2::FullMatch(text, pattern);
+  };
+  if (!subject.is_array()) return truth_of(is_match(subject));
+  return reject_list(subject, rules).value_or(truth_of(std::ranges::any_of(subject.as_array(), is_match)));
+}
 
 struct comparison {
   std::string_view name;
-  truth (*test)(const json::value&, const json::value&);
+  truth (*test)(const json::value&, const json::value&, dialect);
   bool is_negated = false;
 };
 
 // A name precedes its prefixes.
 constexpr comparison comparisons[] = {{"==", is_equal},
                                       {"!=", is_equal, true},
-                                      {"<=", is_greater, true},
-                                      {">=", is_less, true},
-                                      {"<", is_less},
-                                      {">", is_greater},
+                                      {"<=", is_ordered<std::less_equal<>>},
+                                      {">=", is_ordered<std::greater_equal<>>},
+                                      {"<", is_ordered<std::less<>>},
+                                      {">", is_ordered<std::greater<>>},
                                       {"in", is_in},
                                       {"nin", is_in, true},
-                                      {"anyof", is_any_of},
-                                      {"noneof", is_any_of, true},
-                                      {"subsetof", is_subset_of}};
+                                      {"anyof", are_in<quantifier::any>},
+                                      {"noneof", are_in<quantifier::none>},
+                                      {"subsetof", are_in<quantifier::all>}};
 
 struct operand {
   claim_path path{};  // not set for a literal
   json::value literal{};
-  bool is_null_if_absent = true;
 
-  // A null pointer means that the claim's value is unknown.
-  const json::value* in(const json::object& claims) const {
-    if (!path.is_set()) return &literal;
-    if (has_claim_overage(claims, path)) return nullptr;
+  // An absent claim is null.
+  const json::value& in(const json::object& claims) const {
     const auto* found = find_nested_claim(claims, path);
-    return found == nullptr && is_null_if_absent ? &literal : found;
+    return found != nullptr ? *found : literal;
+  }
+
+  // Replaces the result of a condition on this operand if the claim's real value is unknown.
+  truth limit(truth found, const json::object& claims, dialect rules) const {
+    if (!path.is_set() || found == truth::error) return found;
+    const bool is_missing = rules == dialect::inherited && find_nested_claim(claims, path) == nullptr;
+    return is_missing || has_claim_overage(claims, path) ? truth::unknown : found;
   }
 };
+
+// In Strimzi, a list literal on the left, or with an integer, equals no claim.
+bool is_list_equality_unsupported(const operand& left, const operand& right) {
+  const auto is_integer = [](const json::value& item) { return item.is_number() && !item.is_double(); };
+  return left.literal.is_array() ||
+         (right.literal.is_array() && std::ranges::any_of(right.literal.as_array(), is_integer));
+}
 
 // Each function returns an empty value after a syntax error.
 class filter_parser {
  public:
-  filter_parser(std::string_view text, claim_filter::absent_claim absent) : rest_(text), absent_(absent) {}
+  filter_parser(std::string_view text, dialect rules) : rest_(text), rules_(rules) {}
 
   std::size_t unread() const { return trim(rest_).size(); }
 
@@ -105,7 +173,10 @@ class filter_parser {
     while (left && take("||")) {
       auto right = conjunction(depth);
       if (!right) return {};
-      left = [left, right](const json::object& claims) { return std::max(left(claims), right(claims)); };
+      left = [left, right](const json::object& claims) {
+        const auto first = left(claims);
+        return first >= truth::yes ? first : std::max(first, right(claims));
+      };
     }
     return left;
   }
@@ -123,46 +194,52 @@ class filter_parser {
     while (left && take("&&")) {
       auto right = term(depth);
       if (!right) return {};
-      left = [left, right](const json::object& claims) { return std::min(left(claims), right(claims)); };
+      left = [left, right](const json::object& claims) {
+        const auto first = left(claims);
+        if (first == truth::no || first == truth::error) return first;
+        const auto second = right(claims);
+        return second == truth::error ? second : std::min(first, second);
+      };
     }
     return left;
   }
 
-  predicate term(int depth) {
+  predicate term(int depth, bool follows_negation = false) {
     constexpr int depth_max = 32;
     if (depth > depth_max) return {};
     if (take("!")) {
-      auto inner = term(depth + 1);
+      auto inner = term(depth + 1, true);
       if (!inner) return {};
       return [inner](const json::object& claims) { return negated(inner(claims)); };
     }
-    if (!take("(")) return condition();
+    if (!take("(")) return condition(follows_negation);
     auto inner = disjunction(depth + 1);
     return inner && take(")") ? inner : predicate();
   }
 
-  predicate condition() {
+  predicate condition(bool follows_negation) {
     const auto left = read_operand();
     if (!left) return {};
-    if (take("=~")) return pattern_match(*left);
+    // Strimzi ignores the `!` in `!@.a == 1`.
+    const bool may_compare = rules_ == dialect::strict || !follows_negation || !left->path.is_set();
+    if (may_compare && take("=~")) return pattern_match(*left);
     for (const auto& c : comparisons) {
-      if (!take(c.name)) continue;
-      const auto right = read_operand();
-      if (!right) return {};
-      return [left, right, c](const json::object& claims) {
-        const auto* a = left->in(claims);
-        const auto* b = right->in(claims);
-        if (a == nullptr || b == nullptr) return truth::unknown;
-        return c.is_negated ? negated(c.test(*a, *b)) : c.test(*a, *b);
-      };
+      if (may_compare && take(c.name)) return compare(*left, c);
     }
     if (!left->path.is_set()) return {};
-    // A path alone tests for existence, but its author may have meant the value of a Boolean claim.
-    return [left](const json::object& claims) {
-      const auto* value = left->in(claims);
-      if (value == nullptr || (value->is_bool() && !value->as_bool())) return truth::unknown;
-      if (value->is_null()) return value == &left->literal ? truth::no : truth::unknown;
-      return truth::yes;
+    return [claim = *left, rules = rules_](const json::object& claims) {
+      const auto* value = find_nested_claim(claims, claim.path);
+      return claim.limit(value == nullptr ? truth::no : is_present(*value, rules), claims, rules);
+    };
+  }
+
+  predicate compare(const operand& left, const comparison& c) {
+    const auto right = read_operand();
+    if (!right) return {};
+    if (rules_ != dialect::strict && c.test == is_equal && is_list_equality_unsupported(left, *right)) return {};
+    return [left, right = *right, c, rules = rules_](const json::object& claims) {
+      const auto found = c.test(left.in(claims), right.in(claims), rules);
+      return left.limit(right.limit(c.is_negated ? negated(found) : found, claims, rules), claims, rules);
     };
   }
 
@@ -180,10 +257,11 @@ class filter_parser {
     options.set_case_sensitive(!take("i"));
     const auto pattern = std::make_shared<const RE2>(text, options);
     if (!pattern->ok()) return {};
-    return [subject, pattern](const json::object& claims) {
-      const auto* value = subject.in(claims);
-      if (value == nullptr || !value->is_string()) return truth::unknown;
-      return truth_of(RE2::FullMatch(std::string(std::string_view(value->as_string())), *pattern));
+    // Java ignores only the case of ASCII letters.
+    const bool is_ascii = std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
+    if (rules_ != dialect::strict && ignores_case(*pattern) && !is_ascii) return {};
+    return [subject, pattern, rules = rules_](const json::object& claims) {
+      return subject.limit(matches(subject.in(claims), *pattern, rules), claims, rules);
     };
   }
 
@@ -192,13 +270,15 @@ class filter_parser {
     if (take("@")) {
       auto steps = take_claim_steps(rest_);
       if (!steps || steps->empty()) return std::nullopt;
-      out.is_null_if_absent = absent_ == claim_filter::absent_claim::is_null;
+      // Strimzi reads `@.a&&@.b` as one path.
+      if (rules_ != dialect::strict && (rest_.starts_with('&') || rest_.starts_with('|'))) return std::nullopt;
       out.path.text = steps->front();
       out.path.steps = std::move(*steps);
       return out;
     }
     if (!take("[")) return read_scalar(out.literal) ? std::optional(out) : std::nullopt;
     auto& items = out.literal.emplace_array();
+    if (take("]")) return out;
     for (bool has_more = true; has_more; has_more = take(",")) {
       if (!read_scalar(items.emplace_back(nullptr))) return std::nullopt;
     }
@@ -223,21 +303,21 @@ class filter_parser {
   }
 
   std::string_view rest_;
-  claim_filter::absent_claim absent_;
+  dialect rules_;
 };
 
 }  // namespace
 }  // namespace claim_filtering
 
-result<claim_filter> claim_filter::parse(std::string_view text, absent_claim absent) {
+result<claim_filter> claim_filter::parse(std::string_view text, dialect rules) {
   text = trim(text);
-  claim_filtering::filter_parser parser(text, absent);
+  claim_filtering::filter_parser parser(text, rules);
   auto test = parser.disjunction(0);
   if (test && parser.unread() == 0) return claim_filter(text, std::move(test));
   return fail(errc::invalid_argument,
               "unsupported filter syntax at character " + std::to_string(text.size() - parser.unread() + 1) +
                   ": use claim paths and literals with ==, !=, <, <=, >, >=, =~, in, nin, anyof, noneof, subsetof, !, "
-                  "&& and ||");
+                  "&& and ||. Put spaces around operators, and parentheses around a negated comparison");
 }
 
 }  // namespace jackdaw::security

@@ -15,15 +15,19 @@ namespace jackdaw::security {
 // Immutable.
 class claim_filter {
  public:
-  // Three-valued logic: a comparison of mismatched types is unknown, and so is its negation. In this order, `and` is
-  // the minimum and `or` is the maximum.
-  enum class truth : std::uint8_t { no, unknown, yes };
+  // The negation of `unknown` is unknown. Among the first three, `and` is the minimum and `or` is the maximum. An
+  // `error` stops the evaluation.
+  enum class truth : std::uint8_t { no, unknown, yes, error };
   using predicate = std::function<truth(const boost::json::object&)>;
 
-  enum class absent_claim : std::uint8_t { is_null, is_unknown };
+  enum class dialect : std::uint8_t {
+    strimzi,    // tests/golden/strimzi has the results
+    inherited,  // the same, but a condition on an absent claim is unknown
+    strict      // a comparison of different types is unknown, and never an error
+  };
 
   // Fails for all syntax that is not implemented.
-  static result<claim_filter> parse(std::string_view text, absent_claim absent = absent_claim::is_null);
+  static result<claim_filter> parse(std::string_view text, dialect rules = dialect::strimzi);
   const std::string& text() const noexcept { return text_; }
   bool accepts(const boost::json::object& claims) const { return test_(claims) == truth::yes; }
 

@@ -42,7 +42,15 @@ bool crosses_non_object(const boost::json::object& claims, const claim_path& pat
 }
 
 std::optional<std::vector<std::string>> group_names_of(const boost::json::value& claim) {
-  if (claim.is_string()) return list_items(std::string_view(claim.as_string()));
+  if (claim.is_string()) {
+    // Some providers send a user's only group as a string, and an LDAP name has commas. Without the whole string, that
+    // group's DENY ACL would not apply.
+    constexpr std::size_t name_bytes_max = 1024;
+    const std::string_view text = claim.as_string();
+    auto names = list_items(text);
+    if (!names.empty() && text.size() <= name_bytes_max) names.emplace_back(trim(text));
+    return names;
+  }
   if (!claim.is_array()) return std::nullopt;
   std::vector<std::string> names;
   for (const auto& item : claim.as_array()) {

@@ -109,6 +109,9 @@ result<void> read_token_rules(const broker_config& config, const listener_config
   auto groups = claim_path::parse(text("jackdaw.oauth.groups.claim"));
   if (!groups) return about("jackdaw.oauth.groups.claim", l, groups.error().detail);
   to.groups_claim = std::move(*groups);
+  to.requires_groups = value("jackdaw.oauth.groups.claim.required").boolean();
+  if (to.requires_groups && !to.groups_claim.is_set())
+    return about("jackdaw.oauth.groups.claim.required", l, "it requires jackdaw.oauth.groups.claim");
   const auto modules = login_modules(config, l, oauth_mechanism, jaas);
   if (!modules) return modules.error();
   if (!modules->empty()) to.keys_options = modules->front().options;

@@ -148,8 +148,8 @@ class oauth_option_reader {
 
   void read_issuer_and_audience() {
     disabled_.issuer = !take_flag("oauth.check.issuer", true);
-    if (!disabled_.issuer) take_instead_of("oauth.valid.issuer.uri", "sasl.oauthbearer.expected.issuer", to_.issuer);
-    options_.erase("oauth.valid.issuer.uri");
+    // As in Strimzi, oauth.check.issuer=false only makes the issuer optional.
+    take_instead_of("oauth.valid.issuer.uri", "sasl.oauthbearer.expected.issuer", to_.issuer);
     disabled_.audience = has_strimzi_keys_;
     if (!take_flag("oauth.check.audience", false)) {
       if (has_strimzi_keys_ && to_.audiences.empty())
@@ -160,6 +160,7 @@ class oauth_option_reader {
     if (client.empty()) reject("oauth.check.audience", "set oauth.client.id to the expected audience");
     if (!to_.audiences.empty() && std::ranges::count(to_.audiences, client) == 0)
       reject("oauth.check.audience", "sasl.oauthbearer.expected.audience lacks oauth.client.id: remove one of them");
+    to_.splits_audience = to_.audiences.empty();
     to_.audiences = {client};
   }
 

@@ -1,6 +1,7 @@
 #include "jackdaw/security/oidc.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json/parse.hpp>
 #include <charconv>
 #include <set>
@@ -104,8 +105,8 @@ result<oidc_claim_check> make_oidc_claim_check(std::string_view own,
   }
   if (check.text.empty()) return check;
   // A provider can put a claim only in access tokens, so its absence from an ID token must not satisfy a negation.
-  using absent = claim_filter::absent_claim;
-  auto filter = claim_filter::parse(check.text, check.is_inherited ? absent::is_unknown : absent::is_null);
+  using dialect = claim_filter::dialect;
+  auto filter = claim_filter::parse(check.text, check.is_inherited ? dialect::inherited : dialect::strict);
   if (!filter) return filter.error();
   check.filter = std::make_shared<const claim_filter>(std::move(*filter));
   return check;
@@ -114,7 +115,7 @@ result<oidc_claim_check> make_oidc_claim_check(std::string_view own,
 result<oidc_endpoints> parse_oidc_discovery(std::string_view json, std::string_view issuer) {
   const auto document = oidc_json_object(json);
   oidc_endpoints endpoints{text_in(document, "authorization_endpoint"), text_in(document, "token_endpoint"),
-                           text_in(document, "jwks_uri")};
+                           text_in(document, "jwks_uri"), text_in(document, "userinfo_endpoint")};
   if (endpoints.authorization.empty() || endpoints.token.empty() || endpoints.jwks.empty())
     return fail(errc::corrupt, "the discovery document lacks authorization_endpoint, token_endpoint or jwks_uri");
   if (const auto received = text_in(document, "issuer"); received != issuer) {
@@ -150,16 +151,30 @@ oidc_token_request make_oidc_token_request(const oidc_client& client, const oidc
   return {body, form_encode(client.id) + ':' + form_encode(client.secret)};  // RFC 6749, 2.3.1
 }
 
-result<std::string> parse_oidc_token_response(int status, std::string_view json) {
-  const auto response = oidc_json_object(json);
+result<oidc_tokens> parse_oidc_token_response(int status, std::string_view json, std::string_view client_secret) {
   if (status != 200) {
     return fail(status == 400 || status == 401 ? errc::invalid_argument : errc::unreachable,
-                "the token endpoint returned HTTP status " + std::to_string(status) + " and the error \"" +
-                    printable_oidc_text(text_in(response, "error")) + '"');
+                "the token endpoint returned " + describe_oauth_error(status, json, client_secret));
   }
-  auto token = text_in(response, "id_token");
-  if (token.empty()) return fail(errc::invalid_argument, "the token response has no id_token");
-  return token;
+  const auto response = oidc_json_object(json);
+  oidc_tokens tokens{text_in(response, "id_token"), text_in(response, "access_token")};
+  if (tokens.id.empty()) return fail(errc::invalid_argument, "the token response has no id_token");
+  if (std::ranges::any_of(tokens.access, [](char c) { return c < ' ' || c > '~'; })) tokens.access.clear();
+  return tokens;
+}
+
+std::string describe_oauth_error(int status, std::string_view json, std::string_view secret) {
+  const auto response = oidc_json_object(json);
+  const auto member = [&](std::string_view name) {
+    auto value = text_in(response, name);
+    // A provider can quote the request.
+    for (const auto& form : {std::string(secret), form_encode(secret)}) boost::replace_all(value, form, "[hidden]");
+    return printable_oidc_text(value);
+  };
+  auto text = "HTTP status " + std::to_string(status);
+  if (const auto code = member("error"); !code.empty()) text += " and the error \"" + code + '"';
+  if (const auto description = member("error_description"); !description.empty()) text += ": " + description;
+  return text;
 }
 
 std::string printable_oidc_text(std::string_view text) {

@@ -128,6 +128,7 @@ token_rules_fingerprints fingerprint_token_rules(const std::vector<const login_p
     if (!policy->serves(oauth_mechanism) || rules.keys_url.empty()) continue;
     std::string text;
     append_token_rule(text, "groups", rules.groups_claim.text);
+    if (rules.requires_groups) append_token_rule(text, "groups", "required");
     if (rules.claim_check) append_token_rule(text, "check", rules.claim_check->text());
     if (rules.requires_bearer_type) append_token_rule(text, "type", "Bearer");
     for (const auto& claim : rules.principal_claims) {

@@ -9,6 +9,7 @@
 #include "claim_filter.hpp"
 #include "claim_lookup.hpp"
 #include "digests.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "json_text.hpp"
 
@@ -37,14 +38,16 @@ std::optional<timestamp_ms> time_of(const json::object& from, std::string_view k
   return timestamp_ms{static_cast<std::int64_t>(std::floor(seconds * 1000))};
 }
 
-bool names_one_of(const json::object& claims, const std::vector<std::string>& wanted) {
-  const auto* found = claims.if_contains("aud");
-  if (found == nullptr) return false;
-  const auto is_wanted = [&wanted](const json::value& v) {
-    return v.is_string() && std::find(wanted.begin(), wanted.end(), std::string_view(v.as_string())) != wanted.end();
-  };
-  if (!found->is_array()) return is_wanted(*found);
-  return std::any_of(found->as_array().begin(), found->as_array().end(), is_wanted);
+bool has_audience(const json::object& claims, const token_rules& rules) {
+  const auto is_wanted = [&rules](std::string_view name) { return std::ranges::count(rules.audiences, name) != 0; };
+  if (const auto* found = claims.if_contains("aud"); found != nullptr && found->is_array()) {
+    return std::ranges::any_of(found->as_array(), [&is_wanted](const json::value& v) {
+      return v.is_string() && is_wanted(std::string_view(v.as_string()));
+    });
+  }
+  const auto text = text_in(claims, "aud");
+  return !text.empty() &&
+         (is_wanted(text) || (rules.splits_audience && std::ranges::any_of(split(text, ' '), is_wanted)));
 }
 
 error wrong(std::string why) { return fail(errc::invalid_argument, std::move(why)); }
@@ -101,6 +104,45 @@ result<void> check_strimzi_claims(const json::object& claims, const token_rules&
   if (rules.claim_check && !rules.claim_check->accepts(claims))
     return wrong("the claims do not satisfy oauth.custom.claim.check");
   return {};
+}
+
+// OpenID Connect Core, 5.3.2. A signed response is as trusted as a plain one: it came from the provider directly.
+result<json::object> read_userinfo(const json::object& claims, const token_rules& rules) {
+  const auto body = rules.fetch_userinfo();
+  if (!body) return body.error();
+  boost::system::error_code invalid;
+  const auto plain = json::parse(*body, invalid);
+  std::optional<json::object> info;
+  if (plain.is_object()) {
+    info = plain.as_object();
+  } else if (const auto parts = split(*body, '.'); parts.size() == 3) {
+    info = object_in(parts[1]);
+  }
+  if (!info) return fail(errc::corrupt, "the UserInfo response is neither a JSON object nor a signed JWT");
+  if (text_in(*info, "sub") != text_in(claims, "sub"))
+    return fail(errc::corrupt, "the UserInfo response has a different sub claim than the ID token");
+  return std::move(*info);
+}
+
+// Adds a groups claim from the UserInfo endpoint to `claims`, so that the claim check applies to it.
+result<std::vector<std::string>> read_groups(json::object& claims, const token_rules& rules) {
+  const auto& path = rules.groups_claim;
+  auto groups = groups_in(claims, path);
+  if (!groups || !path.is_set() || find_claim(claims, path) != nullptr) return groups;
+  if (rules.fetch_userinfo) {
+    const auto info = read_userinfo(claims, rules);
+    if (!info) return info.error();
+    const auto* found = find_claim(*info, path);
+    if (found == nullptr || !found->is_null()) groups = groups_in(*info, path);  // null: the user has no groups
+    if (found != nullptr && !found->is_null()) {
+      const auto& name = info->contains(path.text) ? path.text : path.steps.front();
+      claims.emplace(name, info->at(name));
+      return groups;
+    }
+  }
+  if (groups && rules.requires_groups)
+    return wrong("missing groups claim " + path.text + " (jackdaw.oauth.groups.claim.required=true)");
+  return groups;
 }
 
 // A claim's text for the log: bounded, and on one line.
@@ -169,7 +211,7 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   const auto second = first == std::string_view::npos ? first : token.find('.', first + 1);
   if (second == std::string_view::npos) return wrong("malformed JWT: expected three dot-separated parts");
   const auto header = object_in(token.substr(0, first));
-  const auto claims = object_in(token.substr(first + 1, second - first - 1));
+  auto claims = object_in(token.substr(first + 1, second - first - 1));
   if (!header || !claims) return wrong("malformed JWT: the header or claims are not valid JSON");
   if (auto checked = check_signature(token.substr(0, second), token.substr(second + 1), *header, rules); !checked)
     return checked.error();
@@ -183,12 +225,12 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!rules.issuer.empty() && text_in(*claims, "iss") != rules.issuer)
     return wrong("the issuer does not match sasl.oauthbearer.expected.issuer (expected=" + rules.issuer +
                  " received=" + loggable_claim(text_in(*claims, "iss")) + ")");
-  if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences))
+  if (!rules.audiences.empty() && !has_audience(*claims, rules))
     return wrong("the audience does not match sasl.oauthbearer.expected.audience");
   if (auto checked = check_id_token(*claims, rules); !checked) return checked.error();
-  if (auto checked = check_strimzi_claims(*claims, rules); !checked) return checked.error();
-  auto groups = groups_in(*claims, rules.groups_claim);
+  auto groups = read_groups(*claims, rules);
   if (!groups) return groups.error();
+  if (auto checked = check_strimzi_claims(*claims, rules); !checked) return checked.error();
   out.groups = std::move(*groups);
   out.expires = *expires;
   return out;

@@ -11,6 +11,7 @@
 #include <tuple>
 
 #include "jackdaw/security/login_policy.hpp"
+#include "jackdaw/security/oidc.hpp"
 
 namespace jackdaw::security {
 namespace {
@@ -164,7 +165,9 @@ std::string groups_of(const std::string& claim, const std::string& members) {
 TEST(web_tokens, groups_are_complete_or_the_token_is_rejected) {
   EXPECT_EQ(groups_of("", R"("groups":["a"])"), "");
   EXPECT_EQ(groups_of("groups", R"("groups":["/x/a","CN=b,O=c","/x/a"])"), "/x/a;CN=b,O=c;");
-  EXPECT_EQ(groups_of("groups", R"("groups":"b, a")"), "a;b;");
+  EXPECT_EQ(groups_of("groups", R"("groups":"b, a")"), "a;b;b, a;");
+  EXPECT_EQ(groups_of("groups", R"("groups":"CN=b,O=c")"), "CN=b;CN=b,O=c;O=c;");
+  EXPECT_EQ(groups_of("groups", R"("groups":" a ")"), "a;");
   EXPECT_EQ(groups_of("groups", R"("other":1)"), "");
   EXPECT_EQ(groups_of("https://a.example/g", R"("https://a.example/g":["a"])"), "a;");
   for (const char* path : {"r.g", "$.r.g", "$['r']['g']"})
@@ -179,6 +182,35 @@ TEST(web_tokens, groups_are_complete_or_the_token_is_rejected) {
   EXPECT_EQ(groups_of("groups", many + "x\""), "rejected");
   EXPECT_EQ(groups_of("groups", R"("groups":")" + std::string(token_groups_bytes_max + 1, 'x') + '"'), "rejected");
   for (const char* path : {"$", "$..g", "$.r[*].g", "$.g[0]"}) EXPECT_FALSE(claim_path::parse(path)) << path;
+}
+
+TEST(web_tokens, missing_groups_come_from_userinfo) {
+  token_rules rules;
+  rules.groups_claim = claim_path::parse("g").value();
+  const auto groups = [&rules](const std::string& members, const result<std::string>& userinfo) {
+    rules.fetch_userinfo = [userinfo] { return userinfo; };
+    const auto claims = R"({"sub":"a","exp":1800000060)" + members + '}';
+    const auto token = verify_token(base64url(R"({"alg":"none"})") + '.' + base64url(claims) + '.', rules, now);
+    if (!token) return std::string(token.error().code == errc::invalid_argument ? "rejected" : "unknown");
+    return token->groups.empty() ? std::string("none") : token->groups.front();
+  };
+  const std::string member = R"({"sub":"a","g":["x"]})";
+  const std::string no_claim = R"({"sub":"a"})";
+  EXPECT_EQ(groups("", member), "x");
+  EXPECT_EQ(groups("", "e30." + base64url(member) + ".c2ln"), "x");
+  EXPECT_EQ(groups("", no_claim), "none");
+  EXPECT_EQ(groups("", std::string(R"({"sub":"a","g":null})")), "none");
+  EXPECT_EQ(groups("", std::string(R"({"sub":"a","_claim_names":{"g":"s"}})")), "rejected");
+  EXPECT_EQ(groups("", std::string(R"({"sub":"b","g":["x"]})")), "unknown");
+  EXPECT_EQ(groups("", std::string("<html>")), "unknown");
+  EXPECT_EQ(groups("", fail(errc::unreachable, "timeout")), "unknown");
+  EXPECT_EQ(groups(R"(,"g":[])", member), "none");
+  rules.requires_groups = true;
+  EXPECT_EQ(groups("", no_claim), "rejected");
+  EXPECT_EQ(groups("", member), "x");
+  EXPECT_EQ(groups(R"(,"g":[])", no_claim), "none");
+  rules.claim_check = make_oidc_claim_check("'x' nin @.g", {}).value().filter;
+  EXPECT_EQ(groups("", member), "rejected");
 }
 
 TEST(web_tokens, an_id_token_needs_the_nonce_and_the_authorized_party) {
@@ -241,10 +273,10 @@ TEST(web_tokens, custom_claim_check) {
   };
   for (const char* filter :
        {"'a' in @.g && 'c' nin @.g", "@.typ=='ID' || (@.r.x-y >= 2 && !@.none)", "@.g anyof ['c', 'b']",
-        "@['r']['x-y'] in [1,2]", "@.sub =~ /AL.*/i", "@.g && @.off == false", "@.none == null"})
+        "@['r']['x-y'] in [1,2]", "@.sub =~ /AL.*/i", "@.g && @.off == false", "@.none == null", "@.off"})
     EXPECT_EQ(check(filter), "alice") << filter;
-  for (const char* filter : {"'c' in @.g", "'a' in @.none", "@.off", "@.sub =~ /al/", "@.g subsetof ['a']",
-                             "@.g noneof ['a']", "!(@.r.x-y == '2')", "'a' nin @.far", "'a' nin @.sub"})
+  for (const char* filter : {"'c' in @.g", "'a' in @.none", "'a' nin @.none", "@.sub =~ /al/", "@.g subsetof ['a']",
+                             "@.g noneof ['a']", "!(@.r.x-y == '2')", "'a' nin @.far", "!@.far", "'a' nin @.sub"})
     EXPECT_EQ(check(filter), "the claims do not satisfy oauth.custom.claim.check") << filter;
   for (const char* filter : {"", "@.g size 2", "@.g[0] == 'a'", "@.g.length() > 1", "(@.g", "@.sub = 'a'", "@..g"})
     EXPECT_TRUE(check(filter).starts_with("JAAS option oauth.custom.claim.check")) << filter;

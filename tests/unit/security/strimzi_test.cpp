@@ -1,0 +1,95 @@
+// Compares Strimzi's options with the results that its own validator gave for the same tokens.
+#include <gtest/gtest.h>
+
+#include <boost/json/parse.hpp>
+#include <fstream>
+
+#include "jackdaw/security/base64.hpp"
+#include "jackdaw/security/login_policy.hpp"
+#include "jackdaw/security/oidc.hpp"
+#include "login/claim_filter.hpp"
+#include "support/source_path.hpp"
+
+namespace jackdaw::security {
+namespace {
+
+struct strimzi_row {
+  std::string results;
+  std::string text;
+  std::vector<std::string> claims;
+};
+
+std::vector<strimzi_row> strimzi_table(const std::string& name) {
+  std::ifstream file(jackdaw::testing::source_path("tests/golden/strimzi/" + name));
+  std::vector<strimzi_row> rows;
+  std::vector<std::string> claims;
+  for (std::string line; std::getline(file, line);) {
+    if (line.empty()) {
+      claims.clear();
+    } else if (line.starts_with('{')) {
+      claims.push_back(R"({"sub":"ann","exp":4000000000)" + std::string(line == "{}" ? "" : ",") + line.substr(1));
+    } else if (!line.starts_with('#')) {
+      rows.push_back({line.substr(0, line.find(' ')), line.substr(line.find(' ') + 1), claims});
+    }
+  }
+  EXPECT_FALSE(rows.empty()) << name;
+  return rows;
+}
+
+char filter_result(const result<claim_filter>& filter, const std::string& claims) {
+  if (!filter) return '!';
+  return filter->accepts(boost::json::parse(claims).as_object()) ? '+' : '-';
+}
+
+std::string unsigned_token_of(const std::string& claims) {
+  auto token = to_base64(R"({"alg":"none"})") + '.' + to_base64(claims) + '.';
+  std::erase(token, '=');
+  for (char& c : token) c = c == '+' ? '-' : c == '/' ? '_' : c;
+  return token;
+}
+
+TEST(strimzi, claim_filters) {
+  for (const auto& row : strimzi_table("filters.txt")) {
+    const auto filter = claim_filter::parse(row.text);
+    std::string results;
+    for (const auto& claims : row.claims) results += filter_result(filter, claims);
+    EXPECT_EQ(results, row.results) << row.text;
+  }
+}
+
+TEST(strimzi, unsupported_filters_fail_startup) {
+  for (const auto& row : strimzi_table("unsupported.txt")) EXPECT_FALSE(claim_filter::parse(row.text)) << row.text;
+}
+
+TEST(strimzi, issuer_audience_and_token_type) {
+  for (const auto& row : strimzi_table("options.txt")) {
+    config_input input;
+    input.overrides = {"listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2", "sasl.enabled.mechanisms=OAUTHBEARER",
+                       "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required "
+                       "oauth.jwks.endpoint.uri=\"file:///keys\" " +
+                           row.text + ';'};
+    const auto policies = login_policies(load_broker_config(input).value().config, {});
+    std::string results(row.claims.size(), '!');
+    if (policies) {
+      auto rules = policies->at(1).tokens;
+      rules.keys_url.clear();  // accepts unsigned tokens
+      for (std::size_t i = 0; i < results.size(); ++i)
+        results[i] = verify_token(unsigned_token_of(row.claims[i]), rules, timestamp_ms{1}) ? '+' : '-';
+    }
+    EXPECT_EQ(results, row.results) << row.text;
+  }
+}
+
+TEST(strimzi, the_filter_of_the_console_keeps_its_own_rules) {
+  const auto claims = boost::json::parse(R"({"g":["a"],"off":false,"n":1})").as_object();
+  const auto accepts = [&claims](const char* text) {
+    return make_oidc_claim_check(text, {}).value().filter->accepts(claims);
+  };
+  for (const char* text : {"'a' nin @.none", "'a' in @.none || 'a' in @.g", "!@.n == 2", "@.n >= 1"})
+    EXPECT_TRUE(accepts(text)) << text;
+  for (const char* text : {"@.off", "@.g != 'a'", "@.n == '1'", "!(@.none =~ /a/)", "!(@.none < 1)"})
+    EXPECT_FALSE(accepts(text)) << text;
+}
+
+}  // namespace
+}  // namespace jackdaw::security
