@@ -88,6 +88,29 @@ class KerberosClients(LinkTest):
             with silent.accept()[0]:
                 self.assertEqual(target.broker.stop(timeout_s=15), 0)
 
+    def test_a_rejected_key_is_sent_once(self):
+        kdc = self.enterContext(Kdc(ticket_seconds=4, clock_skew_seconds=2))
+        keytab = kdc.keytab('alice')
+        kdc.admin('modprinc', '+requires_preauth', 'alice')
+        source = self.start_source(kdc)
+        source.create('orders')
+        target = OneNode()
+        target.broker.environment = kdc.environment
+        self.enterContext(target)
+        target.link_to(self.address, '--source-config', self.properties(kdc, kdc.jaas('alice', keytab)))
+        self.assert_mirrored(source, target, 'orders')
+
+        keytab = kdc.new_keys('alice')
+        wait_for(lambda: 'PREAUTH_FAILED' in kdc.log(), True, 60)
+        time.sleep(3.5)   # each of the source's tickets is due again
+        self.assertEqual(kdc.log().count('PREAUTH_FAILED'), 1)
+        target.broker.said('The KDC rejected the key')
+
+        target.link('alter', '--from', self.address, '--source-config', self.properties(kdc, kdc.jaas('alice', keytab)))
+        source.write('orders', numbers(10))
+        self.assert_mirrored(source, target, 'orders')
+        self.assertEqual(target.values('orders'), numbers(10))
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -138,6 +138,15 @@ class Kerberos(unittest.TestCase):
         os.replace(shutil.copy(new_keys, f'{new_keys}.copy'), self.service_keys)
         self.assertEqual(self.exchange(self.connect())[0], 0)
 
+    def test_a_key_of_the_principal_is_accepted_with_any_version(self):
+        both = self.kdc.keytab('kafka/second')
+        both.write_bytes(both.read_bytes() + self.service_keys.read_bytes()[2:])   # without the format's version
+        self.kdc.admin('modprinc', '-kvno', '9', SERVICE)
+        self.use_ticket_of('Alice')
+        for principal, code in (SERVICE, 0), ('kafka/second', SASL_AUTHENTICATION_FAILED):
+            self.broker(principal=principal, keytab=both).start()
+            self.assertEqual(self.exchange(self.connect())[0], code, principal)
+
     def test_startup_fails_only_without_another_mechanism(self):
         for options, message in (({'keytab': self.kdc.directory / 'missing'}, 'cannot read the keytab'),
                                  ({'principal': 'kafka/other'}, 'no usable key for principal kafka/other')):

@@ -8,6 +8,7 @@
 
 #include "gss_library.hpp"
 #include "jackdaw/net/kerberos.hpp"
+#include "keytab.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -51,20 +52,20 @@ class mit_gss_acceptor final : public security::gss_acceptor {
  public:
   mit_gss_acceptor(const security::kerberos_login& login, std::string replay_cache, std::string realm)
       : principal_(login.principal),
-        keytab_(login.keytab.empty() ? "" : "FILE:" + login.keytab),
+        keytab_(login.keytab),
         replay_cache_(std::move(replay_cache)),
         realm_(std::move(realm)) {}
 
+  // Like Java, accepts a correct key with another version number than the ticket's, as ktutil often writes it. The
+  // library tries every key only for a credential without a name, so the keytab limits it to the principal instead.
   result<unique_gss_credential> credential() const {
-    unique_gss_name name;
-    if (principal_ != "*") {
-      auto imported = import_gss_principal(principal_);
-      if (!imported) return imported.error();
-      name = std::move(*imported);
-    }
+    principal_keytab own_keys;
+    result<std::string> name = keytab_.empty() ? std::string() : "FILE:" + keytab_;
+    if (principal_ != "*") name = own_keys.load(keytab_, principal_);
+    if (!name) return name.error();
     std::vector<gss_key_value_element_desc> store{{"rcache", replay_cache_.c_str()}};
-    if (!keytab_.empty()) store.push_back({"keytab", keytab_.c_str()});
-    return acquire_gss_credential(name.get(), GSS_C_ACCEPT, std::move(store));
+    if (!name->empty()) store.push_back({"keytab", name->c_str()});
+    return acquire_gss_credential(GSS_C_ACCEPT, std::move(store));
   }
 
   result<security::accepted_ticket> accept(std::string_view token) const override {

@@ -184,7 +184,7 @@ class mit_pending_context final : public security::gss_pending_context {
   result<std::string> begin() {
     // Near a ticket's expiry, the library would authenticate with the host's default client keytab.
     auto credential = acquire_gss_credential(
-        nullptr, GSS_C_INITIATE, {{"ccache", ticket_.cache_name.c_str()}, {"client_keytab", "MEMORY:no-keys"}});
+        GSS_C_INITIATE, {{"ccache", ticket_.cache_name.c_str()}, {"client_keytab", "MEMORY:no-keys"}});
     if (!credential) return credential.error();
     credential_ = std::move(*credential);
     auto service = import_gss_principal(ticket_.service);

@@ -18,6 +18,16 @@ constexpr std::string_view principal_name_oid = "\x2a\x86\x48\x86\xf7\x12\x01\x0
 gss_OID_desc gss_oid_of(std::string_view der) { return {static_cast<OM_uint32>(der.size()), gss_input(der).value}; }
 
 template <class Resolve>
+void bind_keytab_functions(gss_library& to, const Resolve& resolve) {
+  resolve(to.free_keytab_entry_contents, "krb5_free_keytab_entry_contents");
+  resolve(to.kt_add_entry, "krb5_kt_add_entry");
+  resolve(to.kt_end_seq_get, "krb5_kt_end_seq_get");
+  resolve(to.kt_next_entry, "krb5_kt_next_entry");
+  resolve(to.kt_start_seq_get, "krb5_kt_start_seq_get");
+  resolve(to.principal_compare, "krb5_principal_compare");
+}
+
+template <class Resolve>
 void bind_ticket_functions(gss_library& to, const Resolve& resolve) {
   resolve(to.build_principal, "krb5_build_principal");
   resolve(to.cc_close, "krb5_cc_close");
@@ -74,6 +84,7 @@ result<gss_library> bind_gss_functions(void* handle) {
   resolve(to.free_default_realm, "krb5_free_default_realm");
   resolve(to.get_default_realm, "krb5_get_default_realm");
   resolve(to.init_context, "krb5_init_context");
+  bind_keytab_functions(to, resolve);
   bind_ticket_functions(to, resolve);
   if (missing.empty()) return to;
   return fail(errc::unsupported,
@@ -203,13 +214,13 @@ std::string display_gss_name(gss_name_t name) {
   return take_gss_output(text);
 }
 
-result<unique_gss_credential> acquire_gss_credential(gss_name_t name, gss_cred_usage_t usage,
+result<unique_gss_credential> acquire_gss_credential(gss_cred_usage_t usage,
                                                      std::vector<gss_key_value_element_desc> store) {
   OM_uint32 detail = 0;
   gss_OID_set_desc mechanisms{1, gss_kerberos_mechanism()};
   const gss_key_value_set_desc entries{static_cast<OM_uint32>(store.size()), store.data()};
   gss_cred_id_t credential = nullptr;
-  const auto status = gss().acquire_cred_from(&detail, name, GSS_C_INDEFINITE, &mechanisms, usage,
+  const auto status = gss().acquire_cred_from(&detail, nullptr, GSS_C_INDEFINITE, &mechanisms, usage,
                                               store.empty() ? nullptr : &entries, &credential, nullptr, nullptr);
   if (status != GSS_S_COMPLETE) return gss_failure(status, detail);
   return unique_gss_credential(credential);

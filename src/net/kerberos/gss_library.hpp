@@ -36,6 +36,13 @@ struct gss_library {
   decltype(&::krb5_free_default_realm) free_default_realm = nullptr;
   decltype(&::krb5_get_default_realm) get_default_realm = nullptr;
   decltype(&::krb5_init_context) init_context = nullptr;
+  // For keytabs.
+  decltype(&::krb5_free_keytab_entry_contents) free_keytab_entry_contents = nullptr;
+  decltype(&::krb5_kt_add_entry) kt_add_entry = nullptr;
+  decltype(&::krb5_kt_end_seq_get) kt_end_seq_get = nullptr;
+  decltype(&::krb5_kt_next_entry) kt_next_entry = nullptr;
+  decltype(&::krb5_kt_start_seq_get) kt_start_seq_get = nullptr;
+  decltype(&::krb5_principal_compare) principal_compare = nullptr;
   // For clients.
   decltype(&::krb5_build_principal) build_principal = nullptr;
   decltype(&::krb5_cc_close) cc_close = nullptr;
@@ -94,9 +101,8 @@ error gss_failure(OM_uint32 major_status, OM_uint32 minor_status);
 result<unique_gss_name> import_gss_principal(std::string_view principal);
 // Empty on failure.
 std::string display_gss_name(gss_name_t name);
-// For the Kerberos mechanism only. `name` may be null. The keys of `store` are keytab, client_keytab, ccache and
-// rcache.
-result<unique_gss_credential> acquire_gss_credential(gss_name_t name, gss_cred_usage_t usage,
+// For the Kerberos mechanism only. The keys of `store` are keytab, client_keytab, ccache and rcache.
+result<unique_gss_credential> acquire_gss_credential(gss_cred_usage_t usage,
                                                      std::vector<gss_key_value_element_desc> store);
 std::unique_ptr<security::gss_context> established_gss_context(unique_gss_context context);
 

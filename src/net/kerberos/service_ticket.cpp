@@ -6,14 +6,45 @@
 
 #include <cerrno>
 #include <cstdint>
+#include <map>
+#include <mutex>
 #include <system_error>
 #include <utility>
 
 #include "gss_library.hpp"
+#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/net/unique_fd.hpp"
+#include "keytab.hpp"
 
 namespace jackdaw::net {
 namespace {
+
+// A KDC resets its count of failed attempts only after a period without any, which is usually 15 to 30 minutes.
+constexpr std::chrono::hours rejected_key_backoff{1};
+constexpr std::string_view rejected_key_advice =
+    "The KDC rejected the key: replace the keytab. To avoid an account lockout, this process retries the same key "
+    "only once an hour";
+
+// Shared by all shards, links and listeners that use the same keys, because the KDC counts failures by account.
+struct key_attempts {
+  std::mutex mutex;  // held during a request, so that only one can fail
+  krb5_error_code rejection = 0;
+  std::chrono::steady_clock::time_point retry_at;
+
+  bool is_backing_off() const { return std::chrono::steady_clock::now() < retry_at; }
+};
+
+std::shared_ptr<key_attempts> attempts_with(std::size_t keys_hash) {
+  // Never destroyed, because a ticket thread can outlive main().
+  static auto* const all = new guarded<std::map<std::size_t, std::shared_ptr<key_attempts>>>();
+  const auto known = all->lock();
+  std::erase_if(*known, [](const auto& entry) {
+    if (entry.second.use_count() > 1) return false;
+    const std::lock_guard lock(entry.second->mutex);
+    return !entry.second->is_backing_off();
+  });
+  return known->try_emplace(keys_hash, std::make_shared<key_attempts>()).first->second;
+}
 
 std::string_view kerberos_advice(krb5_error_code code, bool uses_keytab) {
   switch (code) {
@@ -82,16 +113,37 @@ class ticket_request {
       path = "/proc/self/fd/" + std::to_string(file.get());
     }
     krb5_keytab keytab = nullptr;
-    auto code = path.empty() ? gss().kt_default(context_, &keytab)
-                             : gss().kt_resolve(context_, ("FILE:" + path).c_str(), &keytab);
+    auto code = open_keytab(context_, path, keytab);
     if (code != 0) return code;
     krb5_creds granting{};
-    code = request_granting_ticket(keytab, granting);
+    code = request_unless_rejected(keytab, granting);
     gss().kt_close(context_, keytab);
     if (code != 0) return code;
     code = store(granting, cache);
     gss().free_cred_contents(context_, &granting);
     return code;
+  }
+
+  // Repeats the last rejection without contacting the KDC, until the keys change or the backoff has passed.
+  krb5_error_code request_unless_rejected(krb5_keytab keytab, krb5_creds& granting) {
+    std::string keys(client_->realm.data, client_->realm.length);
+    for (int i = 0; i < client_->length; ++i) keys.append("/").append(client_->data[i].data, client_->data[i].length);
+    const auto code = for_each_key(context_, keytab, client_, [&keys](const krb5_keytab_entry& entry) {
+      const std::string_view key(reinterpret_cast<const char*>(entry.key.contents), entry.key.length);
+      keys += fmt::format(" {}:{}", entry.vno, std::hash<std::string_view>()(key));
+      return 0;
+    });
+    if (code != 0) return code;
+    const auto attempts = attempts_with(std::hash<std::string>()(keys));
+    const std::lock_guard lock(attempts->mutex);
+    if (!attempts->is_backing_off()) {
+      const auto outcome = request_granting_ticket(keytab, granting);
+      if (outcome != KRB5KDC_ERR_PREAUTH_FAILED && outcome != KRB5KRB_AP_ERR_BAD_INTEGRITY) return outcome;
+      attempts->rejection = outcome;
+      attempts->retry_at = std::chrono::steady_clock::now() + rejected_key_backoff;
+    }
+    is_key_rejected_ = true;
+    return attempts->rejection;
   }
 
   // The library prefers the certificates in krb5.conf's pkinit_identities to the keytab, so a link with invalid keys
@@ -148,7 +200,8 @@ class ticket_request {
 
   error explain(krb5_error_code code, bool uses_keytab) const {
     const char* const message = gss().get_error_message(context_, code);
-    auto text = fmt::format("{}. {}", message, kerberos_advice(code, uses_keytab));
+    auto text =
+        fmt::format("{}. {}", message, is_key_rejected_ ? rejected_key_advice : kerberos_advice(code, uses_keytab));
     gss().free_error_message(context_, message);
     return fail(code == KRB5_KDC_UNREACH ? errc::unreachable : errc::invalid_argument, std::move(text));
   }
@@ -158,6 +211,7 @@ class ticket_request {
   krb5_principal server_ = nullptr;
   krb5_creds* ticket_ = nullptr;
   krb5_ccache ticket_cache_ = nullptr;
+  bool is_key_rejected_ = false;
 };
 
 result<service_ticket> request_ticket_with(const kerberos_client_options& options, const std::string& host,
