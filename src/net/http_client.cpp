@@ -1,13 +1,26 @@
 #include "jackdaw/net/http_client.hpp"
 
 #include <boost/beast/core/string.hpp>
+#include <set>
 
 #include "http_connection.hpp"
+#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/net/tls.hpp"
 #include "jackdaw/net/url_text.hpp"
 #include "tcp_connect.hpp"
 
 namespace jackdaw::net {
+namespace {
+
+// Hosts and ports that were last reached through an optional proxy. They try it first, because a firewall that drops
+// packets would otherwise delay every connection by a timeout.
+guarded<std::set<std::pair<std::string, std::string>>>& proxied_servers() {
+  // Never destroyed, because a request's thread can outlive main().
+  static auto* const servers = new guarded<std::set<std::pair<std::string, std::string>>>();
+  return *servers;
+}
+
+}  // namespace
 
 // Boost.URL would reject addresses that work: a raw '@' or '#' in a password, an IPv6 zone and a service name as port.
 result<web_address> parse_web_address(std::string_view url) {
@@ -57,16 +70,49 @@ result<http_answer> http_client::ask(const http_question& question) {
     if (!trusting) return trusting.error();
     options_.tls = std::move(*trusting);
   }
-  wait_budget budget(options_.patience, options_.bytes_per_second_min, options_.cancel.get());
+  const wait_budget budget(options_.patience, options_.bytes_per_second_min, options_.cancel.get());
   if (!connection_ || !connection_->try_reuse(budget)) {
-    const auto& next_hop = options_.proxy ? *options_.proxy : server_;
-    auto socket = tcp_connect(next_hop.host, next_hop.port, budget);
-    if (!socket) return fail(socket.error().code, (options_.proxy ? "proxy " : "") + socket.error().detail);
-    auto fresh = std::make_unique<http_connection>(std::move(*socket), server_, budget);
-    if (auto established = fresh->establish(options_); !established) return established.error();
-    connection_ = std::move(fresh);
+    if (auto connected = connect(); !connected) return connected.error();
   }
-  return connection_->exchange(question, options_.body_bytes_max);
+  auto response = connection_->exchange(question, options_.body_bytes_max);
+  // The server may reject the proxy's address, so the next connection is direct if it can be.
+  if (!response || (response->status >= 400 && response->status != 404))
+    proxied_servers().lock()->erase({server_.host, server_.port});
+  return response;
+}
+
+// No request has been sent yet, so the other route is safe for every method. Each route has the whole timeout.
+result<void> http_client::connect() {
+  const auto proxy = options_.proxy.address_for(server_);
+  if (!proxy || options_.proxy.is_required) {
+    auto connected = connect_through(proxy);
+    const auto valid = options_.proxy.check(server_);
+    if (connected || valid) return connected;
+    return fail(connected.error().code, connected.error().detail + ". " + valid.error().detail);
+  }
+  const std::pair server(server_.host, server_.port);
+  const bool was_proxied = proxied_servers().lock()->contains(server);
+  const auto first = connect_through(was_proxied ? proxy : std::nullopt);
+  if (first) return {};
+  if (const auto second = connect_through(was_proxied ? std::nullopt : proxy); !second)
+    return fail(first.error().code, first.error().detail + "; " + second.error().detail);
+  if (was_proxied) {
+    proxied_servers().lock()->erase(server);
+  } else {
+    proxied_servers().lock()->insert(server);
+  }
+  return {};
+}
+
+result<void> http_client::connect_through(const std::optional<web_address>& proxy) {
+  wait_budget budget(options_.patience, options_.bytes_per_second_min, options_.cancel.get());
+  const auto& next_hop = proxy ? *proxy : server_;
+  auto socket = tcp_connect(next_hop.host, next_hop.port, budget);
+  if (!socket) return fail(socket.error().code, (proxy ? "proxy " : "") + socket.error().detail);
+  auto fresh = std::make_unique<http_connection>(std::move(*socket), server_, budget);
+  if (auto established = fresh->establish(proxy, options_.tls); !established) return established;
+  connection_ = std::move(fresh);
+  return {};
 }
 
 }  // namespace jackdaw::net

@@ -38,8 +38,9 @@ beast_http::request<beast_http::string_body> written(const http_question& questi
 
 }  // namespace
 
-result<void> http_connection::establish(const http_client_options& options) {
-  if (const auto& proxy = options.proxy) {
+result<void> http_connection::establish(const std::optional<web_address>& proxy,
+                                        const std::shared_ptr<const tls_context>& tls) {
+  if (proxy) {
     http_question request{.method = "CONNECT", .target = host_header(server_)};
     if (!proxy->login.empty()) request.headers.emplace_back("Proxy-Authorization", basic_authorization(proxy->login));
     const auto response = exchange(request, 0);
@@ -50,7 +51,7 @@ result<void> http_connection::establish(const http_client_options& options) {
     }
   }
   boost::system::error_code problem;
-  if (server_.is_secure) stream_.start_tls(options.tls, server_.host, problem);
+  if (server_.is_secure) stream_.start_tls(tls, server_.host, problem);
   return problem ? failed(problem) : result<void>();
 }
 

@@ -17,7 +17,7 @@ class http_connection {
       : server_(std::move(server)), stream_(std::move(socket), budget) {}
 
   // Opens the proxy's tunnel and starts TLS, as far as the server needs them.
-  result<void> establish(const http_client_options& options);
+  result<void> establish(const std::optional<web_address>& proxy, const std::shared_ptr<const tls_context>& tls);
   // False if the connection cannot take another request.
   bool try_reuse(const wait_budget& budget);
   result<http_answer> exchange(const http_question& request, std::size_t body_bytes_max);

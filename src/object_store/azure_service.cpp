@@ -57,7 +57,7 @@ std::string azure_advice(const rest_error& failure, std::string_view permission,
 azure_service::azure_service(azure_settings settings, notice_function notice)
     : settings_(std::move(settings)), notice_(std::move(notice)) {
   const auto& server = settings_.endpoint;
-  const auto proxy = proxy_for(settings_, server);
+  const auto proxy = settings_.proxy.address_for(server);
   notice_(notice_level::info,
           fmt::format("Using remote store {} (endpoint={}://{}{}{})", url_of({}), server.is_secure ? "https" : "http",
                       authority_of(server), server.path, proxy ? " proxy=" + authority_of(*proxy) : ""));

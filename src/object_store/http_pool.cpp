@@ -46,7 +46,7 @@ result<http_pool::connection> http_pool::acquire(const net::web_address& server,
                                    .body_bytes_max = buffered_response_max,
                                    .bytes_per_second_min = transfer_rate_min,
                                    .cancel = cancellation_,
-                                   .proxy = proxy_for(settings_, server)};
+                                   .proxy = settings_.proxy};
   if (server.is_secure) {
     const std::lock_guard lock(tls_mutex_);
     if (!tls_) {

@@ -14,15 +14,10 @@ bool has_valid_host_and_port(const net::web_address& address) {
 
 result<http_settings> resolve_http_settings(const remote_storage_config& config, const variables& environment,
                                             const net::web_address& server) {
-  http_settings settings{config.ca_file, {}, duration_of_ms(config.request_timeout_ms), environment};
-  const auto url = variable(environment, {"https_proxy", "HTTPS_PROXY"});
-  if (url.empty()) return settings;
-  const auto address = net::parse_web_address(url.find("://") == std::string::npos ? "http://" + url : url);
-  settings.proxy = address ? *address : net::web_address();
-  if (address && !address->is_secure && has_valid_host_and_port(*address)) return settings;
-  if (proxy_for(settings, server)) return invalid_setting("HTTPS_PROXY", "http://[USER:PASSWORD@]HOST:PORT");
-  settings.proxy.reset();  // it is meant for other programs
-  return settings;
+  auto proxy = net::proxy_settings::of(environment);
+  proxy.is_required = true;
+  if (auto valid = proxy.check(server); !valid) return valid.error();
+  return http_settings{config.ca_file, std::move(proxy), duration_of_ms(config.request_timeout_ms), environment};
 }
 
 result<bucket_location> parse_store_url(std::string_view url) {
@@ -52,21 +47,6 @@ result<net::web_address> parse_endpoint(std::string_view name, const std::string
 std::string authority_of(const net::web_address& server) {
   const auto host = server.host.find(':') == std::string::npos ? server.host : '[' + server.host + ']';
   return server.port == (server.is_secure ? "443" : "80") ? host : host + ':' + server.port;
-}
-
-std::optional<net::web_address> proxy_for(const http_settings& settings, const net::web_address& server) {
-  if (!server.is_secure) return std::nullopt;
-  const auto host = '.' + server.host;
-  const auto no_proxy = to_lower(variable(settings.environment, {"no_proxy", "NO_PROXY"}));
-  for (const auto entry : split(no_proxy, ',')) {
-    auto domain = trim(entry);
-    if (domain == "*") return std::nullopt;
-    domain.remove_prefix(std::min(domain.find_first_not_of("*."), domain.size()));
-    if (domain.empty()) continue;
-    const auto suffix = '.' + std::string(domain);
-    if (host.ends_with(suffix) || (host + ':' + server.port).ends_with(suffix)) return std::nullopt;
-  }
-  return settings.proxy;
 }
 
 std::string encode_query(const query_parameters& parameters) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include "jackdaw/net/http_client.hpp"
 #include "text.hpp"
@@ -11,7 +10,7 @@ namespace jackdaw::store {
 
 struct http_settings {
   std::string ca_file;
-  std::optional<net::web_address> proxy;
+  net::proxy_settings proxy;
   duration timeout{};
   variables environment;
 };
@@ -33,8 +32,6 @@ error invalid_setting(std::string_view name, std::string_view expected);
 result<net::web_address> parse_endpoint(std::string_view name, const std::string& url);
 // The Host header. It omits a default port, which some load balancers would remove after it was signed.
 std::string authority_of(const net::web_address& server);
-// Nothing for plain HTTP, so requests to a metadata service never use the proxy.
-std::optional<net::web_address> proxy_for(const http_settings& settings, const net::web_address& server);
 
 using query_parameters = std::map<std::string, std::string>;
 // Sorted and encoded, as a signature requires. It also encodes a form.

@@ -20,7 +20,7 @@ error explain_s3_error(const rest_error& failure, const net::http_answer& respon
 s3_service::s3_service(s3_settings settings, notice_function notice, token_source tokens)
     : settings_(std::move(settings)), notice_(std::move(notice)), token_source_(std::move(tokens)) {
   const auto server = bucket_address(settings_, settings_.region);
-  const auto proxy = proxy_for(settings_, server);
+  const auto proxy = settings_.proxy.address_for(server);
   notice_(notice_level::info,
           fmt::format("Using remote store {} (endpoint={}://{}{}{})", url_of({}), server.is_secure ? "https" : "http",
                       authority_of(server), token_source_ ? "" : " region=" + settings_.region,

@@ -32,6 +32,23 @@ struct web_address {
 // errc::invalid_argument unless `url` begins with http:// or https:// and names a host. Errors don't tell the password.
 result<web_address> parse_web_address(std::string_view url);
 
+// HTTPS_PROXY and NO_PROXY. The proxy tunnels connections with CONNECT.
+struct proxy_settings {
+  std::string url = {};
+  std::string no_proxy = {};
+  // If false, the proxy is used only for a server that is not reachable directly. HTTPS_PROXY is often set for the
+  // object store alone, and such a proxy need not reach internal servers.
+  bool is_required = false;
+
+  static proxy_settings of(const std::vector<std::pair<std::string, std::string>>& environment);
+  static const proxy_settings& of_process();
+
+  // Nothing for an invalid URL. Nothing for plain HTTP either, so requests to a metadata service are always direct.
+  std::optional<web_address> address_for(const web_address& server) const;
+  // Fails if the URL is invalid and would apply to `server`.
+  result<void> check(const web_address& server) const;
+};
+
 struct http_client_options {
   duration patience = std::chrono::seconds(10);  // for each wait: to connect, to send, to receive
   std::size_t body_bytes_max = 1024 * 1024;      // a larger answer is an error
@@ -39,7 +56,7 @@ struct http_client_options {
   // If set, all waits of a request together are limited to `patience` plus its transfer time at this rate.
   std::size_t bytes_per_second_min = 0;
   std::shared_ptr<const cancellation> cancel = {};
-  std::optional<web_address> proxy = {};  // tunnels the connection with CONNECT
+  proxy_settings proxy = proxy_settings::of_process();
 };
 
 using http_headers = std::vector<std::pair<std::string, std::string>>;
@@ -84,6 +101,9 @@ class http_client {
   const web_address& server() const noexcept { return server_; }
 
  private:
+  result<void> connect();
+  result<void> connect_through(const std::optional<web_address>& proxy);
+
   web_address server_;
   http_client_options options_;
   std::unique_ptr<http_connection> connection_;

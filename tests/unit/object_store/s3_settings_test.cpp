@@ -61,7 +61,7 @@ TEST(s3_settings, no_proxy_matches_whole_labels) {
   const auto is_proxied = [](const char* list) {
     const auto settings =
         resolve_s3_settings(config_with_url("s3://b"), {{"HTTPS_PROXY", "localhost:1"}, {"NO_PROXY", list}});
-    return proxy_for(settings.value(), {true, "s3.store.test", "443"}).has_value();
+    return settings.value().proxy.address_for({true, "s3.store.test", "443"}).has_value();
   };
   for (const auto* list : {"*", "a, .Store.test", "*.test", "s3.store.test:443"})
     EXPECT_FALSE(is_proxied(list)) << list;

@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""Outgoing HTTPS with HTTPS_PROXY, shown with single sign-on. check_remote_test.py covers the object store."""
+import http.server
+import socketserver
+import threading
+import types
+import unittest
+
+from broker import Broker, free_port
+from console_sso_test import Browser, settings
+from oidc_provider import Provider
+
+
+class Tunnel(http.server.BaseHTTPRequestHandler):
+    """Leads to the provider, whatever address the client specifies."""
+
+    def do_CONNECT(self):
+        self.server.targets.append(self.path)
+        self.send_response(200)
+        self.end_headers()
+        provider = self.server.provider.server
+        with provider.socket.context.wrap_socket(self.connection.dup(), server_side=True) as inner:
+            provider.finish_request(inner, self.client_address)
+
+    def log_message(self, *_):
+        pass
+
+
+class Firewall(socketserver.BaseRequestHandler):
+    def handle(self):
+        self.server.targets.append(self.client_address)
+
+
+class Proxy(unittest.TestCase):
+    def setUp(self):
+        self.provider = self.enterContext(Provider(tls=True))
+        self.proxy, self.firewall = self.serve(Tunnel), self.serve(Firewall)
+
+    def serve(self, handler):
+        server = self.enterContext(socketserver.ThreadingTCPServer(('127.0.0.1', 0), handler))
+        server.provider, server.targets, server.address = self.provider, [], f'127.0.0.1:{server.server_address[1]}'
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return server
+
+    def browser(self, proxy):
+        port = free_port()
+        more = [f'jackdaw.console.listeners=http://127.0.0.1:{port}', f'jackdaw.console.oidc.ca.file={self.provider.ca_file}']
+        environment = {'https_proxy': '', 'HTTPS_PROXY': proxy, 'no_proxy': '', 'NO_PROXY': ''}
+        self.broker = self.enterContext(Broker(settings(self.provider.issuer, *more), environment=environment))
+        return Browser(types.SimpleNamespace(console_ports={1: port}), self.provider)
+
+    def test_a_reachable_provider_is_contacted_directly(self):
+        for proxy in self.proxy.address, 'socks5://' + self.proxy.address:
+            self.assertEqual(self.browser(proxy).sign_in(), '#/topics')
+        self.assertEqual(self.proxy.targets, [])
+
+    def test_a_blocked_provider_is_tried_directly_only_once(self):
+        self.provider.issuer = 'https://' + self.firewall.address
+        self.assertEqual(self.browser(self.proxy.address).sign_in(), '#/topics')
+        self.assertEqual(self.proxy.targets[:2], [self.firewall.address] * 2)
+        self.assertEqual(len(self.firewall.targets), 1)
+
+    def test_an_unusable_proxy_is_reported(self):
+        self.provider.issuer = 'https://' + self.firewall.address
+        for proxy, message in ((self.firewall.address, f'; proxy {self.firewall.address} did not connect'),
+                               ('socks5://' + self.proxy.address, 'Invalid value for HTTPS_PROXY')):
+            self.assertNotEqual(self.browser(proxy).start().status, 200)
+            self.broker.said(message)
+
+
+if __name__ == '__main__':
+    unittest.main()
