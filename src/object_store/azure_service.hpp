@@ -22,7 +22,8 @@ class azure_service final : public rest_service {
   const azure_settings settings_;
   const notice_function notice_;
   http_pool http_{settings_};
-  renewing_credentials<access_token> tokens_{"Azure", [this] { return load_azure_token(http_); }, notice_};
+  const token_source token_source_ = azure_token_source(notice_);
+  renewing_credentials<access_token> tokens_{"Azure", [this] { return token_source_(http_); }, notice_};
 };
 
 }  // namespace jackdaw::store

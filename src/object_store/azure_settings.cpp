@@ -115,28 +115,34 @@ result<net::web_address> azure_identity_server(const variables& environment, std
   return parse_endpoint(name, url.empty() ? default_url : url);
 }
 
-result<std::string> request_workload_token(http_pool& http, const std::string& token_file) {
+// `form` has the fields with `secret`, and `variable_name` is where that came from.
+result<std::string> request_client_token(http_pool& http, std::string_view variable_name, query_parameters form,
+                                         std::string_view secret) {
   const auto& environment = http.settings().environment;
   const auto tenant = variable(environment, {"AZURE_TENANT_ID"});
   const auto client = variable(environment, {"AZURE_CLIENT_ID"});
   if (tenant.empty() || client.empty())
-    return fail(errc::invalid_argument, "AZURE_FEDERATED_TOKEN_FILE requires AZURE_TENANT_ID and AZURE_CLIENT_ID");
-  // Kubernetes rotates the file, so it is read for every renewal.
-  const auto assertion = read_token_file(token_file);
-  if (!assertion) return assertion.error();
+    return fail(errc::invalid_argument, fmt::format("{} requires AZURE_TENANT_ID and AZURE_CLIENT_ID", variable_name));
   auto server = azure_identity_server(environment, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com");
   if (!server) return server.error();
   server->path += '/' + uri_encode(tenant) + "/oauth2/v2.0/token";
-  return post_form(http, *server,
-                   {{"grant_type", "client_credentials"},
-                    {"client_id", client},
-                    {"scope", "https://storage.azure.com/.default"},
-                    {"client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"},
-                    {"client_assertion", *assertion}},
-                   *assertion);
+  form["grant_type"] = "client_credentials";
+  form["client_id"] = client;
+  form["scope"] = "https://storage.azure.com/.default";
+  return post_form(http, *server, form, secret);
 }
 
-result<std::string> request_managed_token(http_pool& http) {
+result<std::string> request_workload_token(http_pool& http, const std::string& token_file) {
+  // Kubernetes rotates the file, so it is read for every renewal.
+  const auto assertion = read_token_file(token_file);
+  if (!assertion) return assertion.error();
+  return request_client_token(http, "AZURE_FEDERATED_TOKEN_FILE",
+                              {{"client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"},
+                               {"client_assertion", *assertion}},
+                              *assertion);
+}
+
+result<std::string> request_managed_token(http_pool& http, backoff_rule retries) {
   const auto& environment = http.settings().environment;
   const auto server = azure_identity_server(environment, "AZURE_POD_IDENTITY_AUTHORITY_HOST", "http://169.254.169.254");
   if (!server) return server.error();
@@ -144,7 +150,34 @@ result<std::string> request_managed_token(http_pool& http) {
   if (auto client = variable(environment, {"AZURE_CLIENT_ID"}); !client.empty()) query["client_id"] = std::move(client);
   const auto target = server->path + "/metadata/identity/oauth2/token?" + encode_query(query);
   // The service first requests the token from Microsoft Entra ID.
-  return fetch_credentials(http, *server, {"GET", target, {{"metadata", "true"}}}, 5 * metadata_timeout, {});
+  return fetch_credentials(http, *server, {"GET", target, {{"metadata", "true"}}}, 5 * metadata_timeout, {}, retries);
+}
+
+// The environment can have credentials that are meant for another program, so unusable ones do not prevent the use of
+// the managed identity. They are always reported.
+result<access_token> load_azure_token(http_pool& http, const notice_function& notice, backoff_rule retries) {
+  const auto& environment = http.settings().environment;
+  if (const auto file = variable(environment, {"AZURE_FEDERATED_TOKEN_FILE"}); !file.empty())
+    return parse_access_token(request_workload_token(http, file), "the workload identity");
+  std::string skipped;
+  if (const auto secret = variable(environment, {"AZURE_CLIENT_SECRET"}); !secret.empty()) {
+    const auto body = request_client_token(http, "AZURE_CLIENT_SECRET", {{"client_secret", secret}}, secret);
+    auto token = parse_access_token(body, "AZURE_CLIENT_SECRET");
+    if (token || token.error().code == errc::closed) return token;
+    skipped = token.error().detail + ". ";
+  }
+  for (const auto* name : {"AZURE_CLIENT_CERTIFICATE_PATH", "IDENTITY_ENDPOINT"}) {
+    if (!variable(environment, {name}).empty()) skipped += fmt::format("{} is not supported. ", name);
+  }
+  auto token = parse_access_token(request_managed_token(http, retries), "the managed identity");
+  if (token && !skipped.empty())
+    notice(notice_level::warning,
+           "Azure credentials ignored: " + skipped + "Using the virtual machine's managed identity instead");
+  if (token || token.error().code == errc::closed) return token;
+  return fail(errc::invalid_argument,
+              "No Azure credentials found: set AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or AZURE_CLIENT_SECRET, or "
+              "assign a workload identity or a managed identity. " +
+                  skipped + token.error().detail);
 }
 
 }  // namespace
@@ -170,15 +203,20 @@ result<azure_settings> resolve_azure_settings(const remote_storage_config& confi
   return settings;
 }
 
-result<access_token> load_azure_token(http_pool& http) {
-  if (const auto file = variable(http.settings().environment, {"AZURE_FEDERATED_TOKEN_FILE"}); !file.empty())
-    return parse_access_token(request_workload_token(http, file), "the workload identity");
-  auto token = parse_access_token(request_managed_token(http), "the managed identity");
-  if (token || token.error().code == errc::closed) return token;
-  return fail(errc::invalid_argument,
-              "No Azure credentials found: set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, or assign a workload "
-              "identity or a managed identity. " +
-                  token.error().detail);
+std::optional<duration> azure_metadata_backoff(int status, int failures) {
+  // 404 and 410 mean that the service is being updated. After a 410, that can take 70 seconds.
+  const bool is_retriable = status == 404 || status == 410 || status == 429 || status / 100 == 5;
+  if (!is_retriable || failures > (status == 410 ? 10 : 6)) return std::nullopt;
+  return std::chrono::milliseconds(250) * (1 << std::min(failures - 1, 6));
+}
+
+token_source azure_token_source(notice_function notice) {
+  return [report = std::move(notice), valid_until = wall_time()](http_pool& http) mutable {
+    // Retries delay a request to the store. While the last token is valid, the next renewal is the retry.
+    auto token = load_azure_token(http, report, host_time() < valid_until ? nullptr : azure_metadata_backoff);
+    if (token) valid_until = token->expires_at.value_or(wall_time::max());
+    return token;
+  };
 }
 
 }  // namespace jackdaw::store

@@ -21,7 +21,9 @@ struct azure_settings : http_settings {
 
 result<azure_settings> resolve_azure_settings(const remote_storage_config& config, const variables& environment);
 
-// From the workload identity if one is configured, otherwise from the managed identity.
-result<access_token> load_azure_token(http_pool& http);
+// Tokens of the workload identity, the client secret or the managed identity, in that order of precedence.
+token_source azure_token_source(notice_function notice);
+// The backoff_rule of Azure's metadata service.
+std::optional<duration> azure_metadata_backoff(int status, int failures);
 
 }  // namespace jackdaw::store

@@ -29,10 +29,16 @@ rest_error provider_error(const net::http_answer& response) {
 }  // namespace
 
 result<std::string> fetch_credentials(http_pool& http, const net::web_address& server, net::http_question request,
-                                      duration timeout, std::string_view secret) {
+                                      duration timeout, std::string_view secret, backoff_rule retries) {
   if (std::ranges::none_of(request.headers, [](const auto& header) { return header.first == "host"; }))
     request.headers.emplace_back("host", authority_of(server));
   auto response = http.send(server, request, timeout);
+  for (int failures = 1; response && retries != nullptr; ++failures) {
+    const auto backoff = retries(response->status, failures);
+    if (!backoff) break;
+    http.cancellation().sleep_for(*backoff);
+    response = http.send(server, request, timeout);
+  }
   if (!response) return response.error();
   if (response->status == 200) return std::move(response->body);
   const auto failure = provider_error(*response);

@@ -24,10 +24,13 @@ using token_source = std::function<result<access_token>(http_pool&)>;
 // A metadata service is on the host's own network, and outside its cloud nothing responds at that address.
 constexpr auto metadata_timeout = std::chrono::seconds(2);
 
-// One attempt; adds the host header, and returns the body of a 200 response. Understands XML and OAuth error bodies,
-// and removes `secret` from errors. Plain HTTP, which all metadata services use, bypasses the proxy.
+// The backoff after the given number of failed attempts, the last with this HTTP status. Nothing: do not retry.
+using backoff_rule = std::optional<duration> (*)(int status, int failures);
+
+// Adds the host header, and returns the body of a 200 response. Understands XML and OAuth error bodies, and removes
+// `secret` from errors. Without `retries`, it makes one attempt.
 result<std::string> fetch_credentials(http_pool& http, const net::web_address& server, net::http_question request,
-                                      duration timeout, std::string_view secret);
+                                      duration timeout, std::string_view secret, backoff_rule retries = nullptr);
 // Posts `form` to `server.path`, or to "/" if that is empty.
 result<std::string> post_form(http_pool& http, const net::web_address& server, const query_parameters& form,
                               std::string_view secret);

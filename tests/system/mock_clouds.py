@@ -39,7 +39,8 @@ class IdentityHandler(mock_s3.Handler):
         self.fault = self.server.begin('token', url.path, self.headers)
         self.server.forms.append(fields)
         if self.fault:
-            return self.respond(400, json.dumps({'error': self.fault, 'error_description': f'Rejected {fields}'}).encode())
+            return self.respond(int(self.fault) if self.fault.isdigit() else 400,
+                                json.dumps({'error': self.fault, 'error_description': f'Rejected {fields}'}).encode())
         token = f'mock-access-token-{len(self.server.forms)}'
         self.server.tokens.add(token)
         if url.path.endswith(':generateAccessToken'):
@@ -51,7 +52,8 @@ class IdentityHandler(mock_s3.Handler):
 
 
 class MockIdentity(mock_s3.MockS3):
-    """Issues a new token for every request. Tests examine `requests` and `forms`. A fault of 'token' is an OAuth error code."""
+    """Issues a new token for every request. Tests examine `requests` and `forms`. A fault of 'token' is an OAuth error code
+    or an HTTP status."""
 
     def __init__(self):
         super().__init__()

@@ -102,6 +102,27 @@ class Azure(CloudCase):
         self.identity.choose_fault = lambda *_: 'invalid_request'
         self.check('No Azure credentials found', status=1)
 
+    def test_retries_the_metadata_service(self):
+        for faults in ['404', '429'], ['410', '503']:
+            self.identity.faults['token'] = faults
+            self.check('from the managed identity')
+        self.assertEqual(len(self.identity.requests), 6)
+
+    def test_client_secret(self):
+        environment = {'AZURE_CLIENT_SECRET': 'pod-token', 'AZURE_TENANT_ID': 't', 'AZURE_CLIENT_ID': 'c'}
+        self.check('Using Azure credentials from AZURE_CLIENT_SECRET', **environment)
+        self.assertEqual([path for _, path, _ in self.identity.requests], ['/t/oauth2/v2.0/token'])
+        self.assertEqual([self.identity.forms[0][name] for name in ('client_id', 'client_secret')], ['c', 'pod-token'])
+        self.identity.choose_fault = lambda _, path: 'invalid_client' if path.startswith('/t/') else None
+        self.check('Azure credentials ignored', 'invalid_client', 'from the managed identity', **environment)
+        self.identity.choose_fault = lambda *_: 'invalid_client'
+        self.check('Failed to get an access token from AZURE_CLIENT_SECRET', status=1, **environment)
+
+    def test_reports_credentials_that_it_ignores(self):
+        self.check('requires AZURE_TENANT_ID', 'IDENTITY_ENDPOINT is not supported', 'from the managed identity',
+                   AZURE_CLIENT_SECRET='pod-token', IDENTITY_ENDPOINT=self.identity.endpoint + '/msi')
+        self.assertNotIn('ignored', self.check('from the managed identity'))
+
     def test_retries_and_continues_after_empty_pages(self):
         self.store.faults.update(put=['flip', 'OperationTimedOut', 'web_page', 'lost_response'], get=['ServerBusy', 'cut'],
                                  list=['invalid_xml', 'web_page'], delete=['lost_response'])
