@@ -28,8 +28,23 @@ bool is_same_access(const record& known, const access& key) noexcept {
          std::equal(who.groups.begin(), who.groups.end(), key.groups.begin(), key.groups.end());
 }
 
+bool has_lower_partition(const offset_range& a, const offset_range& b) noexcept { return a.partition < b.partition; }
+
 bool is_permitted_access(const record& entry) noexcept {
   return entry.result == outcome::success && !entry.resources.empty();
+}
+
+// Returns whether the record is full.
+bool add_ranges(record& to, std::span<const offset_range> ranges) {
+  const bool is_read = to.action == activity::read;
+  bool is_full = false;
+  for (const auto& range : ranges) {
+    if (!merge_range(to.ranges, range, is_read ? SIZE_MAX : aggregator::max_write_ranges)) to.has_widened_ranges = true;
+    if (!is_read || to.ranges.size() < aggregator::max_read_ranges) continue;
+    const auto [begin, end] = std::equal_range(to.ranges.begin(), to.ranges.end(), range, has_lower_partition);
+    is_full = is_full || static_cast<std::size_t>(end - begin) >= aggregator::max_read_ranges;
+  }
+  return is_full;
 }
 
 }  // namespace
@@ -61,23 +76,27 @@ std::size_t memory_size(const record& entry) noexcept {
   return bytes;
 }
 
-void merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition) {
-  if (added.first.value() < 0 || added.last < added.first) return;
-  const auto by_partition = [](const offset_range& a, const offset_range& b) { return a.partition < b.partition; };
-  const auto [begin, end] = std::equal_range(ranges.begin(), ranges.end(), added, by_partition);
+bool merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition) {
+  if (added.first.value() < 0 || added.last < added.first) return true;
+  const auto [begin, end] = std::equal_range(ranges.begin(), ranges.end(), added, has_lower_partition);
   const auto from = std::find_if(begin, end, [&](const offset_range& r) { return added.first - r.last <= 1; });
   const auto to = std::find_if(from, end, [&](const offset_range& r) { return r.first - added.last > 1; });
   if (from != to) {
     from->first = std::min(from->first, added.first);
     from->last = std::max(std::prev(to)->last, added.last);
     ranges.erase(std::next(from), to);
-  } else if (static_cast<std::size_t>(end - begin) < max_per_partition) {
+    return true;
+  }
+  if (static_cast<std::size_t>(end - begin) < max_per_partition) {
     ranges.insert(from, added);
-  } else if (from == end || (from != begin && added.first - std::prev(from)->last < from->first - added.last)) {
+    return true;
+  }
+  if (from == end || (from != begin && added.first - std::prev(from)->last < from->first - added.last)) {
     std::prev(from)->last = added.last;
   } else {
     from->first = added.first;
   }
+  return false;
 }
 
 void aggregator::add(const access& key, timestamp_ms now, std::span<const offset_range> ranges) {
@@ -90,12 +109,12 @@ void aggregator::add(const access& key, timestamp_ms now, std::span<const offset
     if (pending.count++ == 0) pending.time = now;
     pending.last_time = now;
     const auto capacity = pending.ranges.capacity();
-    for (const auto& range : ranges) merge_range(pending.ranges, range, max_ranges_per_partition);
+    const bool is_full = add_ranges(pending, ranges);
     const auto growth = (pending.ranges.capacity() - capacity) * sizeof(offset_range);
-    if (growth == 0) return;
+    if (growth == 0 && !is_full) return;
     known.bytes += growth;
     bytes_of(pending) += growth;
-    if (has_space(pending, 0)) return;
+    if (has_space(pending, 0) && !is_full) return;
     bytes_of(pending) -= known.bytes;
     out_.submit(std::move(pending));
     entries_.erase(it);
@@ -107,7 +126,7 @@ void aggregator::add(const access& key, timestamp_ms now, std::span<const offset
   if (!key.resource_type.empty())
     first.resources.push_back({.type = std::string(key.resource_type), .name = std::string(key.resource_name)});
   remember(hash, first);
-  for (const auto& range : ranges) merge_range(first.ranges, range, max_ranges_per_partition);
+  add_ranges(first, ranges);
   out_.submit(std::move(first));
 }
 
@@ -117,6 +136,7 @@ void aggregator::flush() {
     if (known.pending.count > 0) out_.submit(known.pending);
     known.pending.count = 0;
     known.pending.ranges.clear();
+    known.pending.has_widened_ranges = false;
     if (std::exchange(known.is_active, false)) {
       ++it;
     } else {

@@ -140,6 +140,7 @@ void put_unmapped(json_line& json, const record& entry, const origin& source) {
   json.text("result", outcome_name(entry.result));
   json.optional_text("mechanism", entry.who.mechanism);
   if (entry.kind == record_kind::data_access) json.raw("aggregated", "true");
+  if (entry.has_widened_ranges) json.raw("offset_ranges_widened", "true");
   if (!entry.ranges.empty()) {
     json.raw("offset_ranges", "[");
     for (const auto& range : entry.ranges) {

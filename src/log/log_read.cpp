@@ -51,7 +51,7 @@ read_slice partition_log::read_tail(const segment& s, std::uint64_t start, std::
     end = state_->tail.boundary_at_or_before(start + max_bytes).value_or(start);
     if (end <= start && min_one_batch) end = state_->tail.next_boundary(start, s.size_bytes());
     end = std::min(end, limit);
-    if (end < limit) slice.end = s.base() + state_->tail.offset_at(end);
+    if (start < end && end < limit) slice.end = s.base() + state_->tail.end_offset_at(end);
   }
   slice.more = end < limit;
   if (end <= start) return slice;

@@ -41,10 +41,10 @@ std::uint64_t batch_tail::next_boundary(std::uint64_t position, std::uint64_t en
   return after == count_ ? end : at(after).position;
 }
 
-std::int64_t batch_tail::offset_at(std::uint64_t position) const noexcept {
+std::int64_t batch_tail::end_offset_at(std::uint64_t position) const noexcept {
   const std::uint64_t found = first_beyond([=](const entry& e) { return e.position >= position; });
-  JD_ASSERT(found != count_ && at(found).position == position, position, count_);
-  return at(found).last_offset;
+  JD_ASSERT(found != first() && found != count_ && at(found).position == position, position, count_);
+  return std::int64_t{at(found - 1).last_offset} + 1;
 }
 
 std::size_t partition_log::state::segment_of(offset at) const noexcept {

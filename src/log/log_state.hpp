@@ -39,8 +39,8 @@ class batch_tail {
   std::optional<std::uint64_t> boundary_at_or_before(std::uint64_t position) const noexcept;
   // Where the batch that starts at `position` ends; `end` if it is the last.
   std::uint64_t next_boundary(std::uint64_t position, std::uint64_t end) const noexcept;
-  // An offset of the remembered batch that starts at `position`.
-  std::int64_t offset_at(std::uint64_t position) const noexcept;
+  // The offset after the remembered batch that ends at `position`.
+  std::int64_t end_offset_at(std::uint64_t position) const noexcept;
 
   newest_batch newest;
 

@@ -96,6 +96,18 @@ struct slice_end {
   offset bound;
 };
 
+// The index has a batch's last offset, and its header has the first. No checksum covers that offset, and an end that
+// is too low would hide aborted transactions, so the two must agree.
+result<std::optional<slice_end>> end_before_indexed(const segment_view& s, const offset_entry& entry, wait_mode wait) {
+  header_scanner headers(*s.log_file, entry.position, s.size_bytes, wait);
+  const auto step = headers.next();
+  if (step && *step == scan_step::would_block) return std::optional<slice_end>{};
+  // If the batch is unreadable, the next read reports it.
+  const offset last = s.base + entry.relative_offset;
+  const bool agrees = step && *step == scan_step::found && headers.header().last_offset() == last;
+  return std::optional{slice_end{entry.position, agrees ? headers.header().base_offset() : last}};
+}
+
 // Where a slice from `start` must end so that it holds whole batches, at most `max_bytes` of them or one; `limit` is
 // a batch's start (or the segment's end) further on.
 result<std::optional<slice_end>> cut_at_batch(const segment_view& s, std::uint64_t start, const slice_end& limit,
@@ -105,7 +117,7 @@ result<std::optional<slice_end>> cut_at_batch(const segment_view& s, std::uint64
   if (indexed->would_block) return std::optional<slice_end>{};
   if (indexed->entry && indexed->entry->position > start) {
     if (indexed->entry->position >= limit.position) return std::optional{limit};
-    return std::optional{slice_end{indexed->entry->position, s.base + indexed->entry->relative_offset}};
+    return end_before_indexed(s, *indexed->entry, wait);
   }
   // No indexed batch starts within reach: walk, the distance is short.
   header_scanner headers(*s.log_file, start, limit.position, wait);

@@ -37,8 +37,10 @@ record record_of(const access& key, timestamp_ms time);
 
 class aggregator {
  public:
-  // A partition with more separate ranges in one interval gets wider ranges, which include offsets that were skipped.
-  static constexpr std::size_t max_ranges_per_partition = 8;
+  // The ranges of reads are exact: a count is submitted early when a partition has this many.
+  static constexpr std::size_t max_read_ranges = 64;
+  // Producers that share a partition would need a range for each request, so further ones are widened.
+  static constexpr std::size_t max_write_ranges = 8;
 
   // `out` must outlive the aggregator. `max_bytes` is the approximate memory limit. At the limit, each new kind of
   // access is submitted without aggregation. Requests that need no permission, denials and failures can use only a

@@ -71,12 +71,13 @@ struct record {
   std::uint64_t count = 1;
   timestamp_ms last_time{};            // of the last request; may be unset if `count` is 1
   std::vector<offset_range> ranges{};  // of the topic in `resources`
+  bool has_widened_ranges = false;     // they include offsets of other requests
 };
 
 // An estimate of the memory that the record uses.
 std::size_t memory_size(const record& entry) noexcept;
 // Adds a range to sorted ranges, and joins it with those that it overlaps or touches. If the partition already has
-// `max_per_partition` ranges, the nearest one is widened. An empty range is ignored.
-void merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition);
+// `max_per_partition` ranges, the nearest one is widened and the result is false. An empty range is ignored.
+bool merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition);
 
 }  // namespace jackdaw::audit

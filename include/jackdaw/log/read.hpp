@@ -23,7 +23,8 @@ struct read_slice {
   std::shared_ptr<log::file> file;
   std::uint64_t position = 0;
   std::uint32_t size_bytes = 0;
-  // All records of the slice lie below this offset; the next batch may, too.
+  // All records of the slice lie below this offset. The next batch has none below it, unless the upper bound is inside
+  // that batch or its index entry has another batch's offset.
   offset end = no_offset;
   // The log's count of truncations when the slice was made: see partition_log::is_current.
   std::uint32_t truncations = 0;

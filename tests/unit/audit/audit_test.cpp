@@ -28,6 +28,12 @@ record request_of(std::string principal, outcome result, std::string topic = "or
           .result = result};
 }
 
+record written_and_parsed(const record& entry) {
+  std::string line;
+  append_line(line, entry, {"cluster", broker_id{1}, "activity"}, 1);
+  return parse_line(line).value().entry;
+}
+
 TEST(audit_ranges, are_joined_and_widened_only_at_the_limit) {
   std::vector<offset_range> ranges;
   for (const auto& one : {range_of(1, 0, 4), range_of(0, 20, 29), range_of(0, 0, 9), range_of(0, 5, 4)})
@@ -55,6 +61,37 @@ TEST(audit_aggregator, submits_the_first_access_and_then_counts) {
   EXPECT_EQ(out.records[1].count, 99U);
   EXPECT_EQ(out.records[1].time.value, 1);
   EXPECT_EQ(out.records[1].last_time.value, 99);
+}
+
+TEST(audit_aggregator, keeps_the_ranges_of_reads_exact) {
+  collecting_sink out;
+  aggregator counts(out);
+  std::vector<offset_range> sent;
+  for (std::int64_t i = 0; i < 200; ++i) {
+    sent.push_back(range_of(0, 10 * i, 10 * i + 1));
+    counts.add({.action = activity::read, .resource_type = "topic", .resource_name = "a"}, {i}, {&sent.back(), 1});
+  }
+  counts.flush();
+  std::vector<offset_range> audited;
+  for (const auto& one : out.records) {
+    EXPECT_LE(one.ranges.size(), aggregator::max_read_ranges);
+    audited.insert(audited.end(), one.ranges.begin(), one.ranges.end());
+  }
+  EXPECT_EQ(format_ranges(audited), format_ranges(sent));
+  EXPECT_LT(out.records.size(), 10U);
+}
+
+TEST(audit_aggregator, marks_the_widened_ranges_of_writes) {
+  collecting_sink out;
+  aggregator counts(out);
+  const access key{.action = activity::create, .resource_type = "topic", .resource_name = "a"};
+  for (std::int64_t i = 0; i < 20; ++i) counts.add(key, {i}, std::vector{range_of(0, 2 * i, 2 * i)});
+  counts.flush();
+  counts.add(key, {20}, std::vector{range_of(0, 40, 40)});
+  counts.flush();
+  ASSERT_EQ(out.records.size(), 3U);
+  EXPECT_TRUE(written_and_parsed(out.records[1]).has_widened_ranges);
+  EXPECT_FALSE(written_and_parsed(out.records[2]).has_widened_ranges);
 }
 
 TEST(audit_aggregator, clients_without_permissions_leave_memory_for_allowed_access) {

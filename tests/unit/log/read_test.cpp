@@ -56,6 +56,17 @@ TEST_F(read_test, slices_hold_whole_batches_within_the_limit) {
   }
 }
 
+// The newest batches are found in memory, and the others by the index.
+TEST_F(read_test, a_slice_ends_after_its_last_record) {
+  for (int i = 0; i < 200; ++i) put(10);
+  for (const std::uint32_t limit : {1U, 1000U, 6000U}) {
+    for (std::int64_t from = 5; from < 2000; from += 30) {
+      const auto slice = read(from, limit);
+      ASSERT_EQ(slice.end.value(), records_in(bytes_of(slice)).back().at + 1) << from << ' ' << limit;
+    }
+  }
+}
+
 TEST_F(read_test, one_batch_comes_even_if_it_is_too_large_only_when_asked) {
   fill();
   for (const std::int64_t at : {0, 150, 299}) {

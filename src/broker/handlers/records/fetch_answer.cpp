@@ -121,7 +121,10 @@ void fetch_operation::trim() {
       item.is_watched = false;
       continue;
     }
-    item.records.size = std::min(item.records.size, truncate_at_);
+    if (item.records.size > truncate_at_) {
+      item.records.size = truncate_at_;
+      item.records_end = item.target.fetch_offset;  // the reader cannot decode a truncated batch
+    }
     left -= item.records.size;
     first = false;
   }
