@@ -123,9 +123,10 @@ void put_api(json_line& json, const record& entry) {
     json.raw("", "{");
     json.text("type", one.type);
     json.text("name", one.name);
-    if (!one.error.empty()) {
+    if (!one.error.empty() || !one.pattern.empty()) {
       json.raw("data", "{");
-      json.text("error", one.error);
+      json.optional_text("error", one.error);
+      json.optional_text("pattern", one.pattern);
       json.close("}");
     }
     json.close("}");

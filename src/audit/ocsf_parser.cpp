@@ -90,8 +90,10 @@ std::optional<stored_record> parse_line(std::string_view line) {
   entry.operation = text_at(json, {"metadata", "event_code"});
   entry.error = text_at(json, {"status_code"});
   entry.detail = text_at(json, {"message"});
-  for (const auto& one : array_at(json, {"resources"}))
-    entry.resources.push_back({text_at(one, {"type"}), text_at(one, {"name"}), text_at(one, {"data", "error"})});
+  for (const auto& one : array_at(json, {"resources"})) {
+    entry.resources.push_back({text_at(one, {"type"}), text_at(one, {"name"}), text_at(one, {"data", "error"}),
+                               text_at(one, {"data", "pattern"})});
+  }
   entry.has_widened_ranges = value_at(json, {"unmapped", "offset_ranges_widened"}) != nullptr;
   for (const auto& one : array_at(json, {"unmapped", "offset_ranges"})) {
     entry.ranges.push_back({partition_id{static_cast<std::int32_t>(number_at(one, {"partition"}))},

@@ -13,9 +13,14 @@ bool is_same_operation(std::string_view a, std::string_view b) noexcept {
   return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
+bool covers_resource(const resource& one, std::string_view type, std::string_view name) noexcept {
+  if (one.type != type || name.empty()) return false;
+  return one.pattern == wildcard_pattern ||
+         (one.pattern == prefixed_pattern ? name.starts_with(one.name) : name == one.name);
+}
+
 bool has_resource(const record& entry, std::string_view type, std::string_view name) noexcept {
-  return std::ranges::any_of(entry.resources,
-                             [&](const resource& one) { return one.type == type && one.name == name; });
+  return std::ranges::any_of(entry.resources, [&](const resource& one) { return covers_resource(one, type, name); });
 }
 
 std::string_view without_user_prefix(std::string_view principal) noexcept {
@@ -38,17 +43,16 @@ void summary::add(const record& entry, const filter& wanted) {
   if (entry.kind == record_kind::lifecycle) return;
   if (entry.resources.empty()) add_resource(entry, {});
   for (const auto& one : entry.resources) {
-    const bool is_selected =
-        (one.type == "topic" && one.name == wanted.topic) || (one.type == "group" && one.name == wanted.group);
+    const bool is_selected = covers_resource(one, "topic", wanted.topic) || covers_resource(one, "group", wanted.group);
     if (is_selected || (wanted.topic.empty() && wanted.group.empty())) add_resource(entry, one);
   }
 }
 
 void summary::add_resource(const record& entry, const resource& one) {
   const auto& who = entry.who;
-  auto [at, is_new] = totals_.try_emplace(
-      std::vector<std::string>{who.principal, who.host, who.client_id, std::string(path_name(who.path)),
-                               entry.operation, one.type, one.name, std::string(outcome_name(entry.result))});
+  auto [at, is_new] = totals_.try_emplace(std::vector<std::string>{
+      who.principal, who.host, who.client_id, std::string(path_name(who.path)), entry.operation, one.type, one.name,
+      one.pattern, std::string(outcome_name(entry.result))});
   auto& total = at->second;
   if (is_new) {
     total = {.time = entry.time, .who = who, .operation = entry.operation, .result = entry.result, .count = 0};

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
@@ -43,11 +44,15 @@ struct actor {
   access_path path = access_path::kafka;
 };
 
+inline constexpr std::string_view prefixed_pattern = "prefixed";
+inline constexpr std::string_view wildcard_pattern = "wildcard";
+
 // A request with mixed results needs a record for each outcome, because only successes are exempt from the rate limit.
 struct resource {
   std::string type{};  // in lower case: "topic", "group", "cluster", "transactional_id", "user", "subject"
   std::string name{};
-  std::string error{};  // if the request failed for this resource: "TOPIC_AUTHORIZATION_FAILED"
+  std::string error{};    // if the request failed for this resource: "TOPIC_AUTHORIZATION_FAILED"
+  std::string pattern{};  // one of the above, if an ACL applies to several resources
 };
 
 // Both ends are inclusive.

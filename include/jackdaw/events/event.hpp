@@ -102,11 +102,19 @@ struct log_policy {
   bool is_audited;    // summaries must list every resource
 };
 
+// A field that names a resource which the event affects.
+struct resource_field {
+  std::string_view type;  // as in the audit log; empty: an ACL's resource, as `resource_type` and `pattern_type` say
+  std::string_view key;
+  std::string_view prefix{};  // of the value, if the field can name several types
+};
+
 struct type_info {
   event_type type;
   std::string_view name;    // in JSON and in the metadata log
   std::string_view phrase;  // starts the log line
   log_policy log;
+  std::span<const resource_field> resources;  // an event without any of these fields affects the cluster
   permission needs = permission::describe;
   bool is_warning = false;
 };

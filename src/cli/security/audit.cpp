@@ -81,6 +81,10 @@ std::set<std::string> find_audit_files(const std::vector<std::string>& paths) {
   return found;
 }
 
+std::string format_audit_resource(const audit::resource& one) {
+  return one.type + ':' + one.name + (one.pattern == audit::prefixed_pattern ? "*" : "");
+}
+
 void print_audit_summary(const audit::summary& found) {
   table rows({{"principal"},
               {"host"},
@@ -95,7 +99,7 @@ void print_audit_summary(const audit::summary& found) {
               {"offsets"}});
   for (const auto& total : found.totals()) {
     const auto& who = total.who;
-    const auto name = total.resources.empty() ? "" : total.resources[0].type + ':' + total.resources[0].name;
+    const auto name = total.resources.empty() ? "" : format_audit_resource(total.resources[0]);
     rows.add({audit_cell(who.principal), audit_cell(who.host), audit_cell(who.client_id),
               audit_cell(audit::path_name(who.path)), audit_cell(total.operation), audit_cell(name),
               audit_cell(audit::outcome_name(total.result)), static_cast<std::int64_t>(total.count),

@@ -191,6 +191,21 @@ TEST(audit_report, filters_records) {
   EXPECT_FALSE(filter{.until = {1000}}.matches(entry));
 }
 
+TEST(audit_report, finds_the_acls_that_apply_to_a_topic) {
+  const auto is_found = [](const char* name, std::string_view pattern) {
+    const auto entry = written_and_parsed({.resources = {resource{"topic", name, "", std::string(pattern)}}});
+    const filter wanted{.topic = "payroll"};
+    summary found;
+    found.add(entry, wanted);
+    EXPECT_EQ(found.totals().size(), wanted.matches(entry) ? 1U : 0U);
+    return wanted.matches(entry);
+  };
+  EXPECT_TRUE(is_found("pay", prefixed_pattern));
+  EXPECT_TRUE(is_found("*", wildcard_pattern));
+  EXPECT_FALSE(is_found("pay", ""));
+  EXPECT_FALSE(is_found("payroll2", prefixed_pattern));
+}
+
 TEST(audit_report, reports_the_period_and_sequence_gaps) {
   coverage covered({}, [](std::int64_t ms) { return std::to_string(ms); });
   for (const std::int64_t sequence : {3, 4, 8})
