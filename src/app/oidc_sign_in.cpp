@@ -101,13 +101,14 @@ void oidc_sign_in::admit(result<security::verified_token> token, pending_sign_in
   const timestamp_ms expires{net::system_now().wall.value + settings_.session_timeout_ms};
   sessions_.start_oidc_session(
       user, std::move(token->groups), expires,
-      [this, sign_in = std::move(sign_in)](console::authenticator::outcome started) mutable {
+      [this, profile = token->profile, sign_in = std::move(sign_in)](console::authenticator::outcome started) mutable {
         if (const auto* rejection = std::get_if<http::response>(&started))
           return reject(sign_in, "rejected", rejection->error_message);
         auto& session = std::get<console::authenticated>(started);
         session.user.caller.address = sign_in.address;
-        broker::audit_http_authentication(
-            node_.at(oidc_shard), broker::audit_actor_of(session.user.caller, audit::access_path::console, "CONSOLE"));
+        auto who = broker::audit_actor_of(session.user.caller, audit::access_path::console, "CONSOLE");
+        who.identity = {profile.name, profile.email, profile.preferred_username, profile.oid};
+        broker::audit_http_authentication(node_.at(oidc_shard), who);
         sign_in.outcome.session = session.cookie;
         sign_in.done(std::move(sign_in.outcome));
       });

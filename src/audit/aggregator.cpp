@@ -71,6 +71,8 @@ std::size_t memory_size(const record& entry) noexcept {
   auto bytes = sizeof(record) + who.principal.size() + who.token_id.size() + who.host.size() + who.listener.size() +
                who.client_id.size() + who.mechanism.size() + entry.operation.size() + entry.error.size() +
                entry.detail.size() + entry.ranges.capacity() * sizeof(offset_range);
+  const auto& known = who.identity;
+  bytes += known.full_name.size() + known.email.size() + known.user_name.size() + known.directory_id.size();
   for (const auto& group : who.groups) bytes += sizeof(std::string) + group.size();
   for (const auto& one : entry.resources) bytes += sizeof(one) + one.type.size() + one.name.size() + one.error.size();
   return bytes;

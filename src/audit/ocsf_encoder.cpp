@@ -84,6 +84,10 @@ void put_user(json_line& json, const actor& who) {
   json.raw("user", "{");
   json.text("name", who.principal);
   json.optional_text("credential_uid", who.token_id);
+  json.optional_text("full_name", who.identity.full_name);
+  json.optional_text("email_addr", who.identity.email);
+  json.optional_text("uid_alt", who.identity.user_name);
+  json.optional_text("uid", who.identity.directory_id);
   if (!who.groups.empty()) {
     json.raw("groups", "[");
     for (const auto& group : who.groups) json.named_object("", group);

@@ -46,6 +46,8 @@ actor parse_actor(const json_value& json) {
             .listener = text_at(json, {"dst_endpoint", "name"}),
             .client_id = text_at(json, {"actor", "app_name"}),
             .mechanism = text_at(json, {"unmapped", "mechanism"})};
+  const auto user = [&json](const char* key) { return text_at(json, {"actor", "user", key}); };
+  who.identity = {user("full_name"), user("email_addr"), user("uid_alt"), user("uid")};
   for (const auto& group : array_at(json, {"actor", "user", "groups"})) who.groups.push_back(text_at(group, {"name"}));
   const auto service = text_at(json, {"service", "name"}) + text_at(json, {"api", "service", "name"});
   for (const auto path :

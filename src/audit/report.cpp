@@ -71,6 +71,27 @@ std::vector<record> summary::totals() const {
   return all;
 }
 
+void annotations::add(const record& entry, bool is_match) {
+  if (is_match) matching_principals_.insert(entry.who.principal);
+  if (is_match && entry.has_widened_ranges) has_widened_ranges_ = true;
+  if (!entry.who.is_identified()) return;
+  const auto& known = entry.who.identity;
+  std::string text;
+  for (const auto* part : {&known.full_name, &known.email, &known.user_name, &known.directory_id}) {
+    if (!part->empty() && (part == &known.email || *part != known.email)) text += (text.empty() ? "" : ", ") + *part;
+  }
+  people_.emplace(entry.who.principal, std::move(text));
+}
+
+std::vector<std::string> annotations::lines() const {
+  std::vector<std::string> all;
+  for (const auto& one : people_) {
+    if (matching_principals_.contains(one.first)) all.push_back(one.first + " signed in as " + one.second);
+  }
+  if (has_widened_ranges_) all.emplace_back("Some Produce ranges include offsets that other producers wrote");
+  return all;
+}
+
 std::string format_ranges(const std::vector<offset_range>& ranges) {
   std::string text;
   for (std::size_t i = 0; i < ranges.size(); ++i) {

@@ -4,6 +4,7 @@ import concurrent.futures
 import types
 import unittest
 
+import audit_records
 from broker import Broker, free_port
 from console import PLAIN_BROKER, USERS, Api, Consoles, basic, wait_until
 from oidc_provider import CLIENT_ID, CLIENT_SECRET, Provider
@@ -53,7 +54,7 @@ class SingleSignOn(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.provider = cls.enterClassContext(Provider(tls=True))
-        more = [f'jackdaw.console.oidc.ca.file={cls.provider.ca_file}', 'jackdaw.oauth.groups.claim=groups']
+        more = [f'jackdaw.console.oidc.ca.file={cls.provider.ca_file}', 'jackdaw.oauth.groups.claim=groups', audit_records.ENABLE]
         cls.cluster = cls.enterClassContext(Consoles(nodes=2, secured=True, settings=settings(cls.provider.issuer, *more)))
         assert not cls.provider.requests, 'startup must not depend on the provider'
 
@@ -79,6 +80,12 @@ class SingleSignOn(unittest.TestCase):
         self.browser.sign_in(sub='admin')
         self.assertEqual(self.browser.session()['principal'], 'User:oidc/admin')
         self.assertEqual(self.browser.request('POST', '/topics', {'topic': 'denied'}).status, 403)
+
+    def test_the_audit_log_names_the_person(self):
+        self.browser.sign_in(sub='opaque')
+        self.browser.sign_in(sub='opaque', name='Ann', email='ann@corp.test', preferred_username='ann', oid='42')
+        user = '"name":"User:oidc/opaque","full_name":"Ann","email_addr":"ann@corp.test","uid_alt":"ann","uid":"42"'
+        wait_until(lambda: user in audit_records.text(self.cluster), 'the record of the sign-on')
 
     def test_200_groups(self):
         groups = [f'/company/a-long-department-name/team-{number}' for number in range(200)]

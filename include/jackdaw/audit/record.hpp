@@ -33,6 +33,15 @@ enum class outcome : std::uint8_t {
   failed,  // the request was authorized and returned an error
 };
 
+// How an identity provider describes a user, whose principal may be an opaque ID.
+struct person {
+  std::string full_name{};
+  std::string email{};
+  std::string user_name{};
+  std::string directory_id{};
+  bool operator==(const person&) const = default;
+};
+
 struct actor {
   std::string principal{};  // "User:alice". After a failed authentication: the name that the client sent, if any.
   std::vector<std::string> groups{};
@@ -42,6 +51,9 @@ struct actor {
   std::string client_id{};
   std::string mechanism{};  // of authentication: "SCRAM-SHA-512", "SSL"
   access_path path = access_path::kafka;
+  person identity{};  // only in the record of a single sign-on
+
+  bool is_identified() const noexcept { return identity != person{}; }
 };
 
 inline constexpr std::string_view prefixed_pattern = "prefixed";

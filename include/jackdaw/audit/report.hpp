@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/audit/ocsf.hpp"
@@ -38,6 +40,19 @@ class summary {
   void add_resource(const record& entry, const resource& one);
 
   std::map<std::vector<std::string>, record> totals_;
+};
+
+// What a reader needs to interpret the matching records: the people behind their principals, and inexact ranges.
+class annotations {
+ public:
+  // Takes every record, because a sign-on rarely matches the filter.
+  void add(const record& entry, bool is_match);
+  std::vector<std::string> lines() const;
+
+ private:
+  std::set<std::pair<std::string, std::string>> people_;  // principals and their descriptions
+  std::set<std::string> matching_principals_;
+  bool has_widened_ranges_ = false;
 };
 
 // "0:0-99,200-299 1:0-49"

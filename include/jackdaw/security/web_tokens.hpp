@@ -77,10 +77,19 @@ struct token_rules {
   std::shared_ptr<key_source> source = std::make_shared<key_source>();
 };
 
+// Claims that describe the user, for the audit log. Users can often edit them, so they must not grant access.
+struct token_profile {
+  std::string name{};
+  std::string email{};
+  std::string preferred_username{};
+  std::string oid{};  // Entra ID's object ID
+};
+
 struct verified_token {
   std::string subject;
   timestamp_ms expires{};
   std::vector<std::string> groups{};  // sorted and distinct; empty unless a groups claim is configured
+  token_profile profile{};
 };
 // Errors are for the log; they have no part of the token but its claims.
 result<verified_token> verify_token(std::string_view token, const token_rules& rules, timestamp_ms now);

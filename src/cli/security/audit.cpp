@@ -138,15 +138,19 @@ void search_audit_files(context& ctx, const audit_options& o) {
   if (wanted.since >= wanted.until) throw usage("Invalid period: --since must be before --until");
   const bool is_json = o.is_json || ctx.is_json();
   audit::summary found;
+  audit::annotations notes;
   audit::coverage covered(wanted, format_time);
   for (const auto& path : find_audit_files(o.paths)) {
     read_audit_file(path, [&](const audit::stored_record& stored, const std::string& line) {
       covered.add(stored);
-      if (!wanted.matches(stored.entry)) return;
+      const bool is_match = wanted.matches(stored.entry);
+      notes.add(stored.entry, is_match);
+      if (!is_match) return;
       is_json ? context::print(line + '\n') : found.add(stored.entry, wanted);
     });
   }
   if (!is_json) print_audit_summary(found);
+  for (const auto& line : notes.lines()) print_audit_notice(line);
   for (const auto& line : covered.lines()) print_audit_notice(line);
 }
 

@@ -191,6 +191,8 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!groups) return groups.error();
   out.groups = std::move(*groups);
   out.expires = *expires;
+  out.profile = {text_in(*claims, "name"), text_in(*claims, "email"), text_in(*claims, "preferred_username"),
+                 text_in(*claims, "oid")};
   return out;
 }
 

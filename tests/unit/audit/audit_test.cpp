@@ -206,6 +206,16 @@ TEST(audit_report, finds_the_acls_that_apply_to_a_topic) {
   EXPECT_FALSE(is_found("payroll2", prefixed_pattern));
 }
 
+TEST(audit_report, names_the_people_behind_the_matching_principals) {
+  annotations notes;
+  for (const char* principal : {"User:x1", "User:x1", "User:x2"}) {
+    const actor who{.principal = principal, .identity = {"Ann", "ann@corp.test", "ann@corp.test", "42"}};
+    notes.add(written_and_parsed({.kind = record_kind::authentication, .who = who}), false);
+  }
+  notes.add(request_of("User:x1", outcome::success), true);
+  EXPECT_EQ(notes.lines(), std::vector<std::string>{"User:x1 signed in as Ann, ann@corp.test, 42"});
+}
+
 TEST(audit_report, reports_the_period_and_sequence_gaps) {
   coverage covered({}, [](std::int64_t ms) { return std::to_string(ms); });
   for (const std::int64_t sequence : {3, 4, 8})
