@@ -111,7 +111,28 @@ result<void> audit_files::write(std::deque<audit::record>& records) {
       return done;
     }
   }
-  return {};
+  return newest_ ? delete_oldest() : result<void>();
+}
+
+std::uint64_t audit_files::size_bytes() const noexcept {
+  std::uint64_t total = 0;
+  for (const auto& one : files_) total += one.size;
+  return total;
+}
+
+audit::series_extent audit_files::read_extent() const {
+  audit::series_extent extent{.has_deleted = next_sequence_ > 1, .size_bytes = size_bytes()};
+  for (const auto& one : files_) {
+    std::ifstream in(path_of(one), std::ios::binary);
+    std::string line;
+    if (const auto stored = std::getline(in, line) ? audit::parse_line(line) : std::nullopt) {
+      extent.oldest = stored->entry.last_time;
+      extent.has_deleted = stored->sequence > 1;
+      break;
+    }
+    extent.size_bytes -= one.size;
+  }
+  return extent;
 }
 
 result<void> audit_files::open_newest() {
@@ -130,8 +151,7 @@ result<void> audit_files::open_newest() {
 }
 
 result<void> audit_files::delete_oldest() {
-  std::uint64_t total = buffer_.size();
-  for (const auto& one : files_) total += one.size;
+  auto total = shared_bytes_ + size_bytes() + buffer_.size();
   for (; total > max_bytes_ && files_.size() > 1; files_.pop_front()) {
     const auto path = path_of(files_.front());
     if (::unlink(path.c_str()) != 0 && errno != ENOENT) return audit_io_error(path);

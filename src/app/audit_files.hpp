@@ -7,6 +7,7 @@
 #include <string>
 
 #include "jackdaw/audit/ocsf.hpp"
+#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/net/unique_fd.hpp"
 
@@ -27,6 +28,12 @@ class audit_files {
   result<void> sync();
   std::uint64_t written() const noexcept { return written_; }
 
+  std::uint64_t size_bytes() const noexcept;
+  // From the next write() on, another series uses this part of the limit.
+  void share_limit(std::uint64_t bytes) noexcept { shared_bytes_ = bytes; }
+  // Reads the oldest file, because an operator may have deleted some. The name is unset.
+  audit::series_extent read_extent() const;
+
  private:
   struct file {
     std::int64_t first_sequence = 0;
@@ -43,6 +50,7 @@ class audit_files {
   std::string directory_;
   audit::origin source_;
   std::uint64_t max_bytes_;
+  std::uint64_t shared_bytes_ = 0;
   std::deque<file> files_;  // oldest first; the last one may not exist yet
   net::unique_fd newest_;
   std::int64_t next_sequence_ = 1;

@@ -19,6 +19,8 @@ constexpr auto audit_write_period = std::chrono::milliseconds(100);
 constexpr auto audit_sync_period = std::chrono::seconds(1);
 constexpr auto audit_rate_period = std::chrono::minutes(1);
 constexpr auto audit_stop_timeout = std::chrono::seconds(5);
+// In the order of audit::series.
+constexpr std::string_view audit_series_names[] = {audit::changes_log_name, "activity", "attempts"};
 
 timestamp_ms audit_time() { return {to_ms(std::chrono::system_clock::now().time_since_epoch())}; }
 
@@ -56,7 +58,9 @@ audit_writer::audit_writer(const broker_config& config)
       directory_(setting<std::string>(config, "jackdaw.audit.dir")),
       max_bytes_(static_cast<std::uint64_t>(setting<std::int64_t>(config, "jackdaw.audit.max.bytes"))),
       interval_(duration_of_ms(setting<std::int64_t>(config, "jackdaw.audit.interval.ms"))),
-      queue_(audit_queue_bytes) {}
+      queue_(audit_queue_bytes) {
+  for (const auto name : audit_series_names) extents_.push_back({.name = name});
+}
 
 void audit_writer::start(const std::string& metadata_directory, const std::string& cluster_id) {
   if (directory_.empty()) directory_ = metadata_directory + "/audit";
@@ -98,19 +102,36 @@ audit::sink_statistics audit_writer::statistics() const noexcept {
   return all;
 }
 
+std::vector<audit::series_extent> audit_writer::extents() const {
+  const std::lock_guard lock(mutex_);
+  return extents_;
+}
+
+audit_writer::output audit_writer::output_of(audit::series which, const std::string& cluster_id,
+                                             std::uint64_t max_bytes) const {
+  const std::string name(audit_series_names[static_cast<std::size_t>(which)]);
+  return {which, audit_files(directory_, {cluster_id, node_, name}, max_bytes)};
+}
+
 // The thread polls, so that submit() needs no system call and each write has a batch of records.
 void audit_writer::run(const std::string& cluster_id, timestamp_ms started_at) {
-  output activity{audit::series::activity,
-                  audit_files(directory_, {cluster_id, node_, "activity"}, max_bytes_ / 4 * 3)};
-  output attempts{audit::series::attempts, audit_files(directory_, {cluster_id, node_, "attempts"}, max_bytes_ / 4)};
-  activity.batch.push_back(lifecycle_record(audit::start_operation, started_at));
+  auto changes = output_of(audit::series::changes, cluster_id, max_bytes_ / 4);
+  auto activity = output_of(audit::series::activity, cluster_id, max_bytes_ / 4 * 3);
+  auto attempts = output_of(audit::series::attempts, cluster_id, max_bytes_ / 4);
+  const auto write = [&](output& out, bool must_sync) {
+    // Activity has the space that changes do not use yet, so an upgrade from 0.3.0 deletes no files.
+    activity.files.share_limit(changes.files.size_bytes());
+    write_series(out, must_sync);
+  };
+  for (auto* out : {&changes, &activity}) out->batch.push_back(lifecycle_record(audit::start_operation, started_at));
   auto synced_at = audit_clock::now();
   auto reported_at = synced_at;
   auto reset_at = synced_at;
   for (bool is_last = false; !is_last;) {
     const bool must_sync = has_elapsed(synced_at, audit_sync_period);
-    for (auto* out : {&activity, &attempts}) {
-      if (must_sync || !out->is_failing) write_series(*out, must_sync);
+    for (auto* out : {&changes, &activity, &attempts}) {
+      if (must_sync || !out->is_failing) write(*out, must_sync);
+      if (must_sync) publish_extent(*out);
     }
     std::unique_lock lock(mutex_);
     is_last = changed_.wait_for(lock, audit_write_period, [this] { return is_stopping_; });
@@ -118,11 +139,13 @@ void audit_writer::run(const std::string& cluster_id, timestamp_ms started_at) {
     if (has_elapsed(reset_at, audit_rate_period)) queue_.reset_rate_limits();
   }
   // After a failure, the first pass writes the old batch and the second one writes the queue.
-  for (auto* out : {&attempts, &activity, &attempts, &activity}) write_series(*out, true);
+  for (auto* out : {&changes, &attempts, &activity, &changes, &attempts, &activity}) write(*out, true);
   // Without a stop record, the next startup reports that records may be missing.
-  if (!attempts.is_failing && !activity.is_failing) {
-    activity.batch.push_back(lifecycle_record(audit::stop_operation, audit_time()));
-    write_series(activity, true);
+  if (!changes.is_failing && !attempts.is_failing && !activity.is_failing) {
+    for (auto* out : {&changes, &activity}) {
+      out->batch.push_back(lifecycle_record(audit::stop_operation, audit_time()));
+      write(*out, true);
+    }
   }
   const std::lock_guard lock(mutex_);
   is_finished_ = true;
@@ -132,7 +155,7 @@ void audit_writer::run(const std::string& cluster_id, timestamp_ms started_at) {
 void audit_writer::write_series(output& out, bool must_sync) {
   if (!out.files.is_recovered()) {
     if (const auto recovered = out.files.recover(); !recovered) return publish(out, recovered);
-    if (out.which == audit::series::activity && out.files.was_interrupted())
+    if (out.which != audit::series::attempts && out.files.was_interrupted())
       out.batch.push_front(lifecycle_record(audit::unclean_stop_operation, out.batch.front().time));
   }
   if (out.batch.empty()) {
@@ -142,6 +165,14 @@ void audit_writer::write_series(output& out, bool must_sync) {
   auto outcome = out.files.write(out.batch);
   if (outcome && must_sync) outcome = out.files.sync();
   publish(out, outcome);
+}
+
+void audit_writer::publish_extent(const output& out) {
+  const auto index = static_cast<std::size_t>(out.which);
+  auto extent = out.files.read_extent();
+  extent.name = audit_series_names[index];
+  const std::lock_guard lock(mutex_);
+  extents_[index] = extent;
 }
 
 void audit_writer::publish(output& out, const result<void>& outcome) {

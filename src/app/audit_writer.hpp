@@ -7,6 +7,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "jackdaw/audit/record_queue.hpp"
 #include "jackdaw/audit/sink.hpp"
@@ -30,12 +31,15 @@ class audit_writer final : public audit::sink {
   void submit(audit::record entry) override;
   duration aggregation_interval() const noexcept override { return interval_; }
   audit::sink_statistics statistics() const noexcept override;
+  std::vector<audit::series_extent> extents() const override;
 
  private:
   struct output;
 
   void run(const std::string& cluster_id, timestamp_ms started_at);
+  output output_of(audit::series which, const std::string& cluster_id, std::uint64_t max_bytes) const;
   void write_series(output& out, bool must_sync);
+  void publish_extent(const output& out);
   void publish(output& out, const result<void>& outcome);
 
   broker_id node_;
@@ -47,6 +51,7 @@ class audit_writer final : public audit::sink {
   mutable std::mutex mutex_;  // guards the members below, and is never held during I/O
   std::condition_variable changed_;
   audit::record_queue queue_;
+  std::vector<audit::series_extent> extents_;  // by series; updated at each sync
   std::uint64_t written_ = 0;
   std::uint64_t write_errors_ = 0;
   bool is_stopping_ = false;

@@ -14,6 +14,11 @@ bool is_attempt(const record& entry) noexcept {
   return entry.result != outcome::success || (is_anonymous(entry.who) && entry.resources.empty());
 }
 
+series series_of_success(const record& entry) noexcept {
+  const bool is_change = entry.kind == record_kind::api_activity && !entry.is_validation;
+  return is_change || entry.who.is_identified() ? series::changes : series::activity;
+}
+
 std::size_t rate_limit_cost(const record& entry) noexcept { return 1 + memory_size(entry) / 1024; }
 
 void add_to_count(record& total, const record& entry, std::uint64_t count) noexcept {
@@ -36,13 +41,17 @@ void record_queue::push(record entry) {
       entry.resources.push_back(std::move(one));
     }
   }
-  if (!is_attempt(entry) && !exceeds_unprivileged_limit(entry)) return enqueue(activity_, std::move(entry));
-  if (admit_attempt(entry)) enqueue(attempts_, std::move(entry));
+  if (!is_attempt(entry) && !exceeds_unprivileged_limit(entry)) {
+    const auto which = series_of_success(entry);
+    return enqueue(which, std::move(entry));
+  }
+  if (admit_attempt(entry)) enqueue(series::attempts, std::move(entry));
 }
 
-void record_queue::enqueue(waiting& to, record entry) {
+void record_queue::enqueue(series which, record entry) {
+  auto& to = waiting_in(which);
   if (to.bytes >= max_bytes_) {
-    add_to_count(dropped_, entry, 1);
+    add_to_count(waiting_in(which == series::attempts ? series::activity : which).dropped, entry, 1);
     ++statistics_.dropped;
     return;
   }
@@ -78,15 +87,20 @@ bool record_queue::admit_attempt(const record& entry) {
 }
 
 std::deque<record> record_queue::take(series which) {
-  auto taken = std::exchange(which == series::activity ? activity_ : attempts_, {}).records;
-  if (which == series::activity && dropped_.count > 0) {
-    dropped_.kind = record_kind::lifecycle;
-    dropped_.operation = dropped_operation;
-    dropped_.result = outcome::failed;
-    dropped_.detail = "Audit records were dropped because the queue was full";
-    taken.push_back(std::exchange(dropped_, record{.count = 0}));
+  auto taken = std::exchange(waiting_in(which), {});
+  if (auto& dropped = taken.dropped; dropped.count > 0) {
+    dropped.kind = record_kind::lifecycle;
+    dropped.operation = dropped_operation;
+    dropped.result = outcome::failed;
+    dropped.detail = "Audit records were dropped because the queue was full";
+    taken.records.push_back(std::move(dropped));
   }
-  return taken;
+  return std::move(taken.records);
+}
+
+bool record_queue::empty() const noexcept {
+  return std::ranges::all_of(waiting_,
+                             [](const waiting& one) { return one.records.empty() && one.dropped.count == 0; });
 }
 
 void record_queue::report_suppressed() {
@@ -98,7 +112,7 @@ void record_queue::report_suppressed() {
     total.who = {.principal = std::get<2>(key), .host = std::get<3>(key)};
     total.operation = suppressed_operation;
     total.detail = "Requests above the audit rate limit were only counted";
-    enqueue(attempts_, std::move(total));
+    enqueue(series::attempts, std::move(total));
   }
 }
 

@@ -21,6 +21,8 @@ inline constexpr std::string_view unclean_stop_operation = "UncleanStop";
 inline constexpr std::string_view dropped_operation = "RecordsDropped";
 inline constexpr std::string_view suppressed_operation = "RecordsSuppressed";
 
+inline constexpr std::string_view changes_log_name = "changes";
+
 // Identifies a series of files that has its own sequence numbers.
 struct origin {
   std::string cluster_id{};
@@ -32,6 +34,12 @@ struct stored_record {
   origin source{};
   std::int64_t sequence = 0;
   record entry{};  // its `last_time` is always set
+
+  // Starts and stops are repeated among the changes, whose gaps must be known after the activity files are deleted.
+  bool is_repetition() const noexcept {
+    return entry.kind == record_kind::lifecycle && entry.operation != dropped_operation &&
+           source.log_name == changes_log_name;
+  }
 };
 
 std::string_view outcome_name(outcome value) noexcept;

@@ -88,6 +88,7 @@ struct record {
   std::uint64_t count = 1;
   timestamp_ms last_time{};            // of the last request; may be unset if `count` is 1
   std::vector<offset_range> ranges{};  // of the topic in `resources`
+  bool is_validation = false;          // an admin request with validate_only; not stored
   bool has_widened_ranges = false;     // they include offsets of other requests
 };
 

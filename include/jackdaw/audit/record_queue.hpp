@@ -1,7 +1,8 @@
-// The records that wait for the writer. Attempts have their own memory, rate limit and files, so that a client without
-// permissions cannot displace the records of actions that took effect. Not thread-safe.
+// The records that wait for the writer. Each series has its own memory and files, so that reads cannot displace
+// changes, and a client without permissions can displace neither. Not thread-safe.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -15,6 +16,7 @@
 namespace jackdaw::audit {
 
 enum class series : std::uint8_t {
+  changes,  // admin changes, and the sign-ons that identify their principals
   activity,
   attempts,  // denials, failures, and anonymous or excess requests without a resource
 };
@@ -37,9 +39,9 @@ class record_queue {
 
   // Splits a record that has many resources.
   void push(record entry);
-  // The activity series ends with a count of the records that were dropped since the previous call.
+  // Ends with a count of the records that were dropped since the previous call. Dropped attempts count as activity.
   std::deque<record> take(series which);
-  bool empty() const noexcept { return activity_.records.empty() && attempts_.records.empty() && dropped_.count == 0; }
+  bool empty() const noexcept;
 
   // Queues a count for each client that exceeded a rate limit.
   void report_suppressed();
@@ -50,6 +52,7 @@ class record_queue {
   struct waiting {
     std::deque<record> records;
     std::size_t bytes = 0;
+    record dropped{.count = 0};
   };
   struct client {
     std::size_t used = 0;
@@ -58,14 +61,13 @@ class record_queue {
   // Whether the attempt is an authentication, its result, the principal and the host.
   using client_key = std::tuple<bool, outcome, std::string, std::string>;
 
-  void enqueue(waiting& to, record entry);
+  waiting& waiting_in(series which) noexcept { return waiting_[static_cast<std::size_t>(which)]; }
+  void enqueue(series which, record entry);
   bool exceeds_unprivileged_limit(const record& entry);
   bool admit_attempt(const record& entry);
 
   std::size_t max_bytes_;
-  waiting activity_;
-  waiting attempts_;
-  record dropped_{.count = 0};
+  std::array<waiting, 3> waiting_;
   std::map<client_key, client> clients_;
   std::map<std::string, std::size_t> unprivileged_used_;  // by principal
   std::size_t attempts_used_ = 0;

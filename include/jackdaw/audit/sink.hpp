@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
 
 #include "jackdaw/audit/record.hpp"
 #include "jackdaw/base/time.hpp"
@@ -15,6 +18,14 @@ struct sink_statistics {
   std::uint64_t write_errors = 0;
 };
 
+// How far back the files of one series reach.
+struct series_extent {
+  std::string_view name{};               // a literal
+  std::optional<timestamp_ms> oldest{};  // nothing if no record can be read
+  bool has_deleted = false;              // older records existed
+  std::uint64_t size_bytes = 0;
+};
+
 // All functions are thread-safe, and none waits for the disk.
 class sink {
  public:
@@ -25,6 +36,7 @@ class sink {
   // The time between two calls of aggregator::flush.
   virtual duration aggregation_interval() const noexcept { return std::chrono::seconds(60); }
   virtual sink_statistics statistics() const noexcept { return {}; }
+  virtual std::vector<series_extent> extents() const { return {}; }
 };
 
 }  // namespace jackdaw::audit

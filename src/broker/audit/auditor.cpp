@@ -324,6 +324,7 @@ void auditor::count_request(const audit_notes& notes, const audit::access& whole
 // Each outcome has its own record, so that the rate limit for denials and failures cannot hide an applied change.
 void auditor::submit_change(const audit_notes& notes, const audit::access& whole) {
   auto context = audit::record_of(whole, shard_.now.wall);
+  context.is_validation = notes.about.is_validation;
   std::vector<audit::record> records;
   for (note_span rest = notes.entries; !rest.empty();) {
     const auto& e = take_equal_notes(notes, rest).front();
@@ -340,6 +341,7 @@ void auditor::submit_change(const audit_notes& notes, const audit::access& whole
   }
   if (records.empty()) return out_.submit(std::move(context));
   for (auto& entry : records) {
+    entry.is_validation = context.is_validation;
     // The sink treats a resource without an error as a success.
     for (const auto& shared : context.resources) entry.resources.push_back({shared.type, shared.name, entry.error});
     out_.submit(std::move(entry));

@@ -143,7 +143,7 @@ void search_audit_files(context& ctx, const audit_options& o) {
   for (const auto& path : find_audit_files(o.paths)) {
     read_audit_file(path, [&](const audit::stored_record& stored, const std::string& line) {
       covered.add(stored);
-      const bool is_match = wanted.matches(stored.entry);
+      const bool is_match = !stored.is_repetition() && wanted.matches(stored.entry);
       notes.add(stored.entry, is_match);
       if (!is_match) return;
       is_json ? context::print(line + '\n') : found.add(stored.entry, wanted);

@@ -37,6 +37,26 @@ TEST(audit_file_series, rotates_within_its_limit_and_continues_after_a_restart) 
   EXPECT_EQ(*sequences.begin() + std::ssize(sequences), 1001);
 }
 
+TEST(audit_file_series, yields_space_to_another_series_and_reports_its_oldest_record) {
+  std::string directory = (std::filesystem::temp_directory_path() / "jackdaw-audit-XXXXXX").string();
+  ASSERT_NE(::mkdtemp(directory.data()), nullptr);
+  audit_files files(directory, {"cluster", broker_id{1}, "activity"}, 256 << 10);
+  ASSERT_TRUE(files.recover().has_value());
+  EXPECT_FALSE(files.read_extent().oldest);
+  std::deque<audit::record> records;
+  for (std::int64_t time = 1; time <= 300; ++time) records.push_back({.time = {time}});
+  ASSERT_TRUE(files.write(records).has_value());
+  EXPECT_EQ(files.read_extent().oldest.value().value, 1);
+  EXPECT_FALSE(files.read_extent().has_deleted);
+  files.share_limit(192 << 10);
+  ASSERT_TRUE(files.write(records).has_value());
+  const auto extent = files.read_extent();
+  std::filesystem::remove_all(directory);
+  EXPECT_TRUE(extent.has_deleted);
+  EXPECT_GT(extent.oldest.value().value, 1);
+  EXPECT_LE(extent.size_bytes, 64U << 10);
+}
+
 TEST(audit_file_series, completes_a_partial_line_when_the_disk_has_space_again) {
   std::string directory = (std::filesystem::temp_directory_path() / "jackdaw-audit-XXXXXX").string();
   ASSERT_NE(::mkdtemp(directory.data()), nullptr);

@@ -21,7 +21,8 @@ offset_range range_of(int partition, std::int64_t first, std::int64_t last) {
 }
 
 record request_of(std::string principal, outcome result, std::string topic = "orders") {
-  return {.time = {1000},
+  return {.kind = record_kind::data_access,
+          .time = {1000},
           .who = {.principal = std::move(principal), .host = "10.0.0.1"},
           .operation = "Fetch",
           .resources = {resource{"topic", std::move(topic)}},
@@ -156,7 +157,22 @@ TEST(audit_queue, limits_successes_that_need_no_permission) {
   queue.push(request_of("User:guest", outcome::success));
   queue.push({.who = {.principal = "User:guest"}, .operation = "CreateDelegationToken"});
   queue.push({.kind = record_kind::authentication, .who = {.principal = "User:alice"}});
-  EXPECT_EQ(queue.take(series::activity).size(), 3U);
+  EXPECT_EQ(queue.take(series::activity).size(), 2U);
+  EXPECT_EQ(queue.take(series::changes).size(), 1U);
+}
+
+TEST(audit_queue, reads_do_not_displace_changes_or_sign_ons) {
+  record_queue queue(16 << 10);
+  record deletion{.who = {.principal = "User:ann"}, .operation = "DeleteTopics", .resources = {resource{"topic", "a"}}};
+  for (int i = 0; i < 1000; ++i) queue.push(request_of("User:bob", outcome::success));
+  queue.push({.kind = record_kind::authentication, .who = {.principal = "User:ann", .identity = {"Ann"}}});
+  queue.push(deletion);
+  deletion.is_validation = true;
+  queue.push(deletion);
+  const auto changes = queue.take(series::changes);
+  ASSERT_EQ(changes.size(), 2U);
+  EXPECT_EQ(changes[0].who.identity.full_name, "Ann");
+  EXPECT_EQ(changes[1].operation, "DeleteTopics");
 }
 
 TEST(audit_queue, splits_a_long_list_of_resources_and_keeps_the_result) {
