@@ -5,8 +5,10 @@ import subprocess
 import unittest
 import urllib.request
 
+import api
+import kafka
 from broker import BIN, Broker, free_port
-from console import wait_until
+from console import Consoles, wait_until
 
 ENABLED = 'jackdaw.audit.enable=true'
 
@@ -63,6 +65,30 @@ class AuditFiles(unittest.TestCase):
             newest = max(directory.glob('activity-*'))
             newest.rename(f'{newest}.gz')
             self.assertRegex(audit(directory).stderr, rf'Compressed or renamed file ignored: .*{newest.name}\.gz\n')
+
+    def test_reads_do_not_displace_changes(self):
+        limit = 1 << 20
+        with Consoles(nodes=1, settings=[ENABLED, f'jackdaw.audit.max.bytes={limit}']) as cluster:
+            with api.Connection(cluster.ports[1]) as client:
+                client.create_topic('payroll', 1, kafka.KEEP)
+                body = api.codec.request_body('metadata', 9, {'topics': [{'name': 'payroll'}]})
+                for number in range(1000):   # each client ID has its own record
+                    client.send_frame(api.codec.request_header('metadata', 9, number, f'{number:0200}') + body)
+                    client.receive()
+
+            def series():
+                return {row['series']: row for row in cluster.api().get('/audit-series')['items']}
+            wait_until(lambda: series()['activity']['older_records_deleted'], 'the activity files to rotate')
+            reach = series()
+            self.assertFalse(reach['changes']['older_records_deleted'])
+            self.assertLess(reach['changes']['oldest_ms'], reach['activity']['oldest_ms'])
+            self.assertEqual(cluster.brokers[1].stop(), 0)
+            directory = cluster.brokers[1].folder / 'data/audit'
+            self.assertLessEqual(sum(path.stat().st_size for path in directory.iterdir()), limit)
+            found = audit('--topic', 'payroll', '--operation', 'CreateTopics', directory)
+            self.assertIn('topic:payroll', found.stdout)
+            self.assertRegex(found.stderr, r'activity: The files cover .*; older records are not in these files')
+            self.assertRegex(found.stderr, r'changes: The files cover [^;\n]*\n')
 
     def test_serves_clients_and_keeps_records_while_writes_fail(self):
         port = free_port()

@@ -6,10 +6,12 @@
 namespace jackdaw::protocol {
 
 enum class statistics_part : std::int8_t {
-  catalog = 0,       // brokers, topics and groups, from any node's replicated state
-  usage = 1,         // sizes, rates and lag of the partitions that the broker leads
-  group_states = 2,  // from the coordinator
-  history = 3,       // the broker's samples
+  catalog = 0,           // brokers, topics and groups, from any node's replicated state
+  usage = 1,             // sizes, rates and lag of the partitions that the broker leads
+  group_states = 2,      // from the coordinator
+  history = 3,           // the broker's samples
+  audit = 4,             // how far back the broker's audit files reach
+  controller_audit = 5,  // the same, from the active controller
 };
 
 // The time of every sample is a multiple of this.

@@ -33,6 +33,7 @@ const route_table& api_routes() {
     add_acl_routes(routes);
     add_authorized_operation_routes(routes);
     add_quota_routes(routes);
+    add_audit_routes(routes);
     add_cluster_routes(routes);
     add_transaction_routes(routes);
     add_link_routes(routes);

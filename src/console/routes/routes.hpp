@@ -24,6 +24,7 @@ void add_user_routes(route_table& routes);
 void add_acl_routes(route_table& routes);
 void add_authorized_operation_routes(route_table& routes);
 void add_quota_routes(route_table& routes);
+void add_audit_routes(route_table& routes);
 void add_cluster_routes(route_table& routes);
 void add_transaction_routes(route_table& routes);
 void add_link_routes(route_table& routes);

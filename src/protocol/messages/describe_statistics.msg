@@ -113,3 +113,9 @@ response
     lacks_offsets: boolean tag 0
   # The broker has a partial copy of the metadata log, and could not get the committed offsets.
   lacks_offsets: boolean tag 0
+  # Empty if the audit log is disabled.
+  audit_series: [audit_extent] tag 1
+    name: string
+    oldest_ms: int64 = -1
+    has_deleted: boolean
+    size_bytes: int64

@@ -4,6 +4,7 @@
 
 #include "entry/shard_calls.hpp"
 #include "handlers/ask_coordinator.hpp"
+#include "jackdaw/audit/sink.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
 #include "metrics/walk_stretch.hpp"
@@ -74,6 +75,23 @@ task<> respond_with_history(request_ptr r, std::int64_t since_ms) {
   r->respond(response);
 }
 
+void respond_with_audit_extents(request& r) {
+  statistics_response response;
+  response.controller_id = r.home().node_id();
+  if (!authorize(r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource)) {
+    response.error_code = protocol::error_code::cluster_authorization_failed;
+  } else if (const auto& sink = r.home().server().audit) {
+    for (const auto& extent : sink->extents()) {
+      auto& row = response.audit_series.emplace_back();
+      row.name = extent.name;
+      if (extent.oldest) row.oldest_ms = extent.oldest->value;
+      row.has_deleted = extent.has_deleted;
+      row.size_bytes = static_cast<std::int64_t>(extent.size_bytes);
+    }
+  }
+  r.respond(response);
+}
+
 // The groups that are not Empty, with their member counts.
 struct active_groups {
   protocol::error_code error = protocol::error_code::none;
@@ -140,7 +158,9 @@ void list_group_states(request_ptr r, std::optional<std::string_view> only) {
 
 bool asks_for_local_statistics(const request& r) {
   statistics_request query;
-  return !r.peek(query) || statistics_part{query.part} != statistics_part::group_states;
+  if (!r.peek(query)) return true;
+  const statistics_part part{query.part};
+  return part != statistics_part::group_states && part != statistics_part::controller_audit;
 }
 
 void handle_describe_statistics(request_ptr r) {
@@ -152,6 +172,8 @@ void handle_describe_statistics(request_ptr r) {
     case statistics_part::usage: return home.tasks.spawn(respond_with_statistics(std::move(r), query));
     case statistics_part::group_states: return list_group_states(std::move(r), query.group);
     case statistics_part::history: return home.tasks.spawn(respond_with_history(std::move(r), query.since_ms));
+    case statistics_part::audit:
+    case statistics_part::controller_audit: return respond_with_audit_extents(*r);
   }
   statistics_response response;
   response.error_code = protocol::error_code::invalid_request;

@@ -1,6 +1,7 @@
-// #/security/{users,acls,explain,quotas}
+// #/security/{users,acls,explain,quotas,audit}
 import { href, notFound, pageHeader, tabs } from '../lib/kit.js';
 import { acls } from './security/acls.js';
+import { audit } from './security/audit.js';
 import { explain } from './security/explain.js';
 import { quotas } from './security/quotas.js';
 import { users } from './security/users.js';
@@ -10,6 +11,7 @@ const views = [
   { name: 'acls', label: 'ACLs', render: acls },
   { name: 'explain', label: 'Check access', render: explain },
   { name: 'quotas', label: 'Quotas', render: quotas },
+  { name: 'audit', label: 'Audit log', render: audit },
 ];
 
 /** @param {import('../lib/kit.js').Page} page */
