@@ -15,7 +15,10 @@ function reach({ series, oldest_ms: oldest, older_records_deleted: deleted }) {
 /** @type {import('../../lib/kit.js').Column<Series>[]} */
 const columns = [
   { title: 'Node', sort: 'node', cell: ({ node }) => node },
-  { title: 'Series', sort: 'series', cell: ({ series }) => (series ? format.label(series) : badge('Disabled', 'neutral')) },
+  {
+    title: 'Series', sort: 'series',
+    cell: ({ series }) => (series ? format.label(series) : badge('Disabled', 'neutral')),
+  },
   { title: 'Oldest record', sort: 'oldest_ms', cell: reach },
   {
     title: 'Size', sort: 'size_bytes', type: 'number', optional: true,
