@@ -72,8 +72,8 @@ class AuditFiles(unittest.TestCase):
             with api.Connection(cluster.ports[1]) as client:
                 client.create_topic('payroll', 1, kafka.KEEP)
                 body = api.codec.request_body('metadata', 9, {'topics': [{'name': 'payroll'}]})
-                for number in range(1500):   # each client ID has its own record
-                    client.send_frame(api.codec.request_header('metadata', 9, number, f'{number:0200}') + body)
+                for number in range(2000):   # each client ID has its own record
+                    client.send_frame(api.codec.request_header('metadata', 9, number, f'{number:x<100}') + body)
                     client.receive()
 
             def series():
