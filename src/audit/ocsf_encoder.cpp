@@ -84,6 +84,10 @@ void put_user(json_line& json, const actor& who) {
   json.raw("user", "{");
   json.text("name", who.principal);
   json.optional_text("credential_uid", who.token_id);
+  json.optional_text("full_name", who.identity.full_name);
+  json.optional_text("email_addr", who.identity.email);
+  json.optional_text("uid_alt", who.identity.user_name);
+  json.optional_text("uid", who.identity.directory_id);
   if (!who.groups.empty()) {
     json.raw("groups", "[");
     for (const auto& group : who.groups) json.named_object("", group);
@@ -123,9 +127,10 @@ void put_api(json_line& json, const record& entry) {
     json.raw("", "{");
     json.text("type", one.type);
     json.text("name", one.name);
-    if (!one.error.empty()) {
+    if (!one.error.empty() || !one.pattern.empty()) {
       json.raw("data", "{");
-      json.text("error", one.error);
+      json.optional_text("error", one.error);
+      json.optional_text("pattern", one.pattern);
       json.close("}");
     }
     json.close("}");
@@ -140,6 +145,7 @@ void put_unmapped(json_line& json, const record& entry, const origin& source) {
   json.text("result", outcome_name(entry.result));
   json.optional_text("mechanism", entry.who.mechanism);
   if (entry.kind == record_kind::data_access) json.raw("aggregated", "true");
+  if (entry.has_widened_ranges) json.raw("offset_ranges_widened", "true");
   if (!entry.ranges.empty()) {
     json.raw("offset_ranges", "[");
     for (const auto& range : entry.ranges) {

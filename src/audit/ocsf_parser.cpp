@@ -46,6 +46,8 @@ actor parse_actor(const json_value& json) {
             .listener = text_at(json, {"dst_endpoint", "name"}),
             .client_id = text_at(json, {"actor", "app_name"}),
             .mechanism = text_at(json, {"unmapped", "mechanism"})};
+  const auto user = [&json](const char* key) { return text_at(json, {"actor", "user", key}); };
+  who.identity = {user("full_name"), user("email_addr"), user("uid_alt"), user("uid")};
   for (const auto& group : array_at(json, {"actor", "user", "groups"})) who.groups.push_back(text_at(group, {"name"}));
   const auto service = text_at(json, {"service", "name"}) + text_at(json, {"api", "service", "name"});
   for (const auto path :
@@ -90,8 +92,11 @@ std::optional<stored_record> parse_line(std::string_view line) {
   entry.operation = text_at(json, {"metadata", "event_code"});
   entry.error = text_at(json, {"status_code"});
   entry.detail = text_at(json, {"message"});
-  for (const auto& one : array_at(json, {"resources"}))
-    entry.resources.push_back({text_at(one, {"type"}), text_at(one, {"name"}), text_at(one, {"data", "error"})});
+  for (const auto& one : array_at(json, {"resources"})) {
+    entry.resources.push_back({text_at(one, {"type"}), text_at(one, {"name"}), text_at(one, {"data", "error"}),
+                               text_at(one, {"data", "pattern"})});
+  }
+  entry.has_widened_ranges = value_at(json, {"unmapped", "offset_ranges_widened"}) != nullptr;
   for (const auto& one : array_at(json, {"unmapped", "offset_ranges"})) {
     entry.ranges.push_back({partition_id{static_cast<std::int32_t>(number_at(one, {"partition"}))},
                             offset{number_at(one, {"first"})}, offset{number_at(one, {"last"})}});

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
@@ -32,6 +33,15 @@ enum class outcome : std::uint8_t {
   failed,  // the request was authorized and returned an error
 };
 
+// How an identity provider describes a user, whose principal may be an opaque ID.
+struct person {
+  std::string full_name{};
+  std::string email{};
+  std::string user_name{};
+  std::string directory_id{};
+  bool operator==(const person&) const = default;
+};
+
 struct actor {
   std::string principal{};  // "User:alice". After a failed authentication: the name that the client sent, if any.
   std::vector<std::string> groups{};
@@ -41,13 +51,20 @@ struct actor {
   std::string client_id{};
   std::string mechanism{};  // of authentication: "SCRAM-SHA-512", "SSL"
   access_path path = access_path::kafka;
+  person identity{};  // only in the record of a single sign-on
+
+  bool is_identified() const noexcept { return identity != person{}; }
 };
+
+inline constexpr std::string_view prefixed_pattern = "prefixed";
+inline constexpr std::string_view wildcard_pattern = "wildcard";
 
 // A request with mixed results needs a record for each outcome, because only successes are exempt from the rate limit.
 struct resource {
   std::string type{};  // in lower case: "topic", "group", "cluster", "transactional_id", "user", "subject"
   std::string name{};
-  std::string error{};  // if the request failed for this resource: "TOPIC_AUTHORIZATION_FAILED"
+  std::string error{};    // if the request failed for this resource: "TOPIC_AUTHORIZATION_FAILED"
+  std::string pattern{};  // one of the above, if an ACL applies to several resources
 };
 
 // Both ends are inclusive.
@@ -71,12 +88,14 @@ struct record {
   std::uint64_t count = 1;
   timestamp_ms last_time{};            // of the last request; may be unset if `count` is 1
   std::vector<offset_range> ranges{};  // of the topic in `resources`
+  bool is_validation = false;          // an admin request with validate_only; not stored
+  bool has_widened_ranges = false;     // they include offsets of other requests
 };
 
 // An estimate of the memory that the record uses.
 std::size_t memory_size(const record& entry) noexcept;
 // Adds a range to sorted ranges, and joins it with those that it overlaps or touches. If the partition already has
-// `max_per_partition` ranges, the nearest one is widened. An empty range is ignored.
-void merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition);
+// `max_per_partition` ranges, the nearest one is widened and the result is false. An empty range is ignored.
+bool merge_range(std::vector<offset_range>& ranges, offset_range added, std::size_t max_per_partition);
 
 }  // namespace jackdaw::audit

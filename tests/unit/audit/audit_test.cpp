@@ -21,11 +21,18 @@ offset_range range_of(int partition, std::int64_t first, std::int64_t last) {
 }
 
 record request_of(std::string principal, outcome result, std::string topic = "orders") {
-  return {.time = {1000},
+  return {.kind = record_kind::data_access,
+          .time = {1000},
           .who = {.principal = std::move(principal), .host = "10.0.0.1"},
           .operation = "Fetch",
           .resources = {resource{"topic", std::move(topic)}},
           .result = result};
+}
+
+record written_and_parsed(const record& entry) {
+  std::string line;
+  append_line(line, entry, {"cluster", broker_id{1}, "activity"}, 1);
+  return parse_line(line).value().entry;
 }
 
 TEST(audit_ranges, are_joined_and_widened_only_at_the_limit) {
@@ -55,6 +62,37 @@ TEST(audit_aggregator, submits_the_first_access_and_then_counts) {
   EXPECT_EQ(out.records[1].count, 99U);
   EXPECT_EQ(out.records[1].time.value, 1);
   EXPECT_EQ(out.records[1].last_time.value, 99);
+}
+
+TEST(audit_aggregator, keeps_the_ranges_of_reads_exact) {
+  collecting_sink out;
+  aggregator counts(out);
+  std::vector<offset_range> sent;
+  for (std::int64_t i = 0; i < 200; ++i) {
+    sent.push_back(range_of(0, 10 * i, 10 * i + 1));
+    counts.add({.action = activity::read, .resource_type = "topic", .resource_name = "a"}, {i}, {&sent.back(), 1});
+  }
+  counts.flush();
+  std::vector<offset_range> audited;
+  for (const auto& one : out.records) {
+    EXPECT_LE(one.ranges.size(), aggregator::max_read_ranges);
+    audited.insert(audited.end(), one.ranges.begin(), one.ranges.end());
+  }
+  EXPECT_EQ(format_ranges(audited), format_ranges(sent));
+  EXPECT_LT(out.records.size(), 10U);
+}
+
+TEST(audit_aggregator, marks_the_widened_ranges_of_writes) {
+  collecting_sink out;
+  aggregator counts(out);
+  const access key{.action = activity::create, .resource_type = "topic", .resource_name = "a"};
+  for (std::int64_t i = 0; i < 20; ++i) counts.add(key, {i}, std::vector{range_of(0, 2 * i, 2 * i)});
+  counts.flush();
+  counts.add(key, {20}, std::vector{range_of(0, 40, 40)});
+  counts.flush();
+  ASSERT_EQ(out.records.size(), 3U);
+  EXPECT_TRUE(written_and_parsed(out.records[1]).has_widened_ranges);
+  EXPECT_FALSE(written_and_parsed(out.records[2]).has_widened_ranges);
 }
 
 TEST(audit_aggregator, clients_without_permissions_leave_memory_for_allowed_access) {
@@ -119,7 +157,22 @@ TEST(audit_queue, limits_successes_that_need_no_permission) {
   queue.push(request_of("User:guest", outcome::success));
   queue.push({.who = {.principal = "User:guest"}, .operation = "CreateDelegationToken"});
   queue.push({.kind = record_kind::authentication, .who = {.principal = "User:alice"}});
-  EXPECT_EQ(queue.take(series::activity).size(), 3U);
+  EXPECT_EQ(queue.take(series::activity).size(), 2U);
+  EXPECT_EQ(queue.take(series::changes).size(), 1U);
+}
+
+TEST(audit_queue, reads_do_not_displace_changes_or_sign_ons) {
+  record_queue queue(16 << 10);
+  record deletion{.who = {.principal = "User:ann"}, .operation = "DeleteTopics", .resources = {resource{"topic", "a"}}};
+  for (int i = 0; i < 1000; ++i) queue.push(request_of("User:bob", outcome::success));
+  queue.push({.kind = record_kind::authentication, .who = {.principal = "User:ann", .identity = {"Ann"}}});
+  queue.push(deletion);
+  deletion.is_validation = true;
+  queue.push(deletion);
+  const auto changes = queue.take(series::changes);
+  ASSERT_EQ(changes.size(), 2U);
+  EXPECT_EQ(changes[0].who.identity.full_name, "Ann");
+  EXPECT_EQ(changes[1].operation, "DeleteTopics");
 }
 
 TEST(audit_queue, splits_a_long_list_of_resources_and_keeps_the_result) {
@@ -152,6 +205,31 @@ TEST(audit_report, filters_records) {
   EXPECT_FALSE(filter{.group = "orders"}.matches(entry));
   EXPECT_FALSE(filter{.result = "denied"}.matches(entry));
   EXPECT_FALSE(filter{.until = {1000}}.matches(entry));
+}
+
+TEST(audit_report, finds_the_acls_that_apply_to_a_topic) {
+  const auto is_found = [](const char* name, std::string_view pattern) {
+    const auto entry = written_and_parsed({.resources = {resource{"topic", name, "", std::string(pattern)}}});
+    const filter wanted{.topic = "payroll"};
+    summary found;
+    found.add(entry, wanted);
+    EXPECT_EQ(found.totals().size(), wanted.matches(entry) ? 1U : 0U);
+    return wanted.matches(entry);
+  };
+  EXPECT_TRUE(is_found("pay", prefixed_pattern));
+  EXPECT_TRUE(is_found("*", wildcard_pattern));
+  EXPECT_FALSE(is_found("pay", ""));
+  EXPECT_FALSE(is_found("payroll2", prefixed_pattern));
+}
+
+TEST(audit_report, names_the_people_behind_the_matching_principals) {
+  annotations notes;
+  for (const char* principal : {"User:x1", "User:x1", "User:x2"}) {
+    const actor who{.principal = principal, .identity = {"Ann", "ann@corp.test", "ann@corp.test", "42"}};
+    notes.add(written_and_parsed({.kind = record_kind::authentication, .who = who}), false);
+  }
+  notes.add(request_of("User:x1", outcome::success), true);
+  EXPECT_EQ(notes.lines(), std::vector<std::string>{"User:x1 signed in as Ann, ann@corp.test, 42"});
 }
 
 TEST(audit_report, reports_the_period_and_sequence_gaps) {
