@@ -196,9 +196,10 @@ class Records(unittest.TestCase):
     def test_dead_letter_records_specify_their_source(self):
         path, source = self.create('dlq'), self.create('source')
         for kind, prefix in (('connect', '__connect.errors.'), ('streams', '__streams.errors.'), ('spring', 'kafka_dlt-original-'),
+                             ('spring', 'kafka_original-'), ('spring_cloud_stream', 'x-original-'), ('quarkus', 'dead-letter-'),
                              ('share_group', '__dlq.errors.')):
-            position = {'value': f'{7:016x}', 'value_format': 'hex'} if kind == 'spring' else {'value': '7'}
-            headers = [{'key': 'own', 'value': 'kept'}, {'key': f'{prefix}topic', 'value': 'source'},
+            position = {'value': f'{7:016x}', 'value_format': 'hex'} if 'spring' in kind else {'value': '7'}
+            headers = [{'key': 'x-original-url', 'value': 'kept'}, {'key': f'{prefix}topic', 'value': 'source'},
                        {'key': f'{prefix}offset', **position}]
             record = f'{path}/0/{self.api.post(path, {"value": kind, "headers": headers})["offset"]}'
             letter = self.api.get(record)['dead_letter']
@@ -207,8 +208,18 @@ class Records(unittest.TestCase):
             copy = self.api.get(source)['items'][0]
             self.assertEqual((copy['value'], values(copy['headers'])), (kind, ['kept']))
         self.api.post(path, {'value': None, 'headers': headers})
-        self.assertFalse(self.api.get(f'{path}/0/4')['dead_letter']['has_copy'])
-        self.api.post(f'{path}/0/4/resend', {'topic': 'source'}, status=400)
+        self.assertFalse(self.api.get(f'{path}/0/7')['dead_letter']['has_copy'])
+        self.api.post(f'{path}/0/7/resend', {'topic': 'source'}, status=400)
+
+    def test_spring_retry_topics_lead_back_to_the_main_topic(self):
+        path = self.create('billing-dlt')
+        headers = [('kafka_original-topic', 'billing'), ('kafka_dlt-original-consumer-group', 'g'), ('retry_topic-attempts', '4'),
+                   ('kafka_original-topic', 'billing-retry'), ('kafka_exception-message', 'timed out'), ('trace', 'kept')]
+        self.api.post(path, {'value': 'x', 'headers': [{'key': key, 'value': value} for key, value in headers]})
+        letter = self.api.get(f'{path}/0/0')['dead_letter']
+        self.assertEqual((letter['topic'], letter['reason']), ('billing', 'timed out'))
+        self.api.post(f'{path}/0/0/resend', {'remove_dead_letter_headers': True})
+        self.assertEqual(values(self.api.get(f'{path}/0/1')['headers']), ['kept'])
 
     def test_z_offline_partitions_are_reported_and_read_later(self):
         path = self.create('offline')
@@ -235,6 +246,20 @@ class Permissions(unittest.TestCase):
             alice.get('/topics/out/records/0/0/download', status=403)
             for topic in ('in', 'out'):
                 alice.post(f'/topics/{topic}/records/0/0/resend', {}, status=403)
+
+            cluster.jackdaw('topic', 'create', 'keyed', '-p', '3')
+            cluster.jackdaw('acl', 'add', 'alice', 'write', '--topic', 'keyed')
+            first = admin.post('/topics/keyed/records', {'key': 'k', 'value': 'x'})
+            unchecked = alice.post('/topics/keyed/records', {'key': 'k', 'value': None})
+            self.assertEqual(unchecked['partition'], first['partition'])
+            self.assertIn('requires READ', unchecked['warning'])
+            admin.post('/topics/in/records', {'value': 'y', 'headers': [{'key': 'dead-letter-topic', 'value': 'out'}]})
+            body = {'search': {}, 'confirmed_topics': ['out']}
+            start = alice.post('/topics/in/resend', body)
+            self.assertIn("READ on group 'jackdaw-resend.in'", start['notices'][0])
+            done = alice.post('/topics/in/resend', {**body, 'token': start['next_token']})
+            self.assertEqual((done['resent_records'], done['next_token']), (1, None))
+            self.assertIn('Cannot commit', done['notices'][0])
 
 
 if __name__ == '__main__':

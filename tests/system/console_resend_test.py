@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Bulk resend through the admin API."""
 import unittest
+import zlib
 
 from console import Consoles, wait_until
 
@@ -95,6 +96,46 @@ class Resend(unittest.TestCase):
         self.finish('placed.dlq', {'search': {}, 'destination': 'placed'})
         self.assertEqual({record['value']: record['partition'] for record in self.read('placed')},
                          {'0': 0, '1': 1, '2': 2, '3': by_key, 'other': by_key, 'by key': by_key})
+
+    def test_every_write_follows_the_hash_of_the_existing_keys(self):
+        homes = {f'c-{n}': zlib.crc32(f'c-{n}'.encode()) % 6 for n in range(8)}   # as librdkafka does
+        self.create('hashed', 6)
+        self.create('hashed.source')
+        for key, partition in homes.items():
+            self.api.post('/topics/hashed/records', {'key': key, 'value': 'old', 'partition': partition})
+        for key in homes:
+            self.assertIsNone(self.api.post('/topics/hashed/records', {'key': key, 'value': None})['warning'])
+            self.api.post('/topics/hashed.source/records', {'key': key, 'value': 'copy'})
+        self.finish('hashed.source', {'search': {}, 'destination': 'hashed'})
+        self.assertEqual(sorted((r['key'], r['partition']) for r in self.read('hashed')), sorted([*homes.items()] * 3))
+
+    def test_a_corrected_dead_letter_record_keeps_its_partition(self):
+        self.create('corrected', 3)
+        self.create('corrected.dlq')
+        for n in range(3):
+            headers = [*letter('corrected'), {'key': '__connect.errors.partition', 'value': str(n)}]
+            self.api.post('/topics/corrected.dlq/records', {'key': 'k', 'value': 'wrong', 'headers': headers})
+            sent = self.api.post(f'/topics/corrected.dlq/records/0/{n}/resend', {'topic': 'corrected', 'value': {'text': 'right'}})
+            self.assertEqual(sent['partition'], n)
+
+    def test_a_second_incident_does_not_repeat_the_first(self):
+        for topic in ('incidents', 'paid', 'held'):
+            self.create(topic)
+
+        def resend(letters, confirmed=('paid',), **options):
+            for value, headers in letters.items():
+                self.api.post('/topics/incidents/records', {'value': value, 'headers': headers})
+            steps = self.finish('incidents', {'search': {}, 'confirmed_topics': confirmed, **options})
+            return ' '.join(notice for step in steps for notice in step['notices'])
+        self.assertEqual(resend({'a': letter('paid'), 'no headers': [], 'b': letter('paid')}), '')
+        self.assertIn('Excluded 3 offsets', resend({'c': letter('paid')}))
+        self.assertIn('delivered twice', resend({}, search={'offset': 3}))
+        self.assertEqual(self.values('paid'), list('abcc'))
+        self.assertIn('starts at offset 4', resend({'d': letter('held'), 'e': letter('paid')}))
+        resend({}, ('paid', 'held'))
+        self.assertEqual((self.values('held'), self.values('paid')), (['d'], list('abccee')))
+        resend({}, include_resent=True)
+        self.assertEqual(self.values('paid'), list('abccee' + 'abce'))
 
     def test_rejected_records_are_reported_and_large_batches_are_split(self):
         self.create('mixed')

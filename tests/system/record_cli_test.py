@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+import zlib
 
 from broker import BIN, Broker, free_port
 
@@ -114,6 +115,22 @@ class Records(unittest.TestCase):
         for _ in range(2):
             self.assertEqual(self.rows(*resend), [{'written': 30, 'rejected': 0, 'skipped': 0, 'complete': True}])
         self.assertEqual(self.contents(self.copy), self.contents(self.topic))
+
+    def test_produce_and_import_follow_the_hash_of_the_existing_keys(self):
+        topic, homes = f'{self.topic}-6', {f'c-{n}': zlib.crc32(f'c-{n}'.encode()) % 6 for n in range(8)}
+        self.jackdaw('topic', 'create', topic, '-p', '6')
+        rows = self.file('rows.csv', 'partition,key,value\n' + ''.join(f'{home},{key},x\n' for key, home in homes.items()))
+        self.jackdaw('record', 'import', topic, rows, '--keep-partitions')
+        self.jackdaw('record', 'import', topic, rows)
+        self.jackdaw('produce', topic, '-k', ':', '--empty-is-null', text=''.join(f'{key}:\n' for key in homes))
+        self.assertEqual(sorted((row['key'], row['partition']) for row in self.rows('consume', topic, '--until', 'end')),
+                         sorted([*homes.items()] * 3))
+
+    def test_a_resend_starts_where_the_last_one_ended(self):
+        for value, options in (('a', []), ('b', []), ('c', ['--include-resent'])):
+            self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', value)
+            self.assertEqual('already' in self.jackdaw('record', 'resend', self.topic, '--yes', *options).stderr, value != 'a')
+        self.assertEqual([row['value'] for row in self.contents(self.copy)], list('ababc'))
 
     def test_a_resend_reports_undecodable_records(self):
         self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')

@@ -27,7 +27,9 @@ struct resend_request {
   std::optional<std::string> destination{};  // default: the original topic in each record's dead-letter headers
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
-  std::string token{};  // empty in the first call
+  std::string token{};           // empty in the first call
+  bool includes_resent = false;  // a resend of a whole dead-letter queue otherwise starts where the last one ended
+  bool is_in_node = false;       // whether the client is, as for coordinators::in_node
 
   // Only resend_step uses the rest.
   std::string snapshot{};  // from the preview; default: the source's offsets at the first call
@@ -58,6 +60,7 @@ struct resend_search_gaps {
   std::optional<std::string> undecoded_reason;
   std::vector<std::string> warnings;  // for example, the topic's subject could not be read
   std::int64_t unstable_offsets = 0;  // hidden by open transactions when the end offsets were fixed
+  std::vector<std::string> notices;   // not gaps: about earlier resends and the choice of partitions
 };
 
 // Covers only the records of one call.

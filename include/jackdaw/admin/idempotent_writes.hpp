@@ -10,8 +10,7 @@
 
 #include <span>
 
-#include "jackdaw/admin/record_memory.hpp"
-#include "jackdaw/admin/requests.hpp"
+#include "jackdaw/admin/partition_choice.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 
 namespace jackdaw::admin {
@@ -31,6 +30,7 @@ struct topic_write_state {
   uuid id;
   std::int32_t partition_count = 0;  // at the start, so that added partitions do not change the choice of partition
   std::map<partition_id, partition_write_state> partitions{};
+  key_hash hash = key_hash::murmur2;
 };
 
 struct write_state {
@@ -53,7 +53,7 @@ write_state renew_writes(net::client& client, write_state state);
 
 struct step_record {
   std::size_t topic = 0;                    // an index into write_state::topics
-  std::optional<partition_id> partition{};  // default: by the key's murmur2 hash, or by `position` for a null key
+  std::optional<partition_id> partition{};  // the original one, for partitioner::choose
   std::uint64_t position = 0;               // the same in every attempt, such as a line number or a source offset
   protocol::new_record content{};           // only the timestamp may differ between attempts
   protocol::codec codec = protocol::codec::none;

@@ -26,7 +26,7 @@ enum class file_encoding { automatic, utf8, windows_1252, utf16le, utf16be };
 // Must be the same in all steps of both passes.
 struct import_options {
   bool keeps_timestamps = false;
-  bool keeps_partitions = false;  // otherwise by the key's murmur2 hash, or round-robin for null keys
+  bool keeps_partitions = false;  // otherwise by the key's hash, or round-robin for null keys
   // Encodes JSON with the latest versions of TOPIC-key and TOPIC-value, instead of the schema IDs in the file.
   bool uses_destination_schemas = false;
   bool allows_missing_schema_ids = false;  // although the subject has an Avro or Protobuf schema

@@ -8,7 +8,7 @@ namespace jackdaw::admin {
 
 struct produce_input {
   std::string topic;
-  std::optional<partition_id> partition;  // default: by the key's murmur2 hash, or random for a null key
+  std::optional<partition_id> partition;  // default: by the key's hash, or random for a null key
   std::optional<std::int64_t> timestamp;
   record_input key;
   record_input value;
@@ -18,7 +18,7 @@ struct produce_input {
 
 struct resend_target {
   std::optional<std::string> topic;       // default: the record's topic
-  std::optional<partition_id> partition;  // default with the same topic and key: the record's partition
+  std::optional<partition_id> partition;  // default with the same key: the original partition, if it is known
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::int64_t> expected_timestamp{};  // detects that another record has taken the offset
@@ -42,6 +42,7 @@ struct record_edits {
 struct produce_outcome {
   record_address address;
   std::optional<std::string> unknown_because{};  // set if the record may or may not have been written
+  std::optional<std::string> warning{};          // from check_key_hash
 };
 
 // A thrown failure means that nothing was written, except for failure_kind::unreachable with a network client.

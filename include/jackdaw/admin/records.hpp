@@ -85,7 +85,7 @@ struct formatted_header {
   std::optional<record_content> value;
 };
 
-enum class dead_letter_kind { share_group, schema_validation, connect, streams, spring };
+enum class dead_letter_kind { share_group, schema_validation, connect, streams, spring, spring_cloud_stream, quarkus };
 
 // What a dead-letter record's headers claim. Any producer can write such headers.
 struct dead_letter_source {

@@ -4,7 +4,7 @@
 
 #include "offset_reader.hpp"
 #include "record_requests.hpp"
-#include "resend_plan.hpp"
+#include "resend_offsets.hpp"
 #include "scan_cursor.hpp"
 
 namespace jackdaw::admin {
@@ -65,7 +65,14 @@ class resend_call {
   bool can_survey() const;
   resend_copies copy_batch();
   void write_batch(resend_progress& out);
+  void begin_writing();
   void release_memory();
+  void add_notice(std::optional<std::string> notice) {
+    if (notice) gaps_.notices.push_back(std::move(*notice));
+  }
+  void note_unsent(partition_id partition, offset at) {
+    if (state_.writes && is_whole_queue_resend(request_)) state_.note_unsent({partition, at});
+  }
   wanted_offsets wanted(partition_id partition, std::span<const offset> offsets) const {
     return {request_.search.topic, state_.topic_id, partition, offsets, request_.allows_uncommitted};
   }
@@ -119,6 +126,7 @@ void resend_call::resolve_ranges() {
       }
     }
   }
+  add_notice(exclude_resent_offsets(client_, request_, ranges));
   state_.total_offsets = state_.remaining_offsets();
 }
 
@@ -172,10 +180,16 @@ void resend_call::survey(std::size_t limit, const record_taker& take) {
   const auto partition = state_.ranges.front().partition;
   auto found = find_candidates(limit);
   release_memory();
-  const auto skip = [&](offset at, const std::string& reason) { add_unsent(skipped_, {partition, at, at, reason}); };
+  const auto skip = [&](offset at, const std::string& reason) {
+    add_unsent(skipped_, {partition, at, at, reason});
+    note_unsent(partition, at);
+  };
   const auto visit = [&](const protocol::record_view& record, const record_origin& origin) {
     const auto topic = resend_topic_of(request_, state_.writes ? &*state_.writes : nullptr, record, origin);
-    if (!topic) {
+    if (!topic && !resend_topic_of(request_, nullptr, record, origin)) {
+      // No later resend could write it either, so it does not hold back the committed offset.
+      add_unsent(skipped_, {partition, record.offset, record.offset, topic.error().text});
+    } else if (!topic) {
       skip(record.offset, topic.error().text);
     } else if (resend_copy_bytes(record) > memory_.capacity() / 10) {
       skip(record.offset, "The record is too large to resend within the memory limit");
@@ -188,7 +202,9 @@ void resend_call::survey(std::size_t limit, const record_taker& take) {
   read_offsets(client_, wanted(partition, found.offsets), memory_, {visit, skip});
   release_memory();
   for (auto& gap : found.skipped) {
-    if (gap.first < found.end) add_unsent(skipped_, {partition, gap.first, gap.last, std::move(gap.reason)});
+    if (gap.first >= found.end) continue;
+    add_unsent(skipped_, {partition, gap.first, gap.last, std::move(gap.reason)});
+    note_unsent(partition, gap.first);
   }
   state_.advance(found.end);
 }
@@ -210,9 +226,12 @@ resend_preview resend_call::preview() {
   if (state_.writes || !state_.batch.offsets.empty()) throw usage("Invalid token: expected the token of a preview");
   if (request_.token.empty()) out.snapshot = encode_resend_state(state_);
   std::map<std::string, resend_destination> destinations;
+  std::set<std::string> hashed_topics;
   while (can_survey() && destinations.size() < resend_report_entries) {
     survey(resend_preview_records, [&](const protocol::record_view& record, const std::string& topic) {
       auto& destination = destinations.try_emplace(topic, resend_destination{topic}).first->second;
+      if (record.key && !original_partition_in(topic, request_.search.topic, state_.ranges.front().partition, record))
+        hashed_topics.insert(topic);
       ++destination.records;
       destination.bytes += static_cast<std::int64_t>(record.size_bytes);
       return true;
@@ -225,8 +244,10 @@ resend_preview resend_call::preview() {
     const auto* topic = client_.metadata().topic(name);
     const auto code = topic != nullptr ? topic->error : protocol::error_code::unknown_topic_or_partition;
     if (code != protocol::error_code::none) destination.problem = std::string(name_of(code));
+    if (destination.problem) hashed_topics.erase(name);
     out.destinations.push_back(std::move(destination));
   }
+  for (const auto& name : hashed_topics) add_notice(check_key_hash(client_, name, memory_).warning);
   static_cast<resend_search_gaps&>(out) = std::move(gaps_);
   out.skipped = std::move(skipped_);
   if (!state_.ranges.empty()) out.next_token = encode_resend_state(state_);
@@ -252,8 +273,7 @@ resend_copies resend_call::copy_batch() {
     const auto index = std::ranges::find(topics, *topic, &topic_write_state::name) - topics.begin();
     auto& added = copies.records.emplace_back();
     added.topic = static_cast<std::size_t>(index);
-    added.partition = dead_letter_partition_in(topics[added.topic], record);
-    if (*topic == request_.search.topic) added.partition = partition;
+    added.partition = original_partition_in(*topic, request_.search.topic, partition, record);
     added.position = static_cast<std::uint64_t>(record.offset.value());
     added.content = copies.copy(record, request_.removes_dead_letter_headers);
     added.content.timestamp = now;
@@ -285,15 +305,31 @@ void resend_call::write_batch(resend_progress& out) {
   state_.writes = result.uncertain ? renew_writes(client_, std::move(result.next)) : std::move(result.next);
   if (!copies.missing.empty()) {
     for (auto& topic : state_.writes->topics) topic.partitions.clear();
+    note_unsent(batch.partition, copies.missing.front().first);
     skipped_ = std::move(copies.missing);
     batch.offsets = copies.offsets;
   }
   std::ranges::sort(result.rejected, {}, &rejected_record::index);
   for (auto& [index, reason] : result.rejected)
     add_unsent(out.rejected, {batch.partition, copies.offsets[index], copies.offsets[index], std::move(reason)});
+  if (!out.rejected.empty()) note_unsent(batch.partition, out.rejected.front().first);
+  if (result.is_complete) add_notice(commit_resent_offsets(client_, request_, state_));
   state_.resent_records += static_cast<std::int64_t>(result.written);
   out.wait_ms = static_cast<std::int64_t>(result.written) * 1000 / request_.records_per_second;
   if (result.is_complete || batch.offsets.empty()) batch = {};
+}
+
+// The token fixes the hashes, so that a repeated step chooses the same partitions.
+void resend_call::begin_writing() {
+  const auto& confirmed = request_.confirmed_topics;
+  state_.writes = begin_writes(client_, request_.destination ? std::vector{*request_.destination} : confirmed);
+  state_.step_records = std::min(request_.records_per_second, resend_step_records_max);
+  for (auto& topic : state_.writes->topics) {
+    auto check = check_key_hash(client_, topic.name, memory_);
+    topic.hash = check.hash;
+    // A preview has already reported the warnings that concern its records.
+    if (request_.snapshot.empty()) add_notice(std::move(check.warning));
+  }
 }
 
 resend_progress resend_call::step() {
@@ -304,9 +340,7 @@ resend_progress resend_call::step() {
   if (is_first == state_.writes.has_value() || (is_first && !state_.batch.offsets.empty()))
     throw usage("Invalid token: pass a preview's snapshot as the snapshot, and a resend's token as the token");
   if (is_first) {
-    const auto& confirmed = request_.confirmed_topics;
-    state_.writes = begin_writes(client_, request_.destination ? std::vector{*request_.destination} : confirmed);
-    state_.step_records = std::min(request_.records_per_second, resend_step_records_max);
+    begin_writing();
   } else if (state_.batch.is_closed) {
     write_batch(out);
     memory_.shrink(record_memory::results, 0);

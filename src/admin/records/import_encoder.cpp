@@ -1,7 +1,5 @@
 #include "import_encoder.hpp"
 
-#include "jackdaw/protocol/murmur2.hpp"
-
 namespace jackdaw::admin {
 namespace {
 
@@ -112,12 +110,13 @@ imported_record import_encoder::encode(file_row row, std::int64_t index) {
                          "expected a partition from 0 to " + std::to_string(token_.partition_count - 1) +
                              ". Correct it, add partitions to the topic, or do not keep partitions.");
   }
-  imported_record out{row.line, partition_id{static_cast<std::int32_t>(index % token_.partition_count)}};
+  imported_record out{row.line};
   out.key = encode_part(protocol::record_part::key, row);
   out.value = encode_part(protocol::record_part::value, row);
   out.headers = std::move(row.headers);
-  if (out.key) out.partition = protocol::partition_of_key(as_bytes(*out.key), token_.partition_count);
-  if (options_.keeps_partitions) out.partition = *row.partition;
+  out.partition = partitioner{token_.partition_count, token_.hash}.choose(
+      options_.keeps_partitions ? row.partition : std::nullopt,
+      out.key ? std::optional(as_bytes(*out.key)) : std::nullopt, static_cast<std::uint64_t>(index));
   if (options_.keeps_timestamps) out.timestamp = row.timestamp;
   return out;
 }

@@ -29,6 +29,7 @@ struct import_token {
   file_dialect dialect{};
   std::vector<import_block> blocks{};
   std::optional<write_state> writes{};
+  key_hash hash = key_hash::murmur2;
 };
 
 std::uint32_t import_options_checksum(const std::string& topic, const import_options& options);

@@ -44,6 +44,7 @@ class import_step {
     if (token_.is_validated) throw usage("The validation is complete. Use its token to import the file.");
     if (request_.token.empty()) {
       token_.subjects = {load_subject(protocol::record_part::key), load_subject(protocol::record_part::value)};
+      choose_key_hash();
     }
     out_.records = token_.rows;
     auto block = read_next_block();
@@ -54,7 +55,7 @@ class import_step {
       if (!request_.on_validated) break;
       request_.on_validated(record.line, record.partition, imported_content(record, imported_header_views(record), -1));
     }
-    out_.warnings.assign(block->warnings.begin(), block->warnings.end());
+    out_.warnings.insert(out_.warnings.end(), block->warnings.begin(), block->warnings.end());
     const auto bytes = request_.data.substr(0, block->consumed_bytes);
     if (!bytes.empty()) token_.blocks.push_back({bytes.size(), crc32c(as_bytes(bytes))});
     advance(*block, bytes.size());
@@ -89,6 +90,13 @@ class import_step {
  private:
   std::size_t block_bytes_max() const {
     return std::clamp<std::size_t>(memory_.capacity() / 12, 2 * import_chunk_bytes, 256 << 20);
+  }
+
+  void choose_key_hash() {
+    if (request_.options.keeps_partitions || request_.options.has_bare_values) return;
+    auto check = check_key_hash(client_, request_.topic, memory_);
+    token_.hash = check.hash;
+    if (check.warning) out_.warnings.push_back(std::move(*check.warning));
   }
 
   import_subject load_subject(protocol::record_part part) {

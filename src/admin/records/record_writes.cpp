@@ -4,7 +4,6 @@
 
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
-#include "jackdaw/protocol/murmur2.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "record_requests.hpp"
 #include "resend_plan.hpp"
@@ -65,8 +64,7 @@ void apply_record_edits(record_draft& draft, const protocol::record_view& origin
   }
 }
 
-partition_id default_partition(const net::topic_metadata& topic, const std::optional<bytes_view>& key) {
-  if (key) return protocol::partition_of_key(*key, static_cast<std::int32_t>(topic.partitions.size()));
+partition_id random_online_partition(const net::topic_metadata& topic) {
   std::vector<partition_id> online;
   for (const auto& p : topic.partitions) {
     if (p.leader.value() >= 0) online.push_back(p.id);
@@ -81,10 +79,10 @@ bool may_have_appended(protocol::error_code code) {
          code == kafka_storage_error || code == network_exception || code == unknown_server_error;
 }
 
-produce_outcome send_one_record(net::client& client, const std::string& name, std::optional<partition_id> partition,
+produce_outcome send_one_record(net::client& client, const std::string& name, partition_id partition,
                                 const protocol::new_record& record, protocol::codec codec) {
   const auto& topic = load_record_topic(client, name);
-  record_address address{name, partition ? *partition : default_partition(topic, record.key), no_offset};
+  record_address address{name, partition, no_offset};
   const auto what = "Cannot produce to " + record_partition_name(name, address.partition);
   const broker_id leader = record_leader(topic, address.partition);
   if (leader.value() < 0) throw failure(failure_kind::unreachable, what + ": the partition has no leader");
@@ -116,6 +114,21 @@ produce_outcome send_one_record(net::client& client, const std::string& name, st
   return {address};
 }
 
+// A `requested` partition must exist, but an `original` one is only a preference.
+produce_outcome place_one_record(net::client& client, const std::string& name, std::optional<partition_id> requested,
+                                 std::optional<partition_id> original, const protocol::new_record& record,
+                                 protocol::codec codec, record_memory& memory) {
+  if (requested) return send_one_record(client, name, *requested, record, codec);
+  const auto& topic = load_record_topic(client, name);
+  partitioner placement{static_cast<std::int32_t>(topic.partitions.size())};
+  const auto position = static_cast<std::uint64_t>(random_online_partition(topic).value());
+  auto check = record.key && !placement.has(original) ? check_key_hash(client, name, memory) : key_hash_check{};
+  placement.hash = check.hash;
+  auto sent = send_one_record(client, name, placement.choose(original, record.key, position), record, codec);
+  sent.warning = std::move(check.warning);
+  return sent;
+}
+
 }  // namespace
 
 produce_outcome produce_record(net::client& client, const produce_input& input, record_memory& memory) {
@@ -126,7 +139,7 @@ produce_outcome produce_record(net::client& client, const produce_input& input, 
   draft.set(protocol::record_part::value, input.value, encoder);
   const protocol::new_record record{{input.timestamp.value_or(wall_clock_ms())}, draft.key, draft.value, draft.headers};
   memory.hold(record_memory::results, 4 * protocol::batch_builder::size_bound(record));
-  return send_one_record(client, input.topic, input.partition, record, protocol::codec::none);
+  return place_one_record(client, input.topic, input.partition, std::nullopt, record, protocol::codec::none, memory);
 }
 
 produce_outcome resend_record(net::client& client, const record_address& source, const resend_target& target,
@@ -153,10 +166,10 @@ produce_outcome resend_record(net::client& client, const record_address& source,
       memory.hold(record_memory::results, 4 * protocol::batch_builder::size_bound(copy));
     // A new key belongs in its own partition, or compaction and ordering by key would miss the record.
     const bool has_same_key = draft.key && record.key ? same_bytes(*draft.key, *record.key) : !draft.key && !record.key;
-    const auto partition =
-        !target.partition && topic == source.topic && has_same_key ? source.partition : target.partition;
+    const auto original =
+        has_same_key ? original_partition_in(topic, source.topic, source.partition, record) : std::nullopt;
     // Without its codec, the record could exceed max.message.bytes.
-    sent = send_one_record(client, topic, partition, copy, origin.codec);
+    sent = place_one_record(client, topic, target.partition, original, copy, origin.codec, memory);
   });
   return sent;
 }

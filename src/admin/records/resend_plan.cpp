@@ -57,11 +57,11 @@ outcome<std::string> resend_topic_of(const resend_request& request, const write_
   return {std::in_place, std::move(*topic)};
 }
 
-std::optional<partition_id> dead_letter_partition_in(const topic_write_state& destination,
-                                                     const protocol::record_view& record) {
+std::optional<partition_id> original_partition_in(const std::string& destination, const std::string& source,
+                                                  partition_id source_partition, const protocol::record_view& record) {
+  if (destination == source) return source_partition;
   const auto letter = find_dead_letter_source(record);
-  if (!letter || letter->topic != destination.name || !letter->partition) return std::nullopt;
-  return letter->partition->value() < destination.partition_count ? letter->partition : std::nullopt;
+  return letter && letter->topic == destination ? letter->partition : std::nullopt;
 }
 
 bool resend_batch::add(resend_position position, std::int64_t record_bytes, std::int32_t records_max) {
@@ -85,6 +85,11 @@ void resend_state::advance(offset to) {
   if (to < ranges.front().high) return;
   ranges.erase(ranges.begin());
   batch.is_closed = !batch.offsets.empty();
+}
+
+void resend_state::note_unsent(resend_position position) {
+  if (!first_unsent || first_unsent->partition != position.partition || position < *first_unsent)
+    first_unsent = position;
 }
 
 std::int64_t resend_fingerprint(const resend_request& request) {
@@ -126,6 +131,8 @@ std::string encode_resend_state(const resend_state& state) {
   for (const auto at : batch.offsets) out.numbers({at - std::exchange(previous, at)});
   out.numbers({state.started_ms});
   out.text(state.writes ? encode_write_state(*state.writes) : "");
+  // Optional, so that release 0.3.0 can continue most tokens.
+  if (const auto& unsent = state.first_unsent) out.numbers({unsent->partition.value(), unsent->at.value()});
   return out.finish();
 }
 
@@ -153,6 +160,9 @@ resend_state decode_resend_state(std::string_view text) {
     batch.offsets.push_back(at = at + in.number(1, resend_offset_max - at.value()));
   state.started_ms = in.number(0, INT64_MAX / 2);
   if (const auto writes = in.text(write_state_bytes_max); !writes.empty()) state.writes = decode_write_state(writes);
+  if (!in.is_at_end())
+    state.first_unsent =
+        resend_position{partition_id{in.number<std::int32_t>(0, INT32_MAX)}, offset{in.number(0, resend_offset_max)}};
   in.finish();
   return state;
 }

@@ -15,10 +15,9 @@ std::vector<protocol::record_header> resent_headers(const protocol::record_view&
 // The destination topic, or why the record is skipped. `writes` is null in a preview, which allows every topic.
 outcome<std::string> resend_topic_of(const resend_request& request, const write_state* writes,
                                      const protocol::record_view& record, const record_origin& origin);
-// The partition that a dead-letter record came from, if it is a partition of the destination. Hashing the key instead
-// would separate the record from the other records of its key, unless their producer also uses murmur2.
-std::optional<partition_id> dead_letter_partition_in(const topic_write_state& destination,
-                                                     const protocol::record_view& record);
+// The partition of `destination` that a record of `source` came from, if that is known.
+std::optional<partition_id> original_partition_in(const std::string& destination, const std::string& source,
+                                                  partition_id source_partition, const protocol::record_view& record);
 
 inline constexpr std::int32_t resend_step_records_max = 200;
 inline constexpr std::int64_t resend_step_bytes_max = 512 << 10;
@@ -51,10 +50,13 @@ struct resend_state {
   resend_batch batch{};
   std::int64_t started_ms = 0;  // times such as "-1h" are relative to it, so that they do not move with each call
   std::optional<write_state> writes{};  // not set in a preview
+  // Of the latest partition that has one: the first record that was left out, but that a later resend could write.
+  std::optional<resend_position> first_unsent{};
 
   std::int64_t remaining_offsets() const noexcept;
   // Moves the start of the first range. A step does not span partitions.
   void advance(offset to);
+  void note_unsent(resend_position position);
 };
 
 // Detects a call that does not repeat the source, the destination and the options. The selection must be sorted.

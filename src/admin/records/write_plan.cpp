@@ -1,6 +1,5 @@
 #include "write_plan.hpp"
 
-#include "jackdaw/protocol/murmur2.hpp"
 #include "record_requests.hpp"
 #include "token_text.hpp"
 
@@ -10,12 +9,6 @@ namespace {
 constexpr std::int64_t write_state_version = 1;
 // Below the default of max.message.bytes. A lower limit is found by halving rejected batches.
 constexpr std::size_t write_batch_bytes_max = 1'000'000;
-
-partition_id step_record_partition(const step_record& record, std::int32_t count) {
-  if (record.partition) return *record.partition;
-  if (record.content.key) return protocol::partition_of_key(*record.content.key, count);
-  return partition_id{static_cast<std::int32_t>(record.position % static_cast<std::uint64_t>(count))};
-}
 
 bool rejects_batch_content(protocol::error_code code) {
   using enum protocol::error_code;
@@ -68,7 +61,8 @@ std::vector<planned_write> plan_writes(const write_state& state, std::span<const
     const auto& record = records[i];
     if (record.topic >= state.topics.size()) throw state_token_reader::invalid();
     const auto& topic = state.topics[record.topic];
-    const auto partition = step_record_partition(record, topic.partition_count);
+    const auto partition =
+        partitioner{topic.partition_count, topic.hash}.choose(record.partition, record.content.key, record.position);
     const auto known = topic.partitions.find(partition);
     const auto from = known != topic.partitions.end() ? known->second : partition_write_state{state.epoch.value()};
     auto& [batch, seen] =
@@ -147,6 +141,10 @@ std::string encode_write_state(const write_state& state) {
     for (const auto& [id, p] : topic.partitions)
       out.numbers({id.value(), p.epoch, p.next_sequence, p.done, p.batch_max});
   }
+  // Release 0.3.0 knows only murmur2. It continues such a state, and rejects any other.
+  if (std::ranges::any_of(state.topics, [](const auto& topic) { return topic.hash != key_hash::murmur2; })) {
+    for (const auto& topic : state.topics) out.numbers({static_cast<int>(topic.hash)});
+  }
   return out.finish();
 }
 
@@ -167,6 +165,9 @@ write_state decode_write_state(std::string_view text) {
     if (std::ranges::count(state.topics, topic.name, &topic_write_state::name) != 0)
       throw state_token_reader::invalid();
     state.topics.push_back(std::move(topic));
+  }
+  if (!in.is_at_end()) {
+    for (auto& topic : state.topics) topic.hash = in.number<key_hash>(0, static_cast<int>(key_hash::last));
   }
   in.finish();
   return state;

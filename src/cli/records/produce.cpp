@@ -10,6 +10,7 @@
 #include "format_options.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/partition_choice.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/base/utf8.hpp"
@@ -19,6 +20,7 @@
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
 #include "producing.hpp"
+#include "record.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {
@@ -59,6 +61,7 @@ struct record_plan {
   std::optional<std::string> key;
   std::vector<std::pair<std::string, std::string>> headers;
   std::optional<partition_id> partition;
+  key_hash hash = key_hash::murmur2;
   std::optional<std::int64_t> timestamp_ms;
   // Empty if keys or values are produced unchanged.
   part_writer keys;
@@ -111,6 +114,14 @@ void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
   const auto key = plan.keys(*plan.key);
   if (!key) throw failure{exit_status::failed, "invalid key: " + key.error().detail};
   plan.key = as_text(*key);
+}
+
+void add_key_hash(context& ctx, const std::string& topic, record_plan& plan) {
+  if (plan.partition || (!plan.key && !plan.lines.key_separator)) return;
+  auto memory = cli_record_memory();
+  const auto check = check_key_hash(ctx.client(), topic, memory);
+  plan.hash = check.hash;
+  if (check.warning) warn_about_records(*check.warning);
 }
 
 // Feeds one producer with records, at a rate if there is one, and tells how it goes.
@@ -204,7 +215,11 @@ class feed {
     if (line.value) record.value = as_bytes(*line.value);
     record.headers = headers;
     ++sent_;
-    need(to_.producer.send(to_.topic, plan_.partition, record));
+    // The producer spreads null keys by itself, in whole batches.
+    auto partition = plan_.partition;
+    if (!partition && record.key)
+      partition = partitioner{to_.producer.partition_count(to_.topic), plan_.hash}.choose(std::nullopt, record.key);
+    need(to_.producer.send(to_.topic, partition, record));
     show_progress();
   }
 
@@ -267,6 +282,7 @@ void produce(context& ctx, const produce_options& o) {
   auto to = start_producing(ctx, o.topic, o.producing);
   // After that: nothing is registered for a topic that isn't there.
   add_schemas(ctx, o, plan);
+  add_key_hash(ctx, o.topic, plan);
   if (o.verbose) report_deliveries(*to);
   catch_interrupts();
   const auto fed = attempt([&] {

@@ -19,6 +19,7 @@ struct resend_command_options {
   std::vector<std::string> selection;
   std::string to;
   bool removes_headers = false;
+  bool includes_resent = false;
   std::int32_t rate = 100;
   std::string key;
   bool has_key = false;
@@ -84,6 +85,17 @@ void add_resend_gaps(scan_gaps& gaps, const resend_request& request, const resen
   gaps.add(request.search, page, omitted);
 }
 
+// Steps and pages can repeat a notice.
+struct resend_notices {
+  std::set<std::string> printed;
+
+  void print(const std::vector<std::string>& notices) {
+    for (const auto& text : notices) {
+      if (printed.insert(text).second) warn_about_records(text);
+    }
+  }
+};
+
 failure incomplete_resend_search() {
   return {exit_status::failed, "the search could not check all records, so matching records may not have been resent"};
 }
@@ -96,7 +108,7 @@ struct resend_totals {
   bool has_gaps = false;
 };
 
-resend_totals preview_whole_resend(context& ctx, resend_request request) {
+resend_totals preview_whole_resend(context& ctx, resend_request request, resend_notices& notices) {
   resend_totals totals;
   progress line;
   scan_gaps gaps;
@@ -105,6 +117,7 @@ resend_totals preview_whole_resend(context& ctx, resend_request request) {
     const auto page = preview_resend(ctx.client(), request, memory);
     if (page.snapshot) totals.snapshot = *page.snapshot;
     add_resend_gaps(gaps, request, page);
+    notices.print(page.notices);
     totals.skipped += report_unsent("cannot resend", page.skipped);
     for (const auto& one : page.destinations) {
       auto& sum = totals.destinations[one.topic];
@@ -164,7 +177,8 @@ record_input replacement_input(protocol::record_part part, const std::string& te
 }
 
 void resend_edited_record(context& ctx, const resend_command_options& o, const resend_request& request,
-                          const std::string& topic) {
+                          resend_notices& notices) {
+  const auto& topic = request.confirmed_topics.front();
   const auto& formats = request.search.formats;
   const record_address source{o.search.topic, request.selection.front().partition, request.selection.front().at};
   auto memory = cli_record_memory();
@@ -181,6 +195,7 @@ void resend_edited_record(context& ctx, const resend_command_options& o, const r
                   "the record may have been written: " + (sent ? *sent->unknown_because : sent.error().text),
                   "check topic " + topic + " before you retry");
   }
+  if (sent->warning) notices.print({*sent->warning});
   const auto& at = sent->address;
   ctx.note("1 record written to " + topic + ' ' + offset_range_text(at.partition, at.at, at.at));
   if (ctx.is_json()) context::print("{\"written\":1,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
@@ -196,6 +211,7 @@ resend_request resend_request_of(const resend_command_options& o, const registry
   if (!o.to.empty()) request.destination = o.to;
   request.removes_dead_letter_headers = o.removes_headers;
   request.allows_uncommitted = o.search.is_uncommitted;
+  request.includes_resent = o.includes_resent;
   request.records_per_second = o.rate;
   return request;
 }
@@ -204,8 +220,9 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
   const auto registry = connect_optional_registry(ctx);
   auto request = resend_request_of(o, registry);
   state_file state(o.is_dry_run ? "" : o.resume.state, resend_identity(o));
+  resend_notices notices;
   if (!state.saved()) {
-    const auto totals = preview_whole_resend(ctx, request);
+    const auto totals = preview_whole_resend(ctx, request, notices);
     if (o.is_dry_run || !ctx.is_json()) print_resend_totals(ctx, totals);
     if (o.is_dry_run) return ctx.note("dry run: nothing was written");
     if (totals.records == 0 && totals.skipped == 0) {
@@ -214,7 +231,7 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
       return ctx.note("no records found");
     }
     request.confirmed_topics = confirm_resend(o, totals);
-    if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, request.confirmed_topics.front());
+    if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, notices);
     request.snapshot = totals.snapshot;
   }
   scan_gaps gaps;
@@ -225,6 +242,7 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
     const auto done = resend_step(ctx.client(), request, memory);
     if (done.uncertain) return write_step_outcome{done.uncertain};
     add_resend_gaps(gaps, request, done);
+    notices.print(done.notices);
     checkpoint.skipped += report_unsent("skipped", done.skipped);
     checkpoint.rejected += report_unsent("rejected", done.rejected);
     checkpoint.written = done.resent_records;
@@ -246,6 +264,8 @@ void declare_record_resend(command verb, resend_command_options& o) {
       .repeatable();
   verb.add_option("--to", o.to, "Destination topic (default: the original topic in the dead-letter headers)");
   verb.add_flag("--remove-dead-letter-headers", o.removes_headers, "Omit the dead-letter headers from the copies");
+  verb.add_flag("--include-resent", o.includes_resent,
+                "Repeat the records that an earlier resend of the queue covered");
   verb.add_option("--rate", o.rate, "Maximum records per second").positive().show_default();
   verb.add_option("--set-key", o.key, "Replace the key of one --record").notes_given(o.has_key);
   verb.add_option("--set-value", o.value, "Replace the value of one --record").notes_given(o.has_value);

@@ -12,6 +12,7 @@ struct resend_preview_body {
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::string> token;
+  bool includes_resent = false;
 };
 
 struct resend_step_body : resend_preview_body {
@@ -39,6 +40,8 @@ std::vector<json_field> resend_source_fields() {
               .range(1, 249)
               .example("orders"),
           field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
+          field<T, bool>("include_resent", &T::includes_resent,
+                         "Repeats the records that an earlier resend of the whole dead-letter queue covered"),
           field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
                          "Includes records of aborted and open transactions. A search also needs read_uncommitted.")};
 }
@@ -90,7 +93,9 @@ std::vector<json_field> with_search_gap_fields(std::vector<json_field> fields) {
                  field<T, std::int64_t>("unstable_offsets", &T::unstable_offsets,
                                         "Without a token or snapshot: offsets that open transactions hide"),
                  field<T, std::vector<std::string>>("warnings", &T::warnings,
-                                                    "Other reasons why this request's search can miss matches")});
+                                                    "Other reasons why this request's search can miss matches"),
+                 field<T, std::vector<std::string>>(
+                     "notices", &T::notices, "About earlier resends, and keys that may be in other partitions")});
   return fields;
 }
 
@@ -128,7 +133,9 @@ admin::resend_request resend_request_of(const api_call& call, const topic_path& 
           body.destination,
           body.removes_dead_letter_headers,
           body.allows_uncommitted,
-          body.token.value_or("")};
+          body.token.value_or(""),
+          body.includes_resent,
+          /*is_in_node=*/true};
 }
 
 admin::resend_preview post_resend_preview(api_call& call, const topic_path& path, const resend_preview_body& body) {

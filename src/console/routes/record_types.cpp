@@ -92,7 +92,9 @@ inline json_type describe(tag<admin::dead_letter_kind>) {
                        {"schema_validation", T::schema_validation},
                        {"connect", T::connect},
                        {"streams", T::streams},
-                       {"spring", T::spring}});
+                       {"spring", T::spring},
+                       {"spring_cloud_stream", T::spring_cloud_stream},
+                       {"quarkus", T::quarkus}});
 }
 
 inline json_type describe(tag<admin::dead_letter_source>) {

@@ -41,6 +41,10 @@ struct resend_body : admin::resend_target {
   std::string proto_file;
 };
 
+struct produced_record : admin::record_address {
+  std::optional<std::string> warning;
+};
+
 inline constexpr std::int64_t record_input_bytes_max = 8 << 20;
 inline constexpr std::string_view input_style_help =
     "How JSON represents decimals, dates and similar types. Default: raw, but a value that the readable style would "
@@ -78,7 +82,7 @@ inline json_type describe(tag<new_record_body>) {
        field("key_window", &T::key_window, input_window_help),
        field("proto_file", &T::proto_file, input_proto_help).range(0, proto_file_bytes_max),
        field("headers", &T::headers).range(0, 1000),
-       field("partition", &T::partition, "Default: by the key's murmur2 hash, or random for a null key")
+       field("partition", &T::partition, "Default: by the hash that the topic's keys follow, or random for a null key")
            .range(0, INT32_MAX),
        field("timestamp", &T::timestamp, "Milliseconds since the Unix epoch. Default: now").range(0, INT64_MAX)});
 }
@@ -114,7 +118,7 @@ inline json_type describe(tag<resend_body>) {
       {field<T, std::optional<std::string>>("topic", &T::topic, "Default: the record's topic").range(1, 249),
        field<T, std::optional<partition_id>>(
            "partition", &T::partition,
-           "Default: the record's partition, or by the key in another topic or with another key")
+           "Default: the original partition in that topic, if it is known and the key is unchanged, or else by the key")
            .range(0, INT32_MAX),
        field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
        field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
@@ -127,9 +131,16 @@ inline json_type describe(tag<resend_body>) {
        field("proto_file", &T::proto_file, input_proto_help).range(0, proto_file_bytes_max)});
 }
 
+inline json_type describe(tag<produced_record>) {
+  using T = produced_record;
+  auto fields = record_address_fields<T>();
+  fields.push_back(field("warning", &T::warning, "Why the key's other records may be in another partition"));
+  return object_type("ProducedRecord", std::move(fields));
+}
+
 namespace {
 
-admin::record_address acknowledged_record(const std::function<admin::produce_outcome()>& produce) {
+produced_record acknowledged_record(const std::function<admin::produce_outcome()>& produce) {
   admin::produce_outcome outcome;
   try {
     outcome = produce();
@@ -138,7 +149,7 @@ admin::record_address acknowledged_record(const std::function<admin::produce_out
     rejection.field_path = invalid.field;
     throw rejection;
   }
-  if (!outcome.unknown_because) return outcome.address;
+  if (!outcome.unknown_because) return {outcome.address, outcome.warning};
   throw api_error(504,
                   fmt::format("The record may or may not have been written ({}). Check partition {} of topic '{}' "
                               "before you send it again.",
@@ -146,7 +157,7 @@ admin::record_address acknowledged_record(const std::function<admin::produce_out
                   "OUTCOME_UNKNOWN");
 }
 
-admin::record_address post_record(api_call& call, const topic_path& path, const new_record_body& body) {
+produced_record post_record(api_call& call, const topic_path& path, const new_record_body& body) {
   admin::produce_input input{
       path.topic,
       body.partition,
@@ -160,7 +171,7 @@ admin::record_address post_record(api_call& call, const topic_path& path, const 
   return acknowledged_record([&] { return admin::produce_record(call.client, input, memory); });
 }
 
-admin::record_address post_resend(api_call& call, const admin::record_address& source, const resend_body& body) {
+produced_record post_resend(api_call& call, const admin::record_address& source, const resend_body& body) {
   admin::record_edits edits{body.key, body.value, std::nullopt, body.proto_file};
   if (body.headers) {
     edits.headers.emplace();

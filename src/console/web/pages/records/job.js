@@ -17,9 +17,10 @@ import { buttonRow, noProblems, problemTable, retryNotice, wait, withProblems, w
  * @property {boolean} isComplete
  * @property {Problems} rejected
  * @property {Problems} skipped
+ * @property {string[]} [notices]
  */
 /**
- * @typedef {Pick<Job, 'state' | 'written' | 'isComplete'>
+ * @typedef {Pick<Job, 'state' | 'written' | 'isComplete' | 'notices'>
  *   & { uncertain: string | null, rejected: Problems['rows'], skipped?: Problems['rows'], waitMs?: number }} Step
  */
 /** @typedef {(state: any, acceptsDuplicates: boolean) => Promise<Step>} SendStep */
@@ -163,6 +164,7 @@ class JobDialog {
       if (uncertain) return;
       const next = {
         ...job, ...changes, steps: job.steps + 1,
+        notices: [...new Set([...job.notices ?? [], ...changes.notices ?? []])],
         rejected: withProblems(job.rejected, rejected), skipped: withProblems(job.skipped, skipped),
       };
       store.save(next);
@@ -186,6 +188,7 @@ class JobDialog {
       uncertain && h('div', { role: 'alert' }, notice('warning',
         h('strong', null, 'Continuing could create duplicates'), h('p', null, uncertain),
         h('p', null, 'Check the destination before you continue.'))),
+      job.notices?.map((text) => notice('warning', text)),
       this.buttons(), problemTable('Rejected', job.rejected), problemTable('Skipped', job.skipped)]);
   }
 

@@ -32,10 +32,12 @@ export function transactionWarning({ transaction }) {
     ', so read_committed consumers do not see it.');
 }
 
-/** @param {Address} sent */
+/** @param {Address & { warning?: string | null }} sent */
 function announce(sent) {
   toast(`Produced to ${sent.topic}, partition ${sent.partition}, offset ${sent.offset}`,
     { action: { label: 'View', run: () => navigate(recordHref(sent)) } });
+  // This tone stays until it is dismissed.
+  if (sent.warning) toast(sent.warning, { tone: 'danger' });
 }
 
 /** Sends a record. If the server rejects a field, selects it and returns false to keep the dialog open.

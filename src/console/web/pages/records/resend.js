@@ -25,6 +25,7 @@ const requestOf = ({ search, selection }, values) => ({
   ...(values.target === 'topic' && { destination: values.topic.trim() }),
   remove_dead_letter_headers: Boolean(values.clean),
   allow_uncommitted: Boolean(values.uncommitted),
+  ...(values.again && { include_resent: true }),
 });
 
 /** @param {string} code */
@@ -44,7 +45,7 @@ async function loadPreview(topic, request, meter) {
     token = page.next_token;
     snapshot ??= page.snapshot;
     skipped = withProblems(skipped, page.skipped.map(rangeProblem));
-    for (const warning of page.warnings ?? []) warnings.add(warning);
+    for (const warning of [...page.warnings ?? [], ...page.notices ?? []]) warnings.add(warning);
     if (page.unstable_offsets > 0) {
       const hidden = format.count(Number(page.unstable_offsets), 'offset');
       warnings.add(`Open transactions hide ${hidden}, which the resend does not include.`);
@@ -118,7 +119,7 @@ const sender = (topic) => async ({ body, position }, acceptsDuplicates) => {
     { ...body, ...position, accept_duplicates: acceptsDuplicates });
   return {
     state: { body, position: { token: step.next_token } }, written: step.resent_records, isComplete: !step.next_token,
-    uncertain: step.uncertain, waitMs: step.wait_ms,
+    uncertain: step.uncertain, waitMs: step.wait_ms, notices: step.notices,
     rejected: step.rejected.map(rangeProblem), skipped: step.skipped.map(rangeProblem),
   };
 };
@@ -148,6 +149,10 @@ function optionFields({ search, selection, sample }) {
     }),
     when(({ target }) => hasDeadLetters || target === 'original',
       field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })),
+    selection.length === 0 && when(({ target }) => target === 'original', field({
+      name: 'again', label: 'Include records that were already resent', type: 'checkbox',
+      hint: 'Otherwise, a resend of the whole queue starts where the last one ended.',
+    })),
     search.isolation_level === 'read_uncommitted' && field({
       name: 'uncommitted', label: 'Include records of aborted and open transactions', type: 'checkbox',
       hint: 'Their copies are visible to all consumers.',
