@@ -106,7 +106,7 @@ class Files(unittest.TestCase):
             warnings = self.validate('keys', text.replace(',1.234,', key).encode())['warnings']
             self.assertEqual(any('keys were changed' in warning for warning in warnings), is_changed, warnings)
 
-    def test_warns_about_a_schema_id_that_means_another_schema(self):
+    def test_rejects_a_schema_id_that_means_another_schema(self):
         fields = [{'name': 'a', 'type': 'int'}, {'name': 'b', 'type': 'int'}]
         self.create('pairs', schema={'type': 'record', 'name': 'Pair', 'fields': fields})
         self.api.post('/topics/pairs/records', {'value': '{"a": 1, "b": 2}', 'value_format': 'registry'})
@@ -115,8 +115,14 @@ class Files(unittest.TestCase):
         # A registry with the same fields in the opposite order gives the second payload.
         for payload, is_foreign in ((b'\2\4', False), (b'\4\2', True)):
             row['value_original'] = checksum + ':' + base64.b64encode(base64.b64decode(original)[:5] + payload).decode()
-            warnings = self.validate('pairs', json.dumps(row).encode())['warnings']
+            data = json.dumps(row).encode()
+            self.assertEqual('destination_schemas' in self.validate('pairs', data).get('message', ''), is_foreign)
+            warnings = self.validate('pairs', data, allow_missing_schema_ids=True)['warnings']
             self.assertEqual(any('another registry' in warning for warning in warnings), is_foreign, warnings)
+        prefix = base64.b64decode(original)[:5]
+        for value, problem in ((prefix + b'\2\4', None), (prefix + b'\2', 'another schema'), (b'\0\0\0\x7f\0', 'not in this registry')):
+            step = self.validate('pairs', json.dumps({'value_base64': base64.b64encode(value).decode()}).encode())
+            self.assertTrue(problem in step['message'] if problem else step['complete'], step)
 
     def test_plain_json_needs_the_subject_of_an_avro_topic(self):
         self.create('invoices', schema=INVOICE)

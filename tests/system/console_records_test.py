@@ -113,7 +113,11 @@ class Records(unittest.TestCase):
         for query in ({'field': 'id', 'field_value': BIG}, {'text': BIG}):
             found = self.read(path, order='oldest', **query)
             self.assertEqual([record['value_info']['format'] for record in found], ['avro', 'json_schema', 'protobuf'])
-        self.assertEqual(self.api.get(path, text='x', offset=3)['undecoded_values'], 1)
+        self.assertEqual(self.api.get(path, text='x', offset=3)['undecoded_values'], 0)
+        self.assertIsNone(self.api.get(f'{path}/0/3')['value_info']['fallback_reason'])
+        self.assertEqual(self.api.get(path, text='x', offset=3, value_format='registry')['undecoded_values'], 1)
+        self.register('typed-value', 'AVRO', json.dumps(avro))
+        wait_until(lambda: self.api.get(path, text='x', offset=3)['undecoded_values'] == 1)
         self.assertIn('not in the registry', self.api.get(f'{path}/0/3')['value_info']['fallback_reason'])
         self.assertEqual(self.api.get(f'{path}/0/0', value_format='hex')['value'][:8], '00000000')
 

@@ -45,6 +45,8 @@ class Search(unittest.TestCase):
         self.assertEqual(self.offsets(path, above, condition('timestamp', 'less', '-1d')), [1])
         self.assertEqual(self.offsets(path, above, condition('value', 'missing'), match='any'), [1, 2, 3])
         self.assertEqual(self.offsets(path, above, condition('value', 'missing'), match='any', to_time='-1d'), [1])
+        tested = self.api.post(f'{path}/search', {'conditions': [above, condition('value.city', 'less', '5')]})['tested_conditions']
+        self.assertEqual({one['condition']: one['compared'] for one in tested}, {'value.amount > 100': True, 'value.city < 5': False})
         self.assertEqual(self.offsets(path, from_time=str(now)), [2, 3])
         self.assertEqual(self.offsets(path, to_time=str(now)), [0, 1])
         self.assertEqual(self.offsets(path, condition('header.trace.id', 'not_equals', 'h30')), [2, 3])
@@ -65,7 +67,7 @@ class Search(unittest.TestCase):
             self.api.post(path, {'value': json.dumps({'orderId': str(number)}), 'value_format': 'registry',
                                  'value_schema_id': registered.body['id']})
         self.api.post(path, {'value': '000000ffff01', 'value_format': 'hex'})
-        self.assertEqual([record['value_info']['malformed'] for record in self.search(path)], [False, False, True])
+        self.assertEqual([record['value_info']['malformed'] for record in self.search(path)], [False, False, False])
         for style in ('raw', 'readable'):
             for name in ('order_id', 'orderId'):
                 self.assertEqual(self.offsets(path, field=name, field_value=str(2**53), json_style=style), [0])

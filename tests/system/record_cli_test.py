@@ -68,6 +68,8 @@ class Records(unittest.TestCase):
         self.assertEqual(offsets('--from', '1', '--until', '2'), [1])
         self.assertEqual(offsets('--newest', '--count', '2'), [2, 1])
         self.assertRegex(self.jackdaw('record', 'search', self.topic, '--columns', 'value.id,value.amount').stdout, r'B +100\.01')
+        self.assertIn('ambiguous', self.jackdaw('record', 'search', self.topic, '--where', 'value.amount > 1,000', status=USAGE).stderr)
+        self.assertIn("'value.total > 1'", self.jackdaw('record', 'search', self.topic, '--where', 'value.total > 1').stderr)
         corrected = {'id': 'a', 'amount': '43.21'}
         self.jackdaw('record', 'resend', self.topic, '--record', '0:0', '--to', self.topic, '--set-value', json.dumps(corrected), '--yes')
         self.assertEqual(json.loads(self.rows('record', 'show', self.topic, '0', '3')[0]['value']), corrected)
@@ -78,7 +80,8 @@ class Records(unittest.TestCase):
         self.jackdaw('produce', self.topic, '-k', '|', *formats, text='-2|{"b": 5}\n')
         stored, = self.contents(self.topic)
         self.assertEqual((base64.b64decode(stored['key_base64']), stored['value']), (struct.pack('>q', -2), '\x08\x05'))
-        self.assertEqual(self.contents(self.topic, *formats), [{'key': -2, 'value': {'b': 5}, 'headers': []}])
+        self.assertEqual(self.contents(self.topic, *formats),
+                         [{'key': -2, 'key_format': 'int64', 'value': {'b': 5}, 'value_format': 'protobuf', 'headers': []}])
         self.assertEqual(len(self.rows('record', 'search', self.topic, *formats, '--where', 'value.b = 5')), 1)
 
     def test_export_and_import(self):

@@ -56,6 +56,7 @@ struct resend_destination {
 struct resend_search_gaps {
   std::int64_t undecoded_values = 0;  // keys and values that were searched as bytes
   std::optional<std::string> undecoded_reason;
+  std::vector<tested_condition> tested_conditions;
   std::vector<std::string> warnings;  // for example, the topic's subject could not be read
   std::int64_t unstable_offsets = 0;  // hidden by open transactions when the end offsets were fixed
 };

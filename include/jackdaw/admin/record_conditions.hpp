@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "jackdaw/base/result.hpp"
 
@@ -54,5 +55,15 @@ result<record_condition> parse_record_condition(std::string_view text);
 result<void> check_record_condition(const record_condition& condition);
 
 enum class condition_match { all, any };
+
+// A condition that was tested on at least one record. If no step of a search could compare it, its field is probably
+// misspelled or has another type, and the caller must report that.
+struct tested_condition {
+  std::string condition;     // "value.amount > 100"
+  bool is_compared = false;  // a record had the field, with a value of the operand's type
+};
+std::string to_string(const record_condition& condition);
+// Adds the conditions of one step to those of the earlier steps.
+void merge_tested_conditions(std::vector<tested_condition>& total, const std::vector<tested_condition>& step);
 
 }  // namespace jackdaw::admin

@@ -14,7 +14,8 @@ struct decoded_part {
   std::optional<std::string> text{};  // nothing: the bytes are their own text, or decoding failed
   bool is_json = false;
   std::optional<std::int32_t> schema_id{};
-  std::string why_not{};  // set if decoding failed: "has 3 bytes, but an int32 has 4"
+  std::string why_not{};                         // set if decoding failed: "has 3 bytes, but an int32 has 4"
+  content_format format = content_format::text;  // of `text`
 };
 
 class record_decoder {

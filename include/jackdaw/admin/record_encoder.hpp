@@ -52,6 +52,8 @@ class record_encoder {
   // Uses the schema and the message of a record's original bytes where `input` specifies none. A schema ID that
   // is not in the registry is ignored.
   void inherit_schema(record_input& input, const protocol::schema_use& original);
+  // Nothing if the ID is not in the registry. Throws another failure of the registry.
+  std::optional<registered_schema> schema_if_registered(const protocol::schema_id& id);
 
  private:
   std::string encode_text(protocol::record_part part, const record_input& input, std::string_view text,
@@ -59,7 +61,6 @@ class record_encoder {
   std::string encode_with_registry(protocol::record_part part, const record_input& input, std::string_view json,
                                    std::vector<encoded_header>& headers);
   registered_schema schema_of(const protocol::schema_id& id);
-  std::optional<registered_schema> schema_if_registered(const protocol::schema_id& id);
 
   registry_client registry_;
   std::string topic_;

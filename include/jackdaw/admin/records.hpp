@@ -47,6 +47,9 @@ enum class content_format {
   windowed
 };
 
+// As in JSON output: "json_schema", "float".
+std::string_view content_format_name(content_format format) noexcept;
+
 // What Kafka Streams appends to a key. Times are 8 bytes, and the sequence number is 4.
 enum class window_layout {
   none,
@@ -83,6 +86,7 @@ struct record_content {
 struct formatted_header {
   std::string key;
   std::optional<record_content> value;
+  bool is_key_truncated = false;
 };
 
 enum class dead_letter_kind { share_group, schema_validation, connect, streams, spring };
@@ -181,6 +185,7 @@ struct scan_page {
   std::int64_t unstable_offsets = 0;  // on the first page: between the last stable offsets and the high watermarks
   std::int64_t undecoded_values = 0;  // have a schema ID, but were searched as bytes
   std::optional<std::string> undecoded_reason;
+  std::vector<tested_condition> tested_conditions;
 };
 
 // Pages return each matching record once, in offset order within a partition, and merge partitions by timestamp.

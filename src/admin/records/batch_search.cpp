@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
-#include <boost/locale/encoding_utf.hpp>
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "record_columns.hpp"
@@ -66,12 +65,26 @@ std::optional<std::int64_t> timestamp_bound(const std::optional<std::string>& ti
   return need(parse_time_ms(*time, now_ms));
 }
 
-bool accepts_null(const value_condition& condition) { return condition.accepts({token_kind::null, "null"}); }
+// These set `is_compared` if the condition could compare the content.
 
-bool accepts_header(const value_condition& condition, const protocol::record_headers& headers) {
+bool accepts_token(const value_condition& condition, value_token token, bool& is_compared) {
+  const bool is_accepted = condition.accepts(token);
+  is_compared = is_compared || is_accepted || condition.can_compare(token);
+  return is_accepted;
+}
+
+bool accepts_content(const value_condition& condition, std::optional<bytes_view> bytes, bool is_hex,
+                     bool& is_compared) {
+  if (!bytes) return accepts_token(condition, {token_kind::null, "null"}, is_compared);
+  const bool is_accepted = condition.accepts_bytes(as_text(*bytes), is_hex);
+  is_compared = is_compared || is_accepted || condition.can_compare({token_kind::string, as_text(*bytes)});
+  return is_accepted;
+}
+
+bool accepts_header(const value_condition& condition, const protocol::record_headers& headers, bool& is_compared) {
   for (const auto& header : headers) {
-    if (header.key != condition.field().path) continue;
-    if (header.value ? condition.accepts_bytes(as_text(*header.value), false) : accepts_null(condition)) return true;
+    if (header.key == condition.field().path && accepts_content(condition, header.value, false, is_compared))
+      return true;
   }
   return false;
 }
@@ -85,18 +98,9 @@ std::optional<std::string> hex_filter(const std::optional<std::string>& text) {
   return bytes == "" ? std::nullopt : bytes;
 }
 
-// JSON is displayed with a space after each colon, and some producers escape all characters outside ASCII.
+// JSON is displayed with a space after each colon.
 std::set<std::string> json_spellings(const std::string& text) {
-  const auto compact = boost::algorithm::replace_all_copy(text, "\": ", "\":");
-  std::set<std::string> spellings{text, compact};
-  if (!is_utf8(text)) return spellings;
-  for (const auto& plain : {text, compact}) {
-    std::string escaped;
-    for (const char16_t unit : boost::locale::conv::utf_to_utf<char16_t>(plain))
-      escaped += unit < 0x80 ? std::string(1, static_cast<char>(unit)) : fmt::format("\\u{:04x}", int{unit});
-    spellings.insert(std::move(escaped));
-  }
-  return spellings;
+  return {text, boost::algorithm::replace_all_copy(text, "\": ", "\":")};
 }
 
 }  // namespace
@@ -139,6 +143,7 @@ bool record_matcher::matches(partition_id partition, const protocol::record_view
   next_condition_ = 0;
   const bool is_match = passes_filter(partition, record);
   text_.reset();
+  envelope_.reset();
   return is_match;
 }
 
@@ -167,22 +172,43 @@ const part_text& record_matcher::text_of(protocol::record_part part, const proto
   text_ = formatter_.text_of(part, part == protocol::record_part::key ? *record.key : *record.value, record.headers);
   text_part_ = part;
   is_text_counted_ = false;
-  has_decoded_ |= text_->used_decoder();
+  has_decoded_ |= text_->used_decoder() || !text_->failed_guess.empty();
   return *text_;
 }
 
-// Null if the bytes are their own text. Counts a part that fails to decode.
-const part_text* record_matcher::decode(protocol::record_part part, const protocol::record_view& record) {
+void record_matcher::count_undecoded(protocol::record_part part, std::string_view why) {
   constexpr std::size_t reason_bytes_max = 500;
+  if (why.empty() || totals_.undecoded_values++ > 0) return;
+  totals_.undecoded_reason =
+      "A " + std::string(protocol::name_of(part)) + ' ' + std::string(utf8_prefix(why, reason_bytes_max));
+}
+
+// Null if the bytes are their own text. Counts a part that fails to decode. A search for a field expects a structure,
+// so for it, a failed guess is a failure too.
+const part_text* record_matcher::decode(protocol::record_part part, const protocol::record_view& record,
+                                        bool needs_fields) {
   const auto bytes = part == protocol::record_part::key ? *record.key : *record.value;
   if (!is_always_decoded_[static_cast<std::size_t>(part)] && !protocol::find_schema(part, bytes, record.headers))
     return nullptr;
   const auto& text = text_of(part, record);
-  if (!text.why_not.empty() && !std::exchange(is_text_counted_, true) && totals_.undecoded_values++ == 0) {
-    totals_.undecoded_reason =
-        "A " + std::string(protocol::name_of(part)) + ' ' + std::string(utf8_prefix(text.why_not, reason_bytes_max));
-  }
-  return text.used_decoder() ? &text : nullptr;
+  const auto& why = needs_fields && text.why_not.empty() ? text.failed_guess : text.why_not;
+  if (!why.empty() && !std::exchange(is_text_counted_, true)) count_undecoded(part, why);
+  return text.decoded || !why.empty() ? &text : nullptr;
+}
+
+const part_text& record_matcher::envelope_of(protocol::record_part part, std::string_view bytes) {
+  if (envelope_ && envelope_->original.data() == bytes.data()) return *envelope_;
+  envelope_.reset();
+  envelope_ = formatter_.readable_envelope(part, bytes);
+  count_undecoded(part, envelope_->why_not);
+  return *envelope_;
+}
+
+// Conditions are tested in order, so the tested ones are always the first ones.
+bool& record_matcher::compared_flag(std::size_t condition) {
+  auto& tested = totals_.tested_conditions;
+  if (condition == tested.size()) tested.push_back({to_string(conditions_[condition].source())});
+  return tested[condition].is_compared;
 }
 
 // Continues with the conditions that cost no more than `last`. False once the record cannot match.
@@ -191,8 +217,7 @@ bool record_matcher::meets_conditions(record_section last, partition_id partitio
   while (next_condition_ < conditions_.size()) {
     const auto& condition = conditions_[next_condition_];
     if (decoding_cost(condition.field().section) > decoding_cost(last)) break;
-    ++next_condition_;
-    if (meets(condition, partition, record)) {
+    if (meets(condition, partition, record, compared_flag(next_condition_++))) {
       if (filter_.match == condition_match::any) next_condition_ = conditions_.size();
     } else if (filter_.match == condition_match::all || next_condition_ == conditions_.size()) {
       return false;
@@ -202,34 +227,39 @@ bool record_matcher::meets_conditions(record_section last, partition_id partitio
 }
 
 bool record_matcher::meets(const value_condition& condition, partition_id partition,
-                           const protocol::record_view& record) {
+                           const protocol::record_view& record, bool& is_compared) {
   const bool is_negated = condition.is_negated();
+  is_compared |= condition.field().section >= record_section::timestamp;
   switch (condition.field().section) {
     case record_section::timestamp: return condition.accepts_number(record.timestamp.value) != is_negated;
     case record_section::partition: return condition.accepts_number(partition.value()) != is_negated;
     case record_section::at: return condition.accepts_number(record.offset.value()) != is_negated;
-    case record_section::header: return accepts_header(condition, record.headers) != is_negated;
-    case record_section::key: return part_meets(condition, protocol::record_part::key, record);
+    case record_section::header: return accepts_header(condition, record.headers, is_compared) != is_negated;
+    case record_section::key: return part_meets(condition, protocol::record_part::key, record, is_compared);
     case record_section::value: break;
   }
-  return part_meets(condition, protocol::record_part::value, record);
+  return part_meets(condition, protocol::record_part::value, record, is_compared);
 }
 
 bool record_matcher::part_meets(const value_condition& condition, protocol::record_part part,
-                                const protocol::record_view& record) {
+                                const protocol::record_view& record, bool& is_compared) {
   const auto& bytes = part == protocol::record_part::key ? record.key : record.value;
   const auto& path = condition.field().path;
-  if (!bytes) return (path.empty() && accepts_null(condition)) != condition.is_negated();
+  if (!bytes) return (path.empty() && accepts_content(condition, bytes, false, is_compared)) != condition.is_negated();
   const part_text plain{as_text(*bytes)};
-  const auto* decoded = decode(part, record);
-  const auto& text = decoded != nullptr ? *decoded : plain;
+  const auto* decoded = decode(part, record, !path.empty());
+  const auto& text = decoded != nullptr ? *decoded : path.empty() ? plain : envelope_of(part, plain.original);
   // The fields of undecoded content are unknown, which is no evidence that they are absent or different.
-  if (!text.why_not.empty() && condition.is_negated()) return false;
+  if (condition.is_negated() && (!text.why_not.empty() || !text.failed_guess.empty())) return false;
   const bool is_hex = formatter_.format_of(part) == requested_format::hex;
-  const auto accepts = [&condition](value_token token) { return condition.accepts(token); };
-  const bool is_found = path.empty() && !is_json_content(text)
-                            ? condition.accepts_bytes(text.text(), is_hex)
-                            : any_json_value(text.text(), path_in(text, path), accepts);
+  if (path.empty() && !is_json_content(text))
+    return accepts_content(condition, as_bytes(text.text()), is_hex, is_compared) != condition.is_negated();
+  bool has_compared = false;
+  const auto accepts = [&](value_token token) { return accepts_token(condition, token, has_compared); };
+  bool is_found = any_json_value(text.text(), path_in(text, path), accepts);
+  // A time in an envelope also compares as its stored number.
+  if (!has_compared && decoded == nullptr && text.decoded) is_found = any_json_value(plain.original, {path}, accepts);
+  is_compared |= has_compared;
   return is_found != condition.is_negated();
 }
 
@@ -245,7 +275,12 @@ bool record_matcher::has_header(const protocol::record_headers& headers) const {
 }
 
 bool record_matcher::contains_text(std::string_view content) const {
-  return std::ranges::any_of(spellings_, [content](const auto& text) { return contains_bytes(content, text); });
+  // Serializers differ in what they escape: slashes, ampersands, plus signs or everything outside ASCII.
+  const bool has_escapes = content.find('\\') != std::string_view::npos;
+  return std::ranges::any_of(spellings_, [&](const auto& text) {
+    return contains_bytes(content, text) ||
+           (has_escapes && contains_unescaped({token_kind::string, content, true}, text));
+  });
 }
 
 bool record_matcher::has_key(const protocol::record_view& record) {
@@ -261,7 +296,7 @@ bool record_matcher::has_key(const protocol::record_view& record) {
 
 bool record_matcher::has_field(const protocol::record_view& record) {
   if (!record.value) return false;
-  const auto* text = decode(protocol::record_part::value, record);
+  const auto* text = decode(protocol::record_part::value, record, true);
   if (text == nullptr) return has_json_field(as_text(*record.value), {*filter_.field}, filter_.field_value);
   return has_json_field(text->text(), path_in(*text, *filter_.field), filter_.field_value);
 }
@@ -278,7 +313,7 @@ bool record_matcher::has_text(protocol::record_part part, const protocol::record
 bool record_matcher::has_text(const protocol::record_headers& headers) const {
   for (const auto& header : headers) {
     if (contains_bytes(header.key, *filter_.text)) return true;
-    if (header.value && contains_bytes(as_text(*header.value), *filter_.text)) return true;
+    if (header.value && contains_text(as_text(*header.value))) return true;
   }
   return false;
 }

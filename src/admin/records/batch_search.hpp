@@ -31,8 +31,8 @@ class bounded_batch_reader {
 // Decodes a record's key and value at most once each. It keeps one at a time, because they share a reservation.
 class record_matcher {
  public:
-  // Counts undecoded values in `totals`. Times such as "-1h" are relative to `now_ms`. Throws a usage failure if a
-  // condition or a time is invalid.
+  // Counts undecoded values and lists the tested conditions in `totals`. Times such as "-1h" are relative to `now_ms`.
+  // Throws a usage failure if a condition or a time is invalid.
   record_matcher(const scan_request& request, std::int64_t now_ms, record_formatter& formatter, scan_page& totals);
 
   bool matches(partition_id partition, const protocol::record_view& record);
@@ -42,10 +42,15 @@ class record_matcher {
  private:
   bool passes_filter(partition_id partition, const protocol::record_view& record);
   const part_text& text_of(protocol::record_part part, const protocol::record_view& record);
-  const part_text* decode(protocol::record_part part, const protocol::record_view& record);
+  const part_text* decode(protocol::record_part part, const protocol::record_view& record, bool needs_fields = false);
+  const part_text& envelope_of(protocol::record_part part, std::string_view bytes);
+  void count_undecoded(protocol::record_part part, std::string_view why);
+  bool& compared_flag(std::size_t condition);
   bool meets_conditions(record_section last, partition_id partition, const protocol::record_view& record);
-  bool meets(const value_condition& condition, partition_id partition, const protocol::record_view& record);
-  bool part_meets(const value_condition& condition, protocol::record_part part, const protocol::record_view& record);
+  bool meets(const value_condition& condition, partition_id partition, const protocol::record_view& record,
+             bool& is_compared);
+  bool part_meets(const value_condition& condition, protocol::record_part part, const protocol::record_view& record,
+                  bool& is_compared);
   bool has_header(const protocol::record_headers& headers) const;
   bool contains_text(std::string_view content) const;
   bool has_key(const protocol::record_view& record);
@@ -70,6 +75,7 @@ class record_matcher {
   // The state of the current record.
   std::size_t next_condition_ = 0;
   std::optional<part_text> text_;
+  std::optional<part_text> envelope_;  // of the bytes in its `original`
   protocol::record_part text_part_{};
   bool is_text_counted_ = false;
   bool has_decoded_ = false;

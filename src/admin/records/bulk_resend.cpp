@@ -126,6 +126,7 @@ scan_page resend_call::scan(const scan_request& request) {
   omissions omitted;
   auto page = scan_records(client_, request, memory_, omitted);
   gaps_.unstable_offsets += page.unstable_offsets;
+  merge_tested_conditions(gaps_.tested_conditions, page.tested_conditions);
   gaps_.undecoded_values += page.undecoded_values;
   if (page.undecoded_reason) gaps_.undecoded_reason = page.undecoded_reason;
   for (const auto& one : omitted) {

@@ -8,6 +8,7 @@
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
+#include "record_formatter.hpp"
 #include "value_condition.hpp"
 
 namespace jackdaw::admin {
@@ -217,7 +218,7 @@ class file_row_reader {
   failure invalid_headers() const {
     return invalid(file_column::headers,
                    R"(expected JSON such as [{"key":"a","value":"b"}], in which key_format and value_format can be )"
-                   R"("text" or "base64". Correct the headers.)");
+                   R"("text", "base64" or "hex". Correct the headers.)");
   }
 
   std::optional<std::string> header_bytes(std::string_view json, std::string_view format) const {
@@ -225,6 +226,7 @@ class file_row_reader {
     if (json == "null") return std::nullopt;
     if (format.empty() || equal_ignoring_case(format, "\"text\"")) return unquoted_json(json);
     auto bytes = equal_ignoring_case(format, "\"base64\"") ? security::from_base64(unquoted_json(json)) : std::nullopt;
+    if (equal_ignoring_case(format, "\"hex\"")) bytes = bytes_from_hex(unquoted_json(json));
     if (!bytes) throw invalid_headers();
     return bytes;
   }

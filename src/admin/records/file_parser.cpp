@@ -3,6 +3,7 @@
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "json_scan.hpp"
+#include "printed_rows.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -213,19 +214,17 @@ class file_block_reader {
     file_cells cells;
     std::vector<field_cell> fields;
     std::vector<std::string> unknown;
-    const auto add_member = [&](const std::string& name, std::string_view value) {
+    for (auto& [name, value] : exported_members_of(dialect_.line, json)) {
       const auto role = role_of_file_column(name);
-      file_cell cell{std::string(value), cell_syntax::json};
+      file_cell cell{std::move(value), cell_syntax::json};
       if (role.known && cells[*role.known]) throw duplicate_column(name);
-      if (fields.size() + unknown.size() == file_cells_max) throw invalid({}, "too many members. Remove some.");
       if (role.known)
         cells[*role.known] = std::move(cell);
       else if (role.field)
         fields.push_back({*role.field, std::move(cell)});
       else
         unknown.push_back(name);
-    };
-    if (json.starts_with('{')) for_each_json_child(json, add_member);
+    }
     if (!cells[file_column::value] && !cells[file_column::value_format]) {
       throw invalid(json,
                     "expected an object with a member \"value\". Add the member. If each line is a record's value, "
@@ -245,9 +244,13 @@ class file_block_reader {
     if (start > 0) return consume(start);
     const auto size = json_row_size(rest_, is_last_);
     if (!size) return false;
-    const auto text = converted(rest_.substr(0, *size));
+    const bool is_binary = !options_.has_bare_values && starts_like_kcat_row(rest_.substr(0, *size));
+    const auto text = is_binary ? std::nullopt : converted(rest_.substr(0, *size));
     const auto json = trim(text ? std::string_view(*text) : rest_.substr(0, *size));
-    if (!is_json_text(json, depth_max)) throw invalid(json, "the row is not valid JSON. Correct it, or delete it.");
+    std::string ascii(is_binary ? json : std::string_view());
+    std::ranges::replace_if(ascii, is_high_file_byte, '?');
+    if (!is_json_text(is_binary ? std::string_view(ascii) : json, depth_max))
+      throw invalid(json, "the row is not valid JSON. Correct it, or delete it.");
     return add_row(row_of_json(minified_json(json)), *size);
   }
 

@@ -1,6 +1,7 @@
 #include "import_encoder.hpp"
 
 #include "jackdaw/protocol/murmur2.hpp"
+#include "record_formatter.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -26,12 +27,14 @@ input_format input_format_of_cell(cell_format format) {
   }
 }
 
-bool has_imported_schema_id(protocol::record_part which, const std::string& bytes,
-                            const std::vector<encoded_header>& headers) {
+std::optional<protocol::schema_use> imported_schema_use(protocol::record_part which, const std::string& bytes,
+                                                        const std::vector<encoded_header>& headers) {
   const auto last =
       std::ranges::find(headers.rbegin(), headers.rend(), protocol::schema_header_of(which), &encoded_header::key);
-  const auto& framed = last != headers.rend() && last->value ? *last->value : bytes;
-  return protocol::find_schema(which, as_bytes(framed), {}).has_value();
+  if (last == headers.rend() || !last->value) return protocol::find_schema(which, as_bytes(bytes), {});
+  const auto in_header = protocol::find_schema(which, as_bytes(*last->value), {});
+  if (!in_header) return std::nullopt;
+  return protocol::schema_use{in_header->schema, as_bytes(bytes), in_header->payload};
 }
 
 }  // namespace
@@ -41,7 +44,8 @@ import_encoder::import_encoder(const registry_client& registry, const import_req
     : request_(request),
       options_(request.options),
       token_(token),
-      encoder_(registry, request.topic, memory, request.options.proto_file) {}
+      encoder_(registry, request.topic, memory, request.options.proto_file),
+      memory_(memory) {}
 
 record_input import_encoder::input_of(protocol::record_part which, const file_row& row) const {
   const auto& part = file_part_of(which, row);
@@ -86,7 +90,7 @@ std::optional<std::string> import_encoder::encode_part(protocol::record_part whi
     input.schema_id = subject.schema_id;
   }
   auto bytes = is_unedited ? part.original : encode_input(which, input, row);
-  const bool has_id = has_imported_schema_id(which, *bytes, row.headers);
+  const bool has_id = imported_schema_use(which, *bytes, row.headers).has_value();
   if (subject.requires_schema_id && !has_id) {
     throw invalid_import_part(which, row,
                               subject_name() +
@@ -136,24 +140,52 @@ void import_encoder::add_warnings(const file_row& row, file_warnings& warnings) 
   check_schema_id(protocol::record_part::value, row, warnings);
 }
 
-// The original bytes are written without the registry, in which another cluster's ID can mean another schema.
-void import_encoder::check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings) {
-  constexpr std::size_t checked_schemas_max = 16;
+// Empty if consumers can read the bytes here as the file describes them. Throws if that cannot be checked.
+std::string import_encoder::schema_mismatch(protocol::record_part which, const file_row& row,
+                                            const protocol::schema_use& use) {
   const auto& part = file_part_of(which, row);
-  if (!part.original || !part.schema_id || checked_schemas_.contains(*part.schema_id)) return;
-  if (checked_schemas_.size() == checked_schemas_max) {
-    warnings.emplace("The file has too many schema IDs to check that all of them belong to this registry.");
-    return;
+  const auto found = encoder_.schema_if_registered(use.schema);
+  if (!found) return "is not in this registry";
+  // An undecoded key can end with a window.
+  if (!part.schema_id && which == protocol::record_part::key) return {};
+  std::vector<std::byte> joined;
+  const auto json = convert_within_budget(*found->schema, use.described(joined),
+                                          row.style.value_or(schema::json_style::raw), memory_);
+  if (!json && json.error().code == errc::too_large) throw failure(json.error());
+  // Bytes can also be valid against another schema, for example one with the same fields in another order.
+  if (json && (!part.schema_id || minified_json(*json) == minified_json(part.text))) return {};
+  if (part.schema_id) {
+    // The text has another spelling if it has a window, or if another release exported it.
+    auto headers = row.headers;
+    const auto encoded = attempt([&] { return encoder_.encode(which, input_of(which, row), headers); });
+    if (encoded && *encoded == part.original) return {};
   }
-  checked_schemas_.insert(*part.schema_id);
-  auto headers = row.headers;
-  const auto encoded = attempt([&] { return encoder_.encode(which, input_of(which, row), headers); });
-  // The JSON can also be valid against another schema, for example one with the same fields in another order.
-  if (encoded && (*encoded == part.original || part.format == cell_format::json_schema)) return;
-  warnings.insert("Schema ID " + std::to_string(*part.schema_id) +
-                  " may belong to another registry (see destination_schemas): " +
-                  (encoded ? "this registry's schema gives other bytes for line " + std::to_string(row.line) + '.'
-                           : std::string(encoded.error().reason())));
+  return "means another schema in this registry, or the bytes are corrupt";
+}
+
+// Bytes from the file are written without the registry, in which another cluster's ID can mean another schema.
+void import_encoder::check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings) {
+  const auto& part = file_part_of(which, row);
+  if (part.format == cell_format::null || (part.has_schema() && !part.original)) return;
+  // Without a subject, bytes that were not decoded only resemble a schema ID.
+  if (!part.schema_id && !token_.subjects[static_cast<std::size_t>(which)].requires_schema_id) return;
+  auto copy = part.original ? file_row() : row;
+  const auto bytes = part.original ? *part.original : encode_input(which, input_of(which, row), copy).value_or("");
+  const auto use = imported_schema_use(which, bytes, row.headers);
+  if (!use || warned_schemas_.contains(use->schema)) return;
+  const auto id = "ID " + protocol::to_string(use->schema);
+  const auto mismatch = attempt([&] { return schema_mismatch(which, row, *use); });
+  if (mismatch && mismatch->empty()) return;
+  if (mismatch && !options_.allows_missing_schema_ids) {
+    throw invalid_import_part(which, row,
+                              "schema " + id + ' ' + *mismatch +
+                                  ". Encode a decoded export with this topic's schemas (destination_schemas), copy the "
+                                  "schemas with jackdaw schema import, or write the bytes anyway "
+                                  "(allow_missing_schema_ids).");
+  }
+  warned_schemas_.insert(use->schema);
+  warnings.insert("Schema " + id + " may belong to another registry (see destination_schemas): " +
+                  (mismatch ? "it " + *mismatch + '.' : std::string(mismatch.error().reason())));
 }
 
 }  // namespace jackdaw::admin

@@ -22,12 +22,14 @@ class import_encoder {
 
   // `index` counts the rows of the file. Throws the failure of invalid_import, or a failure of the registry.
   imported_record encode(file_row row, std::int64_t index);
-  // Reports what the options make of a valid row. Call it before `encode`, in the order of the file.
+  // Reports what the options make of a valid row. Call it before `encode`, in the order of the file. Throws the
+  // failure of invalid_import if a schema ID means something else in this registry.
   void add_warnings(const file_row& row, file_warnings& warnings);
 
  private:
   std::optional<std::string> encode_part(protocol::record_part which, file_row& row);
   void check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings);
+  std::string schema_mismatch(protocol::record_part which, const file_row& row, const protocol::schema_use& use);
   record_input input_of(protocol::record_part which, const file_row& row) const;
   std::optional<std::string> encode_input(protocol::record_part which, const record_input& input, file_row& row);
 
@@ -35,7 +37,8 @@ class import_encoder {
   const import_options& options_;
   const import_token& token_;
   record_encoder encoder_;
-  std::set<std::int32_t> checked_schemas_;
+  record_memory& memory_;
+  std::set<protocol::schema_id> warned_schemas_;
   std::map<partition_id, offset> last_offsets_;
 };
 

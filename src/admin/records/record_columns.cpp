@@ -55,10 +55,14 @@ std::vector<std::optional<std::string>> extract_columns(record_formatter& format
     const bool is_key = part == protocol::record_part::key;
     const auto& bytes = is_key ? record.key : record.value;
     std::optional<part_text> text;
+    std::optional<part_text> envelope;
     for (std::size_t i = 0; bytes && i < fields.size(); ++i) {
       if (fields[i].section != (is_key ? record_section::key : record_section::value)) continue;
       if (!text) text = formatter.text_of(part, *bytes, record.headers);
-      columns[i] = column_of_part(*text, formatter.format_of(part), fields[i].path, bytes_max);
+      const bool is_plain_field = !text->used_decoder() && !fields[i].path.empty();
+      if (is_plain_field && !envelope) envelope = formatter.readable_envelope(part, text->original);
+      columns[i] =
+          column_of_part(is_plain_field ? *envelope : *text, formatter.format_of(part), fields[i].path, bytes_max);
     }
   }
   constexpr std::string_view ellipsis = "\xe2\x80\xa6";

@@ -42,6 +42,20 @@ std::string_view without_outer_quotes(std::string_view text) {
   return text.size() >= 2 && text.starts_with('"') && text.ends_with('"') ? text.substr(1, text.size() - 2) : text;
 }
 
+// "1,000", "$5", "5 EUR" or "01/02/2024". As text, these have an order that looks right and is not. "2024-05",
+// "2024/05/01" and "09:30" sort correctly.
+bool resembles_number_or_time(std::string_view text) {
+  const auto space = text.rfind(' ');
+  if (space != std::string_view::npos && space + 4 == text.size() &&
+      text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", space + 1) == std::string_view::npos)
+    text = text.substr(0, space);
+  if (text.starts_with('-')) text.remove_prefix(1);
+  // The bytes of the euro, pound and yen signs, and of two no-break spaces.
+  constexpr std::string_view signs = "0123456789.,'_/+% $\u20ac\u00a3\u00a5\u00a0\u202f";
+  return text.find_first_of("0123456789") != std::string_view::npos &&
+         text.find_first_not_of(signs) == std::string_view::npos && text.find('/') != 4;
+}
+
 }  // namespace
 
 result<record_field> parse_record_field(std::string_view text) {
@@ -64,6 +78,24 @@ result<record_field> parse_record_field(std::string_view text) {
 std::string to_string(const record_field& field) {
   const std::string name(record_section_names.at(static_cast<std::size_t>(field.section)));
   return field.path.empty() && field.section != record_section::header ? name : name + '.' + field.path;
+}
+
+std::string to_string(const record_condition& condition) {
+  // The last spelling is the usual one.
+  const auto spelling = std::find_if(comparison_spellings.rbegin(), comparison_spellings.rend(),
+                                     [&](const auto& one) { return one.second == condition.op; });
+  return fmt::format("{} {}{}{}", to_string(condition.field), spelling->first, condition.value.empty() ? "" : " ",
+                     utf8_prefix(condition.value, 100));
+}
+
+void merge_tested_conditions(std::vector<tested_condition>& total, const std::vector<tested_condition>& step) {
+  for (const auto& one : step) {
+    const auto known = std::ranges::find(total, one.condition, &tested_condition::condition);
+    if (known == total.end())
+      total.push_back(one);
+    else
+      known->is_compared |= one.is_compared;
+  }
 }
 
 result<record_condition> parse_record_condition(std::string_view text) {
@@ -99,6 +131,12 @@ result<void> check_record_condition(const record_condition& condition) {
     return invalid(fmt::format("the value exceeds {} bytes", condition_value_bytes_max));
   if ((op == comparison::exists || op == comparison::missing) && !value.empty())
     return invalid("exists and missing take no value");
+  const bool is_order = op >= comparison::less && op <= comparison::greater_or_equal;
+  if (is_order && !parse_exact_decimal(value) && resembles_number_or_time(value)) {
+    return invalid(fmt::format(R"(the value "{}" is ambiguous. Write a number such as 1000.50, without a unit or )"
+                               "thousands separators, or a time such as 2024-05-01",
+                               utf8_prefix(value, 100)));
+  }
   if (field.section < record_section::timestamp) return {};
   if (op > comparison::greater_or_equal) return invalid("this field supports only equality and order comparisons");
   if (parse_exact_decimal(value)) return {};

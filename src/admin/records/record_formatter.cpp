@@ -5,25 +5,12 @@
 
 #include "binary_formats.hpp"
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/schema/connect_json.hpp"
 #include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 
 namespace jackdaw::admin {
 namespace {
-
-result<std::string> convert_within_budget(const schema::parsed_schema& with, bytes_view value, schema::json_style style,
-                                          record_memory& memory) {
-  result<std::string> json = fail(errc::too_large, "the memory limit is too low");
-  for (const std::size_t bytes : {512U << 10, 4U << 20, 24U << 20}) {
-    if (!memory.try_hold(record_memory::decoding, bytes)) break;
-    json =
-        style == schema::json_style::readable ? with.to_readable_json(value, bytes) : with.to_json_within(value, bytes);
-    if (json || json.error().code != errc::too_large) break;
-  }
-  if (json && with.type() == schema::schema_type::json && !is_json_text(*json))
-    return fail(errc::corrupt, "it is not JSON");
-  return json;
-}
 
 record_content truncated_content(std::string_view text, content_format format, std::size_t bytes_max) {
   const bool is_hex = format == content_format::hex;
@@ -85,6 +72,7 @@ std::vector<formatted_header> format_record_headers(const protocol::record_heade
     const std::size_t share = std::max(bytes_max / count, share_min);
     auto& added = out.emplace_back();
     added.key = utf8_prefix(header->key, share / 2);
+    added.is_key_truncated = added.key.size() < header->key.size();
     if (!header->value) continue;
     const auto bytes = as_text(*header->value);
     const auto format = is_printable_text(bytes) ? content_format::text : content_format::hex;
@@ -94,6 +82,26 @@ std::vector<formatted_header> format_record_headers(const protocol::record_heade
 }
 
 }  // namespace
+
+std::string_view content_format_name(content_format format) noexcept {
+  constexpr std::string_view names[] = {"text",  "json",  "avro",  "protobuf", "json_schema", "hex",     "base64",
+                                        "int32", "int64", "float", "double",   "uuid",        "windowed"};
+  return names[static_cast<std::size_t>(format)];
+}
+
+result<std::string> convert_within_budget(const schema::parsed_schema& with, bytes_view value, schema::json_style style,
+                                          record_memory& memory) {
+  result<std::string> json = fail(errc::too_large, "the memory limit is too low");
+  for (const std::size_t bytes : {512U << 10, 4U << 20, 24U << 20}) {
+    if (!memory.try_hold(record_memory::decoding, bytes)) break;
+    json =
+        style == schema::json_style::readable ? with.to_readable_json(value, bytes) : with.to_json_within(value, bytes);
+    if (json || json.error().code != errc::too_large) break;
+  }
+  if (json && with.type() == schema::schema_type::json && !is_json_text(*json))
+    return fail(errc::corrupt, "it is not JSON");
+  return json;
+}
 
 bool is_printable_text(std::string_view bytes) noexcept {
   for (const char c : bytes) {
@@ -192,6 +200,28 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
   return decoded;
 }
 
+// Numbers and binary IDs can start like a schema ID. A header, a subject or the requested format is evidence of one.
+bool record_formatter::is_failed_guess(protocol::record_part part, bytes_view bytes,
+                                       const protocol::record_headers& headers, const decoded_value& failed) {
+  // A long or a UUID also stays plain if its lookup was skipped, or if there is no registry to respond.
+  const bool may_be_plain = failed.is_invalid || bytes.size() == 8 || bytes.size() == 16;
+  if (format_of(part) != requested_format::automatic || !may_be_plain || topic_.empty()) return false;
+  for (const auto& header : headers) {
+    if (header.key == protocol::schema_header_of(part)) return false;
+  }
+  const auto& type = subject_type(part);
+  return type && !*type;
+}
+
+part_text record_formatter::readable_envelope(protocol::record_part part, std::string_view bytes) {
+  const bool is_json = format_of(part) == requested_format::automatic || format_of(part) == requested_format::json;
+  if (!is_json || formats_.style != schema::json_style::readable || !schema::may_have_connect_logical_types(bytes))
+    return {bytes};
+  if (!memory_.try_hold(record_memory::decoding, schema::connect_json_memory_factor * bytes.size()))
+    return {.original = bytes, .why_not = too_large_to_decode};
+  return {bytes, schema::readable_connect_json(bytes), content_format::json};
+}
+
 part_text record_formatter::proto_text(protocol::record_part part, bytes_view bytes) {
   part_text out{as_text(bytes)};
   // The copy and the conversion exist together, so they need separate purposes.
@@ -224,6 +254,8 @@ part_text record_formatter::text_without_window(protocol::record_part part, byte
   }
   auto decoded = decode(part, bytes, headers);
   if (!decoded) return {original};
+  if (!decoded->json && is_failed_guess(part, bytes, headers, *decoded))
+    return {.original = original, .failed_guess = std::move(decoded->why)};
   if (!decoded->json)
     return {.original = original, .why_not = std::move(decoded->why), .is_invalid = decoded->is_invalid};
   return {original,           std::move(decoded->json),    content_format_of(decoded->type),
@@ -259,15 +291,20 @@ part_text record_formatter::text_of(protocol::record_part part, bytes_view bytes
   return has_window ? windowed_text(bytes, headers) : text_without_window(part, bytes, headers);
 }
 
+const record_formatter::subject_lookup& record_formatter::subject_type(protocol::record_part part) {
+  auto& known = subject_types_[static_cast<std::size_t>(part)];
+  if (known) return *known;
+  const auto subject = topic_ + '-' + std::string(protocol::name_of(part));
+  return known.emplace(attempt([&] { return latest_schema_type(registry_, subject, formats_.registry == nullptr); }));
+}
+
 // A JSON Schema subject can describe plain JSON, so it is no evidence against a value without a schema ID.
 bool record_formatter::requires_schema_id() {
   if (formats_.value != requested_format::automatic) return false;
-  if (requires_schema_id_) return *requires_schema_id_;
-  const auto subject = topic_ + "-value";
-  const auto type = attempt([&] { return latest_schema_type(registry_, subject, formats_.registry == nullptr); });
-  if (!type) subject_error_ = "subject '" + subject + "' could not be read: " + std::string(type.error().reason());
-  requires_schema_id_ = type && (*type == "AVRO" || *type == "PROTOBUF");
-  return *requires_schema_id_;
+  const auto& type = subject_type(protocol::record_part::value);
+  if (!type && !subject_error_)
+    subject_error_ = "subject '" + topic_ + "-value' could not be read: " + std::string(type.error().reason());
+  return type && (*type == "AVRO" || *type == "PROTOBUF");
 }
 
 bool record_formatter::is_malformed(const part_text& value) {

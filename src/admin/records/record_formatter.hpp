@@ -11,6 +11,9 @@ bool is_printable_text(std::string_view bytes) noexcept;
 // Ignores whitespace. Nothing if `text` is not pairs of hexadecimal digits.
 std::optional<std::string> bytes_from_hex(std::string_view text);
 
+// errc::too_large if the JSON needs more memory than is available.
+result<std::string> convert_within_budget(const schema::parsed_schema& with, bytes_view value, schema::json_style style,
+                                          record_memory& memory);
 // Reserves the memory of schemas while they are parsed.
 schema::memory_charge schema_charge(record_memory& memory);
 // Throws a failure if the text is empty, invalid or too large.
@@ -30,6 +33,8 @@ struct part_text {
   bool has_avro_unions = false;  // `decoded` can wrap values in objects, as in {"string": "a"}
   std::string why_not{};         // set if decoding failed: "has 3 bytes, but an int32 has 4"
   bool is_invalid = false;       // the bytes are at fault, rather than permissions, limits or the registry
+  // Set instead of `why_not` if the bytes only resemble a schema ID. They are then their own text.
+  std::string failed_guess{};
 
   std::string_view text() const noexcept { return decoded ? std::string_view(*decoded) : original; }
   // Decoding can take much longer than the size of the bytes suggests.
@@ -44,6 +49,9 @@ class record_formatter {
   formatted_record format(partition_id partition, const protocol::record_view& record);
   // For plain text, this copies nothing and sends no request. The result points into `bytes`.
   part_text text_of(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
+  // For the fields of plain JSON: Kafka Connect's envelope with readable logical types. A record is never displayed
+  // like this, because writing that text back would corrupt it.
+  part_text readable_envelope(protocol::record_part part, std::string_view bytes);
   // `value` is the result of text_of. With the automatic format, a value without a schema ID is malformed if it is not
   // JSON, or if the subject TOPIC-value has an Avro or Protobuf schema.
   bool is_malformed(const part_text& value);
@@ -56,6 +64,8 @@ class record_formatter {
   }
 
  private:
+  using subject_lookup = outcome<std::optional<std::string>>;  // the type; nothing if the subject does not exist
+
   // Nothing if the format or the bytes do not call for the registry.
   std::optional<decoded_value> decode(protocol::record_part part, bytes_view bytes,
                                       const protocol::record_headers& headers);
@@ -64,6 +74,9 @@ class record_formatter {
   part_text proto_text(protocol::record_part part, bytes_view bytes);
   record_content format_part(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
   void load_proto_message(protocol::record_part part, const std::string& message);
+  bool is_failed_guess(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers,
+                       const decoded_value& failed);
+  const subject_lookup& subject_type(protocol::record_part part);
   bool requires_schema_id();
 
   const net::client& client_;
@@ -77,7 +90,7 @@ class record_formatter {
   schema::schema_ptr proto_;
   std::size_t kept_schema_bytes_ = 0;                       // reserved for schemas outside `decoder_`, such as `proto_`
   std::array<std::vector<std::byte>, 2> proto_prefixes_{};  // the message indexes, by record_part
-  std::optional<bool> requires_schema_id_;
+  std::array<std::optional<subject_lookup>, 2> subject_types_{};  // by record_part
   std::optional<std::string> subject_error_;
 };
 

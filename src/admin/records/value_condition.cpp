@@ -135,13 +135,24 @@ bool value_condition::accepts(value_token token) const {
   if (op_ == comparison::exists) return token.kind != token_kind::null;
   const bool is_equality = op_ == comparison::equals;
   if (!is_equality && (token.kind == token_kind::null || token.kind == token_kind::array)) return false;
-  if (op_ == comparison::contains) return is_contained_in(token);
+  if (op_ == comparison::contains) return contains_unescaped(token, text_, condition_->ignores_case);
   std::string buffer;
   if (op_ == comparison::starts_with) return comparable_prefix(token, buffer).starts_with(text_);
   if (const auto order = compare_typed(token)) return is_satisfied_by(*order);
   // Values of different types have no order.
-  if (!is_equality && (number_ || time_ || token.kind != token_kind::string)) return false;
+  if (!is_equality && !can_compare(token)) return false;
   return is_satisfied_by(comparable_prefix(token, buffer).compare(text_) <=> 0);
+}
+
+bool value_condition::can_compare(value_token token) const {
+  if (op_ == comparison::exists) return true;
+  if (token.kind == token_kind::null || token.kind == token_kind::array)
+    return op_ == comparison::equals && text_ == "null";
+  if (op_ == comparison::contains || op_ == comparison::starts_with) return true;
+  const bool is_number = parse_exact_decimal(token.text).has_value();
+  if (number_ || time_) return (number_ && is_number) || compare_typed(token).has_value();
+  if (op_ == comparison::equals) return token.kind != token_kind::literal || !is_number;
+  return token.kind == token_kind::string && !is_number;
 }
 
 bool value_condition::accepts_number(std::int64_t number) const {
@@ -188,17 +199,17 @@ std::string_view value_condition::comparable_prefix(value_token token, std::stri
 }
 
 // Works in overlapping chunks, because no memory is reserved for a converted copy of a large value.
-bool value_condition::is_contained_in(value_token token) const {
+bool contains_unescaped(value_token token, std::string_view part, bool ignores_case) {
   constexpr std::size_t chunk_bytes = 32 << 10;
-  if (!token.has_escapes && !condition_->ignores_case) return contains_bytes(token.text, text_);
+  if (!token.has_escapes && !ignores_case) return contains_bytes(token.text, part);
   std::string window;
   std::string chunk;
   do {
-    window.erase(0, window.size() - std::min(window.size(), text_.size()));
+    window.erase(0, window.size() - std::min(window.size(), part.size()));
     chunk.clear();
-    token.take_text(chunk_bytes, condition_->ignores_case ? chunk : window);
+    token.take_text(chunk_bytes, ignores_case ? chunk : window);
     security::append_case_folded(chunk, window);
-    if (contains_bytes(window, text_)) return true;
+    if (contains_bytes(window, part)) return true;
   } while (!token.text.empty());
   return false;
 }

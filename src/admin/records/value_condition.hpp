@@ -37,9 +37,12 @@ class value_condition {
   value_condition(const record_condition& condition, std::int64_t now_ms);
 
   const record_field& field() const noexcept { return condition_->field; }
+  const record_condition& source() const noexcept { return *condition_; }
   bool is_negated() const noexcept { return op_ != condition_->op; }
 
   bool accepts(value_token token) const;
+  // Whether the token has the operand's type, so that a rejection says something about its value.
+  bool can_compare(value_token token) const;
   // For a timestamp, a partition or an offset.
   bool accepts_number(std::int64_t number) const;
   // Also compares the bytes that the operand spells in hex, if the content is displayed as hex.
@@ -47,7 +50,6 @@ class value_condition {
 
  private:
   bool is_satisfied_by(std::strong_ordering order) const noexcept;
-  bool is_contained_in(value_token token) const;
   std::optional<std::strong_ordering> compare_typed(value_token token) const;
   std::string_view comparable_prefix(value_token token, std::string& buffer) const;
 
@@ -61,5 +63,7 @@ class value_condition {
 
 // Unlike string_view::find, this takes linear time for any input.
 bool contains_bytes(std::string_view bytes, std::string_view part) noexcept;
+// Resolves the token's escapes. If `ignores_case`, then `part` must be case-folded.
+bool contains_unescaped(value_token token, std::string_view part, bool ignores_case = false);
 
 }  // namespace jackdaw::admin

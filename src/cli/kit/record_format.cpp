@@ -24,14 +24,17 @@ void append_member(std::string& out, const std::string& name, const std::optiona
                    const std::optional<registered_json>& registered) {
   if (registered && !registered->is_string) {
     out += ",\"" + name + "\":" + registered->json;
-    if (registered->schema_id) out += ",\"" + name + "_schema_id\":" + std::to_string(*registered->schema_id);
-    return;
+  } else {
+    protocol::json_printer member;
+    member.begin_object();
+    print_bytes(member, name, registered ? std::optional(as_bytes(registered->json)) : bytes);
+    out += ',';
+    out += std::string_view(member.text()).substr(1);  // without the bracket
   }
-  protocol::json_printer member;
-  member.begin_object();
-  print_bytes(member, name, registered ? std::optional(as_bytes(registered->json)) : bytes);
-  out += ',';
-  out += std::string_view(member.text()).substr(1);  // without the bracket
+  if (registered && registered->schema_id)
+    out += ",\"" + name + "_schema_id\":" + std::to_string(*registered->schema_id);
+  else if (registered && !registered->format.empty())
+    out += ",\"" + name + "_format\":\"" + std::string(registered->format) + '"';
 }
 
 std::string size_of(const std::optional<bytes_view>& bytes) { return bytes ? std::to_string(bytes->size()) : "-1"; }

@@ -36,7 +36,8 @@ class record_format {
 struct registered_json {
   std::string json;
   std::optional<std::int32_t> schema_id = {};
-  bool is_string = false;  // `json` is plain text, such as a UUID, and needs quotes in JSON output
+  bool is_string = false;        // `json` is plain text, such as a UUID, and needs quotes in JSON output
+  std::string_view format = {};  // without it, an import would take hex or a number for the stored text
 };
 struct registered_parts {
   std::optional<registered_json> key = {};
@@ -44,7 +45,8 @@ struct registered_parts {
 };
 
 // One JSON object without line end: topic, partition, offset, timestamp, key, value, headers. Bytes that aren't UTF-8
-// come as key_base64, value_base64; what `registered` has comes as JSON, with key_schema_id, value_schema_id.
+// come as key_base64, value_base64; what `registered` has comes as JSON, with key_schema_id and value_schema_id, or
+// else key_format and value_format.
 void append_json(std::string& out, std::string_view topic, partition_id partition, const protocol::record_view& record,
                  const registered_parts& registered = {});
 

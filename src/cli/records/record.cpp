@@ -126,6 +126,7 @@ void scan_gaps::add(const scan_request& request, const scan_page& page, const om
   if (!omitted.empty()) unavailable_reason_ = omitted.front().reason;
   if (request.filter.is_empty()) return;
   expects_undecoded_ = request.filter.is_malformed;
+  merge_tested_conditions(tested_conditions_, page.tested_conditions);
   undecoded_ += page.undecoded_values;
   if (page.undecoded_reason) undecoded_reason_ = *page.undecoded_reason;
 }
@@ -137,6 +138,11 @@ bool scan_gaps::finish() const {
   if (undecoded_ > 0)
     warn_about_records("keys or values searched without decoding: " + std::to_string(undecoded_) + ". " +
                        undecoded_reason_);
+  for (const auto& one : tested_conditions_) {
+    if (one.is_compared) continue;
+    warn_about_records("no tested record has a comparable value for the condition '" + one.condition +
+                       "'. Check the field's name and type.");
+  }
   return has_skipped_ || !omitted_.empty() || !unavailable_.empty() || (undecoded_ > 0 && !expects_undecoded_);
 }
 

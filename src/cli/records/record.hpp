@@ -58,6 +58,7 @@ class scan_gaps {
   std::int64_t undecoded_ = 0;
   std::string undecoded_reason_;
   bool expects_undecoded_ = false;
+  std::vector<tested_condition> tested_conditions_;
 };
 
 void add_record_search(command noun, context& ctx);

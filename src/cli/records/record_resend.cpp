@@ -79,6 +79,7 @@ void add_resend_gaps(scan_gaps& gaps, const resend_request& request, const resen
   page.unstable_offsets = found.unstable_offsets;
   page.undecoded_values = found.undecoded_values;
   page.undecoded_reason = found.undecoded_reason;
+  page.tested_conditions = found.tested_conditions;
   omissions omitted;
   for (const auto& warning : found.warnings) omitted.push_back({broker_id{-1}, warning});
   gaps.add(request.search, page, omitted);

@@ -24,25 +24,6 @@ struct show_record_options {
   format_options formats;
 };
 
-std::string content_format_name(content_format format) {
-  switch (format) {
-    case content_format::text: return "text";
-    case content_format::json: return "json";
-    case content_format::avro: return "avro";
-    case content_format::protobuf: return "protobuf";
-    case content_format::json_schema: return "json_schema";
-    case content_format::hex: return "hex";
-    case content_format::base64: return "base64";
-    case content_format::int32: return "int32";
-    case content_format::int64: return "int64";
-    case content_format::float32: return "float";
-    case content_format::float64: return "double";
-    case content_format::uuid: return "uuid";
-    case content_format::windowed: break;
-  }
-  return "windowed";
-}
-
 std::string record_transaction_name(record_transaction state) {
   return state == record_transaction::open ? "open" : state == record_transaction::aborted ? "aborted" : "committed";
 }
@@ -56,7 +37,7 @@ void print_record_content(protocol::json_printer& out, const std::string& name,
                           const std::optional<record_content>& content) {
   print_record_member(out, name, content ? cell(content->text) : cell());
   if (!content) return;
-  print_record_member(out, name + "_format", content_format_name(content->format));
+  print_record_member(out, name + "_format", std::string(content_format_name(content->format)));
   if (content->schema_id) print_record_member(out, name + "_schema_id", std::int64_t{*content->schema_id});
   if (content->message) print_record_member(out, name + "_message", *content->message);
   if (content->fallback_reason) print_record_member(out, name + "_error", *content->fallback_reason);
@@ -79,6 +60,7 @@ void print_formatted_record(const std::string& topic, const formatted_record& re
   for (const auto& header : record.headers) {
     out.begin_object();
     print_record_member(out, "key", header.key);
+    if (header.is_key_truncated) print_record_member(out, "key_truncated", true);
     print_record_content(out, "value", header.value);
     out.end_object();
   }
@@ -152,7 +134,7 @@ void run_record_search(context& ctx, const search_command_options& o) {
 
 std::string record_content_lines(const std::string& title, const std::optional<record_content>& content) {
   if (!content) return title + ": null\n";
-  std::string out = title + " (" + content_format_name(content->format);
+  std::string out = title + " (" + std::string(content_format_name(content->format));
   if (content->schema_id) out += ", schema " + std::to_string(*content->schema_id);
   if (content->message) out += ", " + single_line(*content->message);
   out += (content->is_truncated ? ", truncated): " : "): ") + single_line(content->text) + '\n';

@@ -30,7 +30,9 @@ std::optional<registered_json> registered_reader::read_part(protocol::record_par
   decoded_value decoded;
   if (format_decoder_) {
     auto found = format_decoder_->decode(part, bytes, record.headers);
-    if (found.text) return registered_json{std::move(*found.text), found.schema_id, !found.is_json};
+    if (found.text)
+      return registered_json{std::move(*found.text), found.schema_id, !found.is_json,
+                             content_format_name(found.format)};
     if (found.why_not.empty()) return std::nullopt;
     // Sizes, IDs and details vary between records that fail for the same cause.
     decoded.kind = found.why_not.substr(0, found.why_not.find_first_of(":0123456789"));

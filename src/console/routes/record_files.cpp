@@ -54,6 +54,7 @@ inline json_type describe(tag<admin::export_chunk>) {
        count("unstable_offsets", &T::unstable_offsets, "First chunk only: offsets that open transactions hide"),
        count("undecoded_values", &T::undecoded_values, "Keys and values with a schema ID that were searched as bytes"),
        field<T, text>("undecoded_reason", &T::undecoded_reason),
+       field<T, std::vector<admin::tested_condition>>("tested_conditions", &T::tested_conditions),
        field("encoded_as_bytes", &T::encoded_as_bytes, "Rows with a key or value that could not be decoded"),
        field("encoded_as_bytes_reason", &T::encoded_as_bytes_reason)});
 }

@@ -87,6 +87,7 @@ std::vector<json_field> with_search_gap_fields(std::vector<json_field> fields) {
                 {field<T, std::int64_t>("undecoded_values", &T::undecoded_values,
                                         "Keys and values that this request searched as bytes, so it can miss matches"),
                  field<T, std::optional<std::string>>("undecoded_reason", &T::undecoded_reason),
+                 field<T, std::vector<admin::tested_condition>>("tested_conditions", &T::tested_conditions),
                  field<T, std::int64_t>("unstable_offsets", &T::unstable_offsets,
                                         "Without a token or snapshot: offsets that open transactions hide"),
                  field<T, std::vector<std::string>>("warnings", &T::warnings,

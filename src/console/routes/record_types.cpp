@@ -83,7 +83,7 @@ inline json_type describe(tag<admin::formatted_header>) {
   return object_type("RecordHeader", {field("key", &T::key),
                                       computed(
                                           "value", +[](const T& h) { return record_text(h.value); }),
-                                      field("value_info", &T::value)});
+                                      field("value_info", &T::value), field("key_truncated", &T::is_key_truncated)});
 }
 
 inline json_type describe(tag<admin::dead_letter_kind>) {
@@ -133,6 +133,15 @@ json_type describe(tag<admin::skipped_records>) {
                                         field("last_offset", &T::last), field("reason", &T::reason)});
 }
 
+json_type describe(tag<admin::tested_condition>) {
+  using T = admin::tested_condition;
+  return object_type("TestedCondition",
+                     {field("condition", &T::condition),
+                      field("compared", &T::is_compared,
+                            "A record had the field, with a value of the operand's type. If this is false in all "
+                            "responses of a search, the field is probably misspelled or has another type.")});
+}
+
 json_type describe(tag<admin::scan_page>) {
   using T = admin::scan_page;
   return object_type(
@@ -151,7 +160,7 @@ json_type describe(tag<admin::scan_page>) {
        field("remaining_offsets", &T::remaining_offsets),
        field("unstable_offsets", &T::unstable_offsets, "First page only: offsets that open transactions hide"),
        field("undecoded_values", &T::undecoded_values, "Keys and values with a schema ID that were searched as bytes"),
-       field("undecoded_reason", &T::undecoded_reason)});
+       field("undecoded_reason", &T::undecoded_reason), field("tested_conditions", &T::tested_conditions)});
 }
 
 json_type describe(tag<admin::record_address>) {

@@ -14,6 +14,7 @@ json_type describe(tag<admin::window_layout>);
 json_type describe(tag<admin::requested_format>);
 json_type describe(tag<admin::formatted_record>);
 json_type describe(tag<admin::skipped_records>);
+json_type describe(tag<admin::tested_condition>);
 json_type describe(tag<admin::scan_page>);
 json_type describe(tag<admin::record_address>);
 

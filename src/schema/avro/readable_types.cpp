@@ -53,17 +53,6 @@ readable_type find_annotation(std::span<const readable_annotation> annotations, 
   return {};
 }
 
-// Kafka Connect writes parameters as strings.
-std::optional<std::int32_t> decimal_scale_in(const boost::json::value& value) {
-  if (value.is_int64() && std::in_range<std::int32_t>(value.get_int64()))
-    return static_cast<std::int32_t>(value.get_int64());
-  if (!value.is_string()) return std::nullopt;
-  const std::string_view text = view_of(value.get_string());
-  std::int32_t scale = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), scale);
-  return failure == std::errc() && end == text.data() + text.size() ? std::optional(scale) : std::nullopt;
-}
-
 bool can_hold_decimal(const type& of) {
   return of.kind == type_kind::bytes_type ||
          (of.kind == type_kind::fixed_type && of.size > 0 && std::cmp_less_equal(of.size, decimal_bytes_max));
@@ -83,12 +72,12 @@ readable_type by_connect_name(const type& of) {
   const auto* given = of.attributes.if_contains("connect.name");
   const std::string_view name =
       given != nullptr && given->is_string() ? view_of(given->get_string()) : std::string_view(of.name.full());
-  if (name == "io.debezium.data.VariableScaleDecimal") {
+  if (name == variable_scale_decimal_name) {
     const bool has_layout = of.fields.size() == 2 && of.fields[0].of->kind == type_kind::int_type &&
                             of.fields[1].of->kind == type_kind::bytes_type;
     return {has_layout ? readable_kind::variable_scale_decimal : readable_kind::plain};
   }
-  if (name != "org.apache.kafka.connect.data.Decimal") return find_annotation(connect_annotations, name, of.kind);
+  if (name != connect_decimal_name) return connect_time_type(name, of.kind);
   const auto* parameters = of.attributes.if_contains("connect.parameters");
   if (parameters == nullptr || !parameters->is_object() || !can_hold_decimal(of)) return {};
   const auto* parameter = parameters->get_object().if_contains("scale");
@@ -97,6 +86,20 @@ readable_type by_connect_name(const type& of) {
 }
 
 }  // namespace
+
+std::optional<std::int32_t> decimal_scale_in(const boost::json::value& value) {
+  if (value.is_int64() && std::in_range<std::int32_t>(value.get_int64()))
+    return static_cast<std::int32_t>(value.get_int64());
+  if (!value.is_string()) return std::nullopt;
+  const std::string_view text = view_of(value.get_string());
+  std::int32_t scale = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), scale);
+  return failure == std::errc() && end == text.data() + text.size() ? std::optional(scale) : std::nullopt;
+}
+
+readable_type connect_time_type(std::string_view name, type_kind on) {
+  return find_annotation(connect_annotations, name, on);
+}
 
 readable_type readable_type_of(const type& of) {
   if (of.attributes.empty() && of.kind != type_kind::record_type) return {};

@@ -36,6 +36,13 @@ struct readable_type {
 // A type with an unknown or invalid annotation is plain.
 readable_type readable_type_of(const type& of);
 
+inline constexpr std::string_view connect_decimal_name = "org.apache.kafka.connect.data.Decimal";
+inline constexpr std::string_view variable_scale_decimal_name = "io.debezium.data.VariableScaleDecimal";
+// Plain unless `name` is a date, a time or a duration of Kafka Connect or Debezium that is stored as `on`.
+readable_type connect_time_type(std::string_view name, type_kind on);
+// Also accepts a string, because Kafka Connect writes parameters as strings.
+std::optional<std::int32_t> decimal_scale_in(const boost::json::value& value);
+
 // Whether the union consists of null and one other type.
 inline bool is_optional(const type& of) noexcept {
   return of.branches.size() == 2 &&

@@ -114,6 +114,18 @@ TEST(record_files, keys_and_values_that_a_spreadsheet_would_reformat_stay_text) 
   EXPECT_NE(csv_record_row("t", exported_row({}, {}), fields).find(",12.50,true,''12.50,'=A1,"), std::string::npos);
 }
 
+TEST(record_files, reads_the_binary_strings_of_kcat) {
+  const auto rows = rows_of_file(
+      R"({"topic":"t","partition":1,"offset":2,"tstype":"create","ts":3,"broker":1,"headers":["a",null,"b","\u0001)"
+      "\xff"
+      R"("],"key":"\u0000)"
+      "\xff"
+      R"(","payload":null})");
+  file_row expected{0, partition_id{1}, offset{2}, 3, {cell_format::base64, "AP8="}, {}};
+  expected.headers = {{"a", std::nullopt}, {"b", "\1\xff"}};
+  EXPECT_EQ(json_lines_row("t", rows.at(0)), json_lines_row("t", expected));
+}
+
 TEST(record_files, an_edit_replaces_the_original_bytes) {
   auto line = json_lines_row("t", exported_row({}, {cell_format::avro, R"({"n":1})", 7, "", {}, "stored"}));
   line.replace(line.find(R"("n":1)"), 5, R"( "n" : 1 )");
@@ -182,6 +194,10 @@ TEST(record_files, errors_name_the_line_the_column_and_the_value) {
       {R"({"key":"a","value":null})", "tombstone"},
       {R"({"value":null,"value_format":"text"})", "missing or null"},
       {R"({"value":"a","headers":[{"key":"h"}]})", R"(column "headers")"},
+      {R"({"value":"ab","value_format":"text","value_truncated":true})", "truncated"},
+      {R"({"value":"a","value_base64":"YQ=="})", "occurs twice"},
+      {R"({"items":[],"next_cursor":null})", ".items[]"},
+      {R"({"topic":"t","partition":0,"offset":0,"payload":null,"payload_error":"no schema"})", "kcat"},
       {"{\"value\":1}\n{\"value\":\n", "line 2"}};
   for (const auto& one : cases) {
     const auto rows = attempt([&] { return rows_of_file(one.first); });

@@ -18,7 +18,7 @@ import { rowKey, RowSelection } from './records/selection.js';
 import { columnsOf, hasFilter, readRecord, requestOf, settingsOf, usesProto } from './records/settings.js';
 
 /** Everything that the rows do not cover. @param {Scan} scan */
-function gaps({ first, last, skipped, totals, undecodedReason, options }) {
+function gaps({ first, last, skipped, totals, undecodedReason, tested, options }) {
   const offline = last.unavailable_partitions;
   return [
     offline.length > 0 && notice('warning', `Not searched: ${format.count(offline.length, 'unavailable partition')} `,
@@ -29,6 +29,7 @@ function gaps({ first, last, skipped, totals, undecodedReason, options }) {
         `Partition ${range.partition}, offsets ${range.first_offset} to ${range.last_offset}: ${range.reason}`))),
     totals.undecoded > 0 && notice('warning',
       `Searched ${format.count(totals.undecoded, 'key or value', 'keys or values')} as raw bytes. ${undecodedReason}`),
+    ...tested.warnings.map((text) => notice('warning', text)),
     first.unstable_offsets > 0 && !options.live && notice('info',
       `Open transactions hide ${format.count(first.unstable_offsets, 'offset')}. `,
       'Choose the isolation level read_uncommitted to see them.'),

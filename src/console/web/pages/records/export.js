@@ -5,6 +5,7 @@ import {
 import {
   buttonRow, fraction, noProblems, problemTable, rangeProblem, retryNotice, withProblems, withRetries,
 } from './steps.js';
+import { TestedConditions } from './tested.js';
 
 /** @typedef {{ topic: string, search: Record<string, any>, columns: string[] }} Source */
 
@@ -19,6 +20,7 @@ class ExportRun {
   parts = [];
   totals = { records: 0, bytes: 0, offsets: 0, unstable: 0, undecoded: 0, asBytes: 0 };
   reasons = { undecoded: '', asBytes: '' };
+  tested = new TestedConditions();
   skipped = noProblems();
   isRunning = false;
   retryCause = '';
@@ -80,6 +82,7 @@ class ExportRun {
     this.last = chunk;
     this.retryCause = '';
     this.skipped = withProblems(this.skipped, chunk.skipped.map(rangeProblem));
+    this.tested.add(chunk);
     totals.records += chunk.exported_records;
     totals.bytes += part.size;
     totals.offsets += Number(chunk.scanned_offsets);
@@ -126,6 +129,7 @@ class ExportRun {
         `Open transactions hide ${format.count(unstable, 'offset')}, which the file does not include.`),
       undecoded > 0 && notice('warning', `Searched ${format.count(undecoded, 'key or value', 'keys or values')} as `,
         'raw bytes, so matches can be missing. ', reasons.undecoded),
+      ...this.tested.warnings.map((text) => notice('warning', text)),
       asBytes > 0 && notice('warning',
         `Exported ${format.count(asBytes, 'record')} without decoding. `, reasons.asBytes)];
   }

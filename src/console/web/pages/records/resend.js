@@ -4,6 +4,7 @@ import {
 } from '../../lib/kit.js';
 import { JobStore, newJob, previousJobDialog, runJob, unfinishedNotice } from './job.js';
 import { fraction, noProblems, PreviewProgress, problemTable, rangeProblem, withProblems } from './steps.js';
+import { TestedConditions } from './tested.js';
 
 /** @import { Values } from '../../lib/form.js' */
 /** @import { SendStep } from './job.js' */
@@ -37,6 +38,7 @@ async function loadPreview(topic, request, meter) {
   let skipped = noProblems();
   /** @type {Set<string>} */
   const warnings = new Set();
+  const tested = new TestedConditions();
   let token, snapshot, undecodedReason;
   do {
     /** @type {any} */
@@ -49,6 +51,7 @@ async function loadPreview(topic, request, meter) {
       const hidden = format.count(Number(page.unstable_offsets), 'offset');
       warnings.add(`Open transactions hide ${hidden}, which the resend does not include.`);
     }
+    tested.add(page);
     undecodedReason ||= page.undecoded_reason;
     for (const { topic: name, records, bytes, problem } of page.destinations) {
       const sum = byName.get(name) ?? { records: 0, bytes: 0 };
@@ -68,7 +71,7 @@ async function loadPreview(topic, request, meter) {
   if (undecodedReason) {
     warnings.add(`Some keys or values were searched as raw bytes, so matches can be missing. ${undecodedReason}`);
   }
-  return { request, snapshot, destinations, skipped, warnings: [...warnings] };
+  return { request, snapshot, destinations, skipped, warnings: [...warnings, ...tested.warnings] };
 }
 
 /** Throws if no record can be resent. @param {string} source @param {Preview} preview */

@@ -1,5 +1,6 @@
 // Runs the steps of a read, a search or a live tail. The server keeps no state, so stopping needs no request.
 import { api, ApiError, sleep } from '../../lib/kit.js';
+import { TestedConditions } from './tested.js';
 
 const pageRows = 50;
 const tailStepRows = 200;
@@ -21,6 +22,7 @@ export class Scan {
   cursor = null;
   totals = { found: 0, offsets: 0, skipped: 0, undecoded: 0 };
   undecodedReason = '';
+  tested = new TestedConditions();
   ordered = true;
   running = false;
   #controller = new AbortController();
@@ -93,6 +95,7 @@ export class Scan {
     this.error = null;
     this.skipped = [...this.skipped, ...step.skipped].slice(0, 5);
     this.undecodedReason ||= step.undecoded_reason;
+    this.tested.add(step);
     this.ordered &&= step.ordered;
     this.totals.found += step.items.length;
     this.totals.offsets += Number(step.scanned_offsets);

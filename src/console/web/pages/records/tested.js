@@ -1,0 +1,19 @@
+// Collects over the steps of a search which conditions could not be compared with any record.
+
+export class TestedConditions {
+  /** @type {Map<string, boolean>} */
+  #compared = new Map();
+
+  /** @param {{ tested_conditions?: { condition: string, compared: boolean }[] }} step An older node omits the list. */
+  add(step) {
+    for (const { condition, compared } of step.tested_conditions ?? []) {
+      this.#compared.set(condition, compared || Boolean(this.#compared.get(condition)));
+    }
+  }
+
+  /** @returns {string[]} */
+  get warnings() {
+    return [...this.#compared].filter(([, compared]) => !compared).map(([condition]) => (
+      `No tested record has a comparable value for the condition "${condition}". Check the field's name and type.`));
+  }
+}
