@@ -146,7 +146,7 @@ std::string describe_oauth_error(int status, std::string_view json, std::string_
   const auto member = [&](std::string_view name) {
     auto value = text_in(response, name);
     // A provider can quote the request.
-    for (const auto& form : {std::string(secret), form_encode(secret)}) boost::replace_all(value, form, "[hidden]");
+    for (const auto& form : {std::string(secret), uri_encode(secret)}) boost::replace_all(value, form, "[hidden]");
     return printable_oidc_text(value);
   };
   auto text = "HTTP status " + std::to_string(status);
