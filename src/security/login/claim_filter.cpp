@@ -139,6 +139,7 @@ constexpr comparison comparisons[] = {{"==", is_equal},
 struct operand {
   claim_path path{};  // not set for a literal
   json::value literal{};
+  bool is_unknown_if_absent = false;
 
   // An absent claim is null.
   const json::value& in(const json::object& claims) const {
@@ -147,9 +148,9 @@ struct operand {
   }
 
   // Replaces the result of a condition on this operand if the claim's real value is unknown.
-  truth limit(truth found, const json::object& claims, dialect rules) const {
+  truth limit(truth found, const json::object& claims) const {
     if (!path.is_set() || found == truth::error) return found;
-    const bool is_missing = rules == dialect::inherited && find_nested_claim(claims, path) == nullptr;
+    const bool is_missing = is_unknown_if_absent && find_nested_claim(claims, path) == nullptr;
     return is_missing || has_claim_overage(claims, path) ? truth::unknown : found;
   }
 };
@@ -164,9 +165,14 @@ bool is_list_equality_unsupported(const operand& left, const operand& right) {
 // Each function returns an empty value after a syntax error.
 class filter_parser {
  public:
-  filter_parser(std::string_view text, dialect rules) : rest_(text), rules_(rules) {}
+  filter_parser(std::string_view text, dialect rules, claim_filter::absent_claim absent)
+      : rest_(text), rules_(rules), absent_(absent) {}
 
   std::size_t unread() const { return trim(rest_).size(); }
+  // Describes a form that Strimzi does not evaluate as written. Empty if there is none.
+  std::string_view strimzi_quirk() const { return strimzi_quirk_; }
+  // A path without a comparison that the claim `false` satisfies in Strimzi. Empty if there is none.
+  std::string_view bare_path() const { return bare_path_; }
 
   predicate disjunction(int depth) {
     auto left = conjunction(depth);
@@ -208,7 +214,9 @@ class filter_parser {
     constexpr int depth_max = 32;
     if (depth > depth_max) return {};
     if (take("!")) {
+      is_negated_ = !is_negated_;
       auto inner = term(depth + 1, true);
+      is_negated_ = !is_negated_;
       if (!inner) return {};
       return [inner](const json::object& claims) { return negated(inner(claims)); };
     }
@@ -218,28 +226,39 @@ class filter_parser {
   }
 
   predicate condition(bool follows_negation) {
+    const auto start = rest_;
     const auto left = read_operand();
     if (!left) return {};
-    // Strimzi ignores the `!` in `!@.a == 1`.
-    const bool may_compare = rules_ == dialect::strict || !follows_negation || !left->path.is_set();
-    if (may_compare && take("=~")) return pattern_match(*left);
-    for (const auto& c : comparisons) {
-      if (may_compare && take(c.name)) return compare(*left, c);
+    const auto left_text = trim(start.substr(0, start.size() - rest_.size()));
+    if (auto test = comparison_with(*left)) {
+      if (follows_negation && left->path.is_set()) strimzi_quirk_ = "ignores the ! in !@.a == 1 (write !(@.a == 1))";
+      return *test;
     }
     if (!left->path.is_set()) return {};
+    if (!is_negated_ && bare_path_.empty()) bare_path_ = left_text;
     return [claim = *left, rules = rules_](const json::object& claims) {
       const auto* value = find_nested_claim(claims, claim.path);
-      return claim.limit(value == nullptr ? truth::no : is_present(*value, rules), claims, rules);
+      return claim.limit(value == nullptr ? truth::no : is_present(*value, rules), claims);
     };
+  }
+
+  // Nothing if no operator follows.
+  std::optional<predicate> comparison_with(const operand& left) {
+    if (take("=~")) return pattern_match(left);
+    for (const auto& c : comparisons) {
+      if (take(c.name)) return compare(left, c);
+    }
+    return std::nullopt;
   }
 
   predicate compare(const operand& left, const comparison& c) {
     const auto right = read_operand();
     if (!right) return {};
-    if (rules_ != dialect::strict && c.test == is_equal && is_list_equality_unsupported(left, *right)) return {};
+    if (c.test == is_equal && is_list_equality_unsupported(left, *right))
+      strimzi_quirk_ = "finds no claim equal to a list on the left or to a list of integers (use anyof or subsetof)";
     return [left, right = *right, c, rules = rules_](const json::object& claims) {
       const auto found = c.test(left.in(claims), right.in(claims), rules);
-      return left.limit(right.limit(c.is_negated ? negated(found) : found, claims, rules), claims, rules);
+      return left.limit(right.limit(c.is_negated ? negated(found) : found, claims), claims);
     };
   }
 
@@ -257,11 +276,11 @@ class filter_parser {
     options.set_case_sensitive(!take("i"));
     const auto pattern = std::make_shared<const RE2>(text, options);
     if (!pattern->ok()) return {};
-    // Java ignores only the case of ASCII letters.
     const bool is_ascii = std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
-    if (rules_ != dialect::strict && ignores_case(*pattern) && !is_ascii) return {};
+    if (ignores_case(*pattern) && !is_ascii)
+      strimzi_quirk_ = "ignores only the case of ASCII letters (list both cases instead of /i)";
     return [subject, pattern, rules = rules_](const json::object& claims) {
-      return subject.limit(matches(subject.in(claims), *pattern, rules), claims, rules);
+      return subject.limit(matches(subject.in(claims), *pattern, rules), claims);
     };
   }
 
@@ -270,8 +289,9 @@ class filter_parser {
     if (take("@")) {
       auto steps = take_claim_steps(rest_);
       if (!steps || steps->empty()) return std::nullopt;
-      // Strimzi reads `@.a&&@.b` as one path.
-      if (rules_ != dialect::strict && (rest_.starts_with('&') || rest_.starts_with('|'))) return std::nullopt;
+      if (rest_.starts_with('&') || rest_.starts_with('|'))
+        strimzi_quirk_ = "reads @.a&&@.b as one path (put spaces around && and ||)";
+      out.is_unknown_if_absent = absent_ == claim_filter::absent_claim::is_unknown;
       out.path.text = steps->front();
       out.path.steps = std::move(*steps);
       return out;
@@ -304,20 +324,40 @@ class filter_parser {
 
   std::string_view rest_;
   dialect rules_;
+  claim_filter::absent_claim absent_;
+  bool is_negated_ = false;
+  std::string_view strimzi_quirk_;
+  std::string_view bare_path_;
 };
+
+std::string strimzi_warning(const filter_parser& parser) {
+  if (!parser.strimzi_quirk().empty())
+    return "Strimzi " + std::string(parser.strimzi_quirk()) +
+           ", so this filter is evaluated as written, with the rules of jackdaw.console.oidc.claim.check";
+  const std::string path(parser.bare_path());
+  if (path.empty()) return {};
+  return "as in Strimzi, " + path + " alone also accepts false and null: write " + path +
+         " == true for a Boolean claim, or " + path + " != null for another type";
+}
 
 }  // namespace
 }  // namespace claim_filtering
 
-result<claim_filter> claim_filter::parse(std::string_view text, dialect rules) {
+result<claim_filter> claim_filter::parse(std::string_view text, dialect rules, absent_claim absent) {
   text = trim(text);
-  claim_filtering::filter_parser parser(text, rules);
+  claim_filtering::filter_parser parser(text, rules, absent);
   auto test = parser.disjunction(0);
-  if (test && parser.unread() == 0) return claim_filter(text, std::move(test));
+  if (test && parser.unread() == 0) {
+    if (rules == dialect::strict) return claim_filter(text, std::move(test), {});
+    // Strimzi's result would be the opposite of the text, or a constant. Such filters keep their results of 0.3.0.
+    if (!parser.strimzi_quirk().empty())
+      test = claim_filtering::filter_parser(text, dialect::strict, absent).disjunction(0);
+    return claim_filter(text, std::move(test), claim_filtering::strimzi_warning(parser));
+  }
   return fail(errc::invalid_argument,
               "unsupported filter syntax at character " + std::to_string(text.size() - parser.unread() + 1) +
                   ": use claim paths and literals with ==, !=, <, <=, >, >=, =~, in, nin, anyof, noneof, subsetof, !, "
-                  "&& and ||. Put spaces around operators, and parentheses around a negated comparison");
+                  "&& and ||");
 }
 
 }  // namespace jackdaw::security

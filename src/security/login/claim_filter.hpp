@@ -21,21 +21,26 @@ class claim_filter {
   using predicate = std::function<truth(const boost::json::object&)>;
 
   enum class dialect : std::uint8_t {
-    strimzi,    // tests/golden/strimzi has the results
-    inherited,  // the same, but a condition on an absent claim is unknown
-    strict      // a comparison of different types is unknown, and never an error
+    strimzi,  // tests/golden/strimzi has the results
+    strict    // a comparison of different types is unknown, and never an error
   };
+  enum class absent_claim : std::uint8_t { is_null, is_unknown };
 
-  // Fails for all syntax that is not implemented.
-  static result<claim_filter> parse(std::string_view text, dialect rules = dialect::strimzi);
+  // Fails for all syntax that is not implemented. A filter that Strimzi does not evaluate as written is strict.
+  static result<claim_filter> parse(std::string_view text, dialect rules = dialect::strimzi,
+                                    absent_claim absent = absent_claim::is_null);
   const std::string& text() const noexcept { return text_; }
+  // How the filter may differ from its author's intent, and the fix. Can be empty.
+  const std::string& warning() const noexcept { return warning_; }
   bool accepts(const boost::json::object& claims) const { return test_(claims) == truth::yes; }
 
  private:
-  claim_filter(std::string_view text, predicate test) : text_(text), test_(std::move(test)) {}
+  claim_filter(std::string_view text, predicate test, std::string warning)
+      : text_(text), test_(std::move(test)), warning_(std::move(warning)) {}
 
   std::string text_;
   predicate test_;
+  std::string warning_;
 };
 
 }  // namespace jackdaw::security

@@ -53,7 +53,8 @@ class oauth_option_reader {
   result<disabled_token_checks> read(const jaas_modules& modules) {
     collect(modules);
     read_keys();
-    read_issuer_and_audience();
+    read_issuer();
+    read_audience();
     read_principal();
     read_claim_checks();
     if (to_.keys_url.empty() && !applied_.empty())
@@ -146,10 +147,23 @@ class oauth_option_reader {
     }
   }
 
-  void read_issuer_and_audience() {
+  // As in Strimzi, oauth.check.issuer=false only makes the issuer optional. An unusable one then does not fail startup.
+  void read_issuer() {
+    const std::string name = "oauth.valid.issuer.uri";
     disabled_.issuer = !take_flag("oauth.check.issuer", true);
-    // As in Strimzi, oauth.check.issuer=false only makes the issuer optional.
-    take_instead_of("oauth.valid.issuer.uri", "sasl.oauthbearer.expected.issuer", to_.issuer);
+    if (const auto found = options_.find(name); disabled_.issuer && found != options_.end()) {
+      const auto& value = found->second;
+      if (value.empty() || value.find("${") != std::string::npos || (!to_.issuer.empty() && to_.issuer != value)) {
+        to_.option_warnings.push_back(name +
+                                      " has no effect, because it is empty, has an unresolved ${...} reference or "
+                                      "differs from sasl.oauthbearer.expected.issuer");
+        options_.erase(found);
+      }
+    }
+    take_instead_of(name, "sasl.oauthbearer.expected.issuer", to_.issuer);
+  }
+
+  void read_audience() {
     disabled_.audience = has_strimzi_keys_;
     if (!take_flag("oauth.check.audience", false)) {
       if (has_strimzi_keys_ && to_.audiences.empty())
@@ -190,6 +204,8 @@ class oauth_option_reader {
     if (!text) return;
     auto filter = claim_filter::parse(*text);
     if (!filter) return reject("oauth.custom.claim.check", filter.error().detail);
+    if (!filter->warning().empty())
+      to_.option_warnings.push_back("oauth.custom.claim.check=\"" + filter->text() + "\": " + filter->warning());
     to_.claim_check = std::make_shared<const claim_filter>(std::move(*filter));
   }
 

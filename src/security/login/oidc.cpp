@@ -84,7 +84,9 @@ result<oidc_claim_check> make_oidc_claim_check(std::string_view own,
   if (check.text.empty()) return check;
   // A provider can put a claim only in access tokens, so its absence from an ID token must not satisfy a negation.
   using dialect = claim_filter::dialect;
-  auto filter = claim_filter::parse(check.text, check.is_inherited ? dialect::inherited : dialect::strict);
+  auto filter = check.is_inherited
+                    ? claim_filter::parse(check.text, dialect::strimzi, claim_filter::absent_claim::is_unknown)
+                    : claim_filter::parse(check.text, dialect::strict);
   if (!filter) return filter.error();
   check.filter = std::make_shared<const claim_filter>(std::move(*filter));
   return check;

@@ -48,6 +48,16 @@ std::string unsigned_token_of(const std::string& claims) {
   return token;
 }
 
+auto strimzi_policies(const std::string& options, const std::string& kafka_issuer = {}) {
+  config_input input;
+  input.overrides = {"listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2", "sasl.enabled.mechanisms=OAUTHBEARER",
+                     "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required "
+                     "oauth.jwks.endpoint.uri=\"file:///keys\" " +
+                         options + ';'};
+  if (!kafka_issuer.empty()) input.overrides.push_back("sasl.oauthbearer.expected.issuer=" + kafka_issuer);
+  return login_policies(load_broker_config(input).value().config, {});
+}
+
 TEST(strimzi, claim_filters) {
   for (const auto& row : strimzi_table("filters.txt")) {
     const auto filter = claim_filter::parse(row.text);
@@ -61,14 +71,46 @@ TEST(strimzi, unsupported_filters_fail_startup) {
   for (const auto& row : strimzi_table("unsupported.txt")) EXPECT_FALSE(claim_filter::parse(row.text)) << row.text;
 }
 
+TEST(strimzi, quirks_are_evaluated_as_written_with_a_warning) {
+  for (const auto& row : strimzi_table("quirks.txt")) {
+    const auto filter = claim_filter::parse(row.text);
+    ASSERT_TRUE(filter) << row.text;
+    EXPECT_TRUE(filter->warning().starts_with("Strimzi ")) << row.text;
+    const auto strict = claim_filter::parse(row.text, claim_filter::dialect::strict);
+    for (const auto& claims : row.claims)
+      EXPECT_EQ(filter_result(filter, claims), filter_result(strict, claims)) << row.text << ' ' << claims;
+  }
+  const auto negation = std::make_shared<const claim_filter>(claim_filter::parse("!@.a == 1").value());
+  const auto inherited = make_oidc_claim_check("", {negation}).value().filter;
+  EXPECT_TRUE(inherited->accepts(boost::json::parse(R"({"a":2})").as_object()));
+  for (const char* claims : {"{}", R"({"a":1})", R"({"a":"x"})"})
+    EXPECT_FALSE(inherited->accepts(boost::json::parse(claims).as_object())) << claims;
+}
+
+TEST(strimzi, a_path_that_accepts_false_has_a_warning) {
+  for (const char* text : {"@.ok", "@.a == 1 && ( @.ok )", "!(!@.ok)", "!@.a && @.ok"})
+    EXPECT_NE(claim_filter::parse(text).value().warning().find("write @.ok == true"), std::string::npos) << text;
+  for (const char* text : {"@.ok == true", "@.ok != null", "!@.ok", "!(@.a || @.ok)"})
+    EXPECT_EQ(claim_filter::parse(text).value().warning(), "") << text;
+  const auto policies = strimzi_policies(R"(oauth.check.issuer="false" oauth.custom.claim.check="@.ok")");
+  ASSERT_TRUE(policies);
+  EXPECT_TRUE(policies->at(1).tokens.option_warnings.back().starts_with(R"(oauth.custom.claim.check="@.ok": as in)"));
+}
+
+TEST(strimzi, an_unusable_optional_issuer_does_not_fail_startup) {
+  for (const std::string value : {"", "other"}) {
+    const auto option = " oauth.valid.issuer.uri=\"" + value + '"';
+    EXPECT_FALSE(strimzi_policies(option, "i")) << value;
+    const auto policies = strimzi_policies(R"(oauth.check.issuer="false")" + option, "i");
+    ASSERT_TRUE(policies) << value;
+    EXPECT_EQ(policies->at(1).tokens.issuer, "i");
+    EXPECT_TRUE(policies->at(1).tokens.option_warnings.front().starts_with("oauth.valid.issuer.uri has no effect"));
+  }
+}
+
 TEST(strimzi, issuer_audience_and_token_type) {
   for (const auto& row : strimzi_table("options.txt")) {
-    config_input input;
-    input.overrides = {"listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2", "sasl.enabled.mechanisms=OAUTHBEARER",
-                       "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required "
-                       "oauth.jwks.endpoint.uri=\"file:///keys\" " +
-                           row.text + ';'};
-    const auto policies = login_policies(load_broker_config(input).value().config, {});
+    const auto policies = strimzi_policies(row.text);
     std::string results(row.claims.size(), '!');
     if (policies) {
       auto rules = policies->at(1).tokens;
