@@ -41,14 +41,18 @@ bool crosses_non_object(const boost::json::object& claims, const claim_path& pat
   return false;
 }
 
+bool has_control_character(std::string_view name) {
+  return std::ranges::any_of(name, [](unsigned char c) { return c < ' '; });
+}
+
 std::optional<std::vector<std::string>> group_names_of(const boost::json::value& claim) {
   if (claim.is_string()) {
     // Some providers send a user's only group as a string, and an LDAP name has commas. Without the whole string, that
     // group's DENY ACL would not apply.
     constexpr std::size_t name_bytes_max = 1024;
-    const std::string_view text = claim.as_string();
+    const auto text = trim(std::string_view(claim.as_string()));
     auto names = list_items(text);
-    if (!names.empty() && text.size() <= name_bytes_max) names.emplace_back(trim(text));
+    if (!names.empty() && text.size() <= name_bytes_max && !has_control_character(text)) names.emplace_back(text);
     return names;
   }
   if (!claim.is_array()) return std::nullopt;
@@ -136,8 +140,7 @@ result<std::vector<std::string>> groups_in(const boost::json::object& claims, co
   names->erase(std::unique(names->begin(), names->end()), names->end());
   std::size_t bytes = 0;
   for (const auto& name : *names) {
-    if (std::any_of(name.begin(), name.end(), [](unsigned char c) { return c < ' '; }))
-      return groups_error(path, "has a name with a control character");
+    if (has_control_character(name)) return groups_error(path, "has a name with a control character");
     bytes += name.size();
   }
   if (names->size() > token_groups_max || bytes > token_groups_bytes_max)

@@ -124,25 +124,50 @@ result<json::object> read_userinfo(const json::object& claims, const token_rules
   return std::move(*info);
 }
 
-// Adds a groups claim from the UserInfo endpoint to `claims`, so that the claim check applies to it.
-result<std::vector<std::string>> read_groups(json::object& claims, const token_rules& rules) {
+// `from` has the claim. The other members of its parent objects in `to` remain.
+void copy_claim(const json::object& from, const claim_path& path, json::object& to) {
+  const auto steps = from.contains(path.text) ? std::vector<std::string>{path.text} : path.steps;
+  auto* parent = &to;
+  for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
+    auto& next = (*parent)[steps[i]];
+    parent = next.is_object() ? &next.as_object() : &next.emplace_object();
+  }
+  (*parent)[steps.back()] = *find_claim(from, path);
+}
+
+// If it requests the UserInfo response, it stores that in `info`, and adds its groups to `claims` for the claim check.
+result<std::vector<std::string>> read_groups(json::object& claims, const token_rules& rules,
+                                             std::optional<json::object>& info) {
   const auto& path = rules.groups_claim;
   auto groups = groups_in(claims, path);
   if (!groups || !path.is_set() || find_claim(claims, path) != nullptr) return groups;
   if (rules.fetch_userinfo) {
-    const auto info = read_userinfo(claims, rules);
-    if (!info) return info.error();
+    auto fetched = read_userinfo(claims, rules);
+    if (!fetched) return fetched.error();
+    info = std::move(*fetched);
     const auto* found = find_claim(*info, path);
     if (found == nullptr || !found->is_null()) groups = groups_in(*info, path);  // null: the user has no groups
     if (found != nullptr && !found->is_null()) {
-      const auto& name = info->contains(path.text) ? path.text : path.steps.front();
-      claims.emplace(name, info->at(name));
+      copy_claim(*info, path, claims);
       return groups;
     }
   }
   if (groups && rules.requires_groups)
     return wrong("missing groups claim " + path.text + " (jackdaw.oauth.groups.claim.required=true)");
   return groups;
+}
+
+// The names grant no access, so a failed UserInfo request does not reject the token.
+token_profile read_profile(const json::object& claims, const token_rules& rules, std::optional<json::object> info) {
+  const auto claim = [&](std::string_view name) {
+    const auto text = text_in(claims, name);
+    return text.empty() && info ? text_in(*info, name) : text;
+  };
+  if (!info && rules.fetch_userinfo && claim("name").empty() && claim("email").empty() &&
+      claim("preferred_username").empty()) {
+    if (auto fetched = read_userinfo(claims, rules)) info = std::move(*fetched);
+  }
+  return {claim("name"), claim("email"), claim("preferred_username"), claim("oid")};
 }
 
 // A claim's text for the log: bounded, and on one line.
@@ -228,13 +253,13 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!rules.audiences.empty() && !has_audience(*claims, rules))
     return wrong("the audience does not match sasl.oauthbearer.expected.audience");
   if (auto checked = check_id_token(*claims, rules); !checked) return checked.error();
-  auto groups = read_groups(*claims, rules);
+  std::optional<json::object> userinfo;
+  auto groups = read_groups(*claims, rules, userinfo);
   if (!groups) return groups.error();
   if (auto checked = check_strimzi_claims(*claims, rules); !checked) return checked.error();
   out.groups = std::move(*groups);
   out.expires = *expires;
-  out.profile = {text_in(*claims, "name"), text_in(*claims, "email"), text_in(*claims, "preferred_username"),
-                 text_in(*claims, "oid")};
+  out.profile = read_profile(*claims, rules, std::move(userinfo));
   return out;
 }
 

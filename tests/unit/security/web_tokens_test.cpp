@@ -168,6 +168,7 @@ TEST(web_tokens, groups_are_complete_or_the_token_is_rejected) {
   EXPECT_EQ(groups_of("groups", R"("groups":"b, a")"), "a;b;b, a;");
   EXPECT_EQ(groups_of("groups", R"("groups":"CN=b,O=c")"), "CN=b;CN=b,O=c;O=c;");
   EXPECT_EQ(groups_of("groups", R"("groups":" a ")"), "a;");
+  EXPECT_EQ(groups_of("groups", R"("groups":"a,\tb")"), "a;b;");
   EXPECT_EQ(groups_of("groups", R"("other":1)"), "");
   EXPECT_EQ(groups_of("https://a.example/g", R"("https://a.example/g":["a"])"), "a;");
   for (const char* path : {"r.g", "$.r.g", "$['r']['g']"})
@@ -211,6 +212,24 @@ TEST(web_tokens, missing_groups_come_from_userinfo) {
   EXPECT_EQ(groups(R"(,"g":[])", no_claim), "none");
   rules.claim_check = make_oidc_claim_check("'x' nin @.g", {}).value().filter;
   EXPECT_EQ(groups("", member), "rejected");
+  rules.groups_claim = claim_path::parse("$.r.g").value();
+  rules.claim_check = make_oidc_claim_check("'x' nin @.r.g && @.r.n == 1", {}).value().filter;
+  EXPECT_EQ(groups(R"(,"r":{"n":1})", std::string(R"({"sub":"a","r":{"g":["x"]}})")), "rejected");
+  EXPECT_EQ(groups(R"(,"r":{"n":1})", std::string(R"({"sub":"a","r":{"g":["y"],"n":2}})")), "y");
+}
+
+TEST(web_tokens, missing_names_come_from_userinfo_if_it_responds) {
+  const auto name = [](const std::string& members, const result<std::string>& userinfo) {
+    token_rules rules;
+    rules.fetch_userinfo = [userinfo] { return userinfo; };
+    const auto claims = base64url(R"({"sub":"a","exp":1800000060)" + members + '}');
+    return verify_token(base64url(R"({"alg":"none"})") + '.' + claims + '.', rules, now).value().profile.name;
+  };
+  const std::string named = R"({"sub":"a","name":"Ann"})";
+  EXPECT_EQ(name("", named), "Ann");
+  EXPECT_EQ(name(R"(,"name":"Own")", named), "Own");
+  EXPECT_EQ(name("", std::string(R"({"sub":"b","name":"Bob"})")), "");
+  EXPECT_EQ(name("", fail(errc::unreachable, "timeout")), "");
 }
 
 TEST(web_tokens, an_id_token_needs_the_nonce_and_the_authorized_party) {
