@@ -14,8 +14,14 @@ bool is_attempt(const record& entry) noexcept {
   return entry.result != outcome::success || (is_anonymous(entry.who) && entry.resources.empty());
 }
 
+// Each thread of a Kafka Streams application deletes the records that it has processed every 30 seconds.
+bool is_streams_purge(const record& entry) noexcept {
+  return (entry.operation == "DeleteRecords" || entry.operation == "records_deleted") &&
+         std::ranges::all_of(entry.resources, [](const resource& one) { return one.name.ends_with("-repartition"); });
+}
+
 series series_of_success(const record& entry) noexcept {
-  const bool is_change = entry.kind == record_kind::api_activity && !entry.is_validation;
+  const bool is_change = entry.kind == record_kind::api_activity && !entry.is_validation && !is_streams_purge(entry);
   return is_change || entry.who.is_identified() ? series::changes : series::activity;
 }
 

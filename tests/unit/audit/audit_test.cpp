@@ -175,6 +175,22 @@ TEST(audit_queue, reads_do_not_displace_changes_or_sign_ons) {
   EXPECT_EQ(changes[1].operation, "DeleteTopics");
 }
 
+TEST(audit_queue, purges_by_kafka_streams_are_not_changes) {
+  record_queue queue(16 << 10);
+  for (const char* operation : {"DeleteRecords", "records_deleted", "DeleteTopics"}) {
+    record entry{.who = {.principal = "User:app"}, .operation = operation};
+    for (const char* topic : {"app-join-repartition", "orders"}) {
+      entry.resources.push_back({"topic", topic});
+      queue.push(entry);
+    }
+  }
+  const auto activity = queue.take(series::activity);
+  ASSERT_EQ(activity.size(), 2U);
+  for (const auto& one : activity) EXPECT_EQ(one.resources.size(), 1U);
+  EXPECT_EQ(activity[1].operation, "records_deleted");
+  EXPECT_EQ(queue.take(series::changes).size(), 4U);
+}
+
 TEST(audit_queue, splits_a_long_list_of_resources_and_keeps_the_result) {
   record_queue queue(16 << 20);
   auto entry = request_of("User:alice", outcome::denied);
