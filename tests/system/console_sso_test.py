@@ -83,9 +83,12 @@ class SingleSignOn(unittest.TestCase):
 
     def test_the_audit_log_names_the_person(self):
         self.browser.sign_in(sub='opaque')
-        self.browser.sign_in(sub='opaque', name='Ann', email='ann@corp.test', preferred_username='ann', oid='42')
+        for name in ('Ann', 'Ann', 'Ann', 'Last'):
+            self.browser.sign_in(sub='opaque', name=name, email='ann@corp.test', preferred_username='ann', oid='42')
         user = '"name":"User:oidc/opaque","full_name":"Ann","email_addr":"ann@corp.test","uid_alt":"ann","uid":"42"'
-        wait_until(lambda: user in audit_records.text(self.cluster), 'the record of the sign-on')
+        wait_until(lambda: '"full_name":"Last"' in audit_records.text(self.cluster), 'the record of the last sign-on')
+        # Repeated sign-ons must not displace admin changes. An interval may end between two of them.
+        self.assertIn(audit_records.text(self.cluster).count(user), (1, 2))
 
     def test_200_groups(self):
         groups = [f'/company/a-long-department-name/team-{number}' for number in range(200)]

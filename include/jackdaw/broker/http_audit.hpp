@@ -20,7 +20,6 @@ void set_audit_status(audit::record& entry, int status);
 
 // On the shard's thread; no effect if the audit log is disabled. Records of the kind data_access are aggregated. Every
 // HTTP request carries credentials, so a caller's successful authentication is recorded once per aggregation interval.
-// An authentication that identifies the person is always recorded.
 void audit_http_request(broker::shard& shard, audit::record entry);
 void audit_http_authentication(broker::shard& shard, const audit::actor& who);
 

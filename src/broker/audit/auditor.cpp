@@ -89,8 +89,11 @@ void auditor::http_authenticated(const audit::actor& who) {
   if (who.mechanism.empty()) return;
   if (http_callers_.size() >= http_callers_max) http_callers_.clear();
   auto key = who.principal;
-  for (const auto* part : {&who.token_id, &who.host, &who.listener, &who.mechanism}) key.append(1, '\0').append(*part);
-  if (!http_callers_.insert(std::move(key)).second && !who.is_identified()) return;
+  const auto& person = who.identity;
+  for (const auto* part : {&who.token_id, &who.host, &who.listener, &who.mechanism, &person.full_name, &person.email,
+                           &person.user_name, &person.directory_id})
+    key.append(1, '\0').append(*part);
+  if (!http_callers_.insert(std::move(key)).second) return;
   out_.submit(
       {.kind = audit::record_kind::authentication, .time = shard_.now.wall, .who = who, .operation = "Authenticate"});
   schedule_flush();
