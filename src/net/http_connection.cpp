@@ -3,8 +3,8 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/buffer.hpp"
-#include "jackdaw/security/base64.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -14,7 +14,7 @@ namespace beast_http = boost::beast::http;
 // Few system calls, while the bytes still fit in the processor's cache.
 constexpr std::uint64_t http_block_bytes = 256 * 1024;
 
-std::string basic_authorization(const std::string& login) { return "Basic " + security::to_base64(login); }
+std::string basic_authorization(const std::string& login) { return "Basic " + to_base64(login); }
 
 std::string host_header(const web_address& server) {
   const bool is_ipv6 = server.host.find(':') != std::string::npos;

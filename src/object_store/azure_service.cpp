@@ -6,7 +6,7 @@
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 #include <pugixml.hpp>
-#include "jackdaw/security/base64.hpp"
+#include "jackdaw/base/base64.hpp"
 
 namespace jackdaw::store {
 namespace {
@@ -29,7 +29,7 @@ std::string shared_key_authorization(const azure_settings& settings, const net::
   HMAC(EVP_sha256(), settings.shared_key.data(), static_cast<int>(settings.shared_key.size()),
        reinterpret_cast<const unsigned char*>(text.data()), text.size(),
        reinterpret_cast<unsigned char*>(digest.data()), nullptr);
-  return fmt::format("SharedKey {}:{}", settings.account, security::to_base64(digest));
+  return fmt::format("SharedKey {}:{}", settings.account, to_base64(digest));
 }
 
 errc azure_error_code(const rest_error& failure) {

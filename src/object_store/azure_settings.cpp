@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "credential_files.hpp"
-#include "jackdaw/security/base64.hpp"
+#include "jackdaw/base/base64.hpp"
 
 namespace jackdaw::store {
 namespace {
@@ -99,7 +99,7 @@ result<void> resolve_azure_account(azure_settings& settings, const remote_storag
 result<void> resolve_azure_secret(azure_settings& settings, const azure_secret& secret) {
   settings.source = secret.source;
   if (const auto key = secret.field("accountkey"); !key.empty()) {
-    settings.shared_key = security::from_base64(key).value_or("");
+    settings.shared_key = from_base64(key).value_or("");
     if (settings.shared_key.empty()) return invalid_setting(secret.source, "an account key in base64");
   } else if (const auto token = secret.field("sharedaccesssignature"); !token.empty()) {
     settings.sas_token = token.substr(token.starts_with('?') ? 1 : 0);

@@ -5,10 +5,10 @@
 #include <openssl/md5.h>
 #include <algorithm>
 #include <cstring>
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/free_by.hpp"
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "pacing.hpp"
 
 namespace jackdaw::store {
@@ -29,7 +29,7 @@ result<std::string> source_md5(std::uint64_t size_bytes, const tier::object_sour
   }
   std::string digest(MD5_DIGEST_LENGTH, '\0');
   EVP_DigestFinal(context.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr);
-  return security::to_base64(digest);
+  return to_base64(digest);
 }
 
 }  // namespace

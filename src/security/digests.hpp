@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/metadata/credential_records.hpp"
-#include "jackdaw/security/base64.hpp"
 
 namespace jackdaw::security {
 

@@ -5,8 +5,8 @@
 
 #include "binary_formats.hpp"
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/text.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 #include "record_formatter.hpp"
 #include "value_condition.hpp"
@@ -188,7 +188,7 @@ class file_row_reader {
     const auto text = word(columns.original);
     if (text.empty()) return std::nullopt;
     const auto colon = text.find(':');
-    auto bytes = colon == std::string::npos ? std::nullopt : security::from_base64(text.substr(colon + 1));
+    auto bytes = colon == std::string::npos ? std::nullopt : from_base64(text.substr(colon + 1));
     if (!bytes) throw invalid(columns.original, "the cell is corrupt. Restore it from the export, or clear it.");
     if (text.substr(0, colon) == part.checksum()) return bytes;
     warnings_.insert(columns.text == file_column::key
@@ -225,7 +225,7 @@ class file_row_reader {
     if (json.empty() || json[0] == '{' || json[0] == '[') throw invalid_headers();
     if (json == "null") return std::nullopt;
     if (format.empty() || equal_ignoring_case(format, "\"text\"")) return unquoted_json(json);
-    auto bytes = equal_ignoring_case(format, "\"base64\"") ? security::from_base64(unquoted_json(json)) : std::nullopt;
+    auto bytes = equal_ignoring_case(format, "\"base64\"") ? from_base64(unquoted_json(json)) : std::nullopt;
     if (equal_ignoring_case(format, "\"hex\"")) bytes = bytes_from_hex(unquoted_json(json));
     if (!bytes) throw invalid_headers();
     return bytes;

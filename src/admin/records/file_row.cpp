@@ -4,9 +4,9 @@
 
 #include "file_syntax.hpp"
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/text.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 #include "record_formatter.hpp"
 
@@ -66,7 +66,7 @@ std::string file_header_member(const std::string& name, const std::optional<std:
   const auto start = '"' + name + "\":";
   if (!bytes) return start + "null";
   if (is_printable_text(*bytes)) return start + file_json_string(*bytes);
-  return start + '"' + security::to_base64(*bytes) + "\",\"" + name + "_format\":\"base64\"";
+  return start + '"' + to_base64(*bytes) + "\",\"" + name + "_format\":\"base64\"";
 }
 
 std::string file_headers_json(const std::vector<encoded_header>& headers) {
@@ -107,7 +107,7 @@ file_cells cells_of_row(std::string_view topic, const file_row& row) {
     set(columns.format, cell_format_names[static_cast<std::size_t>(part.format)]);
     if (part.schema_id) set(columns.schema_id, std::to_string(*part.schema_id), true);
     if (!part.message.empty()) set(columns.message, part.message);
-    if (part.original) set(columns.original, part.checksum() + ':' + security::to_base64(*part.original));
+    if (part.original) set(columns.original, part.checksum() + ':' + to_base64(*part.original));
   }
   if (row.key.window != window_layout::none)
     set(file_column::key_window, file_window_names[static_cast<std::size_t>(row.key.window)]);
@@ -170,7 +170,7 @@ std::string file_field_text(const file_row& row, const record_field& field) {
   if (field.section == record_section::header) {
     const auto last = std::ranges::find(row.headers.rbegin(), row.headers.rend(), field.path, &encoded_header::key);
     if (last == row.headers.rend() || !last->value) return {};
-    return is_printable_text(*last->value) ? *last->value : security::to_base64(*last->value);
+    return is_printable_text(*last->value) ? *last->value : to_base64(*last->value);
   }
   const auto& part = field.section == record_section::key ? row.key : row.value;
   if (!part.is_json() && (part.format != cell_format::text || !is_json_text(part.text))) return {};

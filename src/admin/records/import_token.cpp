@@ -1,7 +1,7 @@
 #include "import_token.hpp"
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/crc32c.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "token_text.hpp"
 
 namespace jackdaw::admin {
@@ -18,7 +18,7 @@ file_dialect decode_file_dialect(state_token_reader& in) {
                        in.number<std::int32_t>(0, 100),
                        in.number(1, import_count_max)};
   for (auto left = in.number(0, file_cells_max); left > 0; --left) {
-    auto name = security::from_base64(in.text(2 * file_header_bytes_max));
+    auto name = from_base64(in.text(2 * file_header_bytes_max));
     if (!name) throw state_token_reader::invalid();
     dialect.columns.push_back(std::move(*name));
   }
@@ -45,7 +45,7 @@ std::string encode_import_token(const import_token& token) {
   out.numbers({token.position, token.rows, token.written, static_cast<int>(dialect.layout),
                static_cast<int>(dialect.encoding), dialect.separator, dialect.skips_spaces, dialect.title_rows,
                dialect.line, std::ssize(dialect.columns)});
-  for (const auto& name : dialect.columns) out.text(security::to_base64(name));
+  for (const auto& name : dialect.columns) out.text(to_base64(name));
   out.numbers({std::ssize(token.blocks)});
   for (const auto& block : token.blocks) out.numbers({static_cast<std::int64_t>(block.bytes), block.checksum});
   out.text(token.writes ? encode_write_state(*token.writes) : "");

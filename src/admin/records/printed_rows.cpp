@@ -1,8 +1,8 @@
 #include "printed_rows.hpp"
 
 #include "binary_formats.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/utf8.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 
 namespace jackdaw::admin {
@@ -74,7 +74,7 @@ class printed_object {
     if (at(name) == "null") add(name + "_format", R"("null")");
     if (!at(name).starts_with('"')) return;
     const bool is_text = is_utf8(at(name));
-    if (!is_text) add(name, '"' + security::to_base64(bytes_of(take(name))) + '"');
+    if (!is_text) add(name, '"' + to_base64(bytes_of(take(name))) + '"');
     add(name + "_format", is_text ? R"("text")" : R"("base64")");
   }
 

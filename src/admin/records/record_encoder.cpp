@@ -1,8 +1,8 @@
 #include "jackdaw/admin/record_encoder.hpp"
 
 #include "binary_formats.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/endian.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 #include "record_formatter.hpp"
 
@@ -19,7 +19,7 @@ std::string encode_without_schema(input_format format, std::string_view text, co
   if (format == input_format::registry || format == input_format::protobuf) throw invalid("it cannot have a schema");
   if (format == input_format::hex || format == input_format::base64) {
     const bool is_hex = format == input_format::hex;
-    auto bytes = is_hex ? bytes_from_hex(text) : security::from_base64(text);
+    auto bytes = is_hex ? bytes_from_hex(text) : from_base64(text);
     if (!bytes) throw invalid(is_hex ? "expected pairs of hexadecimal digits" : "expected padded base64");
     return std::move(*bytes);
   }

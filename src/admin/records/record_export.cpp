@@ -1,8 +1,8 @@
 #include "jackdaw/admin/record_export.hpp"
 
 #include "file_syntax.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/utf8.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 #include "page_builder.hpp"
 
@@ -53,7 +53,7 @@ file_part raw_file_part(const std::optional<bytes_view>& bytes) {
   if (!bytes) return {};
   const auto text = as_text(*bytes);
   if (is_printable_text(text)) return {cell_format::text, std::string(text)};
-  return {cell_format::base64, security::to_base64(text)};
+  return {cell_format::base64, to_base64(text)};
 }
 
 class export_renderer {
@@ -103,7 +103,7 @@ class export_renderer {
   file_part undecoded_part(protocol::record_part which, std::string_view bytes) const {
     const auto wanted = which == protocol::record_part::key ? search_.formats.key : search_.formats.value;
     if (wanted == requested_format::hex || wanted == requested_format::base64 || !is_printable_text(bytes))
-      return {cell_format::base64, security::to_base64(bytes)};
+      return {cell_format::base64, to_base64(bytes)};
     // A key stays a string, so that no JSON tool can change its bytes by reformatting it.
     const bool is_json = which == protocol::record_part::value && wanted != requested_format::text &&
                          (bytes.starts_with('{') || bytes.starts_with('[')) && is_json_text(bytes);

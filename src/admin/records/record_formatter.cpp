@@ -4,9 +4,9 @@
 #include <boost/json/serialize.hpp>
 
 #include "binary_formats.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/schema/connect_json.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "json_scan.hpp"
 
 namespace jackdaw::admin {
@@ -245,7 +245,7 @@ part_text record_formatter::text_without_window(protocol::record_part part, byte
   if (wanted == requested_format::base64) {
     if (!memory_.try_hold(record_memory::decoding, 2 * bytes.size()))
       return {.original = original, .why_not = too_large_to_decode};
-    return {original, security::to_base64(original), content_format::base64};
+    return {original, to_base64(original), content_format::base64};
   }
   if (const auto format = scalar_format_of(wanted)) {
     auto text = scalar_text(*format, bytes);

@@ -1,7 +1,7 @@
 // Routes that export and import records.
 #include "jackdaw/admin/record_export.hpp"
 #include "jackdaw/admin/record_import.hpp"
-#include "jackdaw/security/base64.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "record_query.hpp"
 
 namespace jackdaw::console {
@@ -153,7 +153,7 @@ admin::export_chunk post_record_export(api_call& call, const topic_path& path, c
 
 // The reservation for the parsed body covers this copy.
 std::string import_data_of(const import_validation_body& body) {
-  auto data = security::from_base64(body.data);
+  auto data = from_base64(body.data);
   if (!data) throw api_error(400, "data must be padded base64");
   return std::move(*data);
 }

@@ -3,11 +3,11 @@
 
 #include <gmock/gmock.h>
 
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/coordinator/views/record_format.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/protocol/frames.hpp"
-#include "jackdaw/security/base64.hpp"
 #include "kafka_group_records.hpp"
 #include "state/group_state.hpp"
 #include "unit/coordinator/coordinator_fixture.hpp"
@@ -38,7 +38,7 @@ class group_state_test : public coordinator::coordinator_fixture {
   }
 
   static record_list from_kafka(const std::string& group) {
-    const auto bytes = security::from_base64(kafka_group_records.at(group)).value_or("");
+    const auto bytes = from_base64(kafka_group_records.at(group)).value_or("");
     record_list records;
     for (protocol::reader in(as_bytes(bytes)); in.remaining() != 0;) {
       const auto key = in.bytes(false);

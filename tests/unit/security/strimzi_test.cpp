@@ -4,7 +4,7 @@
 #include <boost/json/parse.hpp>
 #include <fstream>
 
-#include "jackdaw/security/base64.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/oidc.hpp"
 #include "login/claim_filter.hpp"
