@@ -27,8 +27,8 @@ def sample_request(name):
     return sample(codec.apis()[name].messages[0])
 
 
-def send_in_envelope(client, name, version, principal):
-    request = codec.request_header(name, version, 1, 'forwarded') + codec.request_body(name, version, sample_request(name))
+def send_in_envelope(client, name, version, principal, **fields):
+    request = codec.request_header(name, version, 1, 'forwarded') + codec.request_body(name, version, sample_request(name) | fields)
     # Version 0 of Kafka's DefaultPrincipalData: the type and the name as compact strings, no token and no tagged fields.
     encoded = struct.pack('>h', 0) + b''.join(bytes([len(part) + 1]) + part.encode() for part in principal.split(':')) + b'\0\0'
     client.ask('envelope', 0, request_data=request, request_principal=encoded, client_host_address=b'127.0.0.1')
@@ -123,6 +123,45 @@ class OneNode(unittest.TestCase):
         self.assertEqual(errors, [{'TOPIC_AUTHORIZATION_FAILED'} if result == 'denied' else set() for _, _, result, _, _ in expected])
         self.assertCountEqual([(r.operation, r.resources, r.result, r.ranges, r.count) for r in self.final_records()
                                if r.principal == 'User:guest' and r.operation in ('Produce', 'Fetch')], expected)
+
+
+class WithController(Consoles):
+    """Node 1 is a dedicated controller, and node 2 is a broker."""
+
+    def properties(self, node):
+        own = dict(line.split('=', 1) for line in super().properties(node))
+        *of_broker, of_controller = own['listeners'].split(',')
+        own |= {'controller.quorum.voters': f'1@127.0.0.1:{self.quorum_ports[1]}', 'default.replication.factor': 1,
+                'min.insync.replicas': 1, 'process.roles': 'broker', 'listeners': ','.join(of_broker)}
+        if node == 1:
+            own |= {'process.roles': 'controller', 'listeners': of_controller, 'jackdaw.console.listeners': '',
+                    'jackdaw.schema.registry.listeners': ''}
+        return [f'{key}={value}' for key, value in own.items()]
+
+    def wait_until_ready(self):
+        wait_until(lambda: all(map(self.is_ready, self.nodes)), 'the nodes to start')
+
+
+class DedicatedController(unittest.TestCase):
+    def test_its_series_require_describe_on_the_cluster(self):
+        cluster = self.enterContext(WithController(nodes=2, secured=True, settings=[*SETTINGS, *OPERATOR]))
+        cluster.api(2, 'alice').get('/audit-series', status=403)
+        # The broker denies that request, so this one tests the controller's own check.
+        with api.Connection(cluster.quorum_ports[1]) as client:
+            client.ask('sasl_handshake', 1, mechanism='PLAIN')
+            client.ask('sasl_authenticate', 1, auth_bytes=b'\0node\0node-secret')
+            send_in_envelope(client, 'describe_statistics', 0, 'User:nobody', part=5)
+        records = audit_records.wait_for(cluster, [('DescribeStatistics', 'User:nobody', 'denied')])
+        self.assertEqual({r.node for r in records if r.principal == 'User:nobody'}, {1})
+
+        cluster.jackdaw('acl', 'add', 'User:alice', 'DESCRIBE', '--cluster', node=2)
+
+        def sizes():
+            rows = cluster.api(2, 'alice').request('GET', '/audit-series').body.get('items', ())
+            return {(row['node'], row['series']): row['size_bytes'] for row in rows}
+        # Only the controller has the ACL change.
+        wait_until(lambda: (found := sizes()) and found[1, 'changes'] > found[2, 'changes'] + 500, "the controller's series")
+        self.assertEqual(sizes().keys(), {(node, name) for node in (1, 2) for name in ('changes', 'activity', 'attempts')})
 
 
 if __name__ == '__main__':
