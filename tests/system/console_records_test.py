@@ -258,7 +258,7 @@ class Permissions(unittest.TestCase):
             self.assertEqual(unchecked['partition'], first['partition'])
             self.assertIn('requires READ', unchecked['warning'])
             admin.post('/topics/in/records', {'value': 'y', 'headers': [{'key': 'dead-letter-topic', 'value': 'out'}]})
-            body = {'search': {}, 'confirmed_topics': ['out']}
+            body = {'search': {}, 'confirmed_topics': ['out'], 'skip_resent': True}
             start = alice.post('/topics/in/resend', body)
             self.assertIn("READ on group 'jackdaw-resend.in'", start['notices'][0])
             done = alice.post('/topics/in/resend', {**body, 'token': start['next_token']})

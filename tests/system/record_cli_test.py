@@ -129,11 +129,12 @@ class Records(unittest.TestCase):
         self.assertEqual(sorted((row['key'], row['partition']) for row in self.rows('consume', topic, '--until', 'end')),
                          sorted([*homes.items()] * 3))
 
-    def test_a_resend_starts_where_the_last_one_ended(self):
-        for value, options in (('a', []), ('b', []), ('c', ['--include-resent'])):
+    def test_a_resend_can_start_where_the_last_one_ended(self):
+        for value, options in (('a', []), ('b', ['--skip-resent']), ('c', [])):
             self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', value)
             self.assertEqual('already' in self.jackdaw('record', 'resend', self.topic, '--yes', *options).stderr, value != 'a')
         self.assertEqual([row['value'] for row in self.contents(self.copy)], list('ababc'))
+        self.jackdaw('record', 'resend', self.topic, '--to', self.copy, '--skip-resent', '--yes', status=USAGE)
 
     def test_a_resend_reports_undecodable_records(self):
         self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')

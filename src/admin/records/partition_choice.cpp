@@ -1,6 +1,7 @@
 #include "jackdaw/admin/partition_choice.hpp"
 
 #include <boost/crc.hpp>
+#include <cmath>
 
 #include "jackdaw/admin/record_encoder.hpp"
 #include "jackdaw/protocol/murmur2.hpp"
@@ -49,8 +50,6 @@ key_hash_check sample_key_hash(net::client& client, const std::string& name, rec
   if (count == 1) return {};
   sampled_keys keys;
   const bool is_complete = add_sampled_keys(client, {.topic = name, .limit = newest_records}, memory, keys);
-  if (keys.empty() && !is_complete) throw failure(failure_kind::failed, "its records are unavailable or too large");
-  if (keys.empty()) return {};
   // Old keys reveal that partitions were added. Partition 0 has always existed, and local records are cheap to read.
   const std::vector first{partition_id{0}};
   const auto start = list_record_offsets(client, load_record_topic(client, name), first, earliest_local_offset, false);
@@ -59,7 +58,13 @@ key_hash_check sample_key_hash(net::client& client, const std::string& name, rec
     add_sampled_keys(client, {.topic = name, .start = oldest, .partitions = first, .limit = oldest_records}, memory,
                      keys);
   }
-  return infer_key_hash(name, count, keys);
+  if (keys.empty() && !is_complete) throw failure(failure_kind::failed, "its records are unavailable or too large");
+  auto check = infer_key_hash(name, count, keys);
+  if (!check.warning && start.front().error != protocol::error_code::none) {
+    check.warning = "Cannot check whether older keys of topic '" + name + "' are in other partitions: partition 0 " +
+                    "returned " + std::string(name_of(start.front().error)) + '.';
+  }
+  return check;
 }
 
 }  // namespace
@@ -84,8 +89,12 @@ key_hash_check infer_key_hash(const std::string& topic, std::int32_t partition_c
   };
   auto best = key_hash::murmur2;
   for (const auto hash : {key_hash::crc32, key_hash::fnv1a}) {
-    // With a custom partitioner, a hash would lead by chance, and the choice would vary between writes.
-    if (misses_of(hash) < misses_of(best) && 4 * misses_of(hash) <= std::ssize(keys)) best = hash;
+    // With a custom partitioner or a few manually placed keys, a hash can lead by chance. Later writes would confirm
+    // it.
+    constexpr double odds_min = 100;
+    const auto misses = misses_of(hash);
+    const auto odds = std::pow(partition_count, static_cast<double>(std::ssize(keys) - 2 * misses));
+    if (misses < misses_of(best) && 4 * misses <= std::ssize(keys) && odds >= odds_min) best = hash;
   }
   if (misses_of(best) == 0) return {best};
   return {best, "Keys may be in other partitions: " + std::to_string(misses_of(best)) + " of " +

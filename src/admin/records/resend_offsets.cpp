@@ -2,6 +2,7 @@
 
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "record_requests.hpp"
 
 namespace jackdaw::admin {
@@ -11,6 +12,32 @@ std::string resend_group_of(const resend_request& request) { return "jackdaw-res
 
 coordinators resend_coordinators(net::client& client, const resend_request& request) {
   return request.is_in_node ? coordinators::in_node(client) : coordinators(client);
+}
+
+// Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
+// which a commit specifies its own retention.
+void commit_resend_position(coordinators& directory, const resend_request& resend, resend_position next) {
+  constexpr std::int16_t last_version_with_retention = 4;
+  constexpr std::chrono::milliseconds retention = std::chrono::years{10};
+  const auto group = resend_group_of(resend);
+  protocol::offset_commit_request request;
+  request.group_id = group;
+  request.retention_time_ms = retention.count();
+  auto& topic = request.topics.emplace_back();
+  topic.name = resend.search.topic;
+  auto& partition = topic.partitions.emplace_back();
+  partition.partition_index = next.partition;
+  partition.committed_offset = next.at;
+  partition.committed_metadata = "";
+  const auto error_in = [](const protocol::offset_commit_response& body) {
+    if (body.topics.empty() || body.topics.front().partitions.empty())
+      return protocol::error_code::unknown_server_error;
+    return body.topics.front().partitions.front().error_code;
+  };
+  const auto response = ask_coordinator<protocol::offset_commit_response>(
+      directory, group, [&](std::int16_t) -> const auto& { return request; }, error_in, last_version_with_retention);
+  if (const auto code = error_in(response.body); code != protocol::error_code::none)
+    throw refused(group_named(group), code);
 }
 
 }  // namespace
@@ -23,8 +50,10 @@ bool is_whole_queue_resend(const resend_request& request) {
 
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges) {
+  const bool excludes = request.skips_resent;
+  if (request.destination && excludes)
+    throw usage("Only a resend to the original topics can skip resent records. Omit the destination topic.");
   if (request.destination || ranges.empty()) return std::nullopt;
-  const bool excludes = is_whole_queue_resend(request) && !request.includes_resent;
   const auto group = resend_group_of(request);
   auto directory = resend_coordinators(client, request);
   const auto committed = attempt([&] { return fetch_committed(directory, group); });
@@ -44,9 +73,10 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   }
   std::erase_if(ranges, [](const auto& range) { return range.low == range.high; });
   if (resent == 0) return std::nullopt;
-  const auto source = " (group '" + group + "').";
-  if (excludes) return "Excluded " + counted(resent, "offset") + " that an earlier resend already covered" + source;
-  return "Records may be delivered twice: an earlier resend already covered offsets in this range" + source;
+  const auto covered = counted(resent, "offset") + " that an earlier resend already covered (group '" + group + "').";
+  if (excludes) return "Skipped " + covered;
+  return "Records may be delivered twice: this range has " + covered +
+         " To skip them, set skip_resent (--skip-resent).";
 }
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
@@ -57,14 +87,11 @@ std::optional<std::string> commit_resent_offsets(net::client& client, const rese
   const auto& unsent = state.first_unsent;
   const auto next = unsent && unsent->partition == end.partition ? std::min(*unsent, end) : end;
   auto directory = resend_coordinators(client, request);
-  const auto done = attempt([&] {
-    const auto rejected = write_positions(directory, group, false, {{{request.search.topic, next.partition}, next.at}});
-    if (!rejected.empty()) throw failure(rejected.front().cause);
-  });
+  const auto done = attempt([&] { commit_resend_position(directory, request, next); });
   if (!done)
     return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
   if (next == end) return std::nullopt;
-  return "The next resend starts at offset " + std::to_string(next.at.value()) + " of " +
+  return "A resend that skips resent records now starts at offset " + std::to_string(next.at.value()) + " of " +
          record_partition_name(request.search.topic, next.partition) +
          ", which was not resent, and repeats the records after it. To prevent that, reset group '" + group + "'.";
 }

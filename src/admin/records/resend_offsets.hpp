@@ -7,7 +7,7 @@ namespace jackdaw::admin {
 
 // Whether the request returns whole partitions to their original topics. One offset cannot describe anything less.
 bool is_whole_queue_resend(const resend_request& request);
-// Removes what an earlier resend covered from the ranges of a whole-queue resend. Returns a notice about any overlap.
+// With `skips_resent`, removes what an earlier resend covered from the ranges. Returns a notice about any overlap.
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges);
 // Call it when `state.batch` is written. Returns a notice if the next resend will repeat records.

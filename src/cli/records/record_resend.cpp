@@ -19,7 +19,7 @@ struct resend_command_options {
   std::vector<std::string> selection;
   std::string to;
   bool removes_headers = false;
-  bool includes_resent = false;
+  bool skips_resent = false;
   std::int32_t rate = 100;
   std::string key;
   bool has_key = false;
@@ -212,7 +212,7 @@ resend_request resend_request_of(const resend_command_options& o, const registry
   if (!o.to.empty()) request.destination = o.to;
   request.removes_dead_letter_headers = o.removes_headers;
   request.allows_uncommitted = o.search.is_uncommitted;
-  request.includes_resent = o.includes_resent;
+  request.skips_resent = o.skips_resent;
   request.records_per_second = o.rate;
   return request;
 }
@@ -265,8 +265,7 @@ void declare_record_resend(command verb, resend_command_options& o) {
       .repeatable();
   verb.add_option("--to", o.to, "Destination topic (default: the original topic in the dead-letter headers)");
   verb.add_flag("--remove-dead-letter-headers", o.removes_headers, "Omit the dead-letter headers from the copies");
-  verb.add_flag("--include-resent", o.includes_resent,
-                "Repeat the records that an earlier resend of the queue covered");
+  verb.add_flag("--skip-resent", o.skips_resent, "Start where the last resend of the whole dead-letter queue ended");
   verb.add_option("--rate", o.rate, "Maximum records per second").positive().show_default();
   verb.add_option("--set-key", o.key, "Replace the key of one --record").notes_given(o.has_key);
   verb.add_option("--set-value", o.value, "Replace the value of one --record").notes_given(o.has_value);

@@ -12,7 +12,7 @@ struct resend_preview_body {
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::string> token;
-  bool includes_resent = false;
+  bool skips_resent = false;
 };
 
 struct resend_step_body : resend_preview_body {
@@ -40,8 +40,8 @@ std::vector<json_field> resend_source_fields() {
               .range(1, 249)
               .example("orders"),
           field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
-          field<T, bool>("include_resent", &T::includes_resent,
-                         "Repeats the records that an earlier resend of the whole dead-letter queue covered"),
+          field<T, bool>("skip_resent", &T::skips_resent,
+                         "Starts where the last resend of the whole dead-letter queue ended"),
           field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
                          "Includes records of aborted and open transactions. A search also needs read_uncommitted.")};
 }
@@ -135,7 +135,7 @@ admin::resend_request resend_request_of(const api_call& call, const topic_path& 
           body.removes_dead_letter_headers,
           body.allows_uncommitted,
           body.token.value_or(""),
-          body.includes_resent,
+          body.skips_resent,
           /*is_in_node=*/true};
 }
 

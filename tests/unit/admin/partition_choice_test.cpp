@@ -83,6 +83,27 @@ TEST(partition_choice, falls_back_to_murmur2_with_a_warning) {
   EXPECT_THAT(offline.check().warning.value_or(""), HasSubstr("Cannot check"));
 }
 
+TEST(partition_choice, one_key_does_not_select_another_hash) {
+  const auto check = infer_key_hash("t", 7, {{"c-0", partition_id{3}}});  // CRC-32 fits
+  EXPECT_EQ(check.hash, key_hash::murmur2);
+  EXPECT_TRUE(check.warning);
+}
+
+TEST(partition_choice, warns_if_the_oldest_keys_are_offline) {
+  keyed_topic topic;
+  topic.produce({6, key_hash::crc32}, 30);
+  topic.logs.front().leader = broker_id{-1};
+  EXPECT_EQ(topic.check().hash, key_hash::crc32);
+  EXPECT_THAT(topic.check().warning.value_or(""), HasSubstr("older keys"));
+}
+
+TEST(partition_choice, finds_old_keys_before_records_without_keys) {
+  keyed_topic topic;
+  topic.produce({2, key_hash::crc32}, 30);
+  while (topic.logs.front().end < offset{200}) topic.logs.front().append("no key");
+  EXPECT_EQ(topic.check().hash, key_hash::crc32);
+}
+
 TEST(partition_choice, tokens_keep_the_hash) {
   for (const auto hash : all_key_hashes) {
     const write_state writes{producer_id{7}, producer_epoch{0}, 1, 1, {{"a", uuid{}, 2}, {"b", uuid{}, 2, {}, hash}}};

@@ -26,7 +26,7 @@ const requestOf = ({ search, selection }, values) => ({
   ...(values.target === 'topic' && { destination: values.topic.trim() }),
   remove_dead_letter_headers: Boolean(values.clean),
   allow_uncommitted: Boolean(values.uncommitted),
-  ...(values.again && { include_resent: true }),
+  ...(values.skip && { skip_resent: true }),
 });
 
 /** @param {string} code */
@@ -112,7 +112,10 @@ function jobOf({ request, snapshot, destinations }, values) {
   const chosen = usable.filter(({ topic }) => usable.length === 1 || values[`to:${topic}`]);
   if (chosen.length === 0) throw new Error('Select at least one destination.');
   const topics = chosen.map(({ topic }) => topic);
-  const body = { ...request, confirmed_topics: topics, records_per_second: Number(values.rate) };
+  // The snapshot already reflects skip_resent, which a node of release 0.3.0 would reject.
+  const body = {
+    ...request, skip_resent: undefined, confirmed_topics: topics, records_per_second: Number(values.rate),
+  };
   return newJob({ body, position: { snapshot } }, topics, chosen.reduce((sum, { records }) => sum + records, 0));
 }
 
@@ -153,8 +156,8 @@ function optionFields({ search, selection, sample }) {
     when(({ target }) => hasDeadLetters || target === 'original',
       field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })),
     selection.length === 0 && when(({ target }) => target === 'original', field({
-      name: 'again', label: 'Include records that were already resent', type: 'checkbox',
-      hint: 'Otherwise, a resend of the whole queue starts where the last one ended.',
+      name: 'skip', label: 'Skip records that were already resent', type: 'checkbox', value: true,
+      hint: 'Starts where the last resend of the whole queue ended.',
     })),
     search.isolation_level === 'read_uncommitted' && field({
       name: 'uncommitted', label: 'Include records of aborted and open transactions', type: 'checkbox',
