@@ -372,7 +372,10 @@ groups:
   - name: jackdaw-consumers
     rules:
       - alert: JackdawConsumerLag
-        expr: max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) > 300
+        # A group jackdaw-resend.TOPIC records how far a dead-letter queue was resent. It has no consumers.
+        expr: |
+          max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds{consumergroup!~"jackdaw-resend[.].+"})
+            > 300
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -382,7 +385,7 @@ groups:
       - alert: JackdawConsumerStandsStill
         # Lag in records also counts transaction markers and expired records; lag in seconds doesn't.
         expr: |
-          max by (job, consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
+          max by (job, consumergroup, topic) (kafka_consumergroup_lag_sum{consumergroup!~"jackdaw-resend[.].+"}) > 0
             unless max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) == 0
             unless max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum)
               > max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum offset 15m)
