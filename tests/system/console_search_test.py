@@ -72,6 +72,8 @@ class Search(unittest.TestCase):
             for name in ('order_id', 'orderId'):
                 self.assertEqual(self.offsets(path, field=name, field_value=str(2**53), json_style=style), [0])
                 self.assertEqual(self.offsets(path, condition(f'value.{name}', 'not_equals', str(2**53)), json_style=style), [1])
+        self.api.post(path, {'value': f'00{registered.body["id"]:08x}0008', 'value_format': 'hex'})
+        self.assertIn('not valid against', self.api.get(f'{path}/0/3')['value_info']['fallback_reason'])
 
 
 if __name__ == '__main__':

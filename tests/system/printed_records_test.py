@@ -25,6 +25,7 @@ TEXTS = ['', 'null', '"a"', '"{}"', '7', '{"id":1}', '{ "a": 1.50,\n"\\u00e9": [
 NUMBERS = [b'\x7f\xc0\0\1', b'\xff\xf8' + bytes(6), b'\x80\0\0\0', b'\xff\x80\0\0', b'k' + struct.pack('>q', 1000), b'\x08\x85\x00']
 EXACT_FORMATS = ['text', 'json', 'hex', 'base64', 'int32', 'int64']
 OTHER_FORMATS = ['auto', 'registry', 'float', 'double', 'uuid']
+DECODED_MAX = 9  # a format decodes up to four samples inexactly, as keys and as values, and one header key is not UTF-8
 
 
 def random_records(rng, ids):
@@ -74,8 +75,8 @@ class PrintedRecords(unittest.TestCase):
     def listed(self, **query):
         return [json.dumps(item).encode() for item in self.api.get('/topics/source/records', order='oldest', limit=100, **query)['items']]
 
-    def check(self, rows, rejections_max=None):
-        """Imports the rows that are not rejected, and compares what was stored."""
+    def check(self, rows, rejections_max=DECODED_MAX):
+        """Imports the rows that are not rejected, and compares what was stored. Every rejection must name the fix."""
         self.assertEqual(len(rows), len(self.source))
         kept = list(range(len(rows)))
         while True:
@@ -84,18 +85,18 @@ class PrintedRecords(unittest.TestCase):
             step = self.api.request('POST', '/topics/copy/import/validate', body).body
             if step.get('complete'):
                 break
+            self.assertIn('an export', step['message'])
             del kept[int(re.match(r'Invalid import file: line (\d+)', step['message'])[1]) - 1]
         start = len(self.stored('copy'))
         step['complete'] = False
         while not step['complete']:
             step = self.api.post('/topics/copy/import', {**body, 'token': step['next_token']})
         self.assertEqual(self.stored('copy', start), [self.source[n] for n in kept])
-        if rejections_max is not None:
-            self.assertLessEqual(len(rows) - len(kept), rejections_max, [row for n, row in enumerate(rows) if n not in kept])
+        self.assertLessEqual(len(rows) - len(kept), rejections_max, [row for n, row in enumerate(rows) if n not in kept])
 
     def test_every_format(self):
         for name in EXACT_FORMATS + OTHER_FORMATS:
-            options, limit = ('source', '--key-format', name, '--value-format', name), 1 if name in EXACT_FORMATS else None
+            options, limit = ('source', '--key-format', name, '--value-format', name), 1 if name in EXACT_FORMATS else DECODED_MAX
             with self.subTest(format=name):
                 self.check(self.printed('record', 'export', *options), 0)
                 self.check(self.printed('record', 'search', *options), limit)
@@ -111,7 +112,14 @@ class PrintedRecords(unittest.TestCase):
                 self.check(self.printed('consume', 'source', '--until', 'end', *options))
         self.check(self.printed('consume', 'source', '--until', 'end'), 1)
         self.check(self.printed('consume', 'source', '--until', 'end', '--value', 'avro'))
-        self.check(self.listed(max_bytes=64))
+        self.check(self.listed(max_bytes=64), len(self.source) - 5)
+
+    def test_single_records_and_the_console_search(self):
+        offsets = range(len(self.source))
+        self.check([self.printed('record', 'show', 'source', '0', str(at))[0] for at in offsets])
+        self.check([json.dumps(self.api.get(f'/topics/source/records/0/{at}')).encode() for at in offsets])
+        found = self.api.post('/topics/source/records/search', {'order': 'oldest', 'limit': 100, 'columns': ['value.id']})
+        self.check([json.dumps(item).encode() for item in found['items']])
 
     def test_a_dry_run(self):
         self.printed('record', 'export', 'source', self.folder / 'all.jsonl')

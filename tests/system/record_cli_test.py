@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """jackdaw record, and the formats of produce and consume."""
 import base64
+import http.server
 import json
 import pathlib
 import struct
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 import zlib
@@ -18,6 +20,22 @@ ORDER = {'type': 'record', 'name': 'Order', 'fields': [
     {'name': 'id', 'type': 'string'},
     {'name': 'amount', 'type': {'type': 'bytes', 'logicalType': 'decimal', 'precision': 12, 'scale': 2}}]}
 ORDERS = [{'id': 'a', 'amount': '12.34'}, {'id': 'B', 'amount': '100.01'}, {'id': 'c', 'amount': '2000.00'}]
+
+
+class RegistryThatDeniesSchemaIds(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        subject = {'subject': 's', 'version': 1, 'id': 1, 'schema': json.dumps(ORDER)}
+        status, body = (200, subject) if '-value/' in self.path else (404, {'error_code': 40401, 'message': 'not found'})
+        if self.path.startswith('/schemas/'):
+            status, body = 403, {'error_code': 40301, 'message': 'denied'}
+        data = json.dumps(body).encode()
+        self.send_response(status)
+        self.send_header('Content-Length', str(len(data)))
+        self.end_headers()
+        self.wfile.write(data)
+
+    def log_message(self, *arguments):
+        pass
 
 
 class Records(unittest.TestCase):
@@ -99,6 +117,20 @@ class Records(unittest.TestCase):
         self.assertIn('"Total"', self.jackdaw('record', 'import', self.copy, with_sum, '--dry-run').stderr)
         self.assertEqual(self.contents(self.copy), self.contents(self.topic) * 2)
         self.assertEqual(list(self.folder.glob('*.tmp-*')), [])
+
+    def test_an_import_fails_if_it_cannot_check_a_schema_id(self):
+        self.produce_orders('--json-style', 'readable')
+        self.jackdaw('record', 'export', self.topic, self.folder / 'orders.jsonl')
+        registry = self.enterContext(http.server.ThreadingHTTPServer(('127.0.0.1', 0), RegistryThatDeniesSchemaIds))
+        threading.Thread(target=registry.serve_forever, args=(0.05,), daemon=True).start()
+        self.addCleanup(registry.shutdown)
+        url = f'http://127.0.0.1:{registry.server_port}'
+        command = [*self.command[:-1], url, 'record', 'import', self.copy, self.folder / 'orders.jsonl']
+        done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+        self.assertRegex(done.stderr, r'Cannot check schema ID \d+ \(--allow-missing-schema-ids')
+        self.assertEqual(self.contents(self.copy), [])
+        subprocess.run([*command, '--allow-missing-schema-ids'], capture_output=True, timeout=60, check=True)
+        self.assertEqual(self.contents(self.copy), self.contents(self.topic))
 
     def test_a_killed_resend_resumes_without_duplicates(self):
         self.jackdaw('produce', self.topic, '-H', f'__connect.errors.topic={self.copy}', text=''.join(f'{n}\n' for n in range(30)))

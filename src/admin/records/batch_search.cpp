@@ -257,8 +257,10 @@ bool record_matcher::part_meets(const value_condition& condition, protocol::reco
   bool has_compared = false;
   const auto accepts = [&](value_token token) { return accepts_token(condition, token, has_compared); };
   bool is_found = any_json_value(text.text(), path_in(text, path), accepts);
-  // A time in an envelope also compares as its stored number.
-  if (!has_compared && decoded == nullptr && text.decoded) is_found = any_json_value(plain.original, {path}, accepts);
+  // An envelope is displayed as stored, so the stored text and the stored number of a time match, too.
+  const bool is_envelope = decoded == nullptr && text.decoded;
+  if (is_envelope && !is_found && (condition.matches_text() || (condition.has_number() && !has_compared)))
+    is_found = any_json_value(plain.original, {path}, accepts);
   is_compared |= has_compared;
   return is_found != condition.is_negated();
 }

@@ -140,17 +140,15 @@ void import_encoder::add_warnings(const file_row& row, file_warnings& warnings) 
   check_schema_id(protocol::record_part::value, row, warnings);
 }
 
-// Empty if consumers can read the bytes here as the file describes them. Throws if that cannot be checked.
+// Empty if consumers can read the bytes here as the file describes them. Throws if they are too large to check.
 std::string import_encoder::schema_mismatch(protocol::record_part which, const file_row& row,
-                                            const protocol::schema_use& use) {
+                                            const protocol::schema_use& use, const schema::parsed_schema& with) {
   const auto& part = file_part_of(which, row);
-  const auto found = encoder_.schema_if_registered(use.schema);
-  if (!found) return "is not in this registry";
   // An undecoded key can end with a window.
   if (!part.schema_id && which == protocol::record_part::key) return {};
   std::vector<std::byte> joined;
-  const auto json = convert_within_budget(*found->schema, use.described(joined),
-                                          row.style.value_or(schema::json_style::raw), memory_);
+  const auto json =
+      convert_within_budget(with, use.described(joined), row.style.value_or(schema::json_style::raw), memory_);
   if (!json && json.error().code == errc::too_large) throw failure(json.error());
   // Bytes can also be valid against another schema, for example one with the same fields in another order.
   if (json && (!part.schema_id || minified_json(*json) == minified_json(part.text))) return {};
@@ -168,13 +166,25 @@ void import_encoder::check_schema_id(protocol::record_part which, const file_row
   const auto& part = file_part_of(which, row);
   if (part.format == cell_format::null || (part.has_schema() && !part.original)) return;
   // Without a subject, bytes that were not decoded only resemble a schema ID.
-  if (!part.schema_id && !token_.subjects[static_cast<std::size_t>(which)].requires_schema_id) return;
+  const bool has_subject = token_.subjects[static_cast<std::size_t>(which)].schema_id != 0;
+  if (!part.schema_id && (!has_subject || options_.allows_missing_schema_ids)) return;
   auto copy = part.original ? file_row() : row;
   const auto bytes = part.original ? *part.original : encode_input(which, input_of(which, row), copy).value_or("");
   const auto use = imported_schema_use(which, bytes, row.headers);
   if (!use || warned_schemas_.contains(use->schema)) return;
   const auto id = "ID " + protocol::to_string(use->schema);
-  const auto mismatch = attempt([&] { return schema_mismatch(which, row, *use); });
+  const auto found = attempt([&] { return encoder_.schema_if_registered(use->schema); });
+  // A cluster without a registry has no subjects either, and can still import an export.
+  if (!found && !options_.allows_missing_schema_ids &&
+      (has_subject || found.error().status == failure_kind::unreachable)) {
+    auto why = found.error();
+    why.text = "Cannot check schema " + id + " (allow_missing_schema_ids skips the check): " + why.text;
+    throw failure(why);
+  }
+  const auto mismatch = attempt([&] {
+    if (!found) throw failure(found.error());
+    return *found ? schema_mismatch(which, row, *use, *(*found)->schema) : std::string("is not in this registry");
+  });
   if (mismatch && mismatch->empty()) return;
   if (mismatch && !options_.allows_missing_schema_ids) {
     throw invalid_import_part(which, row,

@@ -29,7 +29,8 @@ class import_encoder {
  private:
   std::optional<std::string> encode_part(protocol::record_part which, file_row& row);
   void check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings);
-  std::string schema_mismatch(protocol::record_part which, const file_row& row, const protocol::schema_use& use);
+  std::string schema_mismatch(protocol::record_part which, const file_row& row, const protocol::schema_use& use,
+                              const schema::parsed_schema& with);
   record_input input_of(protocol::record_part which, const file_row& row) const;
   std::optional<std::string> encode_input(protocol::record_part which, const record_input& input, file_row& row);
 

@@ -9,7 +9,7 @@ namespace jackdaw::admin {
 namespace {
 
 constexpr std::string_view print_exactly_advice =
-    ". Create the file with an export, or print the records in the format base64.";
+    ". Create the file with an export (jackdaw record export), or print keys and values in the format base64.";
 
 // One JSON object of a row. An absent member is an empty string.
 class printed_object {

@@ -42,18 +42,23 @@ std::string_view without_outer_quotes(std::string_view text) {
   return text.size() >= 2 && text.starts_with('"') && text.ends_with('"') ? text.substr(1, text.size() - 2) : text;
 }
 
-// "1,000", "$5", "5 EUR" or "01/02/2024". As text, these have an order that looks right and is not. "2024-05",
-// "2024/05/01" and "09:30" sort correctly.
+// "1,000", "1 000", "$5", "5 EUR" or "01/02/2024". As text, these have an order that looks right and is not. Versions,
+// IP addresses and times that start with the year are ordinary text.
 bool resembles_number_or_time(std::string_view text) {
-  const auto space = text.rfind(' ');
-  if (space != std::string_view::npos && space + 4 == text.size() &&
-      text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", space + 1) == std::string_view::npos)
-    text = text.substr(0, space);
+  const auto has_only = [&text](std::string_view allowed) {
+    return text.find_first_not_of(allowed) == std::string_view::npos;
+  };
+  if (text.find_first_of("0123456789") == std::string_view::npos) return false;
+  const bool ends_with_year = text.size() == 10 && text.find_last_of(".-") == 5 && text[2] == text[5];
+  if (ends_with_year && has_only("0123456789.-")) return true;
   if (text.starts_with('-')) text.remove_prefix(1);
+  const bool ends_with_group = text.size() > 4 && text[text.size() - 4] == ' ';
+  if (has_only("0123456789._+ ")) return ends_with_group || text.ends_with('.');
+  if (ends_with_group &&
+      text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", text.size() - 3) == std::string_view::npos)
+    text.remove_suffix(4);
   // The bytes of the euro, pound and yen signs, and of two no-break spaces.
-  constexpr std::string_view signs = "0123456789.,'_/+% $\u20ac\u00a3\u00a5\u00a0\u202f";
-  return text.find_first_of("0123456789") != std::string_view::npos &&
-         text.find_first_not_of(signs) == std::string_view::npos && text.find('/') != 4;
+  return has_only("0123456789.,'_/+% $\u20ac\u00a3\u00a5\u00a0\u202f") && text.find('/') != 4;
 }
 
 }  // namespace

@@ -203,8 +203,10 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
 // Numbers and binary IDs can start like a schema ID. A header, a subject or the requested format is evidence of one.
 bool record_formatter::is_failed_guess(protocol::record_part part, bytes_view bytes,
                                        const protocol::record_headers& headers, const decoded_value& failed) {
+  // A value with a registered ID is corrupt rather than plain: a dead letter topic has such values, and no subject.
+  const bool is_unlikely = failed.is_invalid && (part == protocol::record_part::key || failed.kind == "unknown");
   // A long or a UUID also stays plain if its lookup was skipped, or if there is no registry to respond.
-  const bool may_be_plain = failed.is_invalid || bytes.size() == 8 || bytes.size() == 16;
+  const bool may_be_plain = is_unlikely || bytes.size() == 8 || bytes.size() == 16;
   if (format_of(part) != requested_format::automatic || !may_be_plain || topic_.empty()) return false;
   for (const auto& header : headers) {
     if (header.key == protocol::schema_header_of(part)) return false;

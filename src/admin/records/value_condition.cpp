@@ -59,6 +59,14 @@ comparison positive_comparison(comparison op) noexcept {
   return op == comparison::missing ? comparison::exists : op;
 }
 
+// "1k", "USD 100" or "1.000.000", which have no order with the string "22.10". Words, versions and hex IDs do have one,
+// because a field of such strings can also have "2.0" or "1234".
+bool may_be_mistyped_number(std::string_view text) noexcept {
+  if (text.find_first_of("0123456789") == std::string_view::npos) return false;
+  return text.find_first_not_of("0123456789abcdefABCDEF.-") != std::string_view::npos ||
+         (text.size() > 4 && text.rfind('.') == text.size() - 4);
+}
+
 }  // namespace
 
 bool contains_bytes(std::string_view bytes, std::string_view part) noexcept {
@@ -152,7 +160,11 @@ bool value_condition::can_compare(value_token token) const {
   const bool is_number = parse_exact_decimal(token.text).has_value();
   if (number_ || time_) return (number_ && is_number) || compare_typed(token).has_value();
   if (op_ == comparison::equals) return token.kind != token_kind::literal || !is_number;
-  return token.kind == token_kind::string && !is_number;
+  return token.kind == token_kind::string && !(is_number && may_be_mistyped_number(text_));
+}
+
+bool value_condition::matches_text() const noexcept {
+  return op_ == comparison::contains || op_ == comparison::starts_with || (op_ == comparison::equals && !number_);
 }
 
 bool value_condition::accepts_number(std::int64_t number) const {

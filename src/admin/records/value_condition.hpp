@@ -39,6 +39,9 @@ class value_condition {
   const record_field& field() const noexcept { return condition_->field; }
   const record_condition& source() const noexcept { return *condition_; }
   bool is_negated() const noexcept { return op_ != condition_->op; }
+  bool has_number() const noexcept { return number_.has_value(); }
+  // Whether it looks for its operand's text, rather than for a number or an order.
+  bool matches_text() const noexcept;
 
   bool accepts(value_token token) const;
   // Whether the token has the operand's type, so that a rejection says something about its value.

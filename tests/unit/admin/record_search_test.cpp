@@ -50,12 +50,20 @@ std::string connect_order(const std::string& payload) {
 
 TEST(record_search, rejects_an_ambiguous_operand) {
   for (const std::string operand :
-       {"1,000", "1,000.00", "1000,00", "$1000", "-1 000", "5\u20ac", "5 EUR", "01/02/2024"}) {
+       {"1,000", "1,000.00", "1000,00", "$1000", "-1 000", "5\u20ac", "5 EUR", "01/02/2024", "01.02.2024", "1000."}) {
     EXPECT_FALSE(parse_record_condition("value.amount > " + operand)) << operand;
     EXPECT_TRUE(parse_record_condition("value.amount = " + operand)) << operand;
   }
-  for (const std::string operand : {"1000.00", "ORD-100", "2024-05", "2024/05/01", "09:30", "-1h", "EUR"})
+  for (const std::string operand : {"1000.00", "ORD-100", "2024-05", "2024/05/01", "09:30", "-1h", "EUR", "1.2.3",
+                                    "10.10.10.1", "2024.05.01", "2024_05_01", "20240501 1200", "2024-05-01T10:20:30Z"})
     EXPECT_TRUE(parse_record_condition("value.amount > " + operand)) << operand;
+}
+
+TEST(record_search, words_versions_and_hex_ids_have_an_order_with_numeric_strings) {
+  searched_values topic({R"({"v":"1.2.0"})", R"({"v":"2.0"})", R"({"v":"9f00"})", R"({"v":"9100"})"});
+  EXPECT_EQ(topic.where("value.v > 1.2.3"), "123");
+  EXPECT_EQ(topic.where("value.v > 8f00"), "23");
+  EXPECT_EQ(topic.where("value.v < m"), "0123");
 }
 
 TEST(record_search, reports_a_condition_that_compared_nothing) {
@@ -66,6 +74,7 @@ TEST(record_search, reports_a_condition_that_compared_nothing) {
   EXPECT_EQ(topic.where("value.paid = false"), "");
   EXPECT_EQ(topic.where("offset > 5"), "");
   EXPECT_EQ(topic.where("value.amount > 1k"), "?");
+  EXPECT_EQ(topic.where("value.amount > 1.000.000"), "?");
   EXPECT_EQ(topic.where("value.name > 100"), "?");
   EXPECT_EQ(topic.where("header.id = 1"), "?");
   EXPECT_EQ(topic.where("value.amuont != 1"), "012?");
@@ -81,6 +90,9 @@ TEST(record_search, reads_the_logical_types_of_a_connect_envelope) {
   EXPECT_EQ(topic.where("value.payload.amount > 100"), "12");
   EXPECT_EQ(topic.where("value.payload.rates = 1.5"), "1");
   EXPECT_EQ(topic.where("value.payload.day > 19000"), "1");
+  EXPECT_EQ(topic.where("value.payload.amount = UBQ="), "1");
+  EXPECT_EQ(topic.where("value.payload.day starts_with 198"), "1");
+  EXPECT_EQ(topic.where("value.payload.amount > 1k"), "4");  // the only text that is not a number
   topic.request.columns = {need(parse_record_field("value.payload.amount"))};
   ASSERT_EQ(topic.where("value.payload.day = 2024-05-01"), "1");
   EXPECT_EQ(topic.page.records.at(0).columns.at(0), "205.00");
