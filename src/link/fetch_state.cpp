@@ -171,8 +171,9 @@ void fetch_state::on_outcome(const mirror_key& key, const mirror_outcome& outcom
   if (!p->position || p->position->is_backlogged) return back_off(key, *p, milliseconds(2), now);
   place(key, *p);
   // The log start offset cannot pass the high watermark, and the source may send no further row.
-  if (!p->due && p->position->log_start < std::min(write_for(key, *p).wanted_log_start(), p->position->log_end))
-    schedule(key, *p, now + milliseconds(100));
+  auto write = write_for(key, *p);
+  write.source_log_start = std::min(write.source_log_start, p->position->log_end);
+  if (!p->due && write.moves_start(*p->position)) schedule(key, *p, now + milliseconds(100));
 }
 
 std::vector<std::string> fetch_state::begin_metadata() {

@@ -9,8 +9,8 @@
 namespace jackdaw::log {
 namespace {
 
-// The repair truncates the log at the first invalid batch, so it must not read the synced ones. If the last of them
-// cannot be found, the place is invalid, and only the unsynced batches are truncated.
+// The repair truncates the log at the first invalid batch, so it must not read the synced ones. If corrupt headers
+// hide where they end, the place is invalid, and only the unsynced batches are truncated.
 result<batch_place> first_unsynced(const segment_view& v, offset recovery_point) {
   if (recovery_point <= v.base) return batch_place{0, 0, v.base};
   if (recovery_point >= v.end) return batch_place{v.size_bytes, 0, v.end};
@@ -19,10 +19,13 @@ result<batch_place> first_unsynced(const segment_view& v, offset recovery_point)
   const auto from =
       place.error().code == errc::corrupt ? scan_start_for(v, recovery_point - 1, wait_mode::may_wait) : place.error();
   if (!from) return from.error();
-  const auto end =
-      find_valid_batch(*v.log_file, std::max<std::uint64_t>(**from, 1) - 1, v.size_bytes, v.base, recovery_point);
-  if (!end) return end.error();
-  return batch_place{end->value_or(0), 0, recovery_point};
+  const auto before = std::max<std::uint64_t>(**from, 1) - 1;
+  const auto last_synced = find_valid_batch(*v.log_file, before, v.size_bytes, v.base, recovery_point);
+  if (!last_synced) return last_synced.error();
+  if (*last_synced) return batch_place{(*last_synced)->position + (*last_synced)->size_bytes, 0, recovery_point};
+  const auto next = find_valid_batch(*v.log_file, before, v.size_bytes, recovery_point);
+  if (!next) return next.error();
+  return *next && (*next)->base == recovery_point ? **next : batch_place{0, 0, recovery_point};
 }
 
 }  // namespace

@@ -107,7 +107,7 @@ result<corrupt_range> log_opener::synced_part(std::size_t index, corrupt_range r
       find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first, synced_end);
   if (!end) return end.error();
   range.offsets.end = synced_end;
-  range.size_bytes = *end ? **end - range.position : 0;
+  range.size_bytes = *end ? (*end)->position + (*end)->size_bytes - range.position : 0;
   return range;
 }
 

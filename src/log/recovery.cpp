@@ -214,8 +214,8 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   }
 }
 
-result<std::optional<std::uint64_t>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,
-                                                      offset next, offset end) {
+result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                                                    offset next, offset end) {
   constexpr std::size_t header = protocol::batch_header_bytes;
   std::vector<std::byte> window(search_step_bytes + header);
   for (std::uint64_t start = position + 1; start + header <= file_size; start += search_step_bytes) {
@@ -229,10 +229,11 @@ result<std::optional<std::uint64_t>> find_valid_batch(file& f, std::uint64_t pos
       auto step = candidate.next();
       if (!step) return step.error();
       if (*step == scan_step::found && protocol::validate(candidate.batch()))
-        return std::optional(candidate.next_position());
+        return std::optional(
+            batch_place{start + i, static_cast<std::uint32_t>(candidate.batch().size_bytes()), found.base_offset()});
     }
   }
-  return std::optional<std::uint64_t>{};
+  return std::optional<batch_place>{};
 }
 
 }  // namespace jackdaw::log

@@ -77,9 +77,9 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
 result<void> cut_at(file& f, std::uint64_t size);
 // True if there is nothing but zeros in the range, or nothing at all.
 result<bool> only_zeros(file& f, std::uint64_t from, std::uint64_t to);
-// The end position of the first valid batch after `position` that has offsets from `next` on, and ends at `end` if that
+// The first valid batch after `position` that has offsets from `next` on, and ends at `end` if that
 // is given.
-result<std::optional<std::uint64_t>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,
-                                                      offset next, offset end = no_offset);
+result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                                                    offset next, offset end = no_offset);
 
 }  // namespace jackdaw::log

@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t mirror_backlog_bytes = 8 << 20;
 
 struct source_progress final : partition_attachment {
-  leader_epoch epoch;  // of this leader
+  leader_epoch fork_epoch;  // a failback or a recopy changes the source
   offset log_start{0};
 };
 
@@ -49,7 +49,7 @@ bool began_in_source(const log::partition_log& log, const log::producer_descript
 
 offset known_source_start(const partition& p) {
   const auto* known = p.find_attachment<source_progress>();
-  return known != nullptr && known->epoch == p.epoch() ? known->log_start : offset{0};
+  return known != nullptr && known->fork_epoch == applied_fork_epoch(p) ? known->log_start : offset{0};
 }
 
 partition* mirror_appends::find_led(const partition_key& key) {
@@ -72,9 +72,9 @@ link::mirror_outcome mirror_appends::append(const partition_key& key, const link
   const bool applies = is_mirroring && p->may_start(operation::append) && p->log().log_end_offset() == write.from;
   const bool is_appended = applies && (write.batches.empty() || append_mirrored(*p, write, outcome.problem));
   if (is_appended) advance_log_start(*p, write.wanted_log_start());
-  if (is_appended && write.keep_from) {
+  if (is_appended) {
     auto& known = p->attachment<source_progress>();
-    known.epoch = p->epoch();
+    known.fork_epoch = applied_fork_epoch(*p);
     known.log_start = write.source_log_start;
   }
   outcome.position = mirror_position_of(*p);

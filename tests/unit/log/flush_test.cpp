@@ -226,7 +226,8 @@ TEST_F(flush_test, repair_keeps_the_records_after_corrupt_synced_batches) {
   for (int i = 0; i < 3; ++i) put(2, "a");
   flush();
   const auto batch_bytes = log->size_bytes() / 3;
-  for (const std::size_t position : {std::size_t{70}, batch_bytes + protocol::batch_field::length}) {
+  for (const std::size_t position :
+       {std::size_t{70}, batch_bytes + protocol::batch_field::length, 4 * batch_bytes + protocol::batch_field::magic}) {
     const offset end{put(2, "b") + 2};
     fail_flush();
     disk.set_syncs_fail(false);

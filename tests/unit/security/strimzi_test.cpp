@@ -20,10 +20,10 @@ struct strimzi_row {
 };
 
 std::vector<strimzi_row> strimzi_table(const std::string& name) {
-  std::ifstream file(jackdaw::testing::source_path("tests/golden/strimzi/" + name));
+  std::ifstream table(jackdaw::testing::source_path("tests/golden/strimzi/" + name));
   std::vector<strimzi_row> rows;
   std::vector<std::string> claims;
-  for (std::string line; std::getline(file, line);) {
+  for (std::string line; std::getline(table, line);) {
     if (line.empty()) {
       claims.clear();
     } else if (line.starts_with('{')) {
