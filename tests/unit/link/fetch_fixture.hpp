@@ -42,10 +42,12 @@ class link_fetching : public ::testing::Test {
                    tail_match::same, none, now_);
   }
 
+  offset known_start_{0};  // the source's log start offset, as the owner reports it
   void mirror_ends_at(std::int64_t end, bool is_backlogged = false) {
     const offset at{end};
     const leader_epoch last{end == 0 ? -1 : 3};
-    state_.on_outcome(key, {mirror_position{leader_epoch{1003}, offset{0}, at, at, at, last, is_backlogged}}, now_);
+    state_.on_outcome(
+        key, {mirror_position{leader_epoch{1003}, offset{0}, at, at, at, last, is_backlogged, known_start_}}, now_);
   }
   void source_has(const uuid& id, leader_epoch epoch) {
     metadata_.brokers[source_leader] = {"source", 9092};

@@ -53,6 +53,9 @@ TEST_F(link_log_start, a_protected_mirror_follows_it_only_after_the_protection_i
   fetch();
   confirm_start(6);
   EXPECT_EQ(deleted_below(), offset{0});
+  EXPECT_NE(state_.next_due(), time_point::max()) << "the owner needs the offset to limit its retention";
+  known_start_ = offset{6};
+  EXPECT_EQ(deleted_below(), offset{0});
   EXPECT_EQ(state_.next_due(), time_point::max()) << "the fetcher must not poll for the log start offset";
   records_ = batch_at(10, 5);
   row(15).log_start_offset = offset{6};
