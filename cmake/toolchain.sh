@@ -121,6 +121,11 @@ apt_install() {
   apt_get install --no-install-recommends "${missing[@]}" > /dev/null || return 2
 }
 
+has_micromamba() {
+  problem='micromamba not found. Install it as described at https://mamba.readthedocs.io, then try again'
+  has_command "$micromamba"
+}
+
 # PACKAGE...: installs the toolchain and the packages' equivalents, if they are missing. Sets $problem on failure.
 conda_install() {
   local spec missing command=("$micromamba" create)
@@ -131,8 +136,7 @@ conda_install() {
   command+=(--yes --log-level error --prefix "$conda_prefix" --override-channels --channel conda-forge $conda_toolchain)
   for spec in "${missing[@]}"; do [[ " ${command[*]} " == *" $spec "* ]] || command+=("$spec"); done
   exit_unless_installing "${missing[*]}" "${command[*]}"
-  problem='micromamba not found. Install it as described at https://mamba.readthedocs.io, then try again'
-  has_command "$micromamba" || return
+  has_micromamba || return
   echo "dev: installing ${missing[*]} from conda-forge into build/toolchain"
   problem='micromamba failed'
   "${command[@]}" > /dev/null && activate_conda
@@ -155,3 +159,15 @@ install() {
 
 # PACKAGE...: installs programs for tests and benchmarks, without changing the toolchain. Sets $problem on failure.
 install_tools() { if uses_conda && conda_has "$@"; then conda_install "$@"; else apt_install "$@"; fi; }
+
+# DIRECTORY PACKAGE VERSION: installs a program that Debian lacks into build/tools/DIRECTORY. Sets $problem on failure.
+install_conda_tool() {
+  local prefix=$PWD/build/tools/$1
+  local command=("$micromamba" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge)
+  ! compgen -G "$prefix/conda-meta/$2-$3[.-]*.json" > /dev/null || return 0
+  exit_unless_installing "$2" "${command[*]} $2=$3"
+  has_micromamba || return
+  echo "dev: installing $2 from conda-forge"
+  problem='micromamba failed'
+  "${command[@]}" "$2=$3"
+}
