@@ -1,5 +1,8 @@
 name: Build cache
 description: Keeps compiled objects and clang-tidy results between runs.
+inputs:
+  name:
+    description: Jobs with the same name share a cache. The default is the ID of the job.
 runs:
   using: composite
   steps:
@@ -8,7 +11,7 @@ runs:
         path: |
           ~/.cache/ccache
           ~/.cache/jackdaw
-        key: build-${{ github.job }}-${{ github.sha }}
+        key: build-${{ inputs.name || github.job }}-${{ github.sha }}
         restore-keys: |
-          build-${{ github.job }}-
+          build-${{ inputs.name || github.job }}-
           build-
