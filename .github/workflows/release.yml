@@ -1,3 +1,4 @@
+# Tests and builds a tag, and creates a draft release. publish.yml uploads its files after approval.
 name: Release
 on:
   push:
@@ -24,13 +25,12 @@ jobs:
     needs: version
     uses: ./.github/workflows/build.yml
 
-  publish:
+  draft:
     needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
-      packages: write
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
@@ -43,27 +43,14 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: v4.2.0
-      - name: Authenticate with the repository's container registry
+      - name: Package the chart and create a draft release
         run: |
-          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_ENV"
-          echo "VERSION=$(cmake/version number)" >> "$GITHUB_ENV"
-      - name: Push the tested images
-        run: |
-          for architecture in amd64 arm64; do
-            docker load --input "build/packages/jackdaw-$VERSION-image-$architecture.tar.gz"
-            docker tag "jackdaw:$VERSION" "$IMAGE:$VERSION-$architecture"
-            docker push "$IMAGE:$VERSION-$architecture"
-          done
-          docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE:$VERSION-amd64" "$IMAGE:$VERSION-arm64"
-      - name: Push the chart
-        run: |
-          packaging/package-chart "$IMAGE" build/packages
-          helm push "build/packages/jackdaw-$VERSION.tgz" "oci://$IMAGE/charts"
-      - name: Create a draft release
-        working-directory: build/packages
-        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,} version=$(cmake/version number)
+          packaging/package-chart "$image" build/packages
+          cd build/packages
+          # Fail before the approval if a package has another version than the one that publish.yml uploads.
+          ls "jackdaw-$version.tgz" "jackdaw_kafka-$version-py3-none-any.whl" \
+            jackdaw-kafka{,-linux-x64,-linux-arm64}-"$version.tgz"
           sha256sum jackdaw* > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes \
-            --notes "Image: \`$IMAGE:$VERSION\`. Helm chart: \`oci://$IMAGE/charts/jackdaw\`." ./*
+            --notes "Image: \`$image:$version\`. Helm chart: \`oci://$image/charts/jackdaw\`." ./*
