@@ -7,6 +7,7 @@
 
 #include "broker_process.hpp"
 #include "command_line.hpp"
+#include "crash_handler.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/disk/secret_files.hpp"
@@ -95,6 +96,7 @@ int serve(loaded_config loaded, time_point started_at) {
 }
 
 int run(const command_line& called, time_point started_at) {
+  install_crash_handler(this_build());
   net::use_krb5_conf_of_kafka_opts();
   prepare_process();
   auto loaded = load(called);
