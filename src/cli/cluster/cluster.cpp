@@ -110,6 +110,7 @@ void add_cluster(command app, context& ctx) {
   add_cluster_log_dirs(noun, ctx);
   add_cluster_explain(noun, ctx);
   add_cluster_events(noun, ctx);
+  add_cluster_report(noun, ctx);
   add_cluster_features(noun, ctx);
   add_cluster_drain(noun, ctx);
   add_cluster_decommission(noun, ctx);

@@ -9,6 +9,7 @@ namespace jackdaw::cli {
 void add_cluster_log_dirs(command noun, context& ctx);
 void add_cluster_explain(command noun, context& ctx);
 void add_cluster_events(command noun, context& ctx);
+void add_cluster_report(command noun, context& ctx);
 void add_cluster_features(command noun, context& ctx);
 void add_cluster_drain(command noun, context& ctx);
 void add_cluster_decommission(command noun, context& ctx);
