@@ -1,5 +1,5 @@
 """Three nodes, each broker and controller, get controllers of their own, and become combined nodes again, while clients write, read and
-commit. The steps are those of docs/operations/cluster.md."""
+commit. The steps are those of docs/operations/quorum.md."""
 import json
 import subprocess
 import time
