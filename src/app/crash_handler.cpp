@@ -1,6 +1,5 @@
 #include "crash_handler.hpp"
 
-#include <dlfcn.h>
 #include <fmt/format.h>
 #include <link.h>
 #include <pthread.h>
@@ -17,11 +16,11 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
-#include <memory>
-#include <new>
 #include <span>
 #include <string>
 #include <vector>
+
+#include "jackdaw/disk/threads.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define JACKDAW_SANITIZER_REPORTS_CRASHES
@@ -147,20 +146,26 @@ void restore_default_crash_actions() {
   for (const int number : crash_signals) ::signal(number, SIG_DFL);
 }
 
+void unblock_signal(int number) {
+  sigset_t set;
+  ::sigemptyset(&set);
+  ::sigaddset(&set, number);
+  ::pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+}
+
 // A full pipe on standard error must not keep a crashed broker alive.
 void on_crash_log_timeout(int) {
   restore_default_crash_actions();
-  sigset_t original;
-  ::sigemptyset(&original);
-  ::sigaddset(&original, first_crash_signal);
-  ::pthread_sigmask(SIG_UNBLOCK, &original, nullptr);
+  unblock_signal(first_crash_signal);
   ::raise(first_crash_signal);
   ::_exit(128 + first_crash_signal);  // PID 1 of a container ignores the signals that it sends to itself
 }
 
 void on_crash(int number, siginfo_t* info, void* context) {
+  if (::getpid() == 1 && info->si_code == SI_USER) return;  // kill() with this signal cannot terminate PID 1
   if (int none = 0; first_crash_signal.compare_exchange_strong(none, number)) {
     ::signal(SIGALRM, on_crash_log_timeout);
+    unblock_signal(SIGALRM);  // the parent process may have blocked it
     ::alarm(crash_log_timeout_seconds);
     write_crash_summary(*info);
     write_stack_trace(interrupted_instruction(*static_cast<const ucontext_t*>(context)));
@@ -173,41 +178,13 @@ void on_crash(int number, siginfo_t* info, void* context) {
   if (::syscall(SYS_rt_tgsigqueueinfo, ::getpid(), ::gettid(), number, info) != 0) ::raise(number);
 }
 
-// After a stack overflow, the handler needs another stack. Its pages stay untouched until then.
-class signal_stack {
- public:
-  signal_stack() noexcept { configure(0); }
-  ~signal_stack() { configure(SS_DISABLE); }
-  signal_stack(const signal_stack&) = delete;
-  signal_stack& operator=(const signal_stack&) = delete;
-
- private:
-  void configure(int flags) noexcept {
-    const stack_t stack{.ss_sp = memory_.data(), .ss_flags = flags, .ss_size = memory_.size()};
-    ::sigaltstack(&stack, nullptr);
-  }
-
-  std::array<std::byte, 65'536> memory_;
-};
-
-struct thread_entry {
-  void* (*function)(void*);
-  void* argument;
-};
-
-void* run_with_signal_stack(void* owned_entry) {
-  const std::unique_ptr<thread_entry> entry(static_cast<thread_entry*>(owned_entry));
-  signal_stack stack;
-  return entry->function(entry->argument);
-}
-
 }  // namespace
 
 void install_crash_handler(const build_info& build) {
   auto* layout = new program_layout{build.text()};
   ::dl_iterate_phdr(add_loaded_file, layout);
   crash_layout = layout;
-  static signal_stack main_stack;
+  disk::install_signal_stack();
   struct sigaction action {};
   action.sa_sigaction = on_crash;
   action.sa_flags = SA_SIGINFO | SA_ONSTACK;
@@ -224,19 +201,5 @@ void install_crash_handler(const build_info& build) {
 bool has_crash_handler() noexcept { return true; }
 
 }  // namespace jackdaw::app
-
-// A new thread does not inherit a signal stack, and libraries start threads too, so this wraps the C library's
-// function. A thread with attributes may have a small stack and is left alone; std::thread passes none.
-extern "C" int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*function)(void*),
-                              void* argument) noexcept {
-  using namespace jackdaw::app;
-  static const auto create = reinterpret_cast<decltype(&pthread_create)>(::dlsym(RTLD_NEXT, "pthread_create"));
-  if (crash_layout == nullptr || attributes != nullptr) return create(thread, attributes, function, argument);
-  auto* entry = new (std::nothrow) thread_entry{function, argument};
-  if (entry == nullptr) return EAGAIN;
-  const int error = create(thread, nullptr, run_with_signal_stack, entry);
-  if (error != 0) delete entry;
-  return error;
-}
 
 #endif

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
+#include <signal.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
 #include <chrono>
@@ -42,7 +44,10 @@ std::thread start_essential_thread(std::string_view purpose, const std::function
   constexpr auto pause = std::chrono::milliseconds(10);
   for (int attempt = 1;; ++attempt) {
     try {
-      return std::thread(body);
+      return std::thread([body] {
+        install_signal_stack();
+        body();
+      });
     } catch (const std::system_error& refused) {
       if (attempt == attempts) {
         const auto line =
@@ -57,10 +62,38 @@ std::thread start_essential_thread(std::string_view purpose, const std::function
 
 namespace {
 thread_local int thread_niceness = 0;
+
+// Uses no physical memory until a signal handler runs on it.
+class signal_stack {
+ public:
+  signal_stack() noexcept {
+    stack_t current{};
+    if (::sigaltstack(nullptr, &current) != 0 || current.ss_flags != SS_DISABLE) return;  // a sanitizer has its own
+    memory_ = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
+    if (memory_ != MAP_FAILED) configure(0);
+  }
+  ~signal_stack() {
+    if (memory_ != MAP_FAILED && configure(SS_DISABLE)) ::munmap(memory_, size);
+  }
+  signal_stack(const signal_stack&) = delete;
+  signal_stack& operator=(const signal_stack&) = delete;
+
+ private:
+  bool configure(int flags) const noexcept {
+    const stack_t stack{.ss_sp = memory_, .ss_flags = flags, .ss_size = size};
+    return ::sigaltstack(&stack, nullptr) == 0;
+  }
+
+  static constexpr std::size_t size = 65'536;
+  void* memory_ = MAP_FAILED;
+};
 }  // namespace
+
+void install_signal_stack() noexcept { thread_local const signal_stack stack; }
 
 void configure_thread(const char* name, int niceness) noexcept {
   ::pthread_setname_np(::pthread_self(), name);
+  install_signal_stack();
   thread_niceness = niceness;
   if (niceness == 0) return;
   // Relative to the main thread, so that a higher priority for the process does not starve its workers.

@@ -18,6 +18,10 @@ std::size_t available_threads(std::size_t wanted);
 // status 1 and a line that names `purpose`: threads that have started would wait for ever for the missing one.
 std::thread start_essential_thread(std::string_view purpose, const std::function<void()>& body);
 
+// Gives the calling thread a stack on which the crash handler can log a stack overflow. start_essential_thread and
+// configure_thread call this. On other threads, a stack overflow terminates the process without a log.
+void install_signal_stack() noexcept;
+
 // Names the calling thread. With a positive `niceness`, it yields a busy core to the shards.
 void configure_thread(const char* name, int niceness) noexcept;
 // Whether configure_thread lowered the calling thread's priority.

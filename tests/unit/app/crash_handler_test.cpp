@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/disk/threads.hpp"
 
 namespace jackdaw::app {
 namespace {
@@ -38,12 +39,19 @@ int overflow_stack(int depth) {
 
 void overflow_worker_stack() {
   std::thread([] {
-    ::pthread_setname_np(::pthread_self(), "worker");
+    disk::configure_thread("worker", 0);
     std::_Exit(overflow_stack(0));
   }).join();
 }
 
+void overflow_shard_stack() {
+  disk::start_essential_thread("a shard", [] { std::_Exit(overflow_stack(0)); }).join();
+}
+
 void abort_with_full_pipe() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_BLOCK, &all, nullptr);  // as inherited from a parent process
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_NONBLOCK) != 0) return;
   while (::write(ends[1], "x", 1) == 1) {
@@ -60,6 +68,7 @@ TEST_F(crash_handler, logs_a_stack_overflow_of_the_main_thread) {
 
 TEST_F(crash_handler, logs_a_stack_overflow_of_another_thread) {
   EXPECT_EXIT(crash_in(overflow_worker_stack), ::testing::KilledBySignal(SIGSEGV), "thread=worker.*#100 jackdawd.0x");
+  EXPECT_EXIT(crash_in(overflow_shard_stack), ::testing::KilledBySignal(SIGSEGV), "#100 jackdawd.0x");
 }
 
 TEST_F(crash_handler, logs_a_failed_assertion_after_its_message) {
