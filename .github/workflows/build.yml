@@ -56,6 +56,12 @@ jobs:
           docker/build-image --tag "jackdaw:$version"
           packaging/smoke-test image "jackdaw:$version"
           docker save "jackdaw:$version" | gzip > "build/packages/jackdaw-$version-image-$ARCHITECTURE.tar.gz"
+      - name: Keep each unstripped jackdawd, to symbolize stack traces
+        run: |
+          name=build/packages/jackdawd-$(cmake/version number)-symbols
+          gzip < build/release/bin/jackdawd > "$name-packages-$ARCHITECTURE.gz"
+          docker/build-image --target build --tag jackdaw-build  # the cached stage that compiled the image's programs
+          docker run --rm jackdaw-build cat build/release/bin/jackdawd | gzip > "$name-container-$ARCHITECTURE.gz"
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ matrix.architecture }}
