@@ -1,5 +1,5 @@
 // The conditions of a search. They are data, so the time to test one is linear in the size of the record.
-// docs/operations/records.md defines the comparisons.
+// docs/reference/record-rules.md defines the comparisons.
 #pragma once
 
 #include <string>

@@ -49,7 +49,11 @@ bool resembles_number_or_time(std::string_view text) {
     return text.find_first_not_of(allowed) == std::string_view::npos;
   };
   if (text.find_first_of("0123456789") == std::string_view::npos) return false;
-  const bool ends_with_year = text.size() == 10 && text.find_last_of(".-") == 5 && text[2] == text[5];
+  const auto first = text.find_first_of(".-");
+  const auto last = text.find_last_of(".-");
+  const bool has_day_and_month = (first == 1 || first == 2) && (last == first + 2 || last == first + 3);
+  const auto year = has_day_and_month && text[first] == text[last] ? text.substr(last + 1) : std::string_view();
+  const bool ends_with_year = year.size() == 4 && (last == 5 || year.starts_with("19") || year.starts_with("20"));
   if (ends_with_year && has_only("0123456789.-")) return true;
   if (text.starts_with('-')) text.remove_prefix(1);
   const bool ends_with_group = text.size() > 4 && text[text.size() - 4] == ' ';

@@ -49,8 +49,8 @@ std::string connect_order(const std::string& payload) {
 }
 
 TEST(record_search, rejects_an_ambiguous_operand) {
-  for (const std::string operand :
-       {"1,000", "1,000.00", "1000,00", "$1000", "-1 000", "5\u20ac", "5 EUR", "01/02/2024", "01.02.2024", "1000."}) {
+  for (const std::string operand : {"1,000", "1,000.00", "1000,00", "$1000", "-1 000", "5\u20ac", "5 EUR", "01/02/2024",
+                                    "01.02.2024", "1.2.2024", "15.3.2024", "1-2-2024", "1000."}) {
     EXPECT_FALSE(parse_record_condition("value.amount > " + operand)) << operand;
     EXPECT_TRUE(parse_record_condition("value.amount = " + operand)) << operand;
   }
