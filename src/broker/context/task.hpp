@@ -1,5 +1,5 @@
 // Sequences that wait, written as coroutines. A task stays on the shard that began it, and is resumed by a callback: of
-// the environment, a timer, or another part of the shard. docs/development/internals.md has the rules, which tests/tidy
+// the environment, a timer, or another part of the shard. docs/development/threads.md has the rules, which tests/tidy
 // checks.
 #pragma once
 

@@ -1,5 +1,5 @@
 # Jackdaw-specific: a broker gives up a corrupt range of its replica that has no intact copy. See
-# docs/development/internals.md.
+# docs/development/replication.md.
 api discard_corrupt_records 20020
 versions 0
 flexible 0

@@ -33,12 +33,30 @@ replica::follower_log follower_steps::log_of(const partition& p) {
 
 // ---- roles
 
+namespace {
+
+// A fetch from the log end offset would skip the gap, although the leader may have records there. The controller does
+// not count on this replica, so it can fetch its last batch again.
+bool must_fetch_tail_again(const shard_context& shard, const partition& p) {
+  const offset end = p.notes().unverified_tail.end;
+  if (end != p.log().log_end_offset() || end <= p.high_watermark()) return false;
+  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
+  return state != nullptr && !state->isr.contains(shard.node_id()) && !state->elr.contains(shard.node_id());
+}
+
+}  // namespace
+
 void follower_steps::begin(partition& p, broker_id leader) {
   p.start_following(leader, ++last_role_);
   auto& corrupt_at = p.health().corrupt_at;
   if (corrupt_at && (*corrupt_at < p.log().local_log_start_offset() || *corrupt_at >= p.log().log_end_offset()))
     corrupt_at.reset();
-  if (corrupt_at) p.as_following()->core.damaged_from(*corrupt_at);
+  auto& core = p.as_following()->core;
+  if (corrupt_at) {
+    core.damaged_from(*corrupt_at);
+  } else if (must_fetch_tail_again(shard_, p)) {
+    core.damaged_from(std::max(p.notes().unverified_tail.first, p.log().local_log_start_offset()));
+  }
   resume_steps(p);
 }
 
@@ -334,7 +352,9 @@ namespace {
 
 log_truncation truncation_for(const partition& p, const replica::follower_step& step) {
   const bool restarts = step.what != step_kind::cut;
+  const bool is_tail = p.notes().unverified_tail.first == step.at;
   const auto* reason = p.health().corrupt_at ? "corrupt batch"
+                       : is_tail             ? "fetching the batch after a gap again"
                        : restarts            ? "restarting at the leader's log start offset"
                                              : "diverged from the leader";
   // Below the local start, the log becomes empty without waiting for the store, and the next fetch leads to a restart.

@@ -32,6 +32,7 @@ struct log_opening {
 
   result<std::unique_ptr<log::partition_log>> log = fail(errc::closed, "the log was not opened");
   log::recovery_report report;
+  offset gap_start = no_offset;  // of a gap before the last batch, unless a clean shutdown confirms that batch
   std::string orphan;  // path of a directory that had the partition's name, belongs to another topic and was put aside
   std::uint64_t orphan_bytes = 0;
 
