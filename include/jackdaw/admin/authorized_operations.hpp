@@ -15,6 +15,8 @@ namespace jackdaw::admin {
 using authorized_operations = std::map<std::string, std::vector<metadata::acl_operation>>;
 
 authorized_operations authorized_cluster_operations(net::client& client);
+// The broker logs a denial for each topic that the caller cannot describe.
+authorized_operations request_topic_operations(net::client& client, const std::vector<std::string>& names);
 
 // For a client inside a node. A resource has no entry if it does not exist or the caller cannot describe it. No request
 // names such a resource to an API that would log a denial.

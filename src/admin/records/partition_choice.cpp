@@ -3,9 +3,8 @@
 #include <boost/crc.hpp>
 #include <cmath>
 
+#include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/record_encoder.hpp"
-#include "jackdaw/metadata/acl_records.hpp"
-#include "jackdaw/protocol/messages/metadata.hpp"
 #include "jackdaw/protocol/murmur2.hpp"
 #include "record_requests.hpp"
 
@@ -46,30 +45,25 @@ bool add_sampled_keys(net::client& client, scan_request request, record_memory& 
 
 // A denied Fetch would leave a warning and an audit record for each write of a write-only principal.
 void require_read_permission(net::client& client, const std::string& name) {
-  protocol::metadata_request request;
-  request.allow_auto_topic_creation = false;
-  request.include_topic_authorized_operations = true;
-  request.topics.emplace().emplace_back().name = name;
-  const auto response = need(client.call<protocol::metadata_response>(request));
-  constexpr std::int32_t read_bit = 1 << static_cast<int>(metadata::acl_operation::read);
-  for (const auto& topic : response.body.topics) {
-    if (topic.topic_authorized_operations >= 0 && (topic.topic_authorized_operations & read_bit) == 0)
-      throw refused("topic '" + name + "'", protocol::error_code::topic_authorization_failed);
+  for (const auto& [topic, operations] : request_topic_operations(client, {name})) {
+    if (std::ranges::count(operations, metadata::acl_operation::read) == 0)
+      throw refused("topic '" + topic + "'", protocol::error_code::topic_authorization_failed);
   }
 }
 
 key_hash_check sample_key_hash(net::client& client, const std::string& name, record_memory& memory) {
   constexpr std::size_t newest_records = 100;
   constexpr std::size_t oldest_records = 20;
-  constexpr std::int64_t earliest_local_offset = -4;  // of ListOffsets
-  const auto count = static_cast<std::int32_t>(load_record_topic(client, name).partitions.size());
+  constexpr std::int64_t earliest_local_offset = -4;    // of ListOffsets
+  const auto& topic = load_record_topic(client, name);  // valid until the first scan
+  const auto count = static_cast<std::int32_t>(topic.partitions.size());
   if (count == 1) return {};
   require_read_permission(client, name);
-  sampled_keys keys;
-  const bool is_complete = add_sampled_keys(client, {.topic = name, .limit = newest_records}, memory, keys);
   // Old keys reveal that partitions were added. Partition 0 has always existed, and local records are cheap to read.
   const std::vector first{partition_id{0}};
-  const auto start = list_record_offsets(client, load_record_topic(client, name), first, earliest_local_offset, false);
+  const auto start = list_record_offsets(client, topic, first, earliest_local_offset, false);
+  sampled_keys keys;
+  const bool is_complete = add_sampled_keys(client, {.topic = name, .limit = newest_records}, memory, keys);
   if (const auto at = start.front().at; at != no_offset) {
     const scan_start oldest{record_order::oldest_first, at.value()};
     add_sampled_keys(client, {.topic = name, .start = oldest, .partitions = first, .limit = oldest_records}, memory,

@@ -56,7 +56,10 @@ authorized_operations authorized_cluster_operations(net::client& client) {
 }
 
 authorized_operations authorized_topic_operations(net::client& client, const std::set<std::string>& topics) {
-  const auto names = describable_resources(client, metadata::resource_type::topic, topics);
+  return request_topic_operations(client, describable_resources(client, metadata::resource_type::topic, topics));
+}
+
+authorized_operations request_topic_operations(net::client& client, const std::vector<std::string>& names) {
   if (names.empty()) return {};
   protocol::metadata_request request;
   request.allow_auto_topic_creation = false;
