@@ -101,9 +101,11 @@ bool network_transport::poll(milliseconds wait, int also_fd) {
   // Callbacks may open connections: those come in the next round.
   for (std::size_t i = 0, n = connections_.size(); i < n; ++i) {
     client_link& c = *connections_[i];
+    if (c.is_failed()) continue;
     c.on_time(now);
     c.flush();
-    if (!c.is_failed()) until = std::min(until, c.next_deadline());
+    // A failure has completed requests, so their callers must not wait any longer.
+    until = std::min(until, c.is_failed() ? now : c.next_deadline());
   }
   bool input = false;
   if (also_fd >= 0) {

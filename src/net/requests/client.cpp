@@ -11,7 +11,9 @@ namespace {
 constexpr milliseconds refresh_interval_min{100};
 constexpr milliseconds retry_pause{50};
 
-bool is_elsewhere_better(errc code) noexcept { return code == errc::closed || code == errc::unreachable; }
+bool is_elsewhere_better(errc code, bool may_be_sent) noexcept {
+  return code == errc::closed || code == errc::unreachable || (code == errc::timed_out && !may_be_sent);
+}
 
 error missing_topic(std::string_view name) {
   return fail(errc::not_found, "topic '" + std::string(name) + "' doesn't exist");
@@ -60,13 +62,20 @@ result<raw_reply> client::wait_for(const protocol::message_ref& request, broker_
   return wait_for(std::move(raw), to);
 }
 
-// With any broker, the next address is tried when one can't be reached.
+// With any broker, the next address is tried when one can't be reached. A timeout counts only if it precedes the
+// request, as in the handshake with a stalled broker: a broker may still execute a request that it has received.
 result<raw_reply> client::wait_for(raw_request request, broker_id to) {
+  bool may_be_sent = false;
+  auto encode = std::move(request.encode);
+  request.encode = [&](std::int16_t version, correlation_id id) {
+    may_be_sent = true;
+    return encode(version, id);
+  };
   error first{};
   const std::size_t tries = to == any_broker ? transport_->attempts_for_any_broker() : 1;
   for (std::size_t i = 0; i < tries; ++i) {
     auto reply = wait_once(request, to);
-    if (reply || !is_elsewhere_better(reply.error().code)) return reply;
+    if (reply || !is_elsewhere_better(reply.error().code, may_be_sent)) return reply;
     if (i == 0) first = reply.error();
   }
   return first;

@@ -109,5 +109,57 @@ TEST(client, rejects_a_response_out_of_order) {
   EXPECT_EQ(outcomes, (std::vector<std::string>{"0", "closed", "closed"}));
 }
 
+// Responds to ApiVersions, and then to one Metadata request unless `is_stalled`.
+void serve_metadata_once(testing::other_node& node, bool is_stalled) {
+  auto peer = node.accept();
+  const auto next_id = [&] { return testing::receive_request(peer).value_or(testing::peer_request{}).correlation_id; };
+  peer.send(testing::answer_to(next_id(), std::string("\0\x23\0\0\0\0", 6)));             // UNSUPPORTED_VERSION
+  peer.send(testing::answer_to(next_id(), std::string("\0\0\0\0\0\1\0\3\0\0\0\1", 12)));  // Metadata 0 to 1
+  const auto id = next_id();
+  if (!is_stalled) peer.send(testing::answer_to(id, std::string(12, '\0')));  // no brokers or topics
+  peer.at_end();
+}
+
+result<void> request_metadata_from(const testing::other_node& first, const testing::other_node& second) {
+  client_options options;
+  options.bootstrap = {{"127.0.0.1", first.port()}, {"127.0.0.1", second.port()}};
+  options.request_timeout = std::chrono::seconds(1);
+  return net::client(std::move(options)).refresh_metadata(std::nullopt);
+}
+
+TEST(client, tries_the_next_bootstrap_server_after_a_handshake_timeout) {
+  const testing::other_node stalled;  // the kernel completes the TCP handshake
+  testing::other_node running;
+  std::thread serving([&] { serve_metadata_once(running, false); });
+  const auto refreshed = request_metadata_from(stalled, running);
+  serving.join();
+  EXPECT_TRUE(refreshed) << refreshed.error().detail;
+}
+
+TEST(client, does_not_resend_a_request_after_a_timeout) {
+  testing::other_node stalled;
+  testing::other_node running;
+  std::thread first([&] { serve_metadata_once(stalled, true); });
+  std::thread second([&] { serve_metadata_once(running, false); });
+  const auto refreshed = request_metadata_from(stalled, running);
+  EXPECT_TRUE(!refreshed && refreshed.error().code == errc::timed_out);
+  // The second server responds only once, so this shows that it has not received the first request.
+  EXPECT_TRUE(request_metadata_from(running, stalled));
+  first.join();
+  second.join();
+}
+
+TEST(client, poll_returns_when_a_request_times_out) {
+  const testing::other_node stalled;
+  client_options options;
+  options.bootstrap = {{"127.0.0.1", stalled.port()}};
+  options.request_timeout = std::chrono::milliseconds(50);
+  net::client sender(std::move(options));
+  sender.refresh_metadata_later();
+  const auto start = net::client::clock::now();
+  while (!sender.is_idle()) sender.poll(std::chrono::seconds(20));
+  EXPECT_LT(net::client::clock::now() - start, std::chrono::seconds(20));
+}
+
 }  // namespace
 }  // namespace jackdaw::net
