@@ -175,11 +175,12 @@ void quorum::tell_of_stranger(broker_id leader) {
   const auto at = address_of(leader).value_or(peer_address{});
   shard_.log(
       log_level::error,
-      fmt::format("Rejected a quorum leader that lacks committed metadata (node={} address={}:{} local_end_offset={}). "
-                  "Its log does not continue this node's log: it was bootstrapped separately, restored from a backup, "
-                  "or separated by a quorum recovery. Keep the data of both nodes. Run `jackdaw quorum recover` to "
-                  "compare the logs, and see Quorum loss in docs/operations/disaster-recovery.md",
-                  leader.value(), at.host, at.port, raft_->last_index().value()));
+      fmt::format(
+          "Rejected a quorum leader that lacks committed metadata (node={} address={}:{} local_end_offset={}). "
+          "Its log does not continue this node's log: it was bootstrapped separately, restored from a copy of "
+          "the data directory, or separated by a quorum recovery. Keep the data of both nodes. Run "
+          "`jackdaw quorum recover` to compare the logs, and see Quorum loss in docs/operations/disaster-recovery.md",
+          leader.value(), at.host, at.port, raft_->last_index().value()));
 }
 
 // ---- other voters, another leader

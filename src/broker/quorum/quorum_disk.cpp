@@ -24,7 +24,7 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
     return jackdaw::fail(errc::corrupt,
                          fmt::format("{}, and there is no other voter. If other brokers exist, see Quorum loss in "
                                      "docs/operations/disaster-recovery.md. Otherwise, restore the directory from a "
-                                     "backup, or remove {} to continue "
+                                     "copy of the data directory, or remove {} to continue "
                                      "without the topics, configuration changes and committed offsets in those entries",
                                      what, log_->synced().path()));
   }

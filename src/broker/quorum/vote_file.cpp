@@ -81,7 +81,7 @@ result<stored_vote> read_vote(log::disk& d, const std::string& directory) {
     return fail(errc::corrupt,
                 path +
                     " is corrupt: replace its directory with an empty one if a majority of the voters is running "
-                    "elsewhere, or restore that directory from a backup");
+                    "elsewhere, or restore that directory from a copy of the data directory");
   if (d.exists(directory + partial_marker_name)) vote->state.is_partial = true;
   return *vote;
 }

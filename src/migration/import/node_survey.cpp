@@ -93,7 +93,7 @@ class node_surveyor {
       block("corrupt_metadata", read.error().detail,
             "If the other controllers have a quorum, move " + node_.metadata_log() +
                 " out of the data directory and start Kafka, which copies the log again. Otherwise, restore it from a "
-                "backup");
+                "copy of the data directory");
       return {};
     }
     kafka_ = std::move(*read);
@@ -175,7 +175,7 @@ class node_surveyor {
     partitions::report_paths(
         report_.found,
         {severity::blocker, "corrupt_internal_topic", "The only in-sync replicas of internal topics are unusable",
-         "Restore them from a backup, or " + repair},
+         "Restore them from a copy of the data directory, or " + repair},
         irreplaceable_);
     return {};
   }

@@ -55,8 +55,9 @@ result<std::vector<logged_epoch>> inspect_partition_logs(log::disk& d, const std
   }
   partitions::report_paths(found,
                            {severity::blocker, "corrupt_partition", "Logs are corrupt",
-                            "Restore them from a backup. If another replica is in sync, move these partition "
-                            "directories out of log.dirs instead, and run Kafka until it has replicated them again"},
+                            "Restore them from a copy of the data directory. If another replica is in sync, move "
+                            "these partition directories out of log.dirs instead, and run Kafka until it has "
+                            "replicated them again"},
                            corrupt);
   return epochs;
 }

@@ -166,7 +166,8 @@ class legacy_planner {
     report_paths(plan_.found,
                  {severity::blocker, "legacy_messages", "Segments with message format v0 or v1 cannot be converted",
                   "If Kafka was killed, start it so that it recovers the logs, and then stop it. Otherwise, restore "
-                  "them from a backup or another replica, or delete these records with kafka-delete-records"},
+                  "them from a copy of the data directory or another replica, or delete these records with "
+                  "kafka-delete-records"},
                  corrupt_);
     report_paths(
         plan_.found,
