@@ -1,9 +1,11 @@
 // jackdaw config describe|set|unset
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>
 
+#include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/settings.hpp"
 #include "jackdaw/base/config.hpp"
@@ -79,6 +81,22 @@ void check_spelling(const resource& of, const std::vector<config_change>& change
   }
 }
 
+// Empty if the caller lacks the permission to find out, because the brokers would log each denial.
+std::vector<std::int32_t> brokers_without_object_store(net::client& client) {
+  constexpr const char* key = "remote.log.storage.system.enable";
+  auto permissions = admin::authorized_cluster_operations(client);
+  const auto& on_cluster = permissions[std::string(metadata::cluster_resource)];
+  if (std::ranges::count(on_cluster, metadata::acl_operation::describe_configs) == 0) return {};
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  std::set<broker_id> brokers;
+  for (const auto& broker : client.metadata().brokers()) brokers.insert(broker.id);
+  std::vector<std::int32_t> found;
+  for (auto& [id, values] : admin::read_broker_configs(client, brokers, {key})) {
+    if (values && (*values)[key].text == "false") found.push_back(id.value());
+  }
+  return found;
+}
+
 void change(context& ctx, const change_configs_options& o, bool is_unset) {
   auto of = parse_resource(o.type, o.name);
   const std::vector<std::string> none;
@@ -102,6 +120,17 @@ void add_change(command verb, change_configs_options& o, const char* help) {
 
 }  // namespace
 
+void warn_of_backup_without_store(net::client& client, std::string_view key, std::string_view value) {
+  if ((key != "jackdaw.remote.backup" && key != "jackdaw.log.remote.backup") || value == "none") return;
+  // The change has succeeded, so a failed check must not fail the command.
+  const auto brokers = attempt([&] { return brokers_without_object_store(client); });
+  if (!brokers || brokers->empty()) return;
+  fmt::print(stderr,
+             "Warning: brokers without an object store upload no backups (broker IDs: {}). Set "
+             "jackdaw.remote.storage.url in their configuration files, and restart them.\n",
+             fmt::join(*brokers, ", "));
+}
+
 void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
                                 bool validate_only, bool is_confirmed) {
   const auto warnings =
@@ -110,6 +139,9 @@ void confirm_and_change_configs(context& ctx, const resource& of, const std::vec
   if (!warnings.empty() && !validate_only && !is_confirmed && !confirm("Change " + of.describe() + '?').value_or(false))
     throw failure{exit_status::failed, "cancelled; nothing was changed"};
   change_configs(ctx.client(), of, changes, validate_only);
+  for (const auto& c : changes) {
+    if (c.operation == config_operation::set) warn_of_backup_without_store(ctx.client(), c.name, c.value);
+  }
 }
 
 void add_config(command app, context& ctx) {

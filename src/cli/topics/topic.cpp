@@ -53,7 +53,8 @@ void create(context& ctx, const create_options& o) {
   topic_layout layout{o.partitions, o.replicas};
   for (const auto& text : o.configs) layout.configs.push_back(need(parse_setting(text)));
   const auto answered = create_topics(client, o.names, layout, o.validate_only);
-  return report_created(ctx, o, answered.body);
+  report_created(ctx, o, answered.body);
+  for (const auto& [key, value] : layout.configs) warn_of_backup_without_store(client, key, value);
 }
 
 struct delete_topics_options {

@@ -14,5 +14,7 @@ void add_topic_restore(command noun, context& ctx);
 // On a terminal, first shows how the changes can lose records and asks for confirmation.
 void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
                                 bool validate_only, bool is_confirmed);
+// Brokers accept a config that selects topics for backup even if they have no object store.
+void warn_of_backup_without_store(net::client& client, std::string_view key, std::string_view value);
 
 }  // namespace jackdaw::cli
