@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include "jackdaw/admin/links.hpp"
 #include "jackdaw/admin/log_story.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 
@@ -29,6 +30,13 @@ broker_id find_leader(net::client& client, const std::string& topic, partition_i
     throw failure{failure_kind::not_found, "unknown partition " + name, "see: jackdaw topic describe " + topic};
   if (known->leader.value() >= 0) return known->leader;
   throw failure{failure_kind::failed, name + " has no leader", "select a replica with --broker"};
+}
+
+bool is_read_only_mirror(net::client& client, const std::string& topic) {
+  const auto listing = attempt([&] { return describe_links(client, std::nullopt, link::detail_level::metadata); });
+  return listing && std::ranges::any_of(listing->mirrors, [&](const auto& mirror) {
+           return mirror.topic == topic && mirror.state != metadata::mirror_state::promoted;
+         });
 }
 
 net::answer<protocol::log_outlook> read_log_outlook(net::client& client, const std::string& topic,

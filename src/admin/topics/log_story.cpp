@@ -95,7 +95,7 @@ std::string describe_tiers(const outlook& o) {
   return out;
 }
 
-std::string tell_deletion(const outlook& o) {
+std::string tell_deletion(const outlook& o, bool is_mirror) {
   if (o.tiered.local_start_offset >= 0) return describe_tiers(o);
   if (!o.deletes) return "  retention does not apply: cleanup.policy does not include delete\n";
   if (o.oldest_end_offset < 0) return "  no segments to delete\n";
@@ -104,13 +104,14 @@ std::string tell_deletion(const outlook& o) {
   if (o.oldest_end_offset > o.high_watermark)
     return "  " + oldest + " is retained until all in-sync replicas have it: the high watermark is " +
            std::to_string(o.high_watermark) + '\n';
+  const std::string deleted = "  " + oldest + (is_mirror ? " can be deleted " : " will be deleted ");
   const std::int64_t left = o.size_bytes - o.oldest_size_bytes;
   if (o.retention_bytes >= 0 && left >= o.retention_bytes)
-    return "  " + oldest + " will be deleted at the next retention check: without it the log still has " + bytes(left) +
+    return deleted + "at the next retention check: without it the log still has " + bytes(left) +
            ", and retention.bytes is " + bytes(o.retention_bytes) + '\n';
   std::string out;
   if (o.oldest_goes_at_ms >= 0) {
-    out += "  " + oldest + " will be deleted " +
+    out += deleted +
            (o.oldest_goes_at_ms <= o.asked_at_ms ? "at the next retention check"
                                                  : when(o.oldest_goes_at_ms, o.asked_at_ms)) +
            ": its largest timestamp is " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
@@ -120,6 +121,14 @@ std::string tell_deletion(const outlook& o) {
     out += "  size-based retention starts after another " + bytes(o.retention_bytes - left) + ": retention.bytes is " +
            bytes(o.retention_bytes) + '\n';
   return out.empty() ? "  retention is unlimited: retention.ms and retention.bytes are -1\n" : out;
+}
+
+// The broker reports unlimited retention for an unprotected mirror, so a limit implies deletion protection.
+std::string describe_mirror_deletion(const outlook& o) {
+  if (o.retention_ms < 0 && o.retention_bytes < 0)
+    return "  unless it has deletion protection, this mirror deletes the records that its source has deleted\n";
+  return "  this protected mirror deletes a record only when its source has deleted it and its own retention has "
+         "passed\n";
 }
 
 std::string tell_bound(const outlook& o) {
@@ -156,6 +165,11 @@ std::string tell_compaction(const outlook& o) {
          " after their first compaction (delete.retention.ms)\n";
 }
 
+std::string describe_cleanup(const outlook& o, bool is_mirror) {
+  return tell_active(o) + tell_deletion(o, is_mirror) + (is_mirror && o.deletes ? describe_mirror_deletion(o) : "") +
+         tell_compaction(o);
+}
+
 }  // namespace
 
 std::string format_long_duration(std::int64_t ms) {
@@ -175,12 +189,12 @@ std::string format_long_duration(std::int64_t ms) {
   return "0 ms";
 }
 
-std::string tell(std::string_view partition, const outlook& o) {
+std::string tell(std::string_view partition, const outlook& o, bool is_mirror) {
   return std::string(partition) + ": offsets " + std::to_string(o.log_start_offset) + " to " +
          std::to_string(o.log_end_offset) + (o.tiered.local_start_offset < 0 ? " in " : " with ") +
          counted(static_cast<std::uint64_t>(o.segment_count),
                  o.tiered.local_start_offset < 0 ? "segment" : "local segment") +
-         ", " + bytes(o.size_bytes) + '\n' + tell_active(o) + tell_deletion(o) + tell_compaction(o);
+         ", " + bytes(o.size_bytes) + '\n' + describe_cleanup(o, is_mirror);
 }
 
 double dirty_ratio(const outlook& o) {
@@ -188,8 +202,8 @@ double dirty_ratio(const outlook& o) {
   return all == 0 ? 0 : static_cast<double>(o.dirty_bytes) / all;
 }
 
-std::vector<std::string> retention_sentences(const outlook& o) {
-  std::istringstream text(tell_active(o) + tell_deletion(o) + tell_compaction(o));
+std::vector<std::string> retention_sentences(const outlook& o, bool is_mirror) {
+  std::istringstream text(describe_cleanup(o, is_mirror));
   std::vector<std::string> out;
   for (std::string line; std::getline(text >> std::ws, line);) out.push_back(line);
   return out;

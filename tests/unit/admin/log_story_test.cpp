@@ -71,6 +71,18 @@ TEST(log_story, says_what_keeps_records_from_being_deleted) {
   EXPECT_TRUE(says(o, "cleanup.policy does not include delete"));
 }
 
+TEST(log_story, deletion_in_a_mirror_depends_on_its_source) {
+  auto o = sample_log();
+  const auto mirror_says = [&](std::string_view text) { return tell("t-0", o, true).find(text) != std::string::npos; };
+  EXPECT_TRUE(mirror_says("can be deleted 2024-05-07"));
+  EXPECT_TRUE(mirror_says("only when its source has deleted it and its own retention has passed"));
+  EXPECT_FALSE(says(o, "mirror"));
+  o.retention_bytes = 3 << 20;
+  EXPECT_TRUE(mirror_says("can be deleted at the next retention check"));
+  o.retention_ms = o.retention_bytes = o.oldest_goes_at_ms = -1;
+  EXPECT_TRUE(mirror_says("unless it has deletion protection, this mirror deletes the records that its source"));
+}
+
 TEST(log_story, says_what_is_compacted_and_what_waits_for_what) {
   auto o = compacted_log();
   EXPECT_TRUE(says(o, "compacted up to offset 300\n"));
