@@ -57,15 +57,6 @@ void connect_report_context(context& copy, const context& ctx, std::chrono::mill
   copy.client();
 }
 
-// After a timeout, the client moves to the next bootstrap server, but does not repeat the request.
-void run_report_section(report_section section, const report_source& from) {
-  for (auto untried = from.client.options().bootstrap.size(); untried > 1; --untried) {
-    const auto refreshed = from.client.refresh_metadata(std::vector<std::string>{});
-    if (refreshed || refreshed.error().code != errc::timed_out) break;
-  }
-  section(from);
-}
-
 // An error's text can quote a credential, so the archive gets only its kind.
 std::string reported_cause(const failure& why) {
   if (why.code != protocol::error_code::none) return std::string(name_of(why.code));
@@ -124,7 +115,7 @@ void write_bug_report(context& ctx, const bug_report_options& o) {
   std::vector<std::future<void>> tasks;
   for (std::size_t i = 0; i < sections.size(); ++i) {
     const report_source from{contexts[i].client(), metrics, collected};
-    tasks.push_back(std::async(std::launch::async, run_report_section, sections[i], from));
+    tasks.push_back(std::async(std::launch::async, sections[i], from));
   }
   const bool is_finished = std::ranges::all_of(
       tasks, [deadline](const auto& task) { return task.wait_until(deadline) == std::future_status::ready; });
