@@ -84,6 +84,15 @@ class CommandLine(unittest.TestCase):
         self.assertIn(b'Warning: retention.ms: records older than', os.read(keyboard, 65536))
         self.assertNotIn('Warning', self.jackdaw('topic', 'alter', self.name, '--set', 'retention.ms=4000')[1])
 
+    def test_selecting_backups_without_an_object_store_warns(self):
+        warning = 'brokers without an object store upload no backups'
+        self.assertIn(warning, self.jackdaw('topic', 'create', self.name, '-c', 'jackdaw.remote.backup=all')[1])
+        self.assertIn(warning, self.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.log.remote.backup=compacted')[1])
+        self.assertNotIn(warning, self.jackdaw('topic', 'alter', self.name, '--set', 'jackdaw.remote.backup=none')[1])
+        self.jackdaw('config', 'unset', 'broker', 'default', 'jackdaw.log.remote.backup')
+        _, error = self.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.remote.storage.url=file:///b', status=FAILED)
+        self.assertIn('Cannot update these configs dynamically', error)
+
     def test_a_protected_topic_keeps_its_records(self) -> None:
         self.topic_with(['kept'])
         self.jackdaw('config', 'set', 'topic', self.name, 'jackdaw.deletion.protection=true')

@@ -52,6 +52,7 @@ class Skips(LinkTest):
         self.assert_mirrored(source, target, 'expired')
         time.sleep(0.3)   # several rounds of retention
         self.assertEqual(target.bounds('expired'), (0, 5), 'the source still has these records')
+        self.assertIn('only when its source has deleted it', target.run('log', 'explain', 'expired-0').stdout)
         source.delete_records('expired', 5)
         self.wait_for(target, lambda: target.bounds('expired'), (5, 5))
         target.stop()
