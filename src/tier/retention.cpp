@@ -112,6 +112,22 @@ expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path&
   return plan;
 }
 
+segment_totals expired_by(const metadata::remote_log& remote, const metadata::advance_start& change) noexcept {
+  segment_totals expired{change.expired_bytes - remote.expired_bytes,
+                         change.expired_segments - remote.expired_segments};
+  for (const auto& range : remote.ranges) {
+    if (range.end > change.start) break;
+    expired.bytes += range.size_bytes;
+    expired.segments += range.segment_count;
+  }
+  return expired.segments > 0 ? expired : segment_totals{};
+}
+
+segment_totals expired_between(const metadata::remote_log& before, const metadata::remote_log& after) noexcept {
+  if (!has_expired_objects(after)) return {};
+  return expired_by(before, {after.start, {}, after.expired_bytes, after.expired_segments});
+}
+
 bool has_expired_objects(const metadata::remote_log& remote) noexcept {
   const bool starts_in_segment = !remote.ranges.empty() && remote.ranges.front().level == 0;
   return remote.deleted_to < (starts_in_segment ? remote.ranges.front().base : remote.start);

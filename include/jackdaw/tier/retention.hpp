@@ -40,6 +40,17 @@ offset required_start(const metadata::remote_log& remote, const local_view& loca
 expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path& manifests, const local_view& local,
                         const topic_config& config);
 
+struct segment_totals {
+  std::int64_t bytes = 0;
+  std::int64_t segments = 0;
+  bool operator==(const segment_totals&) const = default;
+};
+
+// The segments that `change` expires. Those in a partly expired manifest count only if `change` has their totals.
+segment_totals expired_by(const metadata::remote_log& remote, const metadata::advance_start& change) noexcept;
+// The segments that expired between two images, and whose objects are not deleted yet.
+segment_totals expired_between(const metadata::remote_log& before, const metadata::remote_log& after) noexcept;
+
 // Whether objects may have expired since `deleted_to`. A start that moves inside one segment expires none.
 bool has_expired_objects(const metadata::remote_log& remote) noexcept;
 

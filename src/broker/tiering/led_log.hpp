@@ -36,11 +36,6 @@ struct pending_upload {
   std::string last_error;
 };
 
-struct segment_totals {
-  std::int64_t bytes = 0;
-  std::int64_t segments = 0;
-};
-
 struct led_log {
   led_log(shard_context& owner, partition_store& logs, remote_commits& controller)
       : shard(owner), partitions(logs), commits(controller) {}
@@ -83,7 +78,7 @@ struct led_log {
   tier::manifest_path manifests;
   time_point next_retention = time_point::min();
   time_point next_transfer = time_point::min();
-  segment_totals undeleted;  // expired in this leader epoch
+  tier::segment_totals undeleted;  // expired in this leader epoch
   offset inherited_deleted_to{0};
   std::size_t roots_when_queued = 0;  // 0 unless this leader has queued a deletion since the last move
   offset marked_start{0};  // a retry of the commit must not store a start mark again, because the topic may be deleted

@@ -81,6 +81,7 @@ void track_pending_age(led_log& led, std::span<const log::local_segment> eligibl
 
 void remote_leaders::apply(const metadata::delta& change) {
   if (is_stopped_) return;
+  count_expired(change);
   const auto& image = *shard_.image;
   const auto is_of_broker = [](const auto& c) { return c.type == metadata::config_resource::broker; };
   if (!std::exchange(has_started_, true) || change.remote_roots || std::ranges::any_of(change.configs, is_of_broker)) {
@@ -93,6 +94,19 @@ void remote_leaders::apply(const metadata::delta& change) {
   }
   for (const auto& [topic, partition] : change.allocated_partitions) update_partition({topic, partition});
   for (const auto& [topic, partition] : change.remote_logs) check_soon({topic, partition});
+}
+
+// A deletion can start as soon as the image has the new start, which can be before the commit returns.
+void remote_leaders::count_expired(const metadata::delta& change) {
+  for (const auto& [topic, partition] : change.remote_logs) {
+    const auto found = led_.find({topic, partition});
+    if (found == led_.end()) continue;
+    auto& led = *found->second;
+    const auto& before = metadata::log_or_empty(change.before->find_remote_log(topic, partition));
+    const auto expired = tier::expired_between(before, led.remote());
+    led.undeleted.bytes += expired.bytes;
+    led.undeleted.segments += expired.segments;
+  }
 }
 
 void remote_leaders::update_topic(const metadata::topic* topic) {

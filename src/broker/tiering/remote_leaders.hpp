@@ -28,6 +28,7 @@ class remote_leaders {
   bool may_use_store() const;
 
  private:
+  void count_expired(const metadata::delta& change);
   void update_topic(const metadata::topic* topic);
   void update_partition(const partition_key& key);
 

@@ -120,23 +120,13 @@ task<bool> follower_has_offset(led_log* led, broker_id follower, offset wanted) 
 
 task<result<void>> commit_expiry(led_log* led, metadata::advance_start change, const char* reason) {
   const auto old_start = led->remote().start;
-  segment_totals expired{change.expired_bytes - led->remote().expired_bytes,
-                         change.expired_segments - led->remote().expired_segments};
-  for (const auto& range : led->remote().ranges) {
-    if (range.end > change.start) break;
-    expired.bytes += range.size_bytes;
-    expired.segments += range.segment_count;
-  }
+  const auto expired = tier::expired_by(led->remote(), change);
   const auto outcome = co_await led->commit(change);
   if (outcome != commit_outcome::committed || expired.segments <= 0) co_return result_of_commit(outcome);
   led->shard.log(
       log_level::info,
       fmt::format("Remote segments expired ({} reason={} segments={} bytes={} old_start_offset={} new_start_offset={})",
                   led->subject, reason, expired.segments, expired.bytes, old_start.value(), change.start.value()));
-  if (tier::has_expired_objects(led->remote())) {
-    led->undeleted.bytes += expired.bytes;
-    led->undeleted.segments += expired.segments;
-  }
   co_return result_of_commit(outcome);
 }
 

@@ -67,6 +67,30 @@ TEST_F(total_retention, expires_single_segments_in_manifests_and_reads_each_once
   EXPECT_EQ(store.calls[testing::store_call::get], 19);
 }
 
+TEST_F(total_retention, consecutive_images_count_each_expired_segment_once) {
+  commit_segments(40);  // the oldest are in manifests
+  for (std::int64_t segments = 2; segments <= 40; segments += 2) {
+    const auto before = remote;
+    expire_timestamps_up_to(10 * segments);
+    ASSERT_EQ(settle(), 10 * segments);
+    ASSERT_EQ(expired_between(before, remote), (segment_totals{200, 2})) << segments;
+    ASSERT_EQ(expired_between(remote, remote), segment_totals{});
+  }
+}
+
+TEST_F(total_retention, a_new_start_counts_only_whole_segments_that_are_not_deleted) {
+  commit_segments(4);
+  const auto before = remote;
+  local.source_start = offset{5};
+  ASSERT_EQ(settle(), 5);
+  EXPECT_EQ(expired_between(before, remote), segment_totals{});
+  local.source_start = offset{25};
+  ASSERT_EQ(settle(), 25);
+  EXPECT_EQ(expired_between(before, remote), (segment_totals{200, 2}));
+  remote.deleted_to = remote.start;
+  EXPECT_EQ(expired_between(before, remote), segment_totals{});
+}
+
 TEST_F(total_retention, reads_no_manifest_if_nothing_can_expire) {
   commit_segments(40);
   config.retention_bytes = 4001;
