@@ -14,13 +14,17 @@ struct backup_removal_planner {
     backup_object parsed;
     object_info info;
   };
+  struct range_mark {
+    backup_object parsed;
+    queued_deletion entry;
+  };
 
   object_store& store;
   log_location where;
   const backup_deletion& deletion;
   const backup_removal_rules& rules;
   std::vector<listed_object> objects{};
-  std::vector<queued_deletion> range_marks{};
+  std::vector<range_mark> range_marks{};
   std::optional<backup_object> last_expired{};
   std::string unexpired_chain{};
   std::optional<deletion_wait> previous_wait{};  // if the previous object was marked
@@ -40,18 +44,11 @@ struct backup_removal_planner {
     if (!parsed) return true;
     if (parsed->is_keep_mark) out.kept_chains.insert(parsed->chain);
     if (parsed->is_range_mark) {
-      range_marks.push_back(entry_for(*parsed, deletion_wait::grace));
+      range_marks.push_back({*parsed, entry_for(*parsed, deletion_wait::grace)});
     } else {
       objects.push_back({std::move(*parsed), object});
     }
     return true;
-  }
-
-  queued_deletion* mark_of(const backup_object& object) {
-    const auto mark = std::ranges::find_if(range_marks, [&](const queued_deletion& one) {
-      return one.chain == object.chain && object.name.end > one.base && object.name.end <= one.end;
-    });
-    return mark != range_marks.end() ? &*mark : nullptr;
   }
 
   // An index precedes its .log object. Without a readable index, the timestamps are unknown.
@@ -84,9 +81,9 @@ struct backup_removal_planner {
     const auto& parsed = object.parsed;
     const auto size_bytes = static_cast<std::int64_t>(object.info.size_bytes);
     const auto previous = std::exchange(previous_wait, std::nullopt);
-    auto* mark = mark_of(parsed);
-    if (mark != nullptr) mark->size_bytes += size_bytes;
-    if (mark != nullptr || !deletion.selects(parsed, rules.own_epoch)) return {};
+    const auto mark = std::ranges::find_if(range_marks, [&](const auto& one) { return one.parsed.covers(parsed); });
+    if (mark != range_marks.end()) mark->entry.size_bytes += size_bytes;
+    if (mark != range_marks.end() || !deletion.selects(parsed, rules.own_epoch)) return {};
     const auto wait = wait_for(object);
     if (!wait) return wait.error();
     // A keep mark is deleted after the range marks that replace it are stored.
@@ -116,7 +113,8 @@ result<backup_removal> plan_backup_removal(object_store& store, const log_locati
   if (planner.range_marks.empty()) return std::move(planner.out);
   const auto queued = list_queued_ranges(store, where);
   if (!queued) return queued.error();
-  for (auto& mark : planner.range_marks) {
+  for (auto& one : planner.range_marks) {
+    auto& mark = one.entry;
     const auto is_its_entry = [&mark](const queued_deletion& entry) {
       return entry.chain == mark.chain && entry.base == mark.base && entry.end == mark.end;
     };
