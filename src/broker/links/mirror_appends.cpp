@@ -72,7 +72,8 @@ link::mirror_outcome mirror_appends::append(const partition_key& key, const link
   const bool applies = is_mirroring && p->may_start(operation::append) && p->log().log_end_offset() == write.from;
   const bool is_appended = applies && (write.batches.empty() || append_mirrored(*p, write, outcome.problem));
   if (is_appended) advance_log_start(*p, write.wanted_log_start());
-  if (is_appended) {
+  // Only a protected mirror needs the offset. Once stored, it stays current, because protection can be enabled again.
+  if (is_appended && (write.keep_from || p->find_attachment<source_progress>() != nullptr)) {
     auto& known = p->attachment<source_progress>();
     known.fork_epoch = applied_fork_epoch(*p);
     known.log_start = write.source_log_start;

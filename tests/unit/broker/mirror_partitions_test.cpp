@@ -193,6 +193,20 @@ TEST_P(mirror_partitions, skip_after_protected_records_only_when_all_followers_h
   expect_everywhere({"0/3:a", "10/3:b"});
 }
 
+TEST_P(mirror_partitions, track_the_log_start_of_the_source_once_they_are_protected) {
+  ASSERT_NO_FATAL_FAILURE(start_mirror());
+  for (int i = 0; i < 3; ++i) copy(n1, source_batch(i, 3, "a"));
+  ASSERT_TRUE(reaches(3));
+  EXPECT_EQ(copy(n1, {}, 1).position.value().source_log_start, offset{0});
+  EXPECT_EQ(at(n1)->limits().retention_below, offset{1});
+  keep_from = offset{0};
+  EXPECT_EQ(copy(n1, {}, 2).position.value().log_start, offset{1});
+  change_mirror({}, 2000);
+  EXPECT_EQ(at(n1)->limits().retention_below, offset{2}) << "also in the next leader epoch";
+  keep_from.reset();
+  EXPECT_EQ(copy(n1, {}, 3).position.value().source_log_start, offset{3});
+}
+
 TEST_P(mirror_partitions, reject_writes_until_the_promotion_and_keep_their_order) {
   ASSERT_NO_FATAL_FAILURE(start_mirror());
   copy(n1, source_batch(0, 3, "a", from_producer(7, 0, 0)));
