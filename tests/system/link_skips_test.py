@@ -2,7 +2,6 @@
 """A link continues, and reports its true state, when the source deletes records first, throttles or redirects it."""
 import tempfile
 import threading
-import time
 import unittest
 
 import tiered
@@ -35,7 +34,7 @@ class Skips(LinkTest):
         self.assertEqual((target.values(topic), target.state(topic)), (source.values(topic), 'mirroring'))
 
     def test_protected_mirror_ignores_deletions_at_the_source_and_applies_its_own_retention(self):
-        eager = ('log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0')
+        eager = ('log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0', 'jackdaw.shards=1')
         source, target = self.start('log.initial.task.delay.ms=3600000'), self.start(*eager)
         target.run('config', 'set', 'broker', 'default', 'jackdaw.log.deletion.protection=true')
         topics, kept = ('orders', 'promoted', 'app-repartition'), numbers(2, 10) + numbers(20, 30)
@@ -50,7 +49,10 @@ class Skips(LinkTest):
         for topic in topics:
             self.assert_mirrored(source, target, topic)
         self.assert_mirrored(source, target, 'expired')
-        time.sleep(0.3)   # several rounds of retention
+        # The retention check that empties this topic also covers the mirror, because both are on one shard.
+        target.create('local', retention_ms=60_000)
+        target.write('local', numbers(5), timestamp_ms=now_ms() - 3_600_000)
+        self.wait_for(target, lambda: target.bounds('local'), (5, 5))
         self.assertEqual(target.bounds('expired'), (0, 5), 'the source still has these records')
         source.delete_records('expired', 5)
         self.wait_for(target, lambda: target.bounds('expired'), (5, 5))
