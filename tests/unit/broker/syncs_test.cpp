@@ -1,5 +1,6 @@
 // Syncs of partitions: beside each other as far as there are workers, and none for nothing.
 #include "broker_fixture.hpp"
+#include "entry/shard_state.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 
 namespace jackdaw::testing {
@@ -88,6 +89,33 @@ TEST_F(syncs, that_fail_are_nothing_to_other_partitions) {
               p == 1 ? error_code::kafka_storage_error : error_code::none);
   }
   b.release_workers();
+}
+
+TEST_F(syncs, that_fail_during_maintenance_start_one_recovery) {
+  test_broker b(1);
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
+  const broker::partition_key key{topic_id_of(b, "t"), partition_id{0}};
+  const auto maintain = [&](auto change) {
+    auto* p = b.state(0).partitions.find_open(key);
+    ASSERT_NE(p, nullptr);
+    p->maintain(change);
+    b.run();
+  };
+  int attempts = 0;
+  b.disk->set_fault_hook([&attempts](disk_operation what, const std::string& path) -> std::optional<errc> {
+    if (what != disk_operation::sync_directory || path != "/data/t-0") return std::nullopt;
+    ++attempts;
+    return errc::io;
+  });
+  maintain([](log::partition_log& log) { log.flush_failed(log.prepare_flush(), error{errc::io, "injected"}); });
+  EXPECT_GT(std::exchange(attempts, 0), 0);
+  maintain([](log::partition_log& log) { EXPECT_TRUE(log.needs_repair()); });
+  EXPECT_EQ(attempts, 0) << "the first recovery is in its backoff";
+  b.disk->set_fault_hook(nullptr);
+  b.advance(1000);
+  EXPECT_EQ(produce(b, "t", 0, {"second"}).error_code, error_code::none);
+  EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"0:first", "1:second"}));
 }
 
 TEST_F(syncs, of_each_disk_have_workers_of_their_own) {
