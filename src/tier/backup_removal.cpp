@@ -101,6 +101,14 @@ struct backup_removal_planner {
 
 }  // namespace
 
+void backup_removal_rules::set_retention(const log::log_config& config, std::uint64_t log_bytes) noexcept {
+  // A mirror keeps records beyond its retention, so that explains no log start offset.
+  const bool expires = config.cleanup_delete && !config.is_mirror;
+  retention_ms = expires ? config.retention_ms : -1;
+  exceeds_retention_bytes =
+      expires && config.retention_bytes >= 0 && log_bytes >= static_cast<std::uint64_t>(config.retention_bytes);
+}
+
 result<backup_removal> plan_backup_removal(object_store& store, const log_location& where,
                                            const backup_deletion& deletion, const backup_removal_rules& rules) {
   backup_removal_planner planner{store, where, deletion, rules};

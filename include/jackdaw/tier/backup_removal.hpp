@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/log/log_config.hpp"
 #include "jackdaw/tier/backup_state.hpp"
 #include "jackdaw/tier/deletion_queue.hpp"
 
@@ -20,6 +21,9 @@ struct backup_removal_rules {
   bool exceeds_retention_bytes = false;  // so retention would have deleted all records below the log start offset
   timestamp_ms now{};                    // for retention
   bool has_undo_period = false;
+
+  // Sets the two retention fields for a log of this size.
+  void set_retention(const log::log_config& config, std::uint64_t log_bytes) noexcept;
 };
 
 // To be applied in the order of the fields. An entry without its mark could later match a newer mark.

@@ -11,16 +11,12 @@ namespace jackdaw::broker {
 namespace {
 
 tier::backup_removal_rules removal_rules_of(const led_backup& led, const partition& p) {
-  const auto& config = p.log().config();
-  // A mirror keeps records beyond its retention, so that explains no log start offset.
-  const bool expires = config.cleanup_delete && !config.is_mirror;
-  return {.own_epoch = led.epoch,
-          .first_start = std::max(led.first_start, p.missing_before()),
-          .retention_ms = expires ? config.retention_ms : -1,
-          .exceeds_retention_bytes = expires && config.retention_bytes >= 0 &&
-                                     p.log().size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes),
-          .now = led.shard.now.wall,
-          .has_undo_period = deletion_schedule_of(led.shard).has_undo_period()};
+  tier::backup_removal_rules rules{.own_epoch = led.epoch,
+                                   .first_start = std::max(led.first_start, p.missing_before()),
+                                   .now = led.shard.now.wall,
+                                   .has_undo_period = deletion_schedule_of(led.shard).has_undo_period()};
+  rules.set_retention(p.log().config(), p.log().size_bytes());
+  return rules;
 }
 
 // A leader cannot tell its predecessor's DeleteRecords from its predecessor's loss, so a warning needs other evidence.

@@ -242,6 +242,29 @@ TEST_F(backups, unexplained_log_start_keeps_objects_and_continues_the_chain) {
   EXPECT_EQ(delete_due(rules), (backup_ends{20, 30, 70}));  // although their chain is replaced
 }
 
+TEST_F(backups, retention_of_a_protected_mirror_does_not_skip_the_grace_period) {
+  for (const std::int64_t end : {10, 20, 30}) back_up(end);
+  log::log_config by_time;
+  by_time.retention_ms = 1;
+  log::log_config by_size;
+  by_size.retention_bytes = 1;
+  for (auto config : {by_time, by_size}) {
+    backup_removal_rules rules{.own_epoch = own_epoch, .first_start = offset{20}, .now = {100}};
+    rules.set_retention(config, 1);
+    const auto expired = plan_backup_removal(store, where, {offset{20}}, rules).value();
+    EXPECT_EQ(expired.objects.size(), 4U);  // two segments and their indexes
+    EXPECT_TRUE(expired.to_mark.empty());
+
+    config.is_mirror = true;
+    rules.set_retention(config, 1);
+    const auto kept = plan_backup_removal(store, where, {offset{20}}, rules).value();
+    EXPECT_TRUE(kept.objects.empty());
+    ASSERT_EQ(kept.to_mark.size(), 1U);
+    EXPECT_EQ(kept.to_mark[0].wait, deletion_wait::grace);
+    EXPECT_EQ(kept.to_mark[0].end, offset{20});
+  }
+}
+
 TEST_F(backups, kept_chain_is_queued_for_the_grace_period_once_it_is_replaced) {
   const auto chain = back_up(10);
   back_up(20);
