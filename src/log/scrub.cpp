@@ -6,6 +6,7 @@
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_upkeep.hpp"
+#include "repair/epoch_check.hpp"
 #include "repair/expected_aborts.hpp"
 #include "txn_index.hpp"
 
@@ -111,6 +112,7 @@ class scrub_step::scan {
     offset base;
     offset next;
     std::uint32_t crc = 0;
+    leader_epoch epoch;
   };
 
   bool has_corrupt_txn_index() const {
@@ -133,7 +135,7 @@ class scrub_step::scan {
     if (header.last_offset_delta() < 0 || header.last_offset() >= step_.segment_end_) return std::nullopt;
     const auto size = protocol::peek_batch_size(bytes);
     if (!size || *size > step_.size_bytes_ - position) return std::nullopt;
-    return framing{position + *size, header.base_offset(), header.next_offset(), header.crc()};
+    return framing{position + *size, header.base_offset(), header.next_offset(), header.crc(), header.leader_epoch()};
   }
 
   // With the record, if it is a marker. The checksum can move the window past them.
@@ -151,6 +153,9 @@ class scrub_step::scan {
       if (is_searching_ && !corrupt_.empty()) corrupt_.back().end = std::min(corrupt_.back().end, batch->base);
       is_searching_ = false;
       if (at_.aborts) at_.aborts->add(protocol::batch_view(header_));
+      if (step_.epochs_->correction(disk_, {batch->next - 1, batch->end, batch->epoch, at_.epoch}))
+        corrupt_.push_back({batch->base, batch->next});
+      at_.epoch = batch->epoch;
       at_.position = batch->end;
       at_.next = batch->next;
       return;
@@ -201,6 +206,7 @@ std::optional<scrub_step> scrub_step::prepare(const partition_log& log, const sc
       copy->release_files();
       step.closed_ = std::move(copy);
     }
+    step.epochs_ = std::make_shared<const epoch_check>(log, i);
     step.cursor_ = *at;
     if (!expected_aborts::applies_to(log, i)) {
       step.cursor_.aborts = nullptr;

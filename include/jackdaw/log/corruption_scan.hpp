@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -43,6 +44,8 @@ struct segment_damage {
   std::vector<offset_range> discarded{};  // by an earlier range_copy::discard()
   // The base of the first segment from this one on whose .txnindex is corrupt. This one's readers need them all.
   offset corrupt_txn_index = no_offset;
+  // The right leader epochs of otherwise intact batches, by base offset. They are still served, and need no copy.
+  std::map<offset, leader_epoch> epoch_corrections{};
 };
 
 // Whether the log still has that segment. The caller also checks that the log was not truncated.

@@ -1,5 +1,6 @@
-// One step of the scrub: verifies the framing and the checksums of some batches of one segment, and after the last
-// batch its transaction index. A step keeps no file open, and the log may change at any time, also between two steps.
+// One step of the scrub: verifies the framing, checksums and leader epochs of some batches of one segment, and after
+// the last batch its transaction index. A step keeps no file open, and the log may change at any time, also between two
+// steps.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +13,7 @@
 
 namespace jackdaw::log {
 
+class epoch_check;
 class expected_aborts;
 
 // Where the scrub of one log continues. The default is the start of the log.
@@ -25,6 +27,7 @@ struct scrub_cursor {
   offset end = no_offset;  // the log end offset at the first step, so that a growing log does not delay the others
   // Of the batches before `position`. Null if the segment's transaction index is not verified in this pass.
   std::shared_ptr<expected_aborts> aborts{};
+  leader_epoch epoch{};  // of the last intact batch; -1 at the start of a segment and after a restart
 
   bool operator==(const scrub_cursor&) const = default;
 };
@@ -63,6 +66,7 @@ class scrub_step {
 
   std::string directory_;
   std::shared_ptr<const segment> closed_;  // null for the active segment
+  std::shared_ptr<const epoch_check> epochs_;
   scan_source source_ = scan_source::device;
   scrub_cursor cursor_;
   std::uint64_t size_bytes_ = 0;

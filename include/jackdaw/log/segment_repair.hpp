@@ -1,5 +1,6 @@
-// Rewrites a segment with replacements for its corrupt ranges, and with new indexes. The new files replace the old ones
-// as after a compaction (segment_swap.hpp), so a crash leaves one or the other, and readers keep the files they hold.
+// Rewrites a segment with replacements for its corrupt ranges, corrected leader epochs and new indexes. The new files
+// replace the old ones as after a compaction (segment_swap.hpp), so a crash leaves one or the other, and readers keep
+// the files they hold.
 #pragma once
 
 #include <cstdint>

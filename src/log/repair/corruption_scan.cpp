@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "epoch_check.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/range_copy.hpp"
 #include "log_upkeep.hpp"
@@ -37,7 +38,8 @@ class segment_walk {
   }
 
   segment_damage damage;
-  std::vector<std::pair<offset, txn_index>> txn_indexes;  // to check at the end
+  std::vector<std::pair<offset, txn_index>> txn_indexes;                                       // to check at the end
+  std::function<std::optional<leader_epoch>(const epoch_check::batch_epochs&)> correct_epoch;  // can be empty
 
  private:
   // A header whose length and offsets are possible in this segment.
@@ -109,6 +111,10 @@ result<void> segment_walk::step() {
 void segment_walk::accept(const frame& intact, const protocol::batch_view& batch) {
   if (visit_) visit_(batch, damage.ranges);
   damage.has_transactions = damage.has_transactions || batch.is_transactional();
+  if (correct_epoch) {
+    if (const auto epoch = correct_epoch({batch.last_offset(), position_ + intact.size_bytes, intact.epoch, epoch_}))
+      damage.epoch_corrections.emplace(batch.base_offset(), *epoch);
+  }
   if (is_discarded(batch)) {
     auto& all = damage.discarded;
     if (all.empty() || all.back().end != intact.offsets.first) all.push_back(intact.offsets);
@@ -211,6 +217,9 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
   auto walk = std::make_unique<segment_walk>(
       std::move(*f), view ? view->owned() : nullptr,
       segment_damage{{copy.base(), end}, copy.size_bytes(), is_active, has_transactions});
+  walk->correct_epoch = [&d, epochs = epoch_check(log, index)](const auto& batch) {
+    return epochs.correction(d, batch);
+  };
   for (const segment& one : std::span(s->segments).subspan(index)) {
     if (one.has_txn_index() && one.is_placed())
       walk->txn_indexes.emplace_back(one.base(), txn_index(d, log.directory(), one.base()));

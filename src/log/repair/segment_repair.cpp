@@ -23,6 +23,7 @@ struct segment_repair::rewrite {
   segment_writer writer;
   std::shared_ptr<expected_aborts> expected;  // can be null
   std::shared_ptr<expected_aborts> replacement_aborts;
+  std::map<offset, leader_epoch> epoch_corrections;
 
   std::shared_ptr<file> in{};
   std::optional<batch_stream> intact{};  // up to the next range
@@ -69,7 +70,12 @@ result<void> segment_repair::rewrite::copy_intact_batch(disk& d) {
   if (*step != scan_step::found || !protocol::validate(intact->batch()))
     return fail(errc::corrupt, "another batch is corrupt at offset " + std::to_string(next.value()));
   position = intact->next_position();
-  return add(d, intact->batch());
+  const auto correction = epoch_corrections.find(intact->batch().base_offset());
+  if (correction == epoch_corrections.end()) return add(d, intact->batch());
+  std::vector<std::byte> bytes(intact->batch().bytes().begin(), intact->batch().bytes().end());
+  protocol::mutable_batch corrected{mutable_bytes(bytes)};
+  corrected.set_leader_epoch(correction->second);
+  return add(d, corrected);
 }
 
 result<void> segment_repair::rewrite::replace_range(disk& d) {
@@ -139,11 +145,11 @@ segment_repair::segment_repair(const partition_log& log, const segment_damage& d
   const segment& old = s.segments[index];
   const offset end = s.segments[index + 1].base();
   const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
-  rewrite_ = std::make_unique<rewrite>(rewrite{log.directory(), log.truncations(), old, end, std::move(copies),
-                                               segment_damage{{old.base(), end}, 0, false, damage.has_transactions},
-                                               segment_writer(log.directory(), old.base(), old.created(), interval),
-                                               expected_aborts::prepare(log, index),
-                                               expected_aborts::prepare_replacement(log, {old.base(), end})});
+  rewrite_ = std::make_unique<rewrite>(rewrite{
+      log.directory(), log.truncations(), old, end, std::move(copies),
+      segment_damage{{old.base(), end}, 0, false, damage.has_transactions},
+      segment_writer(log.directory(), old.base(), old.created(), interval), expected_aborts::prepare(log, index),
+      expected_aborts::prepare_replacement(log, {old.base(), end}), damage.epoch_corrections});
 }
 
 segment_repair::~segment_repair() = default;

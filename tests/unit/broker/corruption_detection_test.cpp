@@ -106,6 +106,16 @@ TEST_F(corruption_detection, the_scrub_verifies_a_single_replica_that_no_request
   EXPECT_EQ(scrubbed_bytes(), 3 * batch_bytes);
 }
 
+TEST_F(corruption_detection, a_single_replica_corrects_a_leader_epoch_and_keeps_its_records) {
+  write_batches(3);
+  const auto original = b.disk->content(segment);
+  b.disk->flip_bit(segment, batch_bytes + protocol::batch_field::leader_epoch, 4);
+  pass_seconds(65);
+  EXPECT_TRUE(has_logged("Corrupt log repaired (partition=t-0 offset=1): corrected the leader epoch"));
+  EXPECT_TRUE(b.disk->content(segment) == original);
+  EXPECT_EQ(read_all(b, "t", 0).size(), 3U);
+}
+
 TEST_F(corruption_detection, the_scrub_can_be_disabled_and_rests_after_a_pass) {
   write_batches(3);
   set_rate("0");

@@ -85,6 +85,15 @@ TEST_P(corrupt_replicas, a_new_replica_gets_records_that_are_spread_over_two_cor
   EXPECT_THAT(content_at(n3), ElementsAre("0/0:a", "1/0:b", "2/0:c", "3/0:d"));
 }
 
+TEST_P(corrupt_replicas, a_new_replica_catches_up_after_the_scrub_has_found_a_corrupt_leader_epoch) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  ASSERT_NO_FATAL_FAILURE(replace_log_of_n3());
+  corrupt(n1, 1, protocol::batch_field::leader_epoch);
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && end_at(n3) == offset{4}; }, seconds(120)));
+  EXPECT_THAT(content_at(n3), ElementsAre("0/0:a", "1/0:b", "2/0:c", "3/0:d"));
+}
+
 TEST_P(corrupt_replicas, a_follower_that_receives_a_corrupt_batch_stays_writable) {
   ASSERT_NO_FATAL_FAILURE(fill());
   auto received = batch(n3, "e");

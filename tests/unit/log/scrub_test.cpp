@@ -55,7 +55,6 @@ TEST_F(scrub_test, finds_a_flipped_bit_anywhere_and_continues) {
   fill(8);
   disk.flip_bit(first_log_path(), 6 * batch_bytes + 65, 0);
   for (std::uint64_t at = 0; at < batch_bytes; ++at) {
-    if (at >= protocol::batch_field::leader_epoch && at < protocol::batch_field::magic) continue;  // has no checksum
     disk.flip_bit(first_log_path(), 2 * batch_bytes + at, 5);
     for (const std::uint64_t max_bytes : {1U, 200U, 1U << 20})
       EXPECT_THAT(scrub(max_bytes), ::testing::ElementsAre(4, 12)) << at << ' ' << max_bytes;
@@ -147,7 +146,9 @@ TEST_F(scrub_test, ends_although_the_log_grows) {
 
 TEST_F(scrub_test, progress_survives_a_restart_and_a_corrupt_file_is_ignored) {
   fill(10);
-  const scrub_progress saved{{5}, {3}, topic_partition{"a-b", partition_id{7}}, step({}, 1).next.value()};
+  auto cursor = step({}, 1).next.value();
+  cursor.epoch = {};  // is not stored
+  const scrub_progress saved{{5}, {3}, topic_partition{"a-b", partition_id{7}}, cursor};
   EXPECT_EQ(load_scrub_progress(disk, "/data"), scrub_progress{});
   save_scrub_progress(disk, "/data", saved);
   EXPECT_EQ(load_scrub_progress(disk, "/data"), saved);

@@ -82,6 +82,18 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
                                           log::directory_name(p.name()), at.value(), to_string(why)));
 }
 
+// For corruption outside the ranges, which a rewrite repairs without a copy.
+void report_local_repairs(const shard_context& shard, partition_table& table, const partition& p,
+                          const log::segment_damage& damage) {
+  const auto report = [&](offset at, const std::string& what) {
+    table.activity().changes.add<metrics::metric::corrupt_ranges_found>();
+    shard.log(log_level::warning, fmt::format("Corrupt log repaired (partition={} offset={}): {}",
+                                              log::directory_name(p.name()), at.value(), what));
+  };
+  for (const auto& [at, epoch] : damage.epoch_corrections)
+    report(at, fmt::format("corrected the leader epoch of the batch to {}", epoch.value()));
+}
+
 }  // namespace
 
 void log_repairer::close() {
@@ -135,6 +147,7 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
     segment.is_suspect = index == offsets.first;
     if (index >= offsets.end) state.to_scan.emplace(index, true);
   }
+  if (!segment.damage.epoch_corrections.empty()) segment.is_suspect = true;
   state.segments.erase(offsets.first);
   if (segment.is_suspect || !segment.damage.ranges.empty()) state.segments.emplace(offsets.first, std::move(segment));
   publish(p, state);
@@ -258,6 +271,7 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
       to_scan.emplace(std::max(damage->offsets.first, p.log().local_log_start_offset()), false);
     co_return remaining.error();
   }
+  report_local_repairs(shard_, table_, p, *damage);
   // These reports are about the old file.
   to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
   note(p, std::move(*remaining));

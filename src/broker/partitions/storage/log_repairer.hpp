@@ -4,7 +4,8 @@
 //          --> rebuild the producer state, if a replay had to skip the range (log/producer_rebuild.hpp)
 //
 // Invariants:
-//   - Bytes leave a segment only for a verified copy of their offsets, or by discard().
+//   - Bytes leave a segment only for a verified copy of their offsets, or by discard(). Only a corrupt leader epoch
+//     is corrected without a copy.
 //   - A replica is truncated only if it has diverged or no copy can be written into its segment, and only after one
 //     in-sync replica has served all the records intact.
 //   - health::corrupt has the ranges of the latest scans. Nothing is stored: after a restart, reads find them again.
