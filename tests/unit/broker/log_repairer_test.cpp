@@ -262,6 +262,7 @@ TEST_P(corrupt_replicas, a_reader_gets_no_records_until_a_later_transaction_inde
   ASSERT_TRUE(read());
   ASSERT_EQ(row->aborted.size(), 1U);
   EXPECT_EQ(row->aborted[0].id, producer_id{7});
+  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("(partition=t-0 offset=5): rebuilt the transaction index")));
 }
 
 TEST_P(corrupt_replicas, a_crash_does_not_truncate_at_a_known_range) {

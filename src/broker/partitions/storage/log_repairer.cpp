@@ -92,6 +92,7 @@ void report_local_repairs(const shard_context& shard, partition_table& table, co
   };
   for (const auto& [at, epoch] : damage.epoch_corrections)
     report(at, fmt::format("corrected the leader epoch of the batch to {}", epoch.value()));
+  if (damage.corrupt_txn_index == damage.offsets.first) report(damage.offsets.first, "rebuilt the transaction index");
 }
 
 }  // namespace
