@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/log/last_batch.hpp"
 #include "log_tiering.hpp"
 #include "recovery.hpp"
 
@@ -30,19 +29,6 @@ result<offset> end_before(const segment_view& v, std::uint64_t position) {
 }
 
 }  // namespace
-
-offset gap_before_last_batch(partition_log& log) {
-  auto* s = log_upkeep::state_of(log);
-  const offset last = log.log_end_offset() - 1;
-  if (s == nullptr || last < log.local_log_start_offset()) return no_offset;
-  const auto v = s->segments[s->segment_of(last)].view(log_upkeep::disk_of(log), log.directory());
-  const auto place = v ? find_batch(*v, last, wait_mode::may_wait) : v.error();
-  const auto end = place ? end_before(*v, (*place)->position) : place.error();
-  log.release_files();
-  if (!end || *end == no_offset) return no_offset;
-  const offset first = std::max(*end, log.log_start_offset());
-  return first < (*place)->base ? first : no_offset;
-}
 
 // Segments go from the last one on: if a crash or the disk stops it, the rest has no gap.
 result<void> log_upkeep::drop_newest(partition_log& log, std::size_t keep) {

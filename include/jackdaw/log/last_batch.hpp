@@ -1,13 +1,27 @@
 // No checksum covers a batch's base offset, and no later batch contradicts that of the last one. If it is too high, the
-// log seems to end with a gap and a batch, as a compacted log can.
+// log seems to end with a gap and a batch, as a compacted log can. Only another replica can tell the difference.
 #pragma once
+
+#include <cstdint>
+#include <optional>
 
 #include "jackdaw/log/partition_log.hpp"
 
 namespace jackdaw::log {
 
-// The offset at which the gap before the last batch starts. no_offset if there is no gap, or if the disk does not show
-// it. Waits for the disk.
-offset gap_before_last_batch(partition_log& log);
+struct batch_after_gap {
+  offset gap_start;
+  offset base;
+  offset end;
+  std::uint32_t crc = 0;
+  bool is_suspect = true;  // the checkpointed high watermark does not confirm `end`
+
+  // The log end offset that an election can rely on.
+  offset certain_end() const noexcept { return is_suspect ? gap_start + (end - base) : end; }
+};
+
+// Nothing unless the active segment's last batch follows a gap: the next segment's base offset confirms any other
+// segment's. Waits for the disk.
+std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, offset checkpointed_high_watermark);
 
 }  // namespace jackdaw::log

@@ -65,19 +65,12 @@ class append_notes {
   std::optional<time_point> failure_logged;  // when the broker's log last had a line about a failed write
 };
 
-// The log was opened with a gap from `first` and one batch up to `end`. That batch's base offset may be corrupt.
-struct unverified_tail {
-  offset first = no_offset;
-  offset end = no_offset;
-};
-
 struct partition_notes {
   flush_notes flushing;
   file_notes files;
   checkpoint_notes checkpoints;
   comparison_notes comparison;
   append_notes appends;
-  broker::unverified_tail unverified_tail;
   bool is_balancing = false;  // automatic balancing is adding this replica
   leader_epoch fetched_in;    // the latest epoch whose leader has served a fetch of this replica
 };

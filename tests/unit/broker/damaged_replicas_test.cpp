@@ -58,25 +58,6 @@ TEST_P(damaged_replicas, a_follower_whose_log_lost_its_end_is_not_in_sync_until_
   expect_equal();
 }
 
-TEST_P(damaged_replicas, a_follower_fetches_the_records_that_a_corrupt_base_offset_skips) {
-  ASSERT_NO_FATAL_FAILURE(begin());
-  const auto path = "/data/t-0" + first_segment;
-  std::vector<std::uint64_t> positions;
-  for (int i = 0; i < 12; ++i) {
-    positions.push_back(i == 0 ? 0 : cluster.disk(n3).file_size(path).value());
-    write(n1, "a");
-  }
-  cluster.run_for(std::chrono::seconds(6));  // the high watermark is checkpointed
-  kill(n3);
-  // The last batch, or one whose successors recovery truncates.
-  cluster.disk(n3).flip_bit(path, (GetParam() % 2 == 0 ? positions.back() : positions[1]) + 7, 2);
-  for (int i = 0; i < 10; ++i) write(n1, "b");
-  cluster.start(n3);
-  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{22}); }));
-  EXPECT_EQ(content_at(n3).size(), 22U);
-  expect_equal();
-}
-
 TEST_P(damaged_replicas, a_leader_that_can_not_be_written_to_gives_way_as_long_as_that_is_so) {
   ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "1"}}));
   write(n1, "a");

@@ -8,6 +8,7 @@
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
+#include "unverified_batch.hpp"
 
 namespace jackdaw::broker {
 
@@ -33,30 +34,12 @@ replica::follower_log follower_steps::log_of(const partition& p) {
 
 // ---- roles
 
-namespace {
-
-// A fetch from the log end offset would skip the gap, although the leader may have records there. The controller does
-// not count on this replica, so it can fetch its last batch again.
-bool must_fetch_tail_again(const shard_context& shard, const partition& p) {
-  const offset end = p.notes().unverified_tail.end;
-  if (end != p.log().log_end_offset() || end <= p.high_watermark()) return false;
-  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
-  return state != nullptr && !state->isr.contains(shard.node_id()) && !state->elr.contains(shard.node_id());
-}
-
-}  // namespace
-
 void follower_steps::begin(partition& p, broker_id leader) {
   p.start_following(leader, ++last_role_);
   auto& corrupt_at = p.health().corrupt_at;
   if (corrupt_at && (*corrupt_at < p.log().local_log_start_offset() || *corrupt_at >= p.log().log_end_offset()))
     corrupt_at.reset();
-  auto& core = p.as_following()->core;
-  if (corrupt_at) {
-    core.damaged_from(*corrupt_at);
-  } else if (must_fetch_tail_again(shard_, p)) {
-    core.damaged_from(std::max(p.notes().unverified_tail.first, p.log().local_log_start_offset()));
-  }
+  if (corrupt_at) p.as_following()->core.damaged_from(*corrupt_at);
   resume_steps(p);
 }
 
@@ -153,6 +136,9 @@ void follower_steps::step(partition& p, following& f) {
   // While the core waits for a fetch, the fetcher is told of it again: it may have had to leave the partition.
   const auto next = f.core.next(shard_.now.steady);
   if (next.what != step_kind::wait) f.out = next;
+  const auto* unverified = unverified_batch::of(p);
+  if (unverified != nullptr && next.what == step_kind::fetch && next.at == unverified->end)
+    f.out.at = unverified->gap_start;
   switch (next.what) {
     case step_kind::wait:
       if (f.out.what != step_kind::fetch) return;
@@ -214,6 +200,38 @@ bool copies_kafka_epochs(const shard_context& shard, const partition& p) {
   // A failback keeps this cluster's own batches.
   const auto* mirror = shard.image->find_mirror(p.topic_id());
   return mirror != nullptr && !mirror->forks.empty() && mirror->state != metadata::mirror_state::recopying;
+}
+
+// Turns the result of a fetch from the start of the gap into a truncation or a retry. A leader that has compacted less
+// also has records there, so a replica that can be elected truncates only a batch that is provably misplaced.
+void verify_last_batch(const shard_context& shard, partition& p, bytes_view records, replica::fetch_result& result) {
+  const bool lacks_offset = result.what == fetch_outcome::out_of_range || result.what == fetch_outcome::tiered;
+  if (result.what != fetch_outcome::records && !lacks_offset) return;
+  result.what = fetch_outcome::failed;
+  if (records.empty() && !lacks_offset) return;
+  const auto own = *unverified_batch::of(p);
+  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
+  const bool is_electable =
+      state == nullptr || state->isr.contains(shard.node_id()) || state->elr.contains(shard.node_id());
+  bool truncates = !is_electable;
+  if (!lacks_offset) {
+    const protocol::batch_view first(records);
+    truncates = first.base_offset() != own.base && (truncates || first.crc() == own.crc);
+  }
+  if (truncates) {
+    result.what = fetch_outcome::diverged;
+    result.diverged_at = own.gap_start;
+  } else {
+    unverified_batch::set(p, std::nullopt);
+  }
+}
+
+void report_invalid_records(const shard_context& shard, const partition& p) {
+  shard.log(log_level::error,
+            fmt::format(
+                "Invalid replica fetch response: the records do not continue the log (leader={} partition={} "
+                "log_end_offset={}). If this repeats, the leader's copy is corrupt: elect another in-sync replica",
+                p.leader_or(shard.node_id()).value(), log::directory_name(p.name()), p.log().log_end_offset().value()));
 }
 
 void report_failed_append(const shard_context& shard, const partition& p, const error& why) {
@@ -284,12 +302,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   }
   f->core.log_start_moved(p->log().log_start_offset());
   auto result = to_result(*p, answer);
-  if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) {
-    shard_.log(log_level::error,
-               fmt::format("Invalid replica fetch response: the records do not continue the log (leader={} "
-                           "partition={} log_end_offset={})",
-                           f->leader.value(), log::directory_name(p->name()), p->log().log_end_offset().value()));
-  }
+  if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) report_invalid_records(shard_, *p);
   // Where an imported log's epochs decrease, the leader's history lacks the higher ones. Records from this leader in
   // this epoch have not diverged, so the follower retries without their epoch instead of truncating them forever.
   if (result.what == fetch_outcome::diverged && f->has_appended && copies_kafka_epochs(shard_, *p) &&
@@ -297,6 +310,8 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     f->unlisted_epoch = p->last_record_epoch();
     result.what = fetch_outcome::failed;
   }
+  if (const auto* unverified = unverified_batch::of(*p); unverified != nullptr && f->out.at == unverified->gap_start)
+    verify_last_batch(shard_, *p, records_of(answer), result);
   if (result.what == fetch_outcome::records) result.what = removals_.check(*p, answer);
   f->core.fetched(result, shard_.now.steady);
   if (f->core.wants_append()) {
@@ -352,9 +367,7 @@ namespace {
 
 log_truncation truncation_for(const partition& p, const replica::follower_step& step) {
   const bool restarts = step.what != step_kind::cut;
-  const bool is_tail = p.notes().unverified_tail.first == step.at;
   const auto* reason = p.health().corrupt_at ? "corrupt batch"
-                       : is_tail             ? "fetching the batch after a gap again"
                        : restarts            ? "restarting at the leader's log start offset"
                                              : "diverged from the leader";
   // Below the local start, the log becomes empty without waiting for the store, and the next fetch leads to a restart.

@@ -4,7 +4,6 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/handover.hpp"
-#include "jackdaw/log/last_batch.hpp"
 
 namespace jackdaw::broker {
 
@@ -47,8 +46,7 @@ void log_opening::open(storage& s) {
       return;
     }
   }
-  if (log && (!how.clean_shutdown || high_watermark != (*log)->log_end_offset()))
-    gap_start = log::gap_before_last_batch(**log);
+  if (log) unverified = log::find_last_batch_after_gap(**log, high_watermark);
   if (log || log.error().code != errc::invalid_argument) return;
   // The directory belongs to another topic of the same name, whose deletion this broker hasn't seen: it is put aside.
   if (auto allowed = s.check_new_log(directory, name); !allowed) {

@@ -13,6 +13,7 @@
 #include "context/partition_key.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/broker/storage.hpp"
+#include "jackdaw/log/last_batch.hpp"
 #include "jackdaw/log/partition_log.hpp"
 
 namespace jackdaw::broker {
@@ -32,7 +33,7 @@ struct log_opening {
 
   result<std::unique_ptr<log::partition_log>> log = fail(errc::closed, "the log was not opened");
   log::recovery_report report;
-  offset gap_start = no_offset;  // of a gap before the last batch, unless a clean shutdown confirms that batch
+  std::optional<log::batch_after_gap> unverified;
   std::string orphan;  // path of a directory that had the partition's name, belongs to another topic and was put aside
   std::uint64_t orphan_bytes = 0;
 
@@ -40,6 +41,10 @@ struct log_opening {
   // The two steps of run().
   void open(storage& s);
   void sync(storage& s);
+  bool may_have_lost_records(offset log_end) const {
+    return has_vanished || report.damaged_below_recovery_point || high_watermark > log_end ||
+           (unverified && unverified->is_suspect);
+  }
   bool needs_sync() const { return log && ((*log)->needs_repair() || (*log)->wants_flush()); }
 };
 

@@ -13,6 +13,7 @@
 #include "jackdaw/log/jobs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "partitions/replication/stale_replicas.hpp"
+#include "partitions/replication/unverified_batch.hpp"
 
 namespace jackdaw::broker {
 
@@ -282,14 +283,12 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
     lost_.add(key);
     return partition_problem{error_code::kafka_storage_error, "the data directory of this replica has failed"};
   }
-  if (o.log) return add_partition(key, o);
-  progress_.write_failed(key, o.directory, o.log.error().code);
-  shard_.log(log_level::error, fmt::format("Failed to open log (partition={}): {}", log::directory_name(o.name),
-                                           to_string(o.log.error())));
-  return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
-}
-
-partition* partition_opener::add_partition(const partition_key& key, log_opening& o) {
+  if (!o.log) {
+    progress_.write_failed(key, o.directory, o.log.error().code);
+    shard_.log(log_level::error, fmt::format("Failed to open log (partition={}): {}", log::directory_name(o.name),
+                                             to_string(o.log.error())));
+    return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
+  }
   if (o.report.notable()) {
     shard_.log(log_level::warning,
                fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail));
@@ -302,18 +301,15 @@ partition* partition_opener::add_partition(const partition_key& key, log_opening
   opened.set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
   const bool lacks_start = opened.log_start_offset() > std::max(o.how.log_start_offset, o.uncertain_log_start);
   const offset missing_before = lacks_start ? opened.log_start_offset() : offset{0};
-  // The checkpoint then shows the next run too that the batch after the gap is unverified.
-  const offset committed = o.gap_start == no_offset ? o.high_watermark : std::min(o.high_watermark, o.gap_start);
   auto& p = table_.add(std::make_unique<partition>(
-      host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), committed, missing_before,
-                                   table_.activity().topics.of(key.topic_id)}));
+      host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
+                                   missing_before, table_.activity().topics.of(key.topic_id)}));
+  if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
-  if (o.gap_start != no_offset) p.notes().unverified_tail = {o.gap_start, p.log().log_end_offset()};
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
-  if (o.has_vanished || o.report.damaged_below_recovery_point || o.high_watermark > p.log().log_end_offset())
-    lost_.lost_while_closed(p);
+  if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p);
   roles_.follow(p, topic);
   // Fetches that found the partition unallocated continue to wait for its first record.
   p.readers().cursors = table_.take_unopened_cursors(key);

@@ -109,7 +109,6 @@ class partition_opener {
   task<> open_logs(budget_lease slot);
   void on_opened(const partition_key& key, log_opening& o);
   open_outcome host(const partition_key& key, log_opening& o);
-  partition* add_partition(const partition_key& key, log_opening& o);
   std::vector<log_search::candidate> found_here(bool unclean_only) const;
   task<> open_found(bool unclean_only);
   void open_in_background(const std::vector<partition_key>& logs, bool unclean_only);

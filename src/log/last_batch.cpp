@@ -1,0 +1,38 @@
+#include "jackdaw/log/last_batch.hpp"
+
+#include <algorithm>
+
+#include "log_upkeep.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+// Starts before the last index entry, so that it also sees the predecessor of an indexed last batch.
+std::optional<batch_after_gap> scan_last_batches(const segment_view& v) {
+  const auto indexed = boundary_at_or_before(v, v.size_bytes - 1, wait_mode::may_wait);
+  if (!indexed) return std::nullopt;
+  const auto start = **indexed == 0 ? indexed : boundary_at_or_before(v, **indexed - 1, wait_mode::may_wait);
+  if (!start) return std::nullopt;
+  batch_after_gap last{v.base, v.base, v.base};
+  for (header_scanner headers(*v.log_file, **start, v.size_bytes, wait_mode::may_wait);;) {
+    const auto step = headers.next();
+    if (!step || *step != scan_step::found) return step && *step == scan_step::end ? std::optional(last) : std::nullopt;
+    last = {last.end, headers.header().base_offset(), headers.header().next_offset(), headers.header().crc()};
+  }
+}
+
+}  // namespace
+
+std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, offset checkpointed_high_watermark) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || s->last().size_bytes() == 0) return std::nullopt;
+  const auto view = s->last().view(log_upkeep::disk_of(log), log.directory());
+  auto last = view ? scan_last_batches(*view) : std::nullopt;
+  log.release_files();
+  if (!last || last->end != log.log_end_offset()) return std::nullopt;
+  last->gap_start = std::max(last->gap_start, log.log_start_offset());
+  last->is_suspect = checkpointed_high_watermark != last->end;
+  return last->gap_start < last->base ? last : std::nullopt;
+}
+
+}  // namespace jackdaw::log
