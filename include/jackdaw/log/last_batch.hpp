@@ -14,10 +14,7 @@ struct batch_after_gap {
   offset base;
   offset end;
   std::uint32_t crc = 0;
-  bool is_suspect = true;  // the checkpointed high watermark does not confirm `end`
-
-  // The log end offset that an election can rely on.
-  offset certain_end() const noexcept { return is_suspect ? gap_start + (end - base) : end; }
+  bool is_suspect = true;  // the gap is very likely corruption, so the batch must not count in an election
 };
 
 // Nothing unless the active segment's last batch follows a gap: the next segment's base offset confirms any other

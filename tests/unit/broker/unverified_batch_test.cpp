@@ -53,6 +53,21 @@ TEST_P(gap_before_last_batch, is_filled_on_an_eligible_leader_replica) {
   expect_complete_after_restart();
 }
 
+TEST_P(gap_before_last_batch, is_truncated_if_the_leader_has_deleted_the_batch) {
+  ASSERT_NO_FATAL_FAILURE(write_twelve_batches({{"min.insync.replicas", "3"}}));
+  kill(n3);
+  add_four_to_base_offset(n3, 11);
+  ASSERT_TRUE(cluster.run_until([this] { return state_at(n1)->elr.contains(n3); }));
+  const auto deleted = delete_before(n1, 12, std::chrono::seconds(1));
+  ASSERT_TRUE(cluster.run_until([&] { return deleted->arrived; }));
+  for (int i = 0; i < 10; ++i) write(n1, "later", 1);
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{22}); }));
+  cluster.run_for(std::chrono::seconds(1));
+  EXPECT_EQ(content_at(n3).size(), 10U);
+  expect_equal();
+}
+
 TEST_P(gap_before_last_batch, costs_no_record_before_the_leader_responds) {
   ASSERT_NO_FATAL_FAILURE(write_twelve_batches());
   kill(n3);

@@ -62,7 +62,7 @@ task<> measure_log(shard_state& owner, log_question* q) {
     co_return;
   }
   q->extent = {p->log().epochs().latest().value_or(leader_epoch{}), p->log().log_end_offset(), *superseded};
-  if (const auto* unverified = unverified_batch::of(*p)) q->extent.end = unverified->certain_end();
+  if (const auto* last = unverified_batch::of(*p); last != nullptr && last->is_suspect) q->extent.end = last->gap_start;
   if (const auto& epochs = p->log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
     q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log().log_start_offset());
   // As leader, this replica would discard its log, however recent its epoch is.

@@ -213,7 +213,7 @@ void verify_last_batch(const shard_context& shard, partition& p, bytes_view reco
   const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
   const bool is_electable =
       state == nullptr || state->isr.contains(shard.node_id()) || state->elr.contains(shard.node_id());
-  bool truncates = !is_electable;
+  bool truncates = !is_electable || own.is_suspect;  // a suspect replica has reported a loss
   if (!lacks_offset) {
     const protocol::batch_view first(records);
     truncates = first.base_offset() != own.base && (truncates || first.crc() == own.crc);
