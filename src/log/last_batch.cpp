@@ -31,10 +31,9 @@ std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, off
   log.release_files();
   if (!last || last->end != log.log_end_offset()) return std::nullopt;
   last->gap_start = std::max(last->gap_start, log.log_start_offset());
-  // A high watermark is a batch boundary. One before the gap may merely be old.
-  const bool expects_gaps =
-      !s->removals.is_dormant || log.config().is_mirror || log.config().foreign.below_epoch > leader_epoch{0};
-  const bool may_be_old = expects_gaps && checkpointed_high_watermark <= last->gap_start;
+  // A high watermark is a batch boundary. Mirrored and restored batches have real gaps, and the checkpoint may be old.
+  const bool is_foreign = log.epochs().latest().value_or(leader_epoch{}) < log.config().foreign.below_epoch;
+  const bool may_be_old = is_foreign && checkpointed_high_watermark <= last->gap_start;
   last->is_suspect = checkpointed_high_watermark != last->end && !may_be_old;
   return last->gap_start < last->base ? last : std::nullopt;
 }

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "damaged_replicas.hpp"
+#include "partitions/replication/unverified_batch.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -120,6 +121,20 @@ TEST_P(gap_before_last_batch, stays_if_the_leader_has_it_too) {
   ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{17}); }));
   for (const auto id : {n1, n2, n3}) EXPECT_EQ(at(id)->log().truncations(), 0U);
   expect_equal();
+}
+
+TEST_P(gap_before_last_batch, that_a_follower_has_copied_does_not_look_corrupt_after_a_crash) {
+  ASSERT_NO_FATAL_FAILURE(write_twelve_batches());
+  for (const auto id : {n1, n2, n3}) kill(id);
+  for (const auto id : {n1, n2}) add_four_to_base_offset(id, 11);
+  ASSERT_TRUE(cluster.disk(n3).open(path, log::open_mode::write_existing).value()->truncate(positions[5]));
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{16}); }));
+  kill(n3);
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return at(n3) != nullptr; }));
+  EXPECT_EQ(at(n3)->log().segment_count(), 2U);
+  EXPECT_EQ(broker::unverified_batch::of(*at(n3)), nullptr);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, gap_before_last_batch, ::testing::Range<std::uint64_t>(1, 3));

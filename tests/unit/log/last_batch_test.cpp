@@ -35,18 +35,17 @@ TEST_F(last_batch_test, a_gap_is_suspect_unless_the_high_watermark_confirms_the_
   EXPECT_FALSE(is_suspect_at(12));
 }
 
-TEST_F(last_batch_test, an_old_high_watermark_is_no_evidence_in_a_compacted_log) {
-  config.cleanup_compact = true;
+TEST_F(last_batch_test, an_old_high_watermark_is_no_evidence_against_a_mirrored_batch) {
+  config.foreign.below_epoch = leader_epoch{2};
   ASSERT_NO_FATAL_FAILURE(reopen_with_gap());
   EXPECT_FALSE(is_suspect_at(2));
   EXPECT_TRUE(is_suspect_at(4));
-  EXPECT_FALSE(is_suspect_at(12));
 }
 
-TEST_F(last_batch_test, an_old_high_watermark_is_no_evidence_in_a_mirror) {
-  config.is_mirror = true;
+TEST_F(last_batch_test, the_next_segment_confirms_a_gap) {
   ASSERT_NO_FATAL_FAILURE(reopen_with_gap());
-  EXPECT_FALSE(is_suspect_at(0));
+  ASSERT_TRUE(log->roll(now));
+  EXPECT_FALSE(find_last_batch_after_gap(*log, offset{0}));
 }
 
 }  // namespace

@@ -226,6 +226,21 @@ void verify_last_batch(const shard_context& shard, partition& p, bytes_view reco
   }
 }
 
+bool last_batch_follows_gap(bytes_view records, offset from) {
+  bool follows_gap = false;
+  protocol::batch_iterator batches(records);
+  for (auto found = batches.next(); found && *found; found = batches.next())
+    follows_gap = (*found)->base_offset() > std::exchange(from, (*found)->next_offset());
+  return follows_gap;
+}
+
+// A complete copy of a compacted log can end with a gap and a batch. After a crash, only the next segment's base offset
+// shows that the gap is no corruption.
+void roll_after_gap(const shard_context& shard, partition& p, bytes_view records, offset from) {
+  if (p.log().config().is_mirror || !last_batch_follows_gap(records, from)) return;
+  p.maintain([&](log::partition_log& log) { static_cast<void>(log.roll(shard.now.wall)); });
+}
+
 void report_invalid_records(const shard_context& shard, const partition& p) {
   shard.log(log_level::error,
             fmt::format(
@@ -317,7 +332,10 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   if (f->core.wants_append()) {
     static_cast<void>(f->core.next(shard_.now.steady));
     const auto records = records_of(answer);
+    const offset from = p->log().log_end_offset();
     append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()});
+    if (from < answer.high_watermark && p->log().log_end_offset() == answer.high_watermark)
+      roll_after_gap(shard_, *p, records, from);
     if (fetched.position.continues && p->log().log_end_offset() == result.records_end)
       f->continued_fetch = fetched.fetch_id;
   }
