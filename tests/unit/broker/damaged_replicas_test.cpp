@@ -58,6 +58,24 @@ TEST_P(damaged_replicas, a_follower_whose_log_lost_its_end_is_not_in_sync_until_
   expect_equal();
 }
 
+TEST_P(damaged_replicas, a_replica_that_quarantined_unsynced_batches_does_not_lead_after_all_nodes_crashed) {
+  ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", "2"}}));
+  const auto path = "/data/t-0" + first_segment;
+  write(n1, "a");
+  const auto end_of_a = cluster.disk(n1).file_size(path).value();
+  write(n1, "b");
+  write(n1, "c");
+  for (const auto id : {n1, n2, n3}) kill(id);
+  const auto intact = cluster.ids()[GetParam() % 3];
+  for (const auto id : {n1, n2, n3}) {
+    if (id != intact) cluster.disk(id).flip_bit(path, end_of_a + 65, 3);
+  }
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  EXPECT_EQ(write_to_leader("d"), "3");
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{4}); }));
+  expect_equal();
+}
+
 TEST_P(damaged_replicas, a_leader_that_can_not_be_written_to_gives_way_as_long_as_that_is_so) {
   ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "1"}}));
   write(n1, "a");
