@@ -1,6 +1,7 @@
 // What time will do to a partition's log, told in words.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,8 +21,8 @@ double dirty_ratio(const protocol::log_outlook& o);
 
 // Throws if the partition does not exist or is offline.
 broker_id find_leader(net::client& client, const std::string& topic, partition_id partition);
-// False for a promoted mirror, and if the cluster does not list its links.
-bool is_read_only_mirror(net::client& client, const std::string& topic);
+// False for a promoted mirror. Nothing if the request for the cluster's links fails.
+std::optional<bool> is_read_only_mirror(net::client& client, const std::string& topic);
 // Of one replica. The client must know the broker.
 net::answer<protocol::log_outlook> read_log_outlook(net::client& client, const std::string& topic,
                                                     partition_id partition, broker_id broker);

@@ -32,11 +32,12 @@ broker_id find_leader(net::client& client, const std::string& topic, partition_i
   throw failure{failure_kind::failed, name + " has no leader", "select a replica with --broker"};
 }
 
-bool is_read_only_mirror(net::client& client, const std::string& topic) {
+std::optional<bool> is_read_only_mirror(net::client& client, const std::string& topic) {
   const auto listing = attempt([&] { return describe_links(client, std::nullopt, link::detail_level::metadata); });
-  return listing && std::ranges::any_of(listing->mirrors, [&](const auto& mirror) {
-           return mirror.topic == topic && mirror.state != metadata::mirror_state::promoted;
-         });
+  if (!listing) return std::nullopt;
+  return std::ranges::any_of(listing->mirrors, [&](const auto& mirror) {
+    return mirror.topic == topic && mirror.state != metadata::mirror_state::promoted;
+  });
 }
 
 net::answer<protocol::log_outlook> read_log_outlook(net::client& client, const std::string& topic,

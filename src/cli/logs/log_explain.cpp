@@ -24,11 +24,11 @@ void explain(context& ctx, const explain_log_options& o) {
   const broker_id broker = o.has_broker ? broker_id{o.broker} : *leader;
   const auto response = read_log_outlook(client, tp->topic, tp->partition, broker);
   const auto& reported = response.body;
-  const bool is_mirror = admin::is_read_only_mirror(client, tp->topic);
+  const auto is_mirror = admin::is_read_only_mirror(client, tp->topic);
   const std::string broker_name = "broker " + std::to_string(broker.value());
   if (!ctx.is_json()) {
     context::print(tell(o.partition + " on " + broker_name + (reported.is_leader ? " (leader)" : " (follower)"),
-                        reported, is_mirror));
+                        reported, is_mirror.value_or(false)));
     return;
   }
   protocol::json_printer json;
@@ -37,8 +37,10 @@ void explain(context& ctx, const explain_log_options& o) {
   json.value(std::string_view(o.partition));
   json.key("broker");
   json.value(std::int64_t{broker.value()});
-  json.key("is_mirror");
-  json.value(is_mirror);
+  if (is_mirror) {
+    json.key("is_mirror");
+    json.value(*is_mirror);
+  }
   print(json, reported);
   json.end_object();
   context::print(json);

@@ -157,7 +157,7 @@ retention_report explain_retention(api_call& call, const retention_path& path) {
   admin::find_topic(call.client, path.topic);
   const auto leader = admin::find_leader(call.client, path.topic, path.partition);
   const auto log = admin::read_log_outlook(call.client, path.topic, path.partition, leader);
-  const bool is_mirror = admin::is_read_only_mirror(call.client, path.topic);
+  const bool is_mirror = admin::is_read_only_mirror(call.client, path.topic).value_or(false);
   return {leader, log.body.segment_count, log.body.size_bytes, admin::retention_sentences(log.body, is_mirror)};
 }
 
