@@ -104,7 +104,7 @@ bool network_transport::poll(milliseconds wait, int also_fd) {
     if (c.is_failed()) continue;
     c.on_time(now);
     c.flush();
-    // A failure has completed requests, so their callers must not wait any longer.
+    // A connection that has just failed has also failed its requests. Their callers are ready, so do not block.
     until = std::min(until, c.is_failed() ? now : c.next_deadline());
   }
   bool input = false;
