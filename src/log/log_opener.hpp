@@ -53,6 +53,7 @@ struct log_opener {
   offset next_records(std::size_t index) const;
   void remove_overtaken(std::size_t index);
   result<void> cut(segment& s, std::uint64_t file_size, const segment_check& checked, bool is_last, bool continued);
+  void note_complete_batches_removed();
   result<void> copy_aside(segment& s, std::uint64_t from, std::uint64_t to);
   result<void> put_aside_from(std::size_t index);
   result<void> finish_opening();

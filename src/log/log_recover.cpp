@@ -2,6 +2,7 @@
 // separates from the log are put aside.
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 #include "log_opener.hpp"
@@ -244,6 +245,10 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     if (!behind) return behind.error();
     damaged = behind->has_value();
   }
+  const auto is_torn =
+      damaged || !is_last ? result<bool>(!damaged) : is_incomplete_batch(**f, checked.valid_bytes, file_size);
+  if (!is_torn) return is_torn.error();
+  if (!*is_torn) note_complete_batches_removed();
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +
                             std::to_string(checked.valid_bytes) + " (offset " + std::to_string(s.end().value()) + ")";
   if (s.end() < options.recovery_point && !options.clean_shutdown) report.damaged_below_recovery_point = true;
@@ -251,10 +256,17 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     say("corrupt data in " + where + ": " + checked.damage + "; the rest of the log was quarantined");
     if (auto copied = copy_aside(s, checked.valid_bytes, file_size); !copied) return copied;
   } else {
-    say("truncated a torn write in " + where + ": " + checked.damage);
+    say((*is_torn ? "truncated a torn write in " : "truncated a corrupt batch or torn write in ") + where + ": " +
+        checked.damage);
     report.bytes_cut += file_size - checked.valid_bytes;
   }
   return cut_at(**f, checked.valid_bytes);
+}
+
+// After a clean shutdown, the recovery point shows exactly what is missing.
+void log_opener::note_complete_batches_removed() {
+  if (options.clean_shutdown || std::exchange(report.removed_complete_batches, true)) return;
+  if (options.before_loss) options.before_loss();
 }
 
 // Copies the bytes to <segment>.log.<position>.quarantined. The copy is on the disk before the original is cut.
@@ -283,6 +295,7 @@ result<void> log_opener::put_aside_from(std::size_t index) {
   auto& segments = state().segments;
   JD_ASSERT(index > 0 && index <= segments.size(), index, segments.size(), log.directory_);  // a log has one
   for (std::size_t i = index; i < segments.size(); ++i) {
+    note_complete_batches_removed();
     if (segments[i].base() < options.recovery_point && !options.clean_shutdown) {
       report.damaged_below_recovery_point = true;
     }

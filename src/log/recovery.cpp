@@ -6,6 +6,7 @@
 #include "compaction/swap_names.hpp"
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "tiered_marker.hpp"
@@ -212,6 +213,29 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
       has_space = bool(written);
     }
   }
+}
+
+result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size) {
+  batch_stream batches(f, position, file_size);
+  const auto step = batches.next();
+  if (!step) return step.error();
+  if (*step != scan_step::incomplete) return false;
+  std::vector<std::byte> chunk(std::min<std::uint64_t>(search_step_bytes, file_size - position));
+  auto got = f.read_at(chunk, position);
+  if (!got) return got.error();
+  if (*got < protocol::batch_header_bytes) return true;
+  // No checksum covers the length. If it is corrupt, the CRC matches where the batch really ends.
+  const auto expected = load_be<std::uint32_t>(chunk.data() + protocol::batch_field::crc);
+  std::uint32_t crc = 0;
+  for (position += protocol::batch_field::attributes; position < file_size && *got != 0; position += *got) {
+    got = f.read_at(chunk, position);
+    if (!got) return got.error();
+    for (std::size_t i = 0; i < *got; ++i) {
+      crc = crc32c(bytes_view(chunk).subspan(i, 1), crc);
+      if (crc == expected) return false;
+    }
+  }
+  return true;
 }
 
 result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,

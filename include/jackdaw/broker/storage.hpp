@@ -73,6 +73,8 @@ class storage {
   // thread, any time until close_clean. False: not every directory that can be used notes this epoch.
   bool note_registered(broker_epoch epoch) const;
   void note_loss() const;
+  // note_loss() leaves the write to a worker that is already writing the notes.
+  void note_loss_and_wait() const;
   // Whether log.dirs has this directory, and it can be used.
   bool has_directory(const uuid& id) const noexcept { return find_directory(id).has_value(); }
   // Whether an operator has formatted another data directory in the place of this one, which says that it is lost for

@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -50,6 +51,8 @@ struct open_options {
   bool has_remote_records = false;  // according to the cluster metadata
   // Recovery keeps a synced batch that fails its CRC, and the records after it, because the caller can repair it.
   bool keeps_corrupt_batches = false;
+  // Called before recovery removes more than a torn write, because the next recovery would find no trace of that.
+  std::function<void()> before_loss = {};
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.
@@ -58,9 +61,11 @@ struct recovery_report {
   std::uint64_t bytes_cut = 0;                // of a torn tail
   std::vector<std::string> quarantined;       // files that damage in the middle was moved to
   bool damaged_below_recovery_point = false;  // synced records are lost, whatever cut them
+  bool removed_complete_batches = false;      // after an unclean shutdown; they may have been acknowledged
   std::string detail;                         // what happened, in words
   std::vector<offset> corrupt_batches;        // that were kept, and need a repair
 
+  bool may_have_lost_records() const noexcept { return damaged_below_recovery_point || removed_complete_batches; }
   bool notable() const noexcept { return bytes_cut != 0 || !quarantined.empty() || !detail.empty(); }
 };
 

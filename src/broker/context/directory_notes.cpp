@@ -130,8 +130,13 @@ void directory_notes::note_loss() {
   write_in_turn();
 }
 
-// One worker writes at a time. A second one needn't wait: the first looks again afterwards.
-void directory_notes::write_in_turn() {
+void directory_notes::note_loss_and_wait() {
+  has_lost_ = true;
+  while (!write_in_turn()) is_writing_.wait(true);
+}
+
+// One worker writes at a time. A second one needn't wait, and gets false: the first looks again afterwards.
+bool directory_notes::write_in_turn() {
   while (!is_writing_.exchange(true)) {
     const broker_epoch registered{registered_as_};
     const bool has_lost = has_lost_;
@@ -139,8 +144,10 @@ void directory_notes::write_in_turn() {
     if (write({epoch, epoch != broker_epoch{} && !has_lost}, registered != broker_epoch{}))
       written_as_ = registered.value();
     is_writing_ = false;
-    if (registered_as_ == registered.value() && has_lost_ == has_lost) return;
+    is_writing_.notify_all();
+    if (registered_as_ == registered.value() && has_lost_ == has_lost) return true;
   }
+  return false;
 }
 
 // Without an epoch the note keeps its own, by which an older copy is told.

@@ -40,13 +40,14 @@ class directory_notes {
   bool note_registered(broker_epoch epoch);
   // Something that was written may be lost. That stays what the notes say until the process ends.
   void note_loss();
+  void note_loss_and_wait();
   // From now on the marks of the clean end count, and not the notes.
   void note_clean_end() { store_last_run({stored_.last_run.registered_as, false}); }
 
  private:
   broker_epoch kept_by(std::size_t directory, const broker_run& run) const;
   std::optional<broker_epoch> find_kept_epoch() const;
-  void write_in_turn();
+  bool write_in_turn();
   bool write(const broker_run& run, bool is_registered);
   bool write_note_of(std::size_t directory, const broker_run& run, bool durable);
   void clear_note_of_metadata_directory() const;

@@ -30,6 +30,37 @@ TEST_F(damage_test, a_torn_tail_is_cut_at_the_last_whole_batch) {
   EXPECT_EQ(put(1), 4);
 }
 
+TEST_F(damage_test, no_prefix_of_a_batch_counts_as_a_loss) {
+  put(2, "a");
+  const auto size = size_of(first_log_path());
+  for (std::uint64_t kept = 1;; ++kept) {
+    put(2, "b");
+    if (size + kept == size_of(first_log_path())) break;
+    disk.crash(crash_kind::process);
+    ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->truncate(size + kept));
+    open();
+    ASSERT_THAT(values(read_all()), ElementsAre("a0", "a1")) << kept;
+    ASSERT_FALSE(report.may_have_lost_records()) << kept;
+  }
+}
+
+TEST_F(damage_test, a_corrupt_last_batch_counts_as_a_loss) {
+  put(2, "a");
+  const auto size = size_of(first_log_path());
+  put(2, "b");
+  const auto bits = 8 * (size_of(first_log_path()) - size);
+  // Not the base offset and the leader epoch, which only another replica can verify if they grow.
+  for (std::uint64_t bit = 8 * protocol::batch_field::length; bit < bits; ++bit) {
+    if (bit / 32 == protocol::batch_field::leader_epoch / 4) continue;
+    disk.flip_bit(first_log_path(), size + bit / 8, bit % 8);
+    disk.crash(crash_kind::process);
+    open();
+    ASSERT_THAT(values(read_all()), ElementsAre("a0", "a1")) << bit;
+    ASSERT_TRUE(report.may_have_lost_records()) << bit;
+    put(2, "b");
+  }
+}
+
 TEST_F(damage_test, a_tail_of_zeros_is_cut) {
   put(2, "a");
   const auto size = size_of(first_log_path());

@@ -32,6 +32,7 @@ void log_opening::open(storage& s) {
     log = there.error();
     return;
   }
+  if (s.kept_epoch_of_present()) how.before_loss = [&s] { s.note_loss_and_wait(); };
   const auto known_before = log::handed_over_high_watermark(s.disk(), how.directory);
   log = log::partition_log::open(s.disk(), how, &report);
   if (log) high_watermark = std::max(high_watermark, known_before);

@@ -42,7 +42,7 @@ struct log_opening {
   void open(storage& s);
   void sync(storage& s);
   bool may_have_lost_records(offset log_end) const {
-    return has_vanished || report.damaged_below_recovery_point || high_watermark > log_end ||
+    return has_vanished || report.may_have_lost_records() || high_watermark > log_end ||
            (unverified && unverified->is_suspect);
   }
   bool needs_sync() const { return log && ((*log)->needs_repair() || (*log)->wants_flush()); }

@@ -271,9 +271,6 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
       log::directory_name(name));
 }
 
-// A killed process tears only its last write, so quarantined batches may have been acknowledged.
-bool has_quarantined(const log_opening& o) { return !o.how.clean_shutdown && !o.report.quarantined.empty(); }
-
 }  // namespace
 
 open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
@@ -312,7 +309,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
-  if (has_quarantined(o) || o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p);
+  if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p);
   roles_.follow(p, topic);
   // Fetches that found the partition unallocated continue to wait for its first record.
   p.readers().cursors = table_.take_unopened_cursors(key);
