@@ -20,6 +20,15 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
   return finished;
 }
 
+// Preallocated zeros end at a page boundary, and remain after the setting is disabled. They count only if they start
+// inside a page with data, because a disk that zeroes a whole page also erases the batches that start with it.
+result<bool> is_preallocated(file& f, std::uint64_t from, std::uint64_t file_size, const log_config& config) {
+  if (!config.preallocate && file_size % preallocation_alignment != 0) return false;
+  const auto is_page_empty = only_zeros(f, from - from % preallocation_alignment, from);
+  if (!is_page_empty) return is_page_empty;
+  return *is_page_empty ? result<bool>(false) : only_zeros(f, from, file_size);
+}
+
 }  // namespace
 
 // The offset in a closed segment's last time index entry, before recovery rewrites the index; otherwise no_offset.
@@ -233,10 +242,10 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
                     " contains messages of format v0 or v1. To convert them, see \"Old message formats\" in "
                     "docs/operations/migrating-from-kafka.md");
   }
-  if (is_last && log.config_->preallocate && !options.clean_shutdown && s.end() >= options.recovery_point) {
-    auto reserved = only_zeros(**f, checked.valid_bytes, file_size);
-    if (!reserved) return reserved.error();
-    if (*reserved) return cut_at(**f, checked.valid_bytes);
+  if (is_last && !options.clean_shutdown && s.end() >= options.recovery_point) {
+    const auto is_unused = is_preallocated(**f, checked.valid_bytes, file_size, *log.config_);
+    if (!is_unused) return is_unused.error();
+    if (*is_unused) return cut_at(**f, checked.valid_bytes);
   }
   // A torn tail has no valid batch behind it: else it is damage.
   bool damaged = !continued || options.clean_shutdown;
@@ -245,8 +254,9 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     if (!behind) return behind.error();
     damaged = behind->has_value();
   }
-  const auto is_torn =
-      damaged || !is_last ? result<bool>(!damaged) : is_incomplete_batch(**f, checked.valid_bytes, file_size);
+  const auto is_torn = damaged || !is_last
+                           ? result<bool>(!damaged)
+                           : is_incomplete_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
   if (!is_torn) return is_torn.error();
   if (!*is_torn) note_complete_batches_removed();
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +

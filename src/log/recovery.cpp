@@ -1,6 +1,7 @@
 #include "recovery.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <limits>
 
 #include "compaction/swap_names.hpp"
@@ -215,7 +216,8 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   }
 }
 
-result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size) {
+result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                                 std::optional<leader_epoch> latest) {
   batch_stream batches(f, position, file_size);
   const auto step = batches.next();
   if (!step) return step.error();
@@ -224,7 +226,11 @@ result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t 
   auto got = f.read_at(chunk, position);
   if (!got) return got.error();
   if (*got < protocol::batch_header_bytes) return true;
-  // No checksum covers the length. If it is corrupt, the CRC matches where the batch really ends.
+  // No checksum covers the length. If it is corrupt, the CRC matches where the batch really ends, unless the corruption
+  // extends to the CRC, across the leader epoch.
+  constexpr std::int64_t plausible_elections = 1 << 16;
+  const std::int64_t epoch = load_be<std::int32_t>(chunk.data() + protocol::batch_field::leader_epoch);
+  if (latest && std::abs(epoch - latest->value()) > plausible_elections) return false;
   const auto expected = load_be<std::uint32_t>(chunk.data() + protocol::batch_field::crc);
   std::uint32_t crc = 0;
   for (position += protocol::batch_field::attributes; position < file_size && *got != 0; position += *got) {

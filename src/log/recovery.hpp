@@ -75,10 +75,12 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
                                     const leader_epochs& noted, bool allows_epoch_decrease);
 // Cuts a file, on the disk, too: a later crash must not mix the batches written there next with the old ones.
 result<void> cut_at(file& f, std::uint64_t size);
+inline constexpr std::size_t preallocation_alignment = 4096;
 // True if there is nothing but zeros in the range, or nothing at all.
 result<bool> only_zeros(file& f, std::uint64_t from, std::uint64_t to);
 // Whether the file ends with an incomplete batch at `position`, which is all that a killed process can tear.
-result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size);
+result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                                 std::optional<leader_epoch> latest);
 // The first valid batch after `position` that has offsets from `next` on, and ends at `end` if that
 // is given.
 result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,

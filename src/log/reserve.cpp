@@ -10,7 +10,6 @@ namespace jackdaw::log {
 
 namespace {
 
-constexpr std::size_t page_bytes = 4096;
 constexpr std::size_t step_bytes = 64 * 1024;
 constexpr std::size_t steps = 4;  // at a time
 
@@ -38,9 +37,9 @@ result<void> partition_log::write_at_end(file& f, bytes_view bytes) {
     std::array<bytes_view, 1 + steps> parts;
     parts.fill(zeros());
     parts.front() = bytes;
-    parts.back() = zeros().first(step_bytes - end % page_bytes);
+    parts.back() = zeros().first(step_bytes - end % preallocation_alignment);
     if (write(parts)) {
-      state_->reserved_to = end + steps * step_bytes - end % page_bytes;
+      state_->reserved_to = end + steps * step_bytes - end % preallocation_alignment;
       return {};
     }
   }

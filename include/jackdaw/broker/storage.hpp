@@ -38,6 +38,11 @@ class storage {
     log::checkpointed log_start_offset;
     log::checkpointed high_watermark;
     log::checkpointed cleaned_to;
+
+    // Without trusting partition.metadata, which has no checksum.
+    bool may_have_records_of(const uuid& topic) const noexcept {
+      return high_watermark.speaks_of(topic) && (!clean || high_watermark.value > offset{0});
+    }
   };
 
   // If one of several log.dirs can't be read, it is left out, as if it had failed later (failed_at_start); but not the

@@ -46,6 +46,14 @@ bool is_doubtful(const metadata::image& image, const std::set<std::string>& dele
          topic->partition(tp.partition).is_unallocated;
 }
 
+// Nothing unless this broker may have had records of the topic that now has the log's name.
+std::optional<log::checkpointed> expected_end(const metadata::image& image, const log::topic_partition& tp,
+                                              const storage::found_log& found, broker_id self) {
+  const auto* topic = image.find_topic(tp.topic);
+  if (!has_replica(topic, tp.partition, self) || !found.may_have_records_of(topic->id())) return std::nullopt;
+  return log::checkpointed{found.high_watermark.value, topic->id()};
+}
+
 }  // namespace
 
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes) {
@@ -91,10 +99,11 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
     }
     if (what == fate::removed && rename_log(out, found.directory, path, directory.deleted_path(tp, unique)))
       out.removed.push_back(tp);
-    if (what == fate::orphan)
-      set_aside(out, found.directory, path, tp,
-                id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id, now);
-    return what != fate::stays;
+    if (what != fate::orphan) return what != fate::stays;
+    const auto why = id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id;
+    set_aside(out, found.directory, path, tp, why, now);
+    if (const auto end = expected_end(image, tp, found, self)) vanished_.emplace(tp, *end);
+    return true;
   });
   std::erase_if(futures_, [&](const found_future& copy) {
     const auto* topic = copy.tp ? image.find_topic(copy.tp->topic) : nullptr;

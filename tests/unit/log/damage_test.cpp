@@ -61,6 +61,19 @@ TEST_F(damage_test, a_corrupt_last_batch_counts_as_a_loss) {
   }
 }
 
+TEST_F(damage_test, corruption_from_the_length_to_the_crc_counts_as_a_loss) {
+  put(2, "a");
+  const auto size = size_of(first_log_path());
+  put(2, "b");
+  for (auto at = protocol::batch_field::length; at < protocol::batch_field::attributes; ++at) {
+    if (at != protocol::batch_field::magic) disk.flip_bit(first_log_path(), size + at, 0);
+  }
+  disk.crash(crash_kind::process);
+  open();
+  EXPECT_THAT(values(read_all()), ElementsAre("a0", "a1"));
+  EXPECT_TRUE(report.may_have_lost_records());
+}
+
 TEST_F(damage_test, a_tail_of_zeros_is_cut) {
   put(2, "a");
   const auto size = size_of(first_log_path());

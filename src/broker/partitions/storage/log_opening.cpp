@@ -32,7 +32,6 @@ void log_opening::open(storage& s) {
     log = there.error();
     return;
   }
-  if (s.kept_epoch_of_present()) how.before_loss = [&s] { s.note_loss_and_wait(); };
   const auto known_before = log::handed_over_high_watermark(s.disk(), how.directory);
   log = log::partition_log::open(s.disk(), how, &report);
   if (log) high_watermark = std::max(high_watermark, known_before);
@@ -54,6 +53,7 @@ void log_opening::open(storage& s) {
     log = allowed.error();
     return;
   }
+  if (expects_records && how.before_loss) how.before_loss();
   const auto aside = log::orphan_directory_name(name, log::orphan_reason::unknown_topic, how.now);
   auto path = s.directory_path(directory) + '/' + aside;
   if (auto renamed = s.disk().rename(how.directory, path); !renamed) {

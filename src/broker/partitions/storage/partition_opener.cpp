@@ -218,10 +218,13 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
+    if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
+      o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
     o.high_watermark = found.high_watermark.of(key.topic_id);
+    o.expects_records = found.may_have_records_of(key.topic_id);
     if (found.log_start_offset.topic.is_zero() && !found.clean)
       o.uncertain_log_start = std::exchange(o.how.log_start_offset, offset{0});
   } else {
@@ -277,7 +280,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (!o.orphan.empty()) {
     shard_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
     o.high_watermark = offset{0};
-    o.has_vanished = false;
+    o.has_vanished = o.expects_records;
   }
   if (shard_.storage().is_failed(o.directory)) {
     lost_.add(key);
@@ -311,6 +314,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p);
   roles_.follow(p, topic);
+  roles_.check_latest_epoch(p);
   // Fetches that found the partition unallocated continue to wait for its first record.
   p.readers().cursors = table_.take_unopened_cursors(key);
   if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.cursors().wake(p);
