@@ -41,7 +41,8 @@ class storage {
 
     // Without trusting partition.metadata, which has no checksum.
     bool may_have_records_of(const uuid& topic) const noexcept {
-      return high_watermark.speaks_of(topic) && (!clean || high_watermark.value > offset{0});
+      const bool had_records = high_watermark.value > offset{0} || recovery_point.of(topic) > offset{0};
+      return high_watermark.speaks_of(topic) && (had_records || !clean);
     }
   };
 

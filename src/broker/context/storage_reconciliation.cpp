@@ -46,11 +46,16 @@ bool is_doubtful(const metadata::image& image, const std::set<std::string>& dele
          topic->partition(tp.partition).is_unallocated;
 }
 
+log::orphan_reason reason_of_orphan(const std::optional<uuid>& id) {
+  return id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id;
+}
+
 // Nothing unless this broker may have had records of the topic that now has the log's name.
 std::optional<log::checkpointed> expected_end(const metadata::image& image, const log::topic_partition& tp,
                                               const storage::found_log& found, broker_id self) {
   const auto* topic = image.find_topic(tp.topic);
-  if (!has_replica(topic, tp.partition, self) || !found.may_have_records_of(topic->id())) return std::nullopt;
+  if (!has_replica(topic, tp.partition, self) || topic->partition(tp.partition).is_unallocated) return std::nullopt;
+  if (!found.may_have_records_of(topic->id())) return std::nullopt;
   return log::checkpointed{found.high_watermark.value, topic->id()};
 }
 
@@ -100,9 +105,9 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
     if (what == fate::removed && rename_log(out, found.directory, path, directory.deleted_path(tp, unique)))
       out.removed.push_back(tp);
     if (what != fate::orphan) return what != fate::stays;
-    const auto why = id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id;
-    set_aside(out, found.directory, path, tp, why, now);
-    if (const auto end = expected_end(image, tp, found, self)) vanished_.emplace(tp, *end);
+    if (const auto end = expected_end(image, tp, found, self); end && vanished_.emplace(tp, *end).second)
+      note_loss_and_wait();
+    set_aside(out, found.directory, path, tp, reason_of_orphan(id), now);
     return true;
   });
   std::erase_if(futures_, [&](const found_future& copy) {

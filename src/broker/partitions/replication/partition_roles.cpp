@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
@@ -154,8 +153,6 @@ void partition_roles::note_sync(partition& p) {
 }
 
 void partition_roles::brokers_changed() {
-  if (shard_.is_let_in(*shard_.image) && !std::exchange(has_checked_epochs_, true))
-    table_.for_each([this](partition& p) { check_latest_epoch(p); });
   // Proposing an ISR changes no role, so the list stays as it is.
   for (const auto& key : not_in_sync_) {
     if (auto* p = table_.find(key)) propose_isr(*p);
@@ -266,15 +263,15 @@ void partition_roles::fetch_again(partition& p, offset from) {
 
 void partition_roles::check_latest_epoch(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || state->is_unallocated || !is_outdated(p, *state) || !shard_.is_let_in(*shard_.image)) return;
+  if (state == nullptr || state->is_unallocated || !is_outdated(p, *state)) return;
   const auto latest = p.log().epochs().entries().back();
-  shard_.log(
-      log_level::error,
-      fmt::format("Log has a leader epoch that the partition has not reached (partition={} log_epoch={} "
-                  "leader_epoch={}). The log is corrupt, or newer than the cluster metadata. This replica cannot "
-                  "lead until it has fetched offset {} again from another replica",
-                  log::directory_name(p.name()), latest.epoch.value(), state->leader_epoch.value(),
-                  latest.start_offset.value()));
+  shard_.log(log_level::error,
+             fmt::format(
+                 "Log has a leader epoch that the partition has not reached (partition={} log_epoch={} leader_epoch={} "
+                 "offset={}). The log is corrupt, or newer than the cluster metadata. It cannot lead until it has "
+                 "fetched these records from another replica. Without one, restore a copy of the data directories",
+                 log::directory_name(p.name()), latest.epoch.value(), state->leader_epoch.value(),
+                 latest.start_offset.value()));
   lost_.lost_while_closed(p);
   if (p.health().has_unreported_fault()) resign(p, error_code::not_leader_or_follower, "this replica is corrupt");
   fetch_again(p,

@@ -78,8 +78,8 @@ class partition_roles {
   result<void> restart_log(partition& p, offset start);
   // Once another replica is in sync, this one gives up its role, truncates its log at `from` and fetches the rest.
   void fetch_again(partition& p, offset from);
-  // No checksum covers a batch's leader epoch. Once the metadata is current, an epoch that is newer than the
-  // partition's is corrupt, and would hide every later divergence.
+  // No checksum covers a batch's leader epoch. A log opens only once the metadata is current, so an epoch above the
+  // partition's is corrupt. It would hide every later divergence.
   void check_latest_epoch(partition& p);
   // False unless this replica leads, and another one is in sync.
   bool resign_as_corrupt(partition& p);
@@ -117,7 +117,6 @@ class partition_roles {
   unique_function<void(partition&)> leads_;
   std::set<partition_key> not_in_sync_;  // led here, and some replica isn't in the ISR
   std::set<partition_key> preparing_;    // have a prepare() task
-  bool has_checked_epochs_ = false;      // of the logs that were opened before this broker was unfenced
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
 };
