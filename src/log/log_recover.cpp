@@ -25,7 +25,7 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
 result<bool> is_preallocated(file& f, std::uint64_t from, std::uint64_t file_size, const log_config& config) {
   if (!config.preallocate && file_size % preallocation_alignment != 0) return false;
   const auto is_page_empty = only_zeros(f, from - from % preallocation_alignment, from);
-  if (!is_page_empty) return is_page_empty;
+  if (!is_page_empty) return is_page_empty.error();
   return *is_page_empty ? result<bool>(false) : only_zeros(f, from, file_size);
 }
 
