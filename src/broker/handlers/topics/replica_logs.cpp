@@ -63,12 +63,13 @@ task<> measure_log(shard_state& owner, log_question* q) {
   }
   q->extent = {p->log().epochs().latest().value_or(leader_epoch{}), p->log().log_end_offset(), *superseded};
   if (const auto* last = unverified_batch::of(*p); last != nullptr && last->is_suspect) q->extent.end = last->gap_start;
-  // A replica with a corrupt leader epoch cannot lead, so it must also lose a tie.
-  if (const auto at = p->health().corrupt_at; at && q->extent.last > p->epoch())
-    q->extent = {p->log().epochs().epoch_at(*at - 1).value_or(leader_epoch{}), std::max(*at - 1, offset{0}),
-                 *superseded};
   if (const auto& epochs = p->log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
     q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log().log_start_offset());
+  // A replica with a corrupt leader epoch cannot lead, so it must also lose a tie.
+  if (const auto at = p->health().corrupt_at; at && q->extent.last > p->epoch()) {
+    const offset end = std::min(std::max(*at - 1, offset{0}), q->extent.end);
+    q->extent = {p->log().epochs().epoch_at(*at - 1).value_or(leader_epoch{}), end, *superseded};
+  }
   // As leader, this replica would discard its log, however recent its epoch is.
   const auto* remote = owner.image->find_remote_log(p->topic_id(), p->name().partition);
   if (remote != nullptr && !tier::continues_remote_log(p->log(), *remote)) q->extent = {};
