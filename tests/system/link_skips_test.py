@@ -11,6 +11,7 @@ from links import LINK, LinkTest, Producer, ThreeNodes, now_ms, numbers
 from three_nodes import NODES
 
 OFFSET_OUT_OF_RANGE = 1
+DESCRIBE_CLUSTER_LINKS = 20012
 
 
 def skips(target, topic='orders'):
@@ -259,6 +260,17 @@ class Detours(LinkTest):
         self.proxy.on_response['fetch'] = redirect   # the source has no broker 2
         self.target.link_to(f'127.0.0.1:{self.proxy.port}')
         self.assert_mirrored(self.source, self.target, 'orders')
+
+    def test_log_explain_omits_is_mirror_if_it_cannot_list_the_links(self):
+        def hide_links(response):
+            response['api_keys'] = [entry for entry in response['api_keys'] if entry['api_key'] != DESCRIBE_CLUSTER_LINKS]
+        self.target.create('local')
+        self.target.write('local', numbers(1))
+        self.assertIs(self.target.json('log', 'explain', 'local-0')['is_mirror'], False)
+        self.proxy.on_response['api_versions'] = hide_links
+        explained = self.source.run('-o', 'json', 'log', 'explain', 'orders-0', servers=f'127.0.0.1:{self.proxy.port}').stdout
+        self.assertIn('"orders-0"', explained)
+        self.assertNotIn('is_mirror', explained)
 
     def test_records_come_from_the_preferred_read_replica(self):
         replica = self.enterContext(Proxy(self.source.broker.port))
