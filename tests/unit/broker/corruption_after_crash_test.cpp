@@ -86,7 +86,7 @@ TEST_P(corruption_after_crash, a_replica_with_a_corrupt_topic_id_does_not_lead_w
   expect_equal();
 }
 
-INSTANTIATE_TEST_SUITE_P(seeds, corruption_after_crash, ::testing::Range<std::uint64_t>(1, 4));
+INSTANTIATE_TEST_SUITE_P(seeds, corruption_after_crash, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));
 
 }  // namespace
 }  // namespace jackdaw::testing
