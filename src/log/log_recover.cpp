@@ -254,11 +254,13 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     if (!behind) return behind.error();
     damaged = behind->has_value();
   }
-  const auto is_torn = damaged || !is_last
-                           ? result<bool>(!damaged)
-                           : is_incomplete_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
-  if (!is_torn) return is_torn.error();
-  if (!*is_torn) note_complete_batches_removed();
+  bool is_torn = !damaged;
+  if (is_last && is_torn) {
+    const auto is_incomplete = is_incomplete_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
+    if (!is_incomplete) return is_incomplete.error();
+    is_torn = *is_incomplete;
+  }
+  if (!is_torn) note_complete_batches_removed();
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +
                             std::to_string(checked.valid_bytes) + " (offset " + std::to_string(s.end().value()) + ")";
   if (s.end() < options.recovery_point && !options.clean_shutdown) report.damaged_below_recovery_point = true;
@@ -266,7 +268,7 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     say("corrupt data in " + where + ": " + checked.damage + "; the rest of the log was quarantined");
     if (auto copied = copy_aside(s, checked.valid_bytes, file_size); !copied) return copied;
   } else {
-    say((*is_torn ? "truncated a torn write in " : "truncated a corrupt batch or torn write in ") + where + ": " +
+    say((is_torn ? "truncated a torn write in " : "truncated a corrupt batch or torn write in ") + where + ": " +
         checked.damage);
     report.bytes_cut += file_size - checked.valid_bytes;
   }
