@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/text_lines.hpp"
 
 namespace jackdaw::log {
@@ -11,12 +12,29 @@ namespace {
 
 constexpr std::string_view topics_suffix = "-topics";
 
-std::string encode(const offset_checkpoint::table& table) {
-  std::string out = "0\n" + std::to_string(table.size()) + '\n';
+// A corrupt log start offset would make all replicas delete records, so that checkpoint ends with an entry that has the
+// CRC of the text before it. No topic has this name. A program that keeps the entry as a partition's sorts it first,
+// where it is ignored.
+constexpr std::string_view checksummed_name = "/log-start-offset-checkpoint";
+constexpr std::string_view checksum_topic = "#crc32c";
+
+std::string checksum_entry(std::string_view text) {
+  return std::string(checksum_topic) + " 0 " + std::to_string(crc32c(as_bytes(text))) + '\n';
+}
+
+bool has_wrong_checksum(std::string_view text) {
+  const auto last_line = text.rfind('\n', text.size() - 2) + 1;
+  const auto entry = text.substr(last_line);
+  return entry.starts_with(checksum_topic) && entry != checksum_entry(text.substr(0, last_line));
+}
+
+std::string encode(const offset_checkpoint::table& table, bool has_checksum) {
+  std::string out = "0\n" + std::to_string(table.size() + (has_checksum ? 1 : 0)) + '\n';
   for (const auto& [tp, row] : table) {
     out += tp.topic;
     out += ' ' + std::to_string(tp.partition.value()) + ' ' + std::to_string(row.value.value()) + '\n';
   }
+  if (has_checksum) out += checksum_entry(out);
   return out;
 }
 
@@ -41,6 +59,7 @@ bool decode(std::string_view text, offset_checkpoint::table& out) {
     const auto value = words.next_number();
     if (topic.empty() || !partition || !value || !words.at_end()) return false;
     if (*partition < 0 || *partition > INT32_MAX || *value < 0) return false;
+    if (topic == checksum_topic) return true;
     out[{std::string(topic), partition_id{static_cast<std::int32_t>(*partition)}}] = {offset{*value}, {}};
     return true;
   });
@@ -100,6 +119,11 @@ result<offset_checkpoint> offset_checkpoint::load(disk& d, std::string path, boo
   if (!content && content.error().code == errc::not_found) return out;
   if (!content) return content.error();
   if (!decode(as_text(*content), *out.table_)) return fail(errc::corrupt, out.path_ + " is corrupt");
+  if (!out.table_->empty() && has_wrong_checksum(as_text(*content))) {
+    return fail(errc::corrupt, out.path_ +
+                                   " is corrupt: its checksum does not match. Restore or remove the file; without "
+                                   "it, records removed by DeleteRecords can reappear");
+  }
   auto topics = read_whole(d, out.path_ + std::string(topics_suffix));
   if (!topics && topics.error().code == errc::not_found) return out;
   if (!topics) return topics.error();
@@ -109,7 +133,7 @@ result<offset_checkpoint> offset_checkpoint::load(disk& d, std::string path, boo
   return out;
 }
 
-std::string offset_checkpoint::file_content(const table& rows) { return encode(rows); }
+std::string offset_checkpoint::file_content(const table& rows) { return encode(rows, false); }
 
 void offset_checkpoint::set(const topic_partition& tp, const uuid& topic, offset value) {
   JD_ASSERT(value.value() >= 0 && !tp.topic.empty(), tp.topic, value.value());  // such a file couldn't be read again
@@ -178,7 +202,7 @@ result<void> offset_checkpoint::write_job::run(disk& d) {
   if (!topics_ && !d.exists(path_)) {
     if (auto done = write_topics(); !done) return done;
   }
-  const std::string text = encode(*table_);
+  const std::string text = encode(*table_, path_.ends_with(checksummed_name) && !table_->empty());
   if (auto done = replace_file(d, path_, as_bytes(text), true); !done) return done;
   if (auto done = write_topics(); !done) return done;
   written_ = true;
