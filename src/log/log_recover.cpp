@@ -254,11 +254,11 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     if (!behind) return behind.error();
     damaged = behind->has_value();
   }
-  bool is_torn = !damaged;
+  bool is_torn = !damaged && (!is_last || checked.is_incomplete);  // a killed process leaves no other trace
   if (is_last && is_torn) {
-    const auto is_incomplete = is_incomplete_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
-    if (!is_incomplete) return is_incomplete.error();
-    is_torn = *is_incomplete;
+    const auto torn = is_torn_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
+    if (!torn) return torn.error();
+    is_torn = *torn;
   }
   if (!is_torn) note_complete_batches_removed();
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +

@@ -193,7 +193,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     if (!step) return step.error();
     const std::uint64_t at = s.size_bytes();
     if (*step == scan_step::end) return segment_check{at, {}};
-    if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete"};
+    if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete", false, true};
     if (*step == scan_step::damaged) return segment_check{at, "invalid batch header (expected magic 2)"};
     const auto& batch = batches.batch();
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
@@ -216,12 +216,8 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   }
 }
 
-result<bool> is_incomplete_batch(file& f, std::uint64_t position, std::uint64_t file_size,
-                                 std::optional<leader_epoch> latest) {
-  batch_stream batches(f, position, file_size);
-  const auto step = batches.next();
-  if (!step) return step.error();
-  if (*step != scan_step::incomplete) return false;
+result<bool> is_torn_batch(file& f, std::uint64_t position, std::uint64_t file_size,
+                           std::optional<leader_epoch> latest) {
   std::vector<std::byte> chunk(std::min<std::uint64_t>(search_step_bytes, file_size - position));
   auto got = f.read_at(chunk, position);
   if (!got) return got.error();
