@@ -1,4 +1,5 @@
-// AlterPartition: a leader changes its partition's ISR, reports that it has recovered, or allocates the partition.
+// AlterPartition: a leader changes its partition's ISR, reports that it has recovered, allocates the partition, or
+// hands the leadership over.
 #include <algorithm>
 #include <map>
 
@@ -81,7 +82,8 @@ class isr_changer {
     if (asked.leader_epoch < state.leader_epoch) return error_code::fenced_leader_epoch;
     if (state.leader != leader_) return error_code::invalid_request;
     if (asked.partition_epoch < state.partition_epoch.value()) return error_code::invalid_update_version;
-    if (!is_isr_of(state, isr) || !is_recovery_of(state, asked, isr.size())) return error_code::invalid_request;
+    const bool is_valid = is_isr_of(state, isr) || is_handover(state, asked);
+    if (!is_valid || !is_recovery_of(state, asked, isr.size())) return error_code::invalid_request;
     // The controller chooses the ISR with which a partition is allocated.
     if (state.is_unallocated) return is_eligible(leader_) ? error_code::none : error_code::ineligible_replica;
     const bool have_logs = std::all_of(isr.begin(), isr.end(), [&](broker_id id) {
@@ -96,6 +98,13 @@ class isr_changer {
     return std::adjacent_find(isr.begin(), isr.end()) == isr.end() &&
            std::binary_search(isr.begin(), isr.end(), state.leader) &&
            std::all_of(isr.begin(), isr.end(), [&](broker_id id) { return state.replicas.contains(id); });
+  }
+
+  // The leader names one process whose log extends its own (replica/tail_check.hpp). Kafka rejects this.
+  static bool is_handover(const partition_state& state, const requested_partition& asked) {
+    const auto& isr = asked.new_isr_with_epochs;
+    return !state.is_unallocated && !state.leader_recovering && isr.size() == 1 &&
+           isr[0].broker_epoch != broker_epoch{} && state.replicas.contains(isr[0].broker_id);
   }
 
   // A leader that hasn't recovered has no follower in sync, and it recovers once.

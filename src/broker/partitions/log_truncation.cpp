@@ -17,8 +17,7 @@ std::string quarantine_directory(const partition& p, const log_truncation& wante
     return log::parent_directory(p.log().directory()) + '/' + log::orphan_directory_name(p.name(), reason, now);
   };
   if (wanted.is_failback) return path_for(log::orphan_reason::failback);
-  // The epoch is corrupt, or the metadata is older than the log.
-  if (p.log().epochs().latest() > p.epoch()) return path_for(log::orphan_reason::older_copy);
+  if (p.has_epoch_above(p.epoch())) return path_for(log::orphan_reason::older_copy);
   if (p.health().corrupt_at) return {};
   // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
   const auto at = wanted.restarts ? end - 1 : std::max(wanted.to, start);

@@ -120,6 +120,8 @@ class partition {
   bool is_mirror() const noexcept { return epoch_ < log_->config().foreign.below_epoch; }
   // -1 if the log is empty.
   leader_epoch last_record_epoch() const noexcept;
+  // Whether the log has a later epoch: then it is corrupt, or newer than the metadata that has `epoch`.
+  bool has_epoch_above(leader_epoch epoch) const noexcept { return log_->epochs().latest() > epoch; }
   // As OffsetForLeaderEpoch returns it.
   log::epoch_end end_of_epoch(leader_epoch requested) const noexcept;
   deletion_limits limits() const;

@@ -71,8 +71,9 @@ struct partition_notes {
   checkpoint_notes checkpoints;
   comparison_notes comparison;
   append_notes appends;
-  bool is_balancing = false;  // automatic balancing is adding this replica
-  leader_epoch fetched_in;    // the latest epoch whose leader has served a fetch of this replica
+  bool is_balancing = false;         // automatic balancing is adding this replica
+  bool is_tail_unconfirmed = false;  // see tail_checks
+  leader_epoch fetched_in;           // the latest epoch whose leader has served a fetch of this replica
 };
 
 }  // namespace jackdaw::broker

@@ -19,14 +19,6 @@ std::size_t uncounted_replicas(const metadata::partition_state& state) {
   return state.elr.empty() ? state.adding_replicas.size() : 0;
 }
 
-// Other brokers have led since this state: a broker that starts hears of old states before the newest. If it led by an
-// old one, its log would forget where later epochs began, and its followers would be told to cut records that they
-// have.
-bool is_outdated(const partition& p, const metadata::partition_state& state) {
-  const auto latest = p.log().epochs().latest();
-  return latest && *latest > state.leader_epoch;
-}
-
 // An earlier process has written in this epoch, and some of its records may be lost. Controllers begin a new epoch
 // before they let such a broker in; a controller of the first release does when it hears that the replica lacks
 // records.
@@ -110,7 +102,8 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   if (l == nullptr || p.epoch() != state.leader_epoch) {
     steps_.end(p);
     p.set_epoch(state.leader_epoch);
-    if (l == nullptr && is_outdated(p, state)) return;
+    // Leading would erase the later epochs, and make the followers truncate their records.
+    if (l == nullptr && p.has_epoch_above(state.leader_epoch)) return;
     if (!defers_role(p)) lead(p, topic, state);
     replace_damaged(p);
     return give_way(p);
@@ -263,7 +256,7 @@ void partition_roles::fetch_again(partition& p, offset from) {
 
 void partition_roles::check_latest_epoch(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || state->is_unallocated || !is_outdated(p, *state)) return;
+  if (state == nullptr || state->is_unallocated || !p.has_epoch_above(state->leader_epoch)) return;
   const auto latest = p.log().epochs().entries().back();
   shard_.log(log_level::error,
              fmt::format(
@@ -398,7 +391,7 @@ void partition_roles::propose_allocation(const partition_key& key, const metadat
   unchanged.isr.assign(state.isr.begin(), state.isr.end());
   unchanged.epochs.resize(state.isr.size());
   unchanged.partition_epoch = state.partition_epoch.value();
-  if (proposer_) proposer_(key, state.leader_epoch, unchanged);
+  propose(key, state.leader_epoch, unchanged);
 }
 
 void partition_roles::assign_placeholder(partition& p, const metadata::topic& topic) {

@@ -29,6 +29,7 @@ struct log_opening {
   // A log start that the checkpoint has under the partition's name alone, after a kill: an earlier topic may have had
   // that name.
   offset uncertain_log_start{0};
+  bool follows_crash = false;
   bool has_vanished = false;     // the log had records at the end of the last run, and is gone
   bool expects_records = false;  // so the log has vanished if its directory turns out to be an orphan
 

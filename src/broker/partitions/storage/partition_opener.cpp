@@ -213,6 +213,8 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
   o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
+  // A log that is missing at the start may have vanished before any checkpoint listed it.
+  o.follows_crash = directory ? !storage.find(o.name)->clean : !has_joined_ && !storage.was_clean(o.directory);
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
@@ -267,6 +269,10 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
 
 namespace {
 
+std::string recovery_warning(const log_opening& o) {
+  return fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail);
+}
+
 std::string unexpected_log_warning(const log::topic_partition& name) {
   return fmt::format(
       "Found records in an unallocated partition (partition={}): the cluster metadata is older than this log. "
@@ -292,10 +298,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
                                              to_string(o.log.error())));
     return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
   }
-  if (o.report.notable()) {
-    shard_.log(log_level::warning,
-               fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail));
-  }
+  if (o.report.notable()) shard_.log(log_level::warning, recovery_warning(o));
   placed_.erase(o.name);
   preferred_.erase(o.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);
@@ -307,6 +310,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
                                    missing_before, table_.activity().topics.of(key.topic_id)}));
+  p.notes().is_tail_unconfirmed = o.follows_crash;
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
@@ -483,6 +487,8 @@ void partition_opener::open_in_background(const std::vector<partition_key>& logs
 
 void partition_opener::recover_found() {
   if (!all_trusted_) shard_.tasks.spawn(open_found(true));
+  open_followed();
+  has_joined_ = true;
 }
 
 void partition_opener::open_all_found() { shard_.tasks.spawn(open_found(false)); }
