@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "fault.hpp"
+#include "files_of_logs.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -71,7 +73,28 @@ class crash final : public fault {
 constexpr option_rule blackout_options[] = {fault_every,
                                             fault_odds,
                                             {"lasts", option_type::wait, "10ms-2s"},
-                                            {"kind", option_type::word, "process", "process power worst any"}};
+                                            {"kind", option_type::word, "process", "process power worst any"},
+                                            {"truncates", option_type::word, "no", "yes no"}};
+
+// Removes whole batches from the unsynced end of each log, which leaves no trace.
+void truncate_logs(world& w, sim_node& n, random_source& random) {
+  for (log_number log = 0; log < w.log_count(); ++log) {
+    const auto& topic = w.topic_of(log).name;
+    const auto partition = w.partition_of(log).second;
+    const auto path = last_segment(n.disk(), n.path_of(topic, partition));
+    if (path.empty()) continue;
+    const auto synced = checkpoint_of(n.disk(), "/data/recovery-point-offset-checkpoint", topic, partition);
+    const auto bytes = n.disk().content(path);
+    std::vector<std::size_t> starts;
+    protocol::batch_iterator batches(bytes);
+    for (auto batch = batches.next(); batch && *batch; batch = batches.next()) {
+      if ((*batch)->base_offset() >= synced) starts.push_back(batches.position() - (*batch)->size_bytes());
+    }
+    if (starts.empty()) continue;
+    const auto size = starts[starts.size() - 1 - random.below(std::min<std::size_t>(starts.size(), 8))];
+    if (n.disk().open(path, log::open_mode::write_existing).value()->truncate(size)) w.struck("truncated log");
+  }
+}
 
 // All at once; they come back one after the other.
 class blackout final : public fault {
@@ -79,10 +102,12 @@ class blackout final : public fault {
   explicit blackout(const option_values& o) : options_(o) {}
   bool strike(world& w, random_source& random) override {
     const auto kind = kind_of(options_.word("kind"), random);
+    const bool truncates = options_.word("truncates") == "yes" && w.is_whole();
     for (auto& n : w.nodes()) {
       n->crash(kind, false);
       start_later(w, *n, options_.wait("lasts", random));
     }
+    if (truncates) truncate_logs(w, *w.brokers()[random.below(w.brokers().size())], random);
     w.struck("blackout");
     return true;
   }
