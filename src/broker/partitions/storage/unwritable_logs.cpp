@@ -58,7 +58,10 @@ task<> unwritable_logs::try_until_writable(std::size_t directory) {
       for_each_in(directory, [this](partition& p) {
         if (p.health().is_unwritable && !p.log().needs_repair()) change_.come_back(p);
       });
-      co_return change_.open_again();
+      // A log that cannot be opened on a writable disk would otherwise be retried without a pause.
+      if (disk.pauses.pause() > trial_pauses::shortest) co_await pause(shard_, disk.pauses.pause());
+      if (!is_closed_) change_.open_again();
+      co_return;
     }
     if (verdict == disk_verdict::refuses_all && before != verdict) {
       for_each_in(directory, [this](partition& p) {
