@@ -22,10 +22,11 @@ std::string checksum_entry(std::string_view text) {
   return std::string(checksum_topic) + " 0 " + std::to_string(crc32c(as_bytes(text))) + '\n';
 }
 
+std::string_view last_line(std::string_view text) { return text.substr(text.rfind('\n', text.size() - 2) + 1); }
+
 bool has_wrong_checksum(std::string_view text) {
-  const auto last_line = text.rfind('\n', text.size() - 2) + 1;
-  const auto entry = text.substr(last_line);
-  return entry.starts_with(checksum_topic) && entry != checksum_entry(text.substr(0, last_line));
+  const auto entry = last_line(text);
+  return entry.starts_with(checksum_topic) && entry != checksum_entry(text.substr(0, text.size() - entry.size()));
 }
 
 std::string encode(const offset_checkpoint::table& table, bool has_checksum) {
@@ -130,6 +131,12 @@ result<offset_checkpoint> offset_checkpoint::load(disk& d, std::string path, boo
   out.topics_.emplace();
   if (!decode(as_text(*topics), *out.topics_)) out.topics_->clear();  // as if the rows' topics weren't known
   tell_topics(*out.table_, *out.topics_, was_clean);
+  // A file of an earlier release gets its checksum with the next write, even if no offset changes.
+  const bool lacks_checksum =
+      out.path_.ends_with(checksummed_name) && !last_line(as_text(*content)).starts_with(checksum_topic);
+  if (const auto first = out.table_->begin();
+      lacks_checksum && first != out.table_->end() && !first->second.topic.is_zero())
+    out.changes_[first->first] = {first->second.value, first->second.topic};
   return out;
 }
 

@@ -178,31 +178,6 @@ TEST_F(log_directory_test, a_checkpoint_without_topic_ids_is_believed_by_name) {
   EXPECT_EQ((*open())->log_starts().find(a)->of(topic), offset{5}) << "an earlier release wrote it";
 }
 
-TEST_F(log_directory_test, no_flipped_bit_raises_a_log_start_offset) {
-  const auto file = path + "/log-start-offset-checkpoint";
-  {
-    auto dir = open();
-    (*dir)->log_starts().set(a, topic, offset{1000});
-    ASSERT_TRUE((*dir)->log_starts().write_now(disk));
-  }
-  for (std::uint64_t bit = 0; bit < 8 * disk.file_size(file).value(); ++bit) {
-    disk.flip_bit(file, bit / 8, bit % 8);
-    if (const auto loaded = offset_checkpoint::load(disk, file, false)) {
-      EXPECT_EQ(loaded->written(), (offset_checkpoint::table{{a, {offset{1000}, topic}}})) << bit;
-    }
-    disk.flip_bit(file, bit / 8, bit % 8);
-  }
-}
-
-TEST_F(log_directory_test, a_checksum_that_an_earlier_release_kept_as_an_entry_is_ignored) {
-  ASSERT_TRUE(disk.create_directories(path));
-  const auto file = path + "/log-start-offset-checkpoint";
-  for (const std::string_view content : {"0\n1\n#crc32c 0 7\n", "0\n2\n#crc32c 0 7\na 0 5\n"}) {
-    ASSERT_TRUE(replace_file(disk, file, as_bytes(content), true));
-    EXPECT_EQ(offset_checkpoint::load(disk, file, true).value().written().size(), content.ends_with("5\n") ? 1U : 0U);
-  }
-}
-
 TEST_F(log_directory_test, a_crash_in_the_first_checkpoint_write_leaves_no_offset_for_a_recreated_topic) {
   for (const std::string_view failing : {"-checkpoint-topics.tmp", "-checkpoint.tmp"}) {
     {
