@@ -57,15 +57,24 @@ class isr_changer {
     if (!topic.has(asked.partition_index)) return error_code::unknown_topic_or_partition;
     const auto& state = newest(topic, asked.partition_index);
     const auto isr = isr_of(asked);
-    if (const auto why = why_not(state, asked, isr); why != error_code::none) return why;
+    const auto why = why_not(state, asked, isr);
+    if (why == error_code::ineligible_replica && is_handover(state, asked)) return fence_handover(topic, asked, state);
+    if (why != error_code::none) return why;
     auto wanted = state.is_unallocated ? with_allocation(image_, state, asked.partition_index) : state;
     wanted.isr = metadata::broker_list(std::span<const broker_id>(isr));
-    wanted.leader_recovering = asked.leader_recovery_state == recovering;
+    if (!is_handover(state, asked)) wanted.leader_recovering = asked.leader_recovery_state == recovering;
     auto next = next_state(rules_, topic, state, std::move(wanted));
     if (!next) return error_code::none;
     const bool leads_on = next->leader == leader_;
     changed_.insert_or_assign(state_key(topic.id(), asked.partition_index), std::move(*next));
     return leads_on ? error_code::none : error_code::new_leader_elected;
+  }
+
+  // The leader will accept records again, so a delayed copy of its request must fail too.
+  error_code fence_handover(const metadata::topic& topic, const requested_partition& asked, partition_state state) {
+    ++state.partition_epoch;
+    changed_.insert_or_assign(state_key(topic.id(), asked.partition_index), std::move(state));
+    return error_code::invalid_update_version;
   }
 
   static std::vector<broker_id> isr_of(const requested_partition& asked) {
@@ -103,7 +112,7 @@ class isr_changer {
   // The leader names one process whose log extends its own (replica/tail_check.hpp). Kafka rejects this.
   static bool is_handover(const partition_state& state, const requested_partition& asked) {
     const auto& isr = asked.new_isr_with_epochs;
-    return !state.is_unallocated && !state.leader_recovering && isr.size() == 1 &&
+    return !state.is_unallocated && isr.size() == 1 && isr[0].broker_id != state.leader &&
            isr[0].broker_epoch != broker_epoch{} && state.replicas.contains(isr[0].broker_id);
   }
 

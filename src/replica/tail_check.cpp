@@ -4,12 +4,9 @@
 
 namespace jackdaw::replica {
 
-void tail_check::on_rejected(const peer& successor) {
-  if (has_response(successor)) {
-    tails_.at(successor.id).extends_leader = false;
-  } else {
-    tails_.erase(successor.id);
-  }
+void tail_check::expire() {
+  std::erase_if(tails_, [](const auto& entry) { return !entry.second.extends_leader; });
+  for (auto& [id, tail] : tails_) tail.registration = broker_epoch{};
 }
 
 bool tail_check::is_ruled_out(broker_id id) const {
@@ -25,20 +22,21 @@ bool tail_check::has_response(const peer& from) const {
 
 tail_check::verdict tail_check::decide(std::span<const peer> peers, waits_for waits) const {
   using enum verdict::kind;
+  // Logs that extend this one can diverge from each other, and only an eligible one surely has the committed records.
+  const auto rank = [this](const peer& other) {
+    const replica_tail& tail = tails_.at(other.id);
+    return std::tuple(other.is_eligible, tail.last_epoch, tail.end);
+  };
   verdict out{confirmed};
-  const replica_tail* longest = nullptr;
   for (const peer& other : peers) {
     if (is_ruled_out(other.id)) continue;
-    if (!has_response(other)) {
-      if (other.is_online ? waits.online : waits.offline) return {wait};
-      if (longest == nullptr) out = {timed_out};
-      continue;
+    if (has_response(other)) {
+      if (out.what != hand_over || rank(other) > rank(out.replica)) out = {hand_over, other};
+    } else if (other.is_online || tails_.contains(other.id) ? waits.online : waits.offline) {
+      return {wait, other};
+    } else if (out.what != hand_over) {
+      out = {timed_out, other};
     }
-    const replica_tail& tail = tails_.at(other.id);
-    if (longest != nullptr && std::tie(tail.last_epoch, tail.end) <= std::tie(longest->last_epoch, longest->end))
-      continue;
-    longest = &tail;
-    out = {hand_over, other};
   }
   return out;
 }

@@ -32,14 +32,22 @@ struct replica_tail {
   offset end{};
 };
 
+// What a replica knows about the end of its log.
+enum class tail_state : std::uint8_t {
+  confirmed,    // no other log can have records that this one has lost
+  unconfirmed,  // the log was recovered after a crash, so the replica waits for the others before it leads
+  waited,       // this replica or its leader may have timed out, so it checks only followers that it would truncate
+};
+
 class tail_check {
  public:
   struct peer {
     broker_id id;
     broker_epoch registration;
-    bool is_online = false;  // the controller would let it lead
+    bool is_online = false;    // the controller would let it lead
+    bool is_eligible = false;  // it is in the ISR or the ELR
   };
-  // Which replicas without a response are still worth waiting for.
+  // Which replicas without a response are still worth waiting for. One that has reported a longer log counts as online.
   struct waits_for {
     bool online = false;
     bool offline = false;
@@ -48,16 +56,16 @@ class tail_check {
     enum class kind : std::uint8_t {
       confirmed,  // no other log extends this one
       wait,
-      timed_out,  // the replica may lead, but must check each missing replica before it serves that one's fetch
+      timed_out,
       hand_over,
     };
     kind what = kind::wait;
-    peer successor{};
+    peer replica{};  // the missing one, or the successor
   };
 
   void on_response(broker_id from, const replica_tail& tail) { tails_.insert_or_assign(from, tail); }
-  // The controller has rejected a handover to this replica. One that is offline is checked again when it returns.
-  void on_rejected(const peer& successor);
+  // All replicas must respond again.
+  void expire();
   // Whether the replica's log is known not to extend this one.
   bool is_ruled_out(broker_id id) const;
   // A longer log counts only while the process that reported it is online, because a restart can shorten it.

@@ -163,7 +163,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   }
   if (taken_.has_log(name)) return;  // it leaves already, and was to come back: no other log was made
   auto directory = opener_.directory_of(name);
-  if (opener_.abandon(key, why))
+  if (opener_.abandon(key, name, why))
     return taken_.log_leaves(name);  // a worker is opening the log; discard_directory() does the rest
   if (const auto* p = table_.find(key)) directory = p->directory();
   const auto leases = close(key, why);

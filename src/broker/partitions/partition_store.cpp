@@ -50,7 +50,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
 void partition_store::on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) {
   flushes_.on_appended(p, flush);
   if (p.as_leading() == nullptr) return progress_.follower_appended(p, static_cast<std::int64_t>(bytes));
-  p.notes().is_tail_unconfirmed = false;  // no other log can extend this one now
+  p.notes().tail = replica::tail_state::confirmed;  // no other log can extend this one now
   table_.activity().topics.count(p.traffic(), {.bytes_in = bytes, .records_in = static_cast<std::uint64_t>(records)},
                                  shard.now.steady);
   progress_.appended(p, static_cast<std::int64_t>(bytes), !p.awaits_sync());
@@ -104,7 +104,7 @@ void partition_store::count_sent(const uuid& topic, std::uint64_t bytes, std::in
 void partition_store::isr_refused(const partition_key& key, leader_epoch epoch, std::uint64_t number) {
   if (auto* p = table_.find(key)) {
     roles_.isr_refused(*p, epoch, number);
-    tails_.isr_refused(*p, epoch, number);
+    tails_.isr_refused(*p, number);
   }
   opener_.allocations().rejected(key);
 }
@@ -201,7 +201,7 @@ task<> partition_store::close_logs() {
   table_.for_each([&](partition& p) {
     p.recall_leases();
     flushes_.cancel_timer(p);
-    if (p.health().has_unreported_fault() || tails_.is_due(p)) events_.closed_uncleanly();
+    if (p.health().has_unreported_fault() || tails_.must_resume_after_restart(p)) events_.closed_uncleanly();
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     rows.push_back({p.directory(), p.name(), p.topic_id(), {}, {}, p.high_watermark()});
     logs.push_back(p.take_log());

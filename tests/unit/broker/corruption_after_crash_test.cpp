@@ -74,7 +74,10 @@ TEST_P(corruption_after_crash, a_replica_with_a_corrupt_topic_id_does_not_lead_w
   ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", "2"}}));
   write(n1, "a");
   if (GetParam() % 2 == 0) cluster.run_for(std::chrono::seconds(6));  // the high watermark is checkpointed
-  for (const auto id : {n1, n2, n3}) kill(id);
+  for (const auto id : {n1, n2, n3}) {
+    if (GetParam() % 3 == 0) cluster.shut_down(id);  // the next start then knows the topics before it opens any log
+    GetParam() % 3 == 0 ? client.forget(id) : kill(id);
+  }
   const std::string other = "version: 0\ntopic_id: " + to_string(uuid{77, 77}) + '\n';
   const bytes_view parts[] = {as_bytes(other)};
   for (const auto id : {n1, n2})

@@ -103,6 +103,8 @@ TEST_P(lost_tail, a_late_replica_takes_over_if_nothing_was_appended) {
   cluster.start(n3);
   ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{2}); }));
   expect_no_loss();
+  const auto has_reason = [](const std::string& line) { return line.find("had a longer log") != std::string::npos; };
+  EXPECT_TRUE(std::ranges::any_of(cluster.said(*controller()), has_reason));
 }
 
 TEST_P(lost_tail, a_graceful_restart_does_not_skip_the_comparison) {
@@ -136,18 +138,59 @@ TEST_P(lost_tail, only_a_log_that_contains_the_leaders_extends_it) {
   ASSERT_TRUE(cluster.run_until([this] { return leads(n2); }));
   write(n2, "b");
   write(n2, "c");
-  auto state = *state_at(n3);
   const auto extends = [&](int last_epoch, int start, int end) {
-    return broker::extends_leader_log(*at(n3), end_at(n3), state, n3,
-                                      {state.leader_epoch, leader_epoch{last_epoch}, offset{start}, offset{end}});
+    return broker::extends_leader_log(*at(n3), end_at(n3),
+                                      {at(n3)->epoch(), leader_epoch{last_epoch}, offset{start}, offset{end}});
   };
   EXPECT_TRUE(extends(0, 0, 1));
   EXPECT_TRUE(extends(1, 1, 2));
   EXPECT_FALSE(extends(1, 0, 3));
   EXPECT_FALSE(extends(0, 0, 2)) << "the leader's record at offset 1 may have been committed in a later epoch";
-  state.isr = broker_list{n2};
-  EXPECT_TRUE(extends(1, 0, 2));
-  EXPECT_FALSE(extends(1, 1, 2)) << "it has missed a DeleteRecords request";
+  EXPECT_FALSE(extends(-1, 1, 1)) << "nothing shows that the logs were equal at offset 0";
+}
+
+TEST_P(lost_tail, a_handover_does_not_restore_deleted_records) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  const auto size = cluster.disk(n1).file_size(path).value();
+  write(n1, "c");
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, size));
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  cluster.run_for(seconds(20));
+  const auto deleted = delete_before(state_at(n1)->leader, 1);
+  ASSERT_TRUE(cluster.run_until([&] { return deleted->arrived; }));
+  cluster.start(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{3}); }));
+  EXPECT_EQ(content_at(n3), (std::vector<std::string>{"1/0:b", "2/0:c"}));
+  expect_equal();
+}
+
+TEST_P(lost_tail, the_leader_of_an_unclean_election_compares_too) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  decide([](metadata::partition_state& s) {
+    s.isr = broker_list{s.leader = n1};
+    s.elr = s.last_known_elr = {};
+    s.leader_recovering = true;
+    ++s.leader_epoch;
+  });
+  cluster.run_for(seconds(1));
+  cluster.start(n3);
+  expect_no_loss();
+}
+
+TEST_P(lost_tail, a_follower_of_a_running_leader_does_not_wait_for_an_offline_replica) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  kill(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2}); }));
+  kill(n1);
+  cluster.start(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n1) && at(n1) != nullptr && has_isr(n1, {n1, n2}); }));
+  cluster.run_for(seconds(1));
+  elect(n1);
+  EXPECT_TRUE(cluster.run_until([this] { return leads(n1); }, seconds(1)));
+  cluster.shut_down(n1);
+  EXPECT_TRUE(cluster.disk(n1).exists("/data/.kafka_cleanshutdown"));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, lost_tail, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

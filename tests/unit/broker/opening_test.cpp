@@ -50,10 +50,10 @@ TEST(opening_queue, a_dropped_opening_that_runs_is_told_apart_when_it_ends_and_o
   q.ask(key(1), [](broker::open_outcome) {});
   q.ask(key(2), [](broker::open_outcome) {});
   ASSERT_EQ(q.next(), key(1));
-  EXPECT_EQ(q.drop(key(1)).size(), 1U);
-  EXPECT_EQ(q.drop(key(2)).size(), 1U);
+  EXPECT_EQ(q.drop(key(1), {}).size(), 1U);
+  EXPECT_EQ(q.drop(key(2), {}).size(), 1U);
   EXPECT_FALSE(q.contains(key(2)));
-  EXPECT_TRUE(q.finished(key(1)).is_dropped);
+  EXPECT_TRUE(q.finished(key(1)).dropped);
   EXPECT_EQ(q.next(), std::nullopt);
 }
 

@@ -150,10 +150,17 @@ TEST_F(alter_partitions, a_handover_needs_the_current_process_of_an_active_repli
   ask({3}).new_isr_with_epochs[0].broker_epoch = broker_epoch{};
   EXPECT_EQ(code(), error_code::invalid_request);
   ask({3}).new_isr_with_epochs[0].broker_epoch = c_.epoch_of(2);
-  EXPECT_EQ(code(), error_code::ineligible_replica);
+  EXPECT_EQ(code(), error_code::invalid_update_version);
+  EXPECT_EQ(now(), "leader 1 isr 1,2,3");
+}
+
+TEST_F(alter_partitions, a_delayed_copy_of_a_rejected_handover_fails_too) {
   c_.fence(2);
-  ask({2});
-  EXPECT_EQ(code(), error_code::ineligible_replica);
+  const auto delayed = ask({2});
+  EXPECT_EQ(code(), error_code::invalid_update_version);
+  c_.unfence(2);
+  ask({2}) = delayed;
+  EXPECT_EQ(code(), error_code::invalid_update_version);
   EXPECT_EQ(c_.state("t").leader, broker_id(1));
 }
 

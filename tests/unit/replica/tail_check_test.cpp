@@ -40,10 +40,10 @@ TEST_F(tail_check_verdict, online_and_offline_replicas_time_out_separately) {
 TEST_F(tail_check_verdict, a_later_epoch_wins_over_a_higher_offset) {
   extends(0, 4, 100);
   EXPECT_EQ(decide().what, wait);
-  EXPECT_EQ(decide({}).successor.id, broker_id{2});
+  EXPECT_EQ(decide({}).replica.id, broker_id{2});
   extends(1, 5, 11);
   EXPECT_EQ(decide().what, hand_over);
-  EXPECT_EQ(decide().successor.id, broker_id{3});
+  EXPECT_EQ(decide().replica.id, broker_id{3});
 }
 
 TEST_F(tail_check_verdict, a_restart_invalidates_a_longer_log) {
@@ -54,18 +54,24 @@ TEST_F(tail_check_verdict, a_restart_invalidates_a_longer_log) {
   EXPECT_EQ(decide({}).what, timed_out);
 }
 
-TEST_F(tail_check_verdict, a_rejected_successor_is_checked_again_only_if_it_was_offline) {
+TEST_F(tail_check_verdict, an_eligible_replica_wins_over_a_later_epoch) {
+  peers[0].is_eligible = true;
   extends(0, 4, 12);
   extends(1, 5, 11);
-  peers[1].is_online = false;
-  check.on_rejected(peers[1]);
-  peers[1].is_online = true;
-  EXPECT_EQ(decide().what, wait);
+  EXPECT_EQ(decide().replica.id, broker_id{2});
+}
+
+TEST_F(tail_check_verdict, an_offline_replica_with_a_longer_log_gets_the_timeout_of_an_online_one) {
+  does_not_extend(0);
   extends(1, 5, 11);
-  check.on_rejected(peers[1]);
-  EXPECT_EQ(decide().successor.id, broker_id{2});
-  check.on_rejected(peers[0]);
-  EXPECT_EQ(decide().what, confirmed);
+  peers[1].is_online = false;
+  EXPECT_EQ(decide({.online = true}).what, wait);
+  check.expire();
+  EXPECT_FALSE(check.is_ruled_out(peers[0].id));
+  does_not_extend(0);
+  EXPECT_EQ(decide({.online = true}).what, wait);
+  peers[1].is_online = true;
+  EXPECT_EQ(decide({}).what, timed_out);
 }
 
 }  // namespace

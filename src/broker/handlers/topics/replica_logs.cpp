@@ -79,16 +79,18 @@ void measure(shard_state& owner, const partition& p, log_question* q) {
 // A leader retries, so it gets an error instead of a wait for the recovery, which would delay its other requests.
 void compare_with_leader(shard_state& owner, log_question* q) {
   const partition_key key{q->topic_id, q->partition};
-  const auto* p = owner.partitions.find_open(key);
+  auto* p = owner.partitions.find_open(key);
   if (p == nullptr) owner.partitions.with_held(key, [](const open_outcome&) {});
   // In any other role, the log may still be truncated.
-  if (p == nullptr || !p->is_following() || p->epoch() != q->leader->elected_in) {
+  if (p == nullptr || !p->is_following() || p->epoch() != q->leader->elected_in || p->log().is_truncating()) {
     q->error = error_code::not_leader_or_follower;
     return;
   }
   measure(owner, *p, q);
-  const auto* state = owner.image->find_partition(key.topic_id, key.partition);
-  q->extends_leader = state != nullptr && extends_leader_log(*p, q->extent.end, *state, owner.node_id(), *q->leader);
+  q->extends_leader = extends_leader_log(*p, q->extent.end, *q->leader);
+  // DeleteRecords has not waited for a replica outside the ISR, which as the leader would restore the records.
+  if (q->extends_leader && !p->update_log_start() && !p->set_log_start(q->leader->start, start_reason::deletion))
+    q->error = error_code::kafka_storage_error;
 }
 
 task<> measure_log(shard_state& owner, log_question* q) {

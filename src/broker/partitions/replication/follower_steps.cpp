@@ -340,7 +340,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     if (fetched.position.continues && p->log().log_end_offset() == result.records_end)
       f->continued_fetch = fetched.fetch_id;
   }
-  if (p->notes().is_tail_unconfirmed) confirm_follower_tail(shard_, *p);
+  if (!is_tail_confirmed(*p)) confirm_follower_tail(shard_, *p);
   note_progress(*p, *f);
   resume_steps(*p);
 }

@@ -1,11 +1,9 @@
-// Runs replica::tail_check for the partitions whose leader has an unconfirmed tail.
+// Runs replica::tail_check for the partitions whose leader has not confirmed its tail.
 //
-// A tail is unconfirmed from the recovery of a log until its replica is an in-sync follower, has appended as the
-// leader, or has ruled out all other replicas. An elected replica is `preparing` while it waits for their responses:
-// for replica.lag.time.max.ms if they are online, and otherwise until broker.session.timeout.ms after this broker
-// joined.
+// An elected replica with an unconfirmed tail is `preparing` while it waits for responses: for replica.lag.time.max.ms
+// from online replicas, and from the others until broker.session.timeout.ms after this broker joined.
 //
-// Once a handover is proposed, the replica does not lead in that leader epoch unless the controller rejects it.
+// A proposed handover can be applied until the partition epoch changes, so the replica does not lead before that.
 #pragma once
 
 #include <map>
@@ -19,11 +17,11 @@
 
 namespace jackdaw::broker {
 
-// The follower's part. `end` is where its verified records end.
-bool extends_leader_log(const partition& p, offset end, const metadata::partition_state& state, broker_id self,
-                        const replica::leader_log& leader);
+inline bool is_tail_confirmed(const partition& p) { return p.notes().tail == replica::tail_state::confirmed; }
 
-// Confirms the tail of an in-sync follower, unless its leader may still be missing a replica's response.
+// The follower's part. `end` is where its verified records end.
+bool extends_leader_log(const partition& p, offset end, const replica::leader_log& leader);
+// An in-sync follower has all records of its leader, and is as certain of its tail as that leader.
 void confirm_follower_tail(const shard_context& shard, partition& p);
 
 class tail_checks final : public partition_extension {
@@ -36,24 +34,24 @@ class tail_checks final : public partition_extension {
   std::optional<std::string_view> obstacle_to(replica::role role, partition& p) override;
   // False if the leader must check this follower's log first, because the fetch would truncate it.
   bool admits_fetch(const partition& p, broker_id follower, offset from) {
-    return !p.notes().is_tail_unconfirmed || from <= p.log().log_end_offset() || check_late(p.key(), follower);
+    return is_tail_confirmed(p) || from <= p.log().log_end_offset() || check_late(p.key(), follower);
   }
-  void isr_refused(partition& p, leader_epoch epoch, std::uint64_t number);
-  // Whether the replica could be elected, and has not been checked. A restart must then not count as a clean one.
-  bool is_due(const partition& p) const;
+  void isr_refused(partition& p, std::uint64_t number);
+  // Whether a shutdown interrupts the wait of a replica that can be elected. It must then not count as a clean one.
+  bool must_resume_after_restart(const partition& p) const;
 
  private:
   struct progress;
   using peer = replica::tail_check::peer;
 
-  // Null unless the metadata names this broker as the leader, and the tail is unconfirmed.
-  const metadata::partition_state* state_if_checked(partition& p);
+  // Null unless the metadata names this broker as the leader, and the tail is not confirmed.
+  const metadata::partition_state* state_to_check(const partition* p) const;
   progress& progress_of(partition& p, const metadata::partition_state& state);
   std::vector<peer> peers_of(const metadata::partition_state& state) const;
+  duration response_timeout(const partition& p);
   bool must_wait(partition& p, const metadata::partition_state& state);
   bool check_late(const partition_key& key, broker_id follower);
-  replica::tail_check::waits_for waits_of(const partition& p, const progress& current);
-  void propose_handover(partition& p, const metadata::partition_state& state, progress& current);
+  void propose_handover(partition& p, const metadata::partition_state& state, const peer& successor);
   void query(const partition_key& key, broker_id to);
   task<> send_queries(broker_id to);
   task<> send_query(broker_id to);

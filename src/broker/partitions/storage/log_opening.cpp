@@ -124,16 +124,16 @@ opening_queue::ended opening_queue::finished(const partition_key& key) {
   auto node = openings_.extract(key);
   JD_ASSERT(node && node.mapped().is_running, key.partition.value());
   auto& o = node.mapped();
-  return {std::move(o.waiting), o.is_dropped, o.is_in_background};
+  return {std::move(o.waiting), std::move(o.dropped), o.is_in_background};
 }
 
-std::vector<opened_function> opening_queue::drop(const partition_key& key) {
+std::vector<opened_function> opening_queue::drop(const partition_key& key, removed_log log) {
   const auto found = openings_.find(key);
   if (found == openings_.end()) return {};
   auto waiting = std::move(found->second.waiting);
   found->second.waiting.clear();
   if (found->second.is_running) {
-    found->second.is_dropped = true;
+    found->second.dropped = std::make_unique<removed_log>(std::move(log));
   } else {
     openings_.erase(found);
   }
@@ -142,7 +142,7 @@ std::vector<opened_function> opening_queue::drop(const partition_key& key) {
 
 bool opening_queue::is_dropped(const partition_key& key) const {
   const auto found = openings_.find(key);
-  return found != openings_.end() && found->second.is_dropped;
+  return found != openings_.end() && found->second.dropped != nullptr;
 }
 
 std::vector<opened_function> opening_queue::give_up() {

@@ -84,16 +84,19 @@ class opening_queue {
   // May include logs that are already open.
   std::size_t background_size() const noexcept { return background_.size(); }
 
+  struct removed_log {
+    log::topic_partition name;
+    std::optional<std::size_t> directory;
+  };
   struct ended {
     std::vector<opened_function> waiting;  // in the order in which they asked
-    bool is_dropped = false;               // the partition was removed meanwhile
+    std::unique_ptr<removed_log> dropped;  // if the partition was removed meanwhile
     bool was_in_background = false;
   };
   // The opening that next() or begin_making() began has ended.
   ended finished(const partition_key& key);
-  // The partition was removed. Returns the callbacks that waited; a running opening ends by finished(), with
-  // is_dropped.
-  std::vector<opened_function> drop(const partition_key& key);
+  // The partition was removed. Returns the callbacks that waited; a running opening ends by finished().
+  std::vector<opened_function> drop(const partition_key& key, removed_log log);
   bool is_dropped(const partition_key& key) const;
   // Forgets the openings that aren't running. Returns the callbacks that waited for them.
   std::vector<opened_function> give_up();
@@ -101,8 +104,8 @@ class opening_queue {
  private:
   struct opening {
     std::vector<opened_function> waiting;
+    std::unique_ptr<removed_log> dropped;
     bool is_running = false;
-    bool is_dropped = false;
     bool is_in_background = false;
   };
   bool skip_stale(std::deque<partition_key>& from);

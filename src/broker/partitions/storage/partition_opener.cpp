@@ -254,16 +254,18 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
   auto ended = openings_.finished(key);
   const auto topic = held_here(key);
   open_outcome outcome = partition_problem{error_code::unknown_topic_or_partition, "the topic was deleted"};
-  if (ended.is_dropped) {
+  if (ended.dropped) {
     o.log = fail(errc::closed, "the log is no longer needed");
-    discard_directory_(o.directory, o.name, key.topic_id);
+    // `o` is empty if the metadata lacked the replica already when its turn came.
+    discard_directory_(ended.dropped->directory.value_or(o.directory), ended.dropped->name, key.topic_id);
   } else if (!topic) {
     outcome = topic.error();  // the log stays as it was found: the broker is closing, or has no replica any more
   } else {
     outcome = host(key, o);
   }
   if (!outcome) wake_unopened(key);
-  if (ended.was_in_background) background_ended(outcome.has_value() || ended.is_dropped, o.report.bytes_checked);
+  if (ended.was_in_background)
+    background_ended(outcome.has_value() || ended.dropped != nullptr, o.report.bytes_checked);
   for (auto& then : ended.waiting) then(outcome);
 }
 
@@ -310,7 +312,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
                                    missing_before, table_.activity().topics.of(key.topic_id)}));
-  p.notes().is_tail_unconfirmed = o.follows_crash;
+  if (o.follows_crash) p.notes().tail = replica::tail_state::unconfirmed;
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
@@ -327,9 +329,10 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   return &p;
 }
 
-bool partition_opener::abandon(const partition_key& key, const partition_problem& why) {
+bool partition_opener::abandon(const partition_key& key, const log::topic_partition& name,
+                               const partition_problem& why) {
   if (!openings_.contains(key)) return false;
-  for (auto& then : openings_.drop(key)) then(why);
+  for (auto& then : openings_.drop(key, {name, directory_of(name)})) then(why);
   return openings_.contains(key);
 }
 

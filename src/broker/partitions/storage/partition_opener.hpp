@@ -80,7 +80,7 @@ class partition_opener {
 
   // The partition was removed: callbacks that wait for its log get `why`. True if a worker is opening the log:
   // discard_directory() follows then.
-  bool abandon(const partition_key& key, const partition_problem& why);
+  bool abandon(const partition_key& key, const log::topic_partition& name, const partition_problem& why);
   // After a start: checks, in the background, the logs that were not closed cleanly.
   void recover_found();
   // Opens the logs that hold records and weren't opened yet: retention applies to unused logs, too.
