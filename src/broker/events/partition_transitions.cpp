@@ -110,7 +110,8 @@ void partition_transitions::compare_leaders(const state& old, const state& now) 
   if (now.leader == broker_id{})
     return note_leaders(event_type::partition_offline, why_unavailable(old.leader, now, {}));
   const bool was_complete = old.isr.contains(now.leader) || old.elr.contains(now.leader);
-  if (now.leader_recovering && !was_complete && now.replicas.size() > 1)
+  const bool is_known = old.leader_recovering && is_handover(old, now);
+  if (now.leader_recovering && !was_complete && !is_known && now.replicas.size() > 1)
     note_leaders(event_type::unclean_election, "the new leader may lack acknowledged records");
   if (old.leader == broker_id{}) return note_leaders(event_type::partition_online, {});
   const auto* planned = now.leader == now.replicas[0] ? "preferred leader election" : "";

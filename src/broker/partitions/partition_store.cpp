@@ -40,10 +40,13 @@ partition_store::partition_store(shard_context& context, partition_events& event
       deletions_(shard, table_, progress_, sources_),
       reads_(shard, table_, roles_, tails_, progress_, deletions_, throttle_, opener_, sources_),
       comparisons_(shard, table_) {
-  attach(tails_);  // first, because the features prepare a log that is known to lead
+  extensions.push_back(&tails_);
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }
+
+// The tail check stays last. A successor must have all records that a feature would load, such as those of a backup.
+void partition_store::attach(partition_extension& extension) { extensions.insert(extensions.end() - 1, &extension); }
 
 // ---- what follows a partition's changes
 

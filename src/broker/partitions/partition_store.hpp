@@ -45,7 +45,7 @@ class partition_store final : private partition_host {
   partition_store(shard_context& context, partition_events& events);
 
   // ---- features, which outlive the store's last event. Extensions are called in the order in which they attach.
-  void attach(partition_extension& extension) { extensions.push_back(&extension); }
+  void attach(partition_extension& extension);
   void attach(record_validator& validator) { appends_.set_validator(validator); }
   read_sources& sources() noexcept { return sources_; }
   topic_configs& configs() noexcept { return configs_; }

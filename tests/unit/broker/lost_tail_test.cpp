@@ -146,7 +146,9 @@ TEST_P(lost_tail, only_a_log_that_contains_the_leaders_extends_it) {
   EXPECT_TRUE(extends(1, 1, 2));
   EXPECT_FALSE(extends(1, 0, 3));
   EXPECT_FALSE(extends(0, 0, 2)) << "the leader's record at offset 1 may have been committed in a later epoch";
-  EXPECT_FALSE(extends(-1, 1, 1)) << "nothing shows that the logs were equal at offset 0";
+  EXPECT_TRUE(extends(-1, 1, 1));
+  EXPECT_FALSE(broker::extends_leader_log(*at(n3), offset{9}, {at(n3)->epoch(), {}, offset{5}, offset{5}}))
+      << "nothing shows that the logs were equal below offset 5";
 }
 
 TEST_P(lost_tail, a_handover_does_not_restore_deleted_records) {
@@ -176,6 +178,26 @@ TEST_P(lost_tail, the_leader_of_an_unclean_election_compares_too) {
   });
   cluster.run_for(seconds(1));
   cluster.start(n3);
+  expect_no_loss();
+}
+
+TEST_P(lost_tail, the_comparison_waits_until_a_feature_has_loaded_its_records) {
+  struct loader final : broker::partition_extension {
+    std::optional<std::string_view> obstacle_to(replica::role role, broker::partition& /*p*/) override {
+      return is_loading && role == replica::role::leading ? std::optional<std::string_view>("loading") : std::nullopt;
+    }
+    bool is_loading = false;
+  };
+  static loader feature;  // outlives the nodes
+  feature.is_loading = true;
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  for (const auto id : {n1, n2}) cluster.state(id, shard_of(0)).partitions.attach(feature);
+  cluster.run_for(seconds(3));
+  cluster.start(n3);
+  EXPECT_FALSE(cluster.run_until([this] { return leads(n3); }, seconds(4)));
+  feature.is_loading = false;
   expect_no_loss();
 }
 

@@ -53,8 +53,8 @@ bool extends_leader_log(const partition& p, offset end, const replica::leader_lo
   if (end <= leader.end || p.health().corrupt_at || p.health().next_corrupt(leader.end)) return false;
   // A source cluster's epochs do not identify a record.
   if (p.last_record_epoch() < p.log().config().foreign.below_epoch) return false;
-  // A follower deletes records only once they are committed, so up to there it has not diverged.
-  if (leader.last_epoch == leader_epoch{}) return p.log().log_start_offset() >= leader.start;
+  // An empty log has no epoch to compare, but committed records have not diverged.
+  if (leader.last_epoch == leader_epoch{}) return p.high_watermark() >= leader.start;
   // Logs that have the same epoch at an offset are equal up to it.
   const auto& epochs = p.log().epochs();
   if (const auto epoch = epochs.epoch_at(leader.end - 1)) return *epoch == leader.last_epoch;
@@ -76,7 +76,7 @@ struct tail_checks::progress final : partition_attachment {
   replica::leader_log log{};  // to which the responses refer
   replica::tail_check check;
   time_point elected_at{};
-  std::map<broker_id, time_point> rejected_since;  // followers whose fetches wait for a response
+  std::map<broker_epoch, time_point> rejected_since;  // followers whose fetches wait for a response
   std::optional<metadata::partition_epoch> proposed_in;
   broker_id successor;
 };
@@ -164,7 +164,9 @@ bool tail_checks::check_late(const partition_key& key, broker_id follower) {
   if (state == nullptr) return true;
   auto& current = progress_of(*p, *state);
   if (current.check.is_ruled_out(follower)) return true;
-  const auto waited = shard_.now.steady - current.rejected_since.try_emplace(follower, shard_.now.steady).first->second;
+  const auto* registered = shard_.image->find_broker(follower);
+  const auto process = registered != nullptr ? registered->epoch : broker_epoch{};
+  const auto waited = shard_.now.steady - current.rejected_since.try_emplace(process, shard_.now.steady).first->second;
   if (waited >= response_timeout(*p)) {
     report_timeout(shard_, *p, follower);
     return true;
