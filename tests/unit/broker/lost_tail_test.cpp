@@ -94,6 +94,20 @@ TEST_P(lost_tail, a_replica_that_stays_offline_delays_writes_by_one_session_time
   EXPECT_EQ(write_to_leader("c"), "2");
 }
 
+TEST_P(lost_tail, an_offline_replica_that_is_being_added_does_not_delay_writes) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  for (const auto id : {n1, n2, n3}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  decide([](metadata::partition_state& s) {
+    s.isr = broker_list{s.leader = n1};
+    s.elr = s.last_known_elr = {};
+    s.adding_replicas = broker_list{n3};
+    ++s.leader_epoch;
+  });
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }, seconds(4)));
+  EXPECT_EQ(write_to_leader("c"), "2");
+}
+
 TEST_P(lost_tail, a_late_replica_takes_over_if_nothing_was_appended) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));

@@ -108,6 +108,8 @@ std::vector<tail_checks::peer> tail_checks::peers_of(const metadata::partition_s
     const auto* b = shard_.image->find_broker(id);
     const bool is_online = b != nullptr && !b->fenced && !b->shutting_down && !state.lost_replicas.contains(id) &&
                            metadata::has_its_directory(state, *b);
+    // As for the minimum ISR, the partition's durability does not depend on a replica that is still being added.
+    if (!is_online && state.adding_replicas.contains(id) && !is_electable(state, id)) continue;
     peers.push_back({id, b != nullptr ? b->epoch : broker_epoch{}, is_online, is_electable(state, id)});
   }
   return peers;
