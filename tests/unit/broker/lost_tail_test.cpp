@@ -26,6 +26,15 @@ class lost_tail : public damaged_replicas {
     for (const auto id : {n1, n2}) cluster.start(id);
     ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n1) && cluster.is_ready(n2); }));
   }
+  // Otherwise the third node may be the last ISR member, for which the controller waits.
+  void elect_first_node(bool is_unclean = false) {
+    decide([is_unclean](metadata::partition_state& s) {
+      s.isr = broker_list{s.leader = n1};
+      s.elr = s.last_known_elr = {};
+      s.leader_recovering = is_unclean;
+      ++s.leader_epoch;
+    });
+  }
   void expect_no_loss() {
     EXPECT_EQ(write_to_leader("c"), "2");
     ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{3}); }));
@@ -81,6 +90,7 @@ TEST_P(lost_tail, writes_wait_for_an_offline_replica) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
   ASSERT_NO_FATAL_FAILURE(start_two());
+  elect_first_node();
   EXPECT_FALSE(cluster.run_until([this] { return leads(n1) || leads(n2); }, seconds(5)));
   cluster.start(n3);
   expect_no_loss();
@@ -98,6 +108,9 @@ TEST_P(lost_tail, an_offline_replica_that_is_being_added_does_not_delay_writes) 
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   for (const auto id : {n1, n2, n3}) kill(id);
   ASSERT_NO_FATAL_FAILURE(start_two());
+  submit([](const metadata::image& image, random_source&) {
+    return std::vector<metadata::record>{metadata::broker_changed{n3, image.find_broker(n3)->epoch, true}};
+  });
   decide([](metadata::partition_state& s) {
     s.isr = broker_list{s.leader = n1};
     s.elr = s.last_known_elr = {};
@@ -125,12 +138,15 @@ TEST_P(lost_tail, a_graceful_restart_does_not_skip_the_comparison) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
   ASSERT_NO_FATAL_FAILURE(start_two());
+  elect_first_node();
   cluster.run_for(seconds(4));
-  for (const auto id : {n1, n2}) {
-    cluster.shut_down(id);
-    client.forget(id);
-  }
-  ASSERT_NO_FATAL_FAILURE(start_all());
+  cluster.stop(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.has_stopped(n1); }));
+  EXPECT_FALSE(cluster.running_node(n1).close().value()) << "the shutdown was marked as clean";
+  for (const auto id : {n1, n2}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  elect_first_node();
+  cluster.start(n3);
   expect_no_loss();
 }
 
@@ -184,12 +200,7 @@ TEST_P(lost_tail, the_leader_of_an_unclean_election_compares_too) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
   ASSERT_NO_FATAL_FAILURE(start_two());
-  decide([](metadata::partition_state& s) {
-    s.isr = broker_list{s.leader = n1};
-    s.elr = s.last_known_elr = {};
-    s.leader_recovering = true;
-    ++s.leader_epoch;
-  });
+  elect_first_node(true);
   cluster.run_for(seconds(1));
   cluster.start(n3);
   expect_no_loss();

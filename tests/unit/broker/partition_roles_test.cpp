@@ -230,12 +230,11 @@ TEST_F(partition_roles, another_epoch_of_the_same_leader_keeps_who_waits_and_is_
 }
 
 TEST_F(partition_roles, the_high_watermark_survives_a_kill_by_its_checkpoint_unless_this_is_the_only_replica) {
-  test_broker b(1, {"replica.lag.time.max.ms=6000"});
+  test_broker b(1, {"replica.lag.time.max.ms=1000000"});
   make_replicated(b);
   for (const auto* v : {"a", "b", "c"}) send(b, v, 1);
   fetch_as(b, other, 2);
-  b.advance(5'000);
-  b.advance(100);
+  for (const int ms : {5'000, 100}) b.advance(ms);
   const auto file = b.disk->content("/data/replication-offset-checkpoint");
   EXPECT_EQ(std::string(as_text(file)), "0\n1\nt 0 2\n");
   b.crash(crash_kind::process);
@@ -246,7 +245,8 @@ TEST_F(partition_roles, the_high_watermark_survives_a_kill_by_its_checkpoint_unl
     s.leader = self;
     ++s.leader_epoch;
   });
-  for (int i = 0; i < 8; ++i) b.advance(1'000);  // it leads again once the tail check has timed out
+  b.state(0).partitions.for_each([](auto& p) { p.notes().tail = replica::tail_state::confirmed; });
+  b.advance(1'000);  // the other broker is only registered, and would never respond to the tail check
   EXPECT_EQ(latest(b), 2);
   EXPECT_EQ(read_all(b, "t", 0), (values{"0:a", "1:b"}));
   decide(b, [](auto& s) { s.replicas = s.isr = broker_list{self}; });

@@ -39,6 +39,7 @@ TEST_P(unopened_replicas, a_log_is_deleted_if_its_replica_is_removed_just_as_it_
   auto all_slots = slots.force_lease(slots.limit());
   ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n3); }));
   cluster.run_for(seconds(1));
+  cluster.state(n3, 1).partitions.with_held({topic, partition_id{on_shard.back()}}, [](const broker::open_outcome&) {});
   // The shard gets the reassignment while it has both free slots and queued logs.
   cluster.stalled_shards.insert({n3, 1});
   reassign(on_shard);

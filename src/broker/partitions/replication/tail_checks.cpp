@@ -139,8 +139,9 @@ bool tail_checks::must_wait(partition& p, const metadata::partition_state& state
   const auto now = shard_.now.steady;
   replica::tail_check::waits_for waits;
   if (p.notes().tail == tail_state::unconfirmed) {
-    waits.online = now < current.elected_at + response_timeout(p);
     waits.offline = now < joined_at_.value_or(now) + duration_of_ms(shard_.config().broker_session_timeout_ms);
+    // A crashed broker counts as online until it is fenced.
+    waits.online = waits.offline || now < current.elected_at + response_timeout(p);
   }
   const auto peers = peers_of(state);
   const auto [what, other] = current.check.decide(peers, waits);
