@@ -83,15 +83,16 @@ TEST_F(restarts, checkpoints_forget_topics_that_were_deleted_while_the_broker_wa
   };
   const values files = {"recovery-point-offset-checkpoint", "replication-offset-checkpoint",
                         "log-start-offset-checkpoint"};
+  const auto only_t = [&](const auto& file) { return &file == &files[2] ? "0\n2\nt 0 .\n#.*" : "0\n1\nt 0 .\n"; };
   for (const auto& file : files) {
     const auto before = text(file);
-    ASSERT_THAT(before, HasSubstr("\nt 0 ")) << file;
+    ASSERT_THAT(before, ::testing::MatchesRegex(only_t(file))) << file;
     const auto after = "0\n2\ngone 0 7" + before.substr(3, before.find('#') - 3);
     ASSERT_TRUE(log::replace_file(*b.disk, "/data/" + file, as_bytes(after), true));
   }
   b.start();
   for (int i = 0; i < 20; ++i) b.advance(10'000);
-  for (const auto& file : files) EXPECT_TRUE(text(file).substr(3).starts_with("\nt 0 ")) << file;
+  for (const auto& file : files) EXPECT_THAT(text(file), ::testing::MatchesRegex(only_t(file))) << file;
   ASSERT_EQ(create_topic(b, "gone"), error_code::none);
   EXPECT_EQ(produce(b, "gone", 0, {"b"}).base_offset, offset{0});
 }

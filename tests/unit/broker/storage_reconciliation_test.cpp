@@ -183,7 +183,8 @@ TEST_F(reconciled_storage, checkpoints_keep_only_what_this_broker_has_and_what_o
     const auto outcome = reconcile(*s, *image, {{"moved", other}});
     s->forget_checkpoints(*image, broker_id{1}, outcome);
     ASSERT_TRUE(s->close_clean(broker_epoch{1}));
-    EXPECT_TRUE(text("/data/log-start-offset-checkpoint").starts_with("0\n3\nhere 0 7\norphan 0 7\n#")) << starts;
+    EXPECT_EQ(text("/data/log-start-offset-checkpoint"), "0\n3\nhere 0 7\norphan 0 7\n#crc32c 0 2930760319\n")
+        << starts;
   }
 }
 

@@ -214,7 +214,7 @@ TEST_F(log_directory_test, after_a_crash_between_its_two_files_a_checkpoint_says
     starts.write_done();
     disk.set_fault_hook(nullptr);
   }
-  EXPECT_TRUE(text("/log-start-offset-checkpoint").starts_with("0\n3\na 0 5\nb-with-dash 12 6\n#crc32c 0 "));
+  EXPECT_EQ(text("/log-start-offset-checkpoint"), "0\n3\na 0 5\nb-with-dash 12 6\n#crc32c 0 121733695\n");
   auto dir = open();
   EXPECT_EQ((*dir)->log_starts().find(a)->of(topic), offset{5});
   EXPECT_EQ((*dir)->log_starts().find(b), std::nullopt);
