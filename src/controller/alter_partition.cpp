@@ -1,5 +1,4 @@
-// AlterPartition: a leader changes its partition's ISR, reports that it has recovered, allocates the partition, or
-// hands the leadership over.
+// AlterPartition: a leader changes its partition's ISR, reports that it has recovered, or allocates the partition.
 #include <algorithm>
 #include <map>
 
@@ -57,24 +56,15 @@ class isr_changer {
     if (!topic.has(asked.partition_index)) return error_code::unknown_topic_or_partition;
     const auto& state = newest(topic, asked.partition_index);
     const auto isr = isr_of(asked);
-    const auto why = why_not(state, asked, isr);
-    if (why == error_code::ineligible_replica && is_handover(state, asked)) return fence_handover(topic, asked, state);
-    if (why != error_code::none) return why;
+    if (const auto why = why_not(state, asked, isr); why != error_code::none) return why;
     auto wanted = state.is_unallocated ? with_allocation(image_, state, asked.partition_index) : state;
     wanted.isr = metadata::broker_list(std::span<const broker_id>(isr));
-    if (!is_handover(state, asked)) wanted.leader_recovering = asked.leader_recovery_state == recovering;
+    wanted.leader_recovering = asked.leader_recovery_state == recovering;
     auto next = next_state(rules_, topic, state, std::move(wanted));
     if (!next) return error_code::none;
     const bool leads_on = next->leader == leader_;
     changed_.insert_or_assign(state_key(topic.id(), asked.partition_index), std::move(*next));
     return leads_on ? error_code::none : error_code::new_leader_elected;
-  }
-
-  // The leader will accept records again, so a delayed copy of its request must fail too.
-  error_code fence_handover(const metadata::topic& topic, const requested_partition& asked, partition_state state) {
-    ++state.partition_epoch;
-    changed_.insert_or_assign(state_key(topic.id(), asked.partition_index), std::move(state));
-    return error_code::invalid_update_version;
   }
 
   static std::vector<broker_id> isr_of(const requested_partition& asked) {
@@ -91,8 +81,7 @@ class isr_changer {
     if (asked.leader_epoch < state.leader_epoch) return error_code::fenced_leader_epoch;
     if (state.leader != leader_) return error_code::invalid_request;
     if (asked.partition_epoch < state.partition_epoch.value()) return error_code::invalid_update_version;
-    const bool is_valid = is_isr_of(state, isr) || is_handover(state, asked);
-    if (!is_valid || !is_recovery_of(state, asked, isr.size())) return error_code::invalid_request;
+    if (!is_isr_of(state, isr) || !is_recovery_of(state, asked, isr.size())) return error_code::invalid_request;
     // The controller chooses the ISR with which a partition is allocated.
     if (state.is_unallocated) return is_eligible(leader_) ? error_code::none : error_code::ineligible_replica;
     const bool have_logs = std::all_of(isr.begin(), isr.end(), [&](broker_id id) {
@@ -107,13 +96,6 @@ class isr_changer {
     return std::adjacent_find(isr.begin(), isr.end()) == isr.end() &&
            std::binary_search(isr.begin(), isr.end(), state.leader) &&
            std::all_of(isr.begin(), isr.end(), [&](broker_id id) { return state.replicas.contains(id); });
-  }
-
-  // The leader names one process whose log extends its own (replica/tail_check.hpp). Kafka rejects this.
-  static bool is_handover(const partition_state& state, const requested_partition& asked) {
-    const auto& isr = asked.new_isr_with_epochs;
-    return !state.is_unallocated && isr.size() == 1 && isr[0].broker_id != state.leader &&
-           isr[0].broker_epoch != broker_epoch{} && state.replicas.contains(isr[0].broker_id);
   }
 
   // A leader that hasn't recovered has no follower in sync, and it recovers once.

@@ -145,7 +145,6 @@ void partition_follower::failed(time_point now) {
 void partition_follower::log_start_moved(offset start) {
   JD_ASSERT(start >= log_.start && start <= log_.end, start.value(), log_.start.value(), log_.end.value());
   log_.start = start;
-  high_watermark_ = std::max(high_watermark_, start);
   if (wanted_.what == kind::cut) wanted_.at = std::max(wanted_.at, start);
 }
 

@@ -122,17 +122,8 @@ class Nodes:
         return found[0]
 
     def check(self):
-        deadline = time.monotonic() + 5
-        while True:
-            try:
-                with api.Connection(self.clients[self.leader()]) as client:
-                    read = [value for _, value in client.read('orders', 0, 0, len(RECORDS) + 1)]
-                break
-            except kafka.Refused as error:
-                # NOT_LEADER_OR_FOLLOWER: after a crash, the leader first compares its log with the other replicas.
-                if error.code != 6 or time.monotonic() > deadline:
-                    raise
-                time.sleep(0.02)
+        with api.Connection(self.clients[self.leader()]) as client:
+            read = [value for _, value in client.read('orders', 0, 0, len(RECORDS) + 1)]
         if read != [*RECORDS, b'in a transaction']:
             raise AssertionError(f'{len(read)} records were read, the last is {read[-1:]}')
 

@@ -23,6 +23,7 @@ namespace jackdaw::broker {
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes);
 
 class directory_notes;
+class log_end_offsets;
 struct surveyed_directory;
 
 class storage {
@@ -81,6 +82,7 @@ class storage {
   void note_loss() const;
   // note_loss() leaves the write to a worker that is already writing the notes.
   void note_loss_and_wait() const;
+  log_end_offsets& end_offsets() const noexcept { return *end_offsets_; }
   // Whether log.dirs has this directory, and it can be used.
   bool has_directory(const uuid& id) const noexcept { return find_directory(id).has_value(); }
   // Whether an operator has formatted another data directory in the place of this one, which says that it is lost for
@@ -227,6 +229,7 @@ class storage {
   std::string metadata_path_;
   uuid metadata_id_{};
   std::unique_ptr<directory_notes> notes_;
+  std::unique_ptr<log_end_offsets> end_offsets_;
   std::vector<std::unique_ptr<log::log_directory>> directories_;
   std::unique_ptr<log::log_directory> metadata_only_;  // null when one of directories_ holds the metadata log
   std::size_t metadata_index_ = 0;                     // then this one

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/broker/storage.hpp"
+#include "log_end_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -91,7 +92,7 @@ broker_epoch directory_notes::kept_by(std::size_t directory, const broker_run& r
   const auto& note = notes_[directory];
   const auto mount = storage_.disk().mount_id(path);
   const bool was_killed = run.is_kept && note.last_run == run && !mount.empty() && note.mount == mount &&
-                          !was_used_by_99aace6(storage_.disk(), path);
+                          storage_.end_offsets().was_valid() && !was_used_by_99aace6(storage_.disk(), path);
   return was_killed ? run.registered_as : broker_epoch{};
 }
 

@@ -14,7 +14,7 @@ namespace {
 bool is_node_file(std::string_view name) {
   if (name.ends_with(".tmp")) return false;
   return name == ".kafka_cleanshutdown" || name == "data-directories" || name == "disk-identity" ||
-         name == "registered-broker" || name.starts_with("replicas-in-") ||
+         name == "registered-broker" || name == "log-end-offsets" || name.starts_with("replicas-in-") ||
          name.find("-offset-checkpoint") != std::string_view::npos;
 }
 

@@ -9,6 +9,7 @@
 #include "directory_survey.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "log_end_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -104,7 +105,9 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   }
   JD_ASSERT(directories_.size() == all.size(), directories_.size(), all.size());
   if (failed_count() == all.size()) return failed_at_start_.back();
+  end_offsets_ = std::make_unique<log_end_offsets>(disk_, metadata_path_);
   notes_->take_over();
+  end_offsets_->start();
   write_older_notes(disk_, metadata_path_, notes_->known(), all);
   return {};
 }

@@ -50,13 +50,6 @@ bool is_reassigning(const metadata::partition_state& s) {
   return !s.adding_replicas.empty() || !s.removing_replicas.empty();
 }
 
-constexpr const char* handover = "another replica had a longer log after a crash";
-
-// An available leader leaves the ISR only in this way (replica/tail_check.hpp).
-bool is_handover(const metadata::partition_state& old, const metadata::partition_state& now) {
-  return old.leader != broker_id{} && now.leader != broker_id{} && !now.isr.contains(old.leader);
-}
-
 }  // namespace
 
 void partition_transitions::add(const metadata::partition_changed& change) {
@@ -110,20 +103,17 @@ void partition_transitions::compare_leaders(const state& old, const state& now) 
   if (now.leader == broker_id{})
     return note_leaders(event_type::partition_offline, why_unavailable(old.leader, now, {}));
   const bool was_complete = old.isr.contains(now.leader) || old.elr.contains(now.leader);
-  const bool is_known = old.leader_recovering && is_handover(old, now);
-  if (now.leader_recovering && !was_complete && !is_known && now.replicas.size() > 1)
+  if (now.leader_recovering && !was_complete && now.replicas.size() > 1)
     note_leaders(event_type::unclean_election, "the new leader may lack acknowledged records");
   if (old.leader == broker_id{}) return note_leaders(event_type::partition_online, {});
   const auto* planned = now.leader == now.replicas[0] ? "preferred leader election" : "";
-  note_leaders(event_type::leader_changed,
-               why_unavailable(old.leader, now, is_handover(old, now) ? handover : planned));
+  note_leaders(event_type::leader_changed, why_unavailable(old.leader, now, planned));
 }
 
 void partition_transitions::compare_isr(const state& old, const state& now) {
-  const auto* otherwise = is_handover(old, now) ? handover : "replica lagging";
   for (const broker_id id : old.isr) {
     if (!now.isr.contains(id))
-      note(event_type::isr_shrunk, list_brokers({id}), {}, why_unavailable(id, now, otherwise));
+      note(event_type::isr_shrunk, list_brokers({id}), {}, why_unavailable(id, now, "replica lagging"));
   }
   if (auto added = list_brokers(now.isr, old.isr); !added.empty()) note(event_type::isr_expanded, {}, std::move(added));
   // With a minimum of one, these would only repeat that the partition is offline or online.

@@ -81,10 +81,15 @@ partition::~partition() {
   if (leases_ != nullptr) leases_->owner = nullptr;
 }
 
+void partition::store_end_offset(offset end) {
+  if (!is_placeholder_) host_.shard.storage().end_offsets().set(end_entry_, key(), end);
+}
+
 // The log counts no replayed transaction as replicated until it learns the high watermark, which may not move again for
 // a long time.
 void partition::after_replay() {
   const auto end = log_->log_end_offset();
+  store_end_offset(end);
   high_watermark_ = std::min(high_watermark_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
   // Other records will get the truncated offsets.
@@ -287,6 +292,7 @@ log::append_outcome partition::append(mutable_bytes records, const log::append_o
   }
   if (outcome.error == log::append_error::kafka_storage_error) host_.on_write_error(*this, outcome.storage);
   if (log_->log_end_offset() == end) return outcome;
+  store_end_offset(log_->log_end_offset());
   // A batch without records moves the log end offset, so the flush settings apply to it too.
   unflushed_.unflushed_messages += std::max(outcome.records, 1);
   const auto flush = log::decide_flush(log_->config(), unflushed_, options.now);
@@ -352,6 +358,7 @@ log::truncation_job partition::begin_truncation(log_truncation& wanted) {
   report_truncation(host_.shard, *this, wanted);
   host_.use_files(*this);
   source_start_ = offset{0};
+  store_end_offset(wanted.restarts || wanted.prefix ? offset{0} : std::min(wanted.to, log_->log_end_offset()));
   if (wanted.prefix) return log_->prepare_restart(wanted.to, std::move(*wanted.prefix), host_.shard.now.wall);
   return wanted.restarts ? log_->prepare_restart(wanted.to) : log_->prepare_truncation(wanted.to);
 }
@@ -382,7 +389,9 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
 result<void> partition::restart_at(offset start) {
   JD_ASSERT(may_start(operation::truncation), name_.topic);
   host_.use_files(*this);
+  store_end_offset(offset{0});
   auto done = log_->truncate_fully_and_start_at(start);
+  store_end_offset(log_->log_end_offset());
   if (!done && done.error().code == errc::busy) return done;
   if (log_->log_end_offset() == start) source_start_ = start;
   after_truncation(done);

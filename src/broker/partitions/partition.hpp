@@ -3,6 +3,7 @@
 //
 // Invariants, between any two calls:
 //   - log start offset <= high watermark <= log end offset, except during a truncation or a recovery.
+//   - log_end_offsets has the log end offset, or a lower one during a truncation.
 //   - The leader epoch never decreases, and the role changes only as replica/lifecycle.hpp allows.
 //   - No operation but a read starts while one of its blockers runs. Operations of one kind start in the order of their
 //   arrival.
@@ -18,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "context/log_end_offsets.hpp"
 #include "context/partition_key.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_log.hpp"
@@ -264,6 +266,7 @@ class partition {
   const std::shared_ptr<leased_log>& shared_by_leases();
   void set_role(role_state next);
   void drop_unused_epoch();
+  void store_end_offset(offset end);
   void after_replay();
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);
@@ -274,6 +277,7 @@ class partition {
   uuid topic_id_;
   std::size_t directory_;
   std::unique_ptr<log::partition_log> log_;
+  log_end_offsets::entry end_entry_ = log_end_offsets::entry::none;
 
   role_state role_;
   leader_epoch epoch_;

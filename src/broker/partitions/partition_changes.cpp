@@ -153,6 +153,7 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
 void partition_changes::remove(const partition_key& key, const log::topic_partition& name,
                                const partition_problem& why) {
   opener_.wake_unopened(key);
+  if (table_.find(key) == nullptr) shard_.storage().end_offsets().erase(key);
   if (auto waiting = opener_.let_in(key)) {
     for (auto& then : *waiting) then(why);
   }
@@ -168,6 +169,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   if (const auto* p = table_.find(key)) directory = p->directory();
   const auto leases = close(key, why);
   cleaner_.forget(key);
+  shard_.storage().end_offsets().erase(key);
   if (!directory) return opener_.forget_directory(name);  // the log was never made
   taken_.log_leaves(name);
   const unwanted_directory unwanted{*directory, name, key.topic_id};

@@ -7,7 +7,6 @@
 
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/timer_queue.hpp"
-#include "jackdaw/replica/tail_check.hpp"
 #include "partitions/replication/pending_bytes.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 
@@ -73,8 +72,7 @@ struct partition_notes {
   comparison_notes comparison;
   append_notes appends;
   bool is_balancing = false;  // automatic balancing is adding this replica
-  replica::tail_state tail = replica::tail_state::confirmed;
-  leader_epoch fetched_in;  // the latest epoch whose leader has served a fetch of this replica
+  leader_epoch fetched_in;    // the latest epoch whose leader has served a fetch of this replica
 };
 
 }  // namespace jackdaw::broker

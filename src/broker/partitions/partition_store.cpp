@@ -19,7 +19,6 @@ partition_store::partition_store(shard_context& context, partition_events& event
       steps_(shard, events, table_, progress_, throttle_, sources_),
       lost_(shard, events),
       roles_(shard, table_, configs_, progress_, steps_, lost_, extensions),
-      tails_(shard, table_, configs_, roles_),
       unwritable_(shard, table_,
                   {[this](partition& p) { roles_.mark_unwritable(p); },
                    [this](const partition_key& key) { lost_.cannot_write(key); },
@@ -38,22 +37,17 @@ partition_store::partition_store(shard_context& context, partition_events& event
       handovers_(shard, table_),
       appends_(shard, table_, roles_, progress_, opener_, extensions),
       deletions_(shard, table_, progress_, sources_),
-      reads_(shard, table_, roles_, tails_, progress_, deletions_, throttle_, opener_, sources_),
+      reads_(shard, table_, roles_, progress_, deletions_, throttle_, opener_, sources_),
       comparisons_(shard, table_) {
-  extensions.push_back(&tails_);
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }
-
-// The tail check stays last. A successor must have all records that a feature would load, such as those of a backup.
-void partition_store::attach(partition_extension& extension) { extensions.insert(extensions.end() - 1, &extension); }
 
 // ---- what follows a partition's changes
 
 void partition_store::on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) {
   flushes_.on_appended(p, flush);
   if (p.as_leading() == nullptr) return progress_.follower_appended(p, static_cast<std::int64_t>(bytes));
-  p.notes().tail = replica::tail_state::confirmed;  // no other log can extend this one now
   table_.activity().topics.count(p.traffic(), {.bytes_in = bytes, .records_in = static_cast<std::uint64_t>(records)},
                                  shard.now.steady);
   progress_.appended(p, static_cast<std::int64_t>(bytes), !p.awaits_sync());
@@ -105,10 +99,7 @@ void partition_store::count_sent(const uuid& topic, std::uint64_t bytes, std::in
 }
 
 void partition_store::isr_refused(const partition_key& key, leader_epoch epoch, std::uint64_t number) {
-  if (auto* p = table_.find(key)) {
-    roles_.isr_refused(*p, epoch, number);
-    tails_.isr_refused(*p, number);
-  }
+  if (auto* p = table_.find(key)) roles_.isr_refused(*p, epoch, number);
   opener_.allocations().rejected(key);
 }
 
@@ -204,7 +195,7 @@ task<> partition_store::close_logs() {
   table_.for_each([&](partition& p) {
     p.recall_leases();
     flushes_.cancel_timer(p);
-    if (p.health().has_unreported_fault() || tails_.must_resume_after_restart(p)) events_.closed_uncleanly();
+    if (p.health().has_unreported_fault()) events_.closed_uncleanly();  // the controller doesn't know yet
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     rows.push_back({p.directory(), p.name(), p.topic_id(), {}, {}, p.high_watermark()});
     logs.push_back(p.take_log());

@@ -22,7 +22,6 @@
 #include "partitions/replication/partition_roles.hpp"
 #include "partitions/replication/replica_comparisons.hpp"
 #include "partitions/replication/replication_throttle.hpp"
-#include "partitions/replication/tail_checks.hpp"
 #include "partitions/requests/partition_appends.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 #include "partitions/requests/partition_reads.hpp"
@@ -45,7 +44,7 @@ class partition_store final : private partition_host {
   partition_store(shard_context& context, partition_events& events);
 
   // ---- features, which outlive the store's last event. Extensions are called in the order in which they attach.
-  void attach(partition_extension& extension);
+  void attach(partition_extension& extension) { extensions.push_back(&extension); }
   void attach(record_validator& validator) { appends_.set_validator(validator); }
   read_sources& sources() noexcept { return sources_; }
   topic_configs& configs() noexcept { return configs_; }
@@ -157,8 +156,8 @@ class partition_store final : private partition_host {
   // closed cleanly.
   void resume_moves();
   void recover_found() {
-    tails_.start();
     opener_.recover_found();
+    opener_.open_followed();
   }
   // Waits for the openings under way and the leases that are out, then closes all logs; `done` follows.
   void close(unique_function<void()> done);
@@ -188,7 +187,6 @@ class partition_store final : private partition_host {
   follower_steps steps_;
   lost_replicas lost_;
   partition_roles roles_;
-  tail_checks tails_;
   unwritable_logs unwritable_;
   flush_rounds flushes_;
   partition_opener opener_;

@@ -8,12 +8,6 @@ request
   topic_partitions: [topic_partition] ?
     topic_id: uuid
     partitions: [int32] as partition_id
-  # Jackdaw's own, from a leader: one entry per partition, in the same order. See replica::tail_check.
-  leader_logs: [leader_log] tag 0
-    leader_epoch: int32 as leader_epoch
-    last_written_leader_epoch: int32 as leader_epoch
-    log_start_offset: int64 as offset
-    log_end_offset: int64 as offset
 
 response
   throttle_time_ms: int32
@@ -31,4 +25,3 @@ response
       superseded_end_offset: int64 as offset = -1 tag 0
       superseded_leader_epoch: int32 as leader_epoch = -1 tag 1
       last_epoch_start_offset: int64 as offset = -1 tag 2
-      extends_leader_log: boolean tag 3

@@ -234,19 +234,19 @@ TEST_F(partition_roles, the_high_watermark_survives_a_kill_by_its_checkpoint_unl
   make_replicated(b);
   for (const auto* v : {"a", "b", "c"}) send(b, v, 1);
   fetch_as(b, other, 2);
-  for (const int ms : {5'000, 100}) b.advance(ms);
+  b.advance(5'000);
+  b.advance(100);
   const auto file = b.disk->content("/data/replication-offset-checkpoint");
   EXPECT_EQ(std::string(as_text(file)), "0\n1\nt 0 2\n");
   b.crash(crash_kind::process);
   b.start();
+  // Whoever has led meanwhile: suppose that this one leads again.
   decide(b, [](auto& s) {
     s.isr = broker_list{self, other};
     s.elr = s.last_known_elr = {};
     s.leader = self;
     ++s.leader_epoch;
   });
-  b.state(0).partitions.for_each([](auto& p) { p.notes().tail = replica::tail_state::confirmed; });
-  b.advance(1'000);  // the other broker is only registered, and would never respond to the tail check
   EXPECT_EQ(latest(b), 2);
   EXPECT_EQ(read_all(b, "t", 0), (values{"0:a", "1:b"}));
   decide(b, [](auto& s) { s.replicas = s.isr = broker_list{self}; });

@@ -134,36 +134,6 @@ TEST_F(alter_partitions, an_isr_is_some_of_the_replicas_with_the_leader) {
   EXPECT_EQ(code(), error_code::invalid_request);
 }
 
-TEST_F(alter_partitions, the_leader_hands_over_to_a_replica_outside_the_isr) {
-  ask({1});
-  ASSERT_EQ(code(), error_code::none);
-  ask({3});
-  EXPECT_EQ(code(), error_code::new_leader_elected);
-  EXPECT_EQ(now(), "leader 3 isr 3");
-  EXPECT_EQ(c_.state("t").leader_epoch, leader_epoch(1));
-  EXPECT_FALSE(c_.state("t").leader_recovering);
-}
-
-TEST_F(alter_partitions, a_handover_needs_the_current_process_of_an_active_replica) {
-  ask({4});
-  EXPECT_EQ(code(), error_code::invalid_request);
-  ask({3}).new_isr_with_epochs[0].broker_epoch = broker_epoch{};
-  EXPECT_EQ(code(), error_code::invalid_request);
-  ask({3}).new_isr_with_epochs[0].broker_epoch = c_.epoch_of(2);
-  EXPECT_EQ(code(), error_code::invalid_update_version);
-  EXPECT_EQ(now(), "leader 1 isr 1,2,3");
-}
-
-TEST_F(alter_partitions, a_delayed_copy_of_a_rejected_handover_fails_too) {
-  c_.fence(2);
-  const auto delayed = ask({2});
-  EXPECT_EQ(code(), error_code::invalid_update_version);
-  c_.unfence(2);
-  ask({2}) = delayed;
-  EXPECT_EQ(code(), error_code::invalid_update_version);
-  EXPECT_EQ(c_.state("t").leader, broker_id(1));
-}
-
 TEST_F(alter_partitions, who_is_away_or_another_process_can_not_join) {
   c_.fence(2);
   ask({1, 3, 2});

@@ -19,7 +19,6 @@
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "member/cluster_member.hpp"
-#include "partitions/replication/tail_checks.hpp"
 #include "partitions/replication/unverified_batch.hpp"
 
 namespace jackdaw::broker {
@@ -35,8 +34,6 @@ constexpr backoff log_info_timeouts(std::chrono::seconds(1), std::chrono::second
 struct log_question : partition_question {
   leader_epoch current{};
   controller::log_extent extent{};
-  std::optional<replica::leader_log> leader{};
-  bool extends_leader = false;
 };
 
 result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const partition& p) {
@@ -55,48 +52,27 @@ result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, c
   return prefix;
 }
 
-void measure(shard_state& owner, const partition& p, log_question* q) {
-  q->current = p.epoch();
-  const auto superseded = prefix_superseded_by(owner, p);
+task<> measure_log(shard_state& owner, log_question* q) {
+  const auto* p = co_await open_partition(owner, q, true);
+  if (p == nullptr) co_return;
+  q->current = p->epoch();
+  const auto superseded = prefix_superseded_by(owner, *p);
   if (!superseded) {
     q->error = error_code::kafka_storage_error;
-    return;
+    co_return;
   }
-  q->extent = {p.log().epochs().latest().value_or(leader_epoch{}), p.log().log_end_offset(), *superseded};
-  if (const auto* last = unverified_batch::of(p); last != nullptr && last->is_suspect) q->extent.end = last->gap_start;
-  if (const auto& epochs = p.log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
-    q->extent.last_epoch_start = std::max(epochs.back().start_offset, p.log().log_start_offset());
+  q->extent = {p->log().epochs().latest().value_or(leader_epoch{}), p->log().log_end_offset(), *superseded};
+  if (const auto* last = unverified_batch::of(*p); last != nullptr && last->is_suspect) q->extent.end = last->gap_start;
+  if (const auto& epochs = p->log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
+    q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log().log_start_offset());
   // A replica with a corrupt leader epoch cannot lead, so it must also lose a tie.
-  if (const auto at = p.health().corrupt_at; at && p.has_epoch_above(p.epoch())) {
+  if (const auto at = p->health().corrupt_at; at && p->has_epoch_above(p->epoch())) {
     const offset end = std::min(std::max(*at - 1, offset{0}), q->extent.end);
-    q->extent = {p.log().epochs().epoch_at(*at - 1).value_or(leader_epoch{}), end, *superseded};
+    q->extent = {p->log().epochs().epoch_at(*at - 1).value_or(leader_epoch{}), end, *superseded};
   }
   // As leader, this replica would discard its log, however recent its epoch is.
-  const auto* remote = owner.image->find_remote_log(p.topic_id(), p.name().partition);
-  if (remote != nullptr && !tier::continues_remote_log(p.log(), *remote)) q->extent = {};
-}
-
-// A leader retries, so it gets an error instead of a wait for the recovery, which would delay its other requests.
-void compare_with_leader(shard_state& owner, log_question* q) {
-  const partition_key key{q->topic_id, q->partition};
-  auto* p = owner.partitions.find_open(key);
-  if (p == nullptr) owner.partitions.with_held(key, [](const open_outcome&) {});
-  // In any other role, the log may still be truncated.
-  if (p == nullptr || !p->is_following() || p->epoch() != q->leader->elected_in || p->log().is_truncating()) {
-    q->error = error_code::not_leader_or_follower;
-    return;
-  }
-  measure(owner, *p, q);
-  q->extends_leader = extends_leader_log(*p, q->extent.end, *q->leader);
-  // DeleteRecords has not waited for a replica outside the ISR, which as the leader would restore the records.
-  if (q->extends_leader && !p->update_log_start() && !p->set_log_start(q->leader->start, start_reason::deletion))
-    q->error = error_code::kafka_storage_error;
-}
-
-task<> measure_log(shard_state& owner, log_question* q) {
-  if (q->leader) co_return compare_with_leader(owner, q);
-  const auto* p = co_await open_partition(owner, q, true);
-  if (p != nullptr) measure(owner, *p, q);
+  const auto* remote = owner.image->find_remote_log(p->topic_id(), p->name().partition);
+  if (remote != nullptr && !tier::continues_remote_log(p->log(), *remote)) q->extent = {};
 }
 
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.
@@ -142,10 +118,6 @@ task<> handle_get_replica_log_info(request_ptr r) {
     questions.emplace_back().topic_id = name.topic_id;
     questions.back().partition = partition;
   });
-  for (std::size_t i = 0; i < std::min(questions.size(), asked.leader_logs.size()); ++i) {
-    const auto& log = asked.leader_logs[i];
-    questions[i].leader = {log.leader_epoch, log.last_written_leader_epoch, log.log_start_offset, log.log_end_offset};
-  }
   co_await on_owners(shard, &questions, measure_log);
   response.broker_epoch = epoch_of_this_process(shard);
   for (const auto& q : questions) {
@@ -157,7 +129,6 @@ task<> handle_get_replica_log_info(request_ptr r) {
     row.superseded_end_offset = q.extent.superseded.end;
     row.superseded_leader_epoch = q.extent.superseded.highest;
     row.last_epoch_start_offset = q.extent.last_epoch_start;
-    row.extends_leader_log = q.extends_leader;
   }
   r->respond(response);
 }

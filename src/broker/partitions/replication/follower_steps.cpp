@@ -8,7 +8,6 @@
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
-#include "tail_checks.hpp"
 #include "unverified_batch.hpp"
 
 namespace jackdaw::broker {
@@ -340,7 +339,6 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     if (fetched.position.continues && p->log().log_end_offset() == result.records_end)
       f->continued_fetch = fetched.fetch_id;
   }
-  if (!is_tail_confirmed(*p)) confirm_follower_tail(shard_, *p);
   note_progress(*p, *f);
   resume_steps(*p);
 }

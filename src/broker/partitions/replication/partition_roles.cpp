@@ -391,7 +391,7 @@ void partition_roles::propose_allocation(const partition_key& key, const metadat
   unchanged.isr.assign(state.isr.begin(), state.isr.end());
   unchanged.epochs.resize(state.isr.size());
   unchanged.partition_epoch = state.partition_epoch.value();
-  propose(key, state.leader_epoch, unchanged);
+  if (proposer_) proposer_(key, state.leader_epoch, unchanged);
 }
 
 void partition_roles::assign_placeholder(partition& p, const metadata::topic& topic) {

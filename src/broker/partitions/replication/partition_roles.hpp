@@ -44,9 +44,6 @@ class partition_roles {
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
   // Called whenever this broker becomes the leader of any partition.
   void when_leading(unique_function<void(partition&)> f) { leads_ = std::move(f); }
-  void propose(const partition_key& key, leader_epoch epoch, const replica::isr_proposal& isr) {
-    if (proposer_) proposer_(key, epoch, isr);
-  }
   void isr_refused(partition& p, leader_epoch epoch, std::uint64_t number);
   // Any AlterPartition request allocates a partition; this one changes nothing else.
   void propose_allocation(const partition_key& key, const metadata::partition_state& state);

@@ -500,10 +500,7 @@ error_code partition_reads::admit(const partition& p, const fetch_target& target
   // The follower has learned of the allocation first, and retries.
   if (p.is_placeholder() && job.reader.is_replica()) return error_code::unknown_leader_epoch;
   const auto problem = check_epoch(target.current_leader_epoch, p.epoch());
-  if (problem != error_code::none || !job.reader.is_replica()) return problem;
-  if (const auto code = roles_.check_replica(p, job.reader, target); code != error_code::none) return code;
-  const bool is_admitted = tails_.admits_fetch(p, job.reader.replica, target.fetch_offset);
-  return is_admitted ? error_code::none : error_code::not_leader_or_follower;
+  return problem == error_code::none && job.reader.is_replica() ? roles_.check_replica(p, job.reader, target) : problem;
 }
 
 // False: there is nothing to read, and the item says why.

@@ -13,7 +13,6 @@
 #include "partitions/replication/partition_progress.hpp"
 #include "partitions/replication/partition_roles.hpp"
 #include "partitions/replication/replication_throttle.hpp"
-#include "partitions/replication/tail_checks.hpp"
 #include "partitions/storage/partition_opener.hpp"
 #include "record_deletions.hpp"
 
@@ -21,13 +20,12 @@ namespace jackdaw::broker {
 
 class partition_reads {
  public:
-  partition_reads(shard_context& shard, partition_table& table, partition_roles& roles, tail_checks& tails,
-                  partition_progress& progress, record_deletions& deletions, replication_throttle& throttle,
-                  partition_opener& opener, const read_sources& sources)
+  partition_reads(shard_context& shard, partition_table& table, partition_roles& roles, partition_progress& progress,
+                  record_deletions& deletions, replication_throttle& throttle, partition_opener& opener,
+                  const read_sources& sources)
       : shard_(shard),
         table_(table),
         roles_(roles),
-        tails_(tails),
         cursors_(progress.cursors()),
         deletions_(deletions),
         throttle_(throttle),
@@ -98,7 +96,6 @@ class partition_reads {
   shard_context& shard_;
   partition_table& table_;
   partition_roles& roles_;
-  tail_checks& tails_;
   read_cursors& cursors_;
   record_deletions& deletions_;
   replication_throttle& throttle_;

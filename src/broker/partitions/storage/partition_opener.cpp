@@ -138,7 +138,7 @@ task<> partition_opener::make_logs(std::vector<made_log> logs, budget_lease slot
     std::vector<log_opening*> created;
     for (auto& m : logs) {
       // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
-      if (storage->disk().exists(m.opening.how.directory) ||
+      if (m.opening.expected_end > offset{0} || storage->disk().exists(m.opening.how.directory) ||
           !storage->check_new_log(m.opening.directory, m.opening.name)) {
         m.opening.run(*storage);
         continue;
@@ -213,16 +213,16 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
   o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
-  // A log that is missing at the start may have vanished before any checkpoint listed it.
-  o.follows_crash = directory ? !storage.find(o.name)->clean : !has_joined_ && !storage.was_clean(o.directory);
+  o.expected_end = storage.end_offsets().find(key);
+  if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
+    o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
-    if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
-      o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
+    if (found.clean) o.expected_end = std::max(o.expected_end, o.how.recovery_point);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
     o.high_watermark = found.high_watermark.of(key.topic_id);
@@ -312,7 +312,6 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
                                    missing_before, table_.activity().topics.of(key.topic_id)}));
-  if (o.follows_crash) p.notes().tail = replica::tail_state::unconfirmed;
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
@@ -490,8 +489,6 @@ void partition_opener::open_in_background(const std::vector<partition_key>& logs
 
 void partition_opener::recover_found() {
   if (!all_trusted_) shard_.tasks.spawn(open_found(true));
-  open_followed();
-  has_joined_ = true;
 }
 
 void partition_opener::open_all_found() { shard_.tasks.spawn(open_found(false)); }

@@ -137,7 +137,6 @@ class partition_opener {
   std::size_t to_check_ = 0;                               // logs that recover_found() still waits for
   bool recovery_failed_ = false;
   bool all_trusted_ = false;
-  bool has_joined_ = false;  // recover_found() has started to create the logs that were missing
   bool is_closed_ = false;
   task_scope opening_tasks_{shard_.tasks};
 };
