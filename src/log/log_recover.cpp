@@ -41,13 +41,12 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
   return *last ? view->base + (*last)->relative_offset : no_offset;
 }
 
-// Kafka's compaction leaves gaps between segments; Jackdaw's doesn't. In an imported log, they can be above the
-// recovery point, and they remain if the topic is no longer compacted. An index entry inside such a gap shows a loss
-// instead.
+// Kafka's compaction leaves gaps between segments, and so does the truncation of a compacted log. In an imported log,
+// they can be above the recovery point, and they remain if the topic is no longer compacted. An index entry inside such
+// a gap shows a loss instead.
 result<bool> log_opener::is_compaction_gap(offset from, offset to, offset last_indexed) const {
-  const bool is_compacted = log.config_->cleanup_compact;
-  if (is_compacted && to <= options.recovery_point) return true;
-  if (!is_compacted && last_indexed >= from) return false;
+  if (last_indexed >= from) return false;
+  if (log.config_->cleanup_compact && to <= options.recovery_point) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
   return to <= *boundary && to <= content.recovery_limit.value_or(to);

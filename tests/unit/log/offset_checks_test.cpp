@@ -91,6 +91,16 @@ TEST_F(offset_checks, a_segment_that_has_lost_its_last_batches_is_corrupt) {
   }
 }
 
+TEST_F(offset_checks, recovery_does_not_take_lost_batches_for_a_compaction_gap) {
+  config.cleanup_compact = true;
+  fill({0, 1, 2, 3, 4, 5});
+  close();
+  ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->truncate(5 * batch_bytes));
+  open(false, false, offset{6});
+  EXPECT_TRUE(report.may_have_lost_records());
+  EXPECT_EQ(log->log_end_offset(), offset{5});
+}
+
 TEST_F(offset_checks, a_lookup_by_time_skips_no_corrupt_batch) {
   fill({0, 1, 2, 3, 4, 5});
   overwrite(first_log_path(), batch_bytes + protocol::batch_field::max_timestamp, std::int64_t{7});
