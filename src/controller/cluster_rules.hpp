@@ -55,6 +55,8 @@ class cluster_rules {
 
   // Whether the cluster keeps eligible leader replicas (KIP-966).
   bool has_eligible_replicas() const noexcept { return has_eligible_replicas_; }
+  // Whether the brokers can report their logs for an election of the longest one.
+  bool can_compare_logs() const noexcept { return all_know_directories_; }
 
   struct topic_demands {
     std::int32_t min_insync_replicas = 1;

@@ -284,6 +284,9 @@ std::optional<partition_state> with_replica_in(cluster_rules& rules, const metad
   wanted.lost_replicas = without(before.lost_replicas, broker);
   if (!is_usable) wanted.lost_replicas = with(wanted.lost_replicas, broker);
   if (is_usable && rules.names_directory(before, broker, where)) wanted.directories.set(broker, where);
+  // Without eligible replicas, the last ISR member would stay, lead again and truncate the others.
+  if (where == metadata::damaged_directory && before.replicas.size() > 1 && rules.can_compare_logs())
+    wanted.isr = without(wanted.isr, broker);
   wanted.isr = isr_in_line(rules, topic.id(), wanted);
   auto next = partition_step(rules, topic, before, std::move(wanted), {broker, where}).run(leader_choice::keep);
   // The leader still counts the records that the replica had before it lost them. In a new epoch only new fetches
