@@ -45,6 +45,7 @@ TEST_P(unopened_replicas, a_log_is_deleted_if_its_replica_is_removed_just_as_it_
   reassign(on_shard);
   cluster.run_for(std::chrono::milliseconds(100));
   all_slots.reset();
+  cluster.run_for(std::chrono::milliseconds(100));  // the other shard returns its slots
   cluster.stalled_shards.clear();
   ASSERT_TRUE(cluster.run_until([&] { return end_at(n3, on_shard.front()) == offset{1}; }));
   cluster.run_for(seconds(1));
