@@ -36,6 +36,7 @@ directory_note read_note(log::disk& d, const std::string& directory) {
     note.last_run.decode_line(key, value);
     if (key == "mount") note.mount = value;
     if (key == "metadata.directory.path") note.metadata_path = value;
+    if (key == "log.end.offsets") note.has_end_offsets = value == "1";
   }
   return note;
 }
@@ -43,8 +44,8 @@ directory_note read_note(log::disk& d, const std::string& directory) {
 bool write_note(log::disk& d, const std::string& directory, const directory_note& note, bool durable) {
   auto file = d.open(directory + lock_name, log::open_mode::write_existing);
   if (!file) return false;
-  const auto text =
-      note.last_run.encode() + "mount=" + note.mount + "\nmetadata.directory.path=" + note.metadata_path + '\n';
+  const auto text = note.last_run.encode() + "mount=" + note.mount + "\nmetadata.directory.path=" + note.metadata_path +
+                    (note.has_end_offsets ? "\nlog.end.offsets=1\n" : "\n");
   const bytes_view parts[] = {as_bytes(text)};
   const bool is_written = (*file)->write_at(parts, 0).has_value();
   return (*file)->truncate(is_written ? text.size() : 0) && is_written && (!durable || (*file)->sync());

@@ -31,8 +31,9 @@ struct broker_run {
 
 struct directory_note {
   broker_run last_run{};
-  std::string mount{};          // log::disk::mount_id() of the directory; empty: not known
-  std::string metadata_path{};  // of the directory with the metadata log; empty: not known
+  std::string mount{};           // log::disk::mount_id() of the directory; empty: not known
+  std::string metadata_path{};   // of the directory with the metadata log; empty: not known
+  bool has_end_offsets = false;  // the last process maintained `log-end-offsets`; 0.3.0 drops this line
   bool operator==(const directory_note&) const = default;
 };
 

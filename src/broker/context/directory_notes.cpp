@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "jackdaw/broker/storage.hpp"
-#include "log_end_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -92,7 +91,7 @@ broker_epoch directory_notes::kept_by(std::size_t directory, const broker_run& r
   const auto& note = notes_[directory];
   const auto mount = storage_.disk().mount_id(path);
   const bool was_killed = run.is_kept && note.last_run == run && !mount.empty() && note.mount == mount &&
-                          storage_.end_offsets().was_valid() && !was_used_by_99aace6(storage_.disk(), path);
+                          !was_used_by_99aace6(storage_.disk(), path);
   return was_killed ? run.registered_as : broker_epoch{};
 }
 
@@ -154,7 +153,7 @@ bool directory_notes::write_in_turn() {
 // Without an epoch the note keeps its own, by which an older copy is told.
 bool directory_notes::write_note_of(std::size_t directory, const broker_run& run, bool durable) {
   const auto& path = storage_.directory_path(directory);
-  directory_note note{run, storage_.disk().mount_id(path), metadata_path_};
+  directory_note note{run, storage_.disk().mount_id(path), metadata_path_, true};
   if (run.registered_as == broker_epoch{}) note.last_run.registered_as = notes_[directory].last_run.registered_as;
   if (notes_[directory] == note) return true;
   const bool is_written = write_note(storage_.disk(), path, note, durable);

@@ -105,9 +105,8 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   }
   JD_ASSERT(directories_.size() == all.size(), directories_.size(), all.size());
   if (failed_count() == all.size()) return failed_at_start_.back();
-  end_offsets_ = std::make_unique<log_end_offsets>(disk_, metadata_path_);
+  end_offsets_ = std::make_unique<log_end_offsets>(*this);
   notes_->take_over();
-  end_offsets_->start();
   write_older_notes(disk_, metadata_path_, notes_->known(), all);
   return {};
 }

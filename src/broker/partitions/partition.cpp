@@ -17,19 +17,25 @@
 namespace jackdaw::broker {
 namespace {
 
-// Charges an append to its data directory. Fails if the append would use the reserved space.
-log::append_outcome claim_disk_space(const shard_context& shard, std::size_t directory, std::size_t bytes) {
+log::append_outcome outcome_of(const result<void>& step) {
   log::append_outcome out;
+  if (step) return out;
+  out.error = log::append_error::kafka_storage_error;
+  out.storage = step.error().code;
+  out.message = step.error().detail;
+  return out;
+}
+
+// Charges an append to its data directory. Fails if the append would use the reserved space.
+result<void> claim_disk_space(const shard_context& shard, std::size_t directory, std::size_t bytes) {
   auto& allowance = shard.pools().append_allowances[directory].bytes;
   const auto wanted = static_cast<std::int64_t>(bytes);
   for (auto left = allowance.load(std::memory_order_relaxed); left >= wanted;) {
     if (left == node_pools::append_allowance::unlimited || allowance.compare_exchange_weak(left, left - wanted))
-      return out;
+      return {};
   }
-  out.error = log::append_error::kafka_storage_error;
-  out.storage = errc::no_space;
-  out.message = "the disk is full, except for space that is reserved so that uploads to tiered storage can free it";
-  return out;
+  return fail(errc::no_space,
+              "the disk is full, except for space that is reserved so that uploads to tiered storage can free it");
 }
 
 void report_unreplayed(partition& p) {
@@ -81,15 +87,20 @@ partition::~partition() {
   if (leases_ != nullptr) leases_->owner = nullptr;
 }
 
-void partition::store_end_offset(offset end) {
-  if (!is_placeholder_) host_.shard.storage().end_offsets().set(end_entry_, key(), end);
+result<void> partition::store_end_offset(offset end) {
+  if (health_.unreported == replica::health::fault::lost_records) end = log_end_offsets::unreported_loss;
+  return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
+}
+
+// After an error, the next append tries again.
+void partition::store_end_offset() {
+  if (!is_placeholder_) static_cast<void>(store_end_offset(log_->log_end_offset()));
 }
 
 // The log counts no replayed transaction as replicated until it learns the high watermark, which may not move again for
 // a long time.
 void partition::after_replay() {
   const auto end = log_->log_end_offset();
-  store_end_offset(end);
   high_watermark_ = std::min(high_watermark_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
   // Other records will get the truncated offsets.
@@ -285,14 +296,16 @@ log::append_outcome partition::append(mutable_bytes records, const log::append_o
   const offset end = log_->log_end_offset();
   // A marker can use the reserved space, because an open transaction prevents uploads.
   const bool is_marker = options.origin == log::append_origin::coordinator;
-  auto outcome = claim_disk_space(host_.shard, directory_, is_marker ? 0 : records.size());
+  auto prepared = claim_disk_space(host_.shard, directory_, is_marker ? 0 : records.size());
+  if (prepared && end_entry_ == log_end_offsets::entry::none) prepared = store_end_offset(end);
+  auto outcome = outcome_of(prepared);
   if (outcome.ok()) {
     outcome = checked != nullptr ? log_->append(*checked, options, host_.scratch)
                                  : log_->append(records, options, host_.scratch);
   }
   if (outcome.error == log::append_error::kafka_storage_error) host_.on_write_error(*this, outcome.storage);
   if (log_->log_end_offset() == end) return outcome;
-  store_end_offset(log_->log_end_offset());
+  store_end_offset();
   // A batch without records moves the log end offset, so the flush settings apply to it too.
   unflushed_.unflushed_messages += std::max(outcome.records, 1);
   const auto flush = log::decide_flush(log_->config(), unflushed_, options.now);
@@ -358,7 +371,8 @@ log::truncation_job partition::begin_truncation(log_truncation& wanted) {
   report_truncation(host_.shard, *this, wanted);
   host_.use_files(*this);
   source_start_ = offset{0};
-  store_end_offset(wanted.restarts || wanted.prefix ? offset{0} : std::min(wanted.to, log_->log_end_offset()));
+  const offset kept_end = wanted.restarts || wanted.prefix ? offset{0} : std::min(wanted.to, log_->log_end_offset());
+  static_cast<void>(store_end_offset(kept_end));
   if (wanted.prefix) return log_->prepare_restart(wanted.to, std::move(*wanted.prefix), host_.shard.now.wall);
   return wanted.restarts ? log_->prepare_restart(wanted.to) : log_->prepare_truncation(wanted.to);
 }
@@ -389,9 +403,9 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
 result<void> partition::restart_at(offset start) {
   JD_ASSERT(may_start(operation::truncation), name_.topic);
   host_.use_files(*this);
-  store_end_offset(offset{0});
+  static_cast<void>(store_end_offset(offset{0}));
   auto done = log_->truncate_fully_and_start_at(start);
-  store_end_offset(log_->log_end_offset());
+  store_end_offset();
   if (!done && done.error().code == errc::busy) return done;
   if (log_->log_end_offset() == start) source_start_ = start;
   after_truncation(done);
@@ -401,6 +415,7 @@ result<void> partition::restart_at(offset start) {
 void partition::after_truncation(const result<void>& outcome) {
   if (!outcome && outcome.error().code != errc::corrupt && outcome.error().code != errc::invalid_argument)
     host_.on_write_error(*this, outcome.error().code);
+  store_end_offset();
   after_replay();
   report_unreplayed(*this);
   unflushed_.unflushed_messages = std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point());
@@ -428,6 +443,7 @@ bool partition::end_recovery(const log::repair_job& job, const result<log::repai
   const bool is_done = outcome && log_->repair_done(job, *outcome) && !log_->needs_repair();
   must_sync_to_ = offset{0};
   if (is_done) unflushed_ = {0, host_.shard.now.wall};
+  store_end_offset();
   after_replay();
   report_unreplayed(*this);
   return is_done;
@@ -437,6 +453,8 @@ awaited_leases partition::replace_log(std::unique_ptr<log::partition_log> copy, 
   auto writers = recall_leases();
   const auto old = std::exchange(log_, std::move(copy));
   directory_ = directory;
+  end_entry_ = log_end_offsets::entry::none;
+  store_end_offset();
   log::inherit(*log_, *old);
   unflushed_ = {0, host_.shard.now.wall};
   must_sync_to_ = offset{0};

@@ -3,7 +3,7 @@
 //
 // Invariants, between any two calls:
 //   - log start offset <= high watermark <= log end offset, except during a truncation or a recovery.
-//   - log_end_offsets has the log end offset, or a lower one during a truncation.
+//   - log_end_offsets has the log end offset, except during a truncation, or while a loss is unreported.
 //   - The leader epoch never decreases, and the role changes only as replica/lifecycle.hpp allows.
 //   - No operation but a read starts while one of its blockers runs. Operations of one kind start in the order of their
 //   arrival.
@@ -197,6 +197,9 @@ class partition {
     return std::forward<F>(change)(*log_);
   }
 
+  // Call it once the opened log is checked against the stored offset, and when health().unreported changes.
+  void store_end_offset();
+
   // ---- durability (flush_rounds)
   // The topic's flush settings require a sync before the last records count as stored.
   bool awaits_sync() const noexcept { return must_sync_to_ != offset{0}; }
@@ -266,7 +269,7 @@ class partition {
   const std::shared_ptr<leased_log>& shared_by_leases();
   void set_role(role_state next);
   void drop_unused_epoch();
-  void store_end_offset(offset end);
+  result<void> store_end_offset(offset end);
   void after_replay();
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);

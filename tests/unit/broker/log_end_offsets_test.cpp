@@ -1,5 +1,6 @@
 #include "context/log_end_offsets.hpp"
 
+#include "context/directory_note.hpp"
 #include "storage_fixture.hpp"
 
 namespace jackdaw::broker {
@@ -10,76 +11,98 @@ using testing::crash_kind;
 class log_end_offsets_test : public storage_test {
  protected:
   partition_key key(int partition) const { return {topic, partition_id{partition}}; }
-  void set(int partition, std::int64_t end) {
+  result<void> set(int partition, std::int64_t end, std::size_t directory = 0) {
     auto entry = log_end_offsets::entry::none;
-    s->end_offsets().set(entry, key(partition), offset{end});
+    return s->end_offsets().set(entry, directory, key(partition), offset{end});
   }
-  std::int64_t end_of(int partition) const { return s->end_offsets().find(key(partition)).value(); }
-  void restart(crash_kind kind = crash_kind::process) {
-    disk.crash(kind);
+  std::int64_t found(int partition) const { return s->end_offsets().found(key(partition)).value(); }
+  void restart() {
+    disk.crash(crash_kind::process);
     s = nullptr;
     s = open();
   }
-  void SetUp() override { ASSERT_TRUE(s->note_registered(broker_epoch{12})); }
 
-  const std::string path = "/data/meta/log-end-offsets";
+  const std::string path = "/data/a/log-end-offsets";
   std::unique_ptr<storage> s = open();
 };
 
 TEST_F(log_end_offsets_test, offsets_survive_any_number_of_kills) {
-  for (int p = 0; p < 300; ++p) set(p, p);
-  set(7, 3);
+  for (int p = 0; p < 300; ++p) ASSERT_TRUE(set(p, p));
+  ASSERT_TRUE(set(7, 3));
   restart();
-  set(300, 300);
+  ASSERT_TRUE(set(300, 300));
   restart();
-  EXPECT_EQ(s->kept_epoch(), broker_epoch{12});
-  for (int p = 0; p <= 300; ++p) EXPECT_EQ(end_of(p), p == 7 ? 3 : p);
+  for (int p = 0; p <= 300; ++p) EXPECT_EQ(found(p), p == 7 ? 3 : p);
 }
 
 TEST_F(log_end_offsets_test, the_entries_of_removed_partitions_are_reused) {
   for (int p = 0; p < 1000; ++p) {
-    set(p, 5);
+    ASSERT_TRUE(set(p, 5));
     if (p % 100 != 0) s->end_offsets().erase(key(p));
   }
   s->end_offsets().erase_if([](const partition_key& k) { return k.partition.value() >= 500; });
   restart();
-  for (int p = 0; p < 1000; ++p) EXPECT_EQ(end_of(p), p % 100 == 0 && p < 500 ? 5 : 0) << p;
-  EXPECT_EQ(disk.file_size(path).value(), 4096U);
+  for (int p = 0; p < 1000; ++p) EXPECT_EQ(found(p), p % 100 == 0 && p < 500 ? 5 : 0) << p;
+  EXPECT_EQ(disk.file_size(path).value(), 11U * 32);
+}
+
+TEST_F(log_end_offsets_test, a_moved_log_leaves_no_offset_behind) {
+  ASSERT_TRUE(set(0, 5));
+  ASSERT_TRUE(set(0, 3, 1));
+  restart();
+  EXPECT_EQ(found(0), 3);
 }
 
 TEST_F(log_end_offsets_test, offsets_from_another_mount_are_discarded) {
-  set(0, 5);
-  ASSERT_TRUE(disk.open(path, log::open_mode::write_existing).value()->sync());
-  disk.crash(crash_kind::process);
-  disk.mount_again("/data/meta", crash_kind::process);
-  restart();
-  EXPECT_FALSE(s->kept_epoch());
-  EXPECT_EQ(end_of(0), 0);
+  ASSERT_TRUE(set(0, 5));
+  ASSERT_TRUE(set(1, 6, 1));
+  disk.mount_again("/data/a", crash_kind::process);
+  for (int i = 0; i < 2; ++i) {
+    restart();
+    EXPECT_EQ(found(0), 0);
+    EXPECT_EQ(found(1), 6);
+  }
 }
 
-TEST_F(log_end_offsets_test, without_the_file_a_kill_counts_as_data_loss_until_the_next_registration) {
-  ASSERT_TRUE(disk.remove(path));
+TEST_F(log_end_offsets_test, offsets_from_before_a_rollback_are_discarded) {
+  ASSERT_TRUE(set(0, 5));
+  auto note = read_note(disk, "/data/a");
+  note.has_end_offsets = false;
+  ASSERT_TRUE(write_note(disk, "/data/a", note, false));
   restart();
-  EXPECT_FALSE(s->kept_epoch());
-  restart();
-  EXPECT_FALSE(s->kept_epoch());
-  ASSERT_TRUE(s->note_registered(broker_epoch{13}));
-  restart();
-  EXPECT_EQ(s->kept_epoch(), broker_epoch{13});
+  EXPECT_EQ(found(0), 0);
 }
 
-TEST_F(log_end_offsets_test, a_kill_counts_as_data_loss_if_an_offset_could_not_be_stored) {
+TEST_F(log_end_offsets_test, a_file_that_cannot_be_opened_for_writing_is_replaced_with_its_offsets) {
+  ASSERT_TRUE(set(0, 5));
+  int opened = 0;
+  disk.set_fault_hook([&](testing::disk_operation operation, const std::string& name) {
+    const bool fails = operation == testing::disk_operation::open && name == path && ++opened == 2;
+    return fails ? std::optional(errc::io) : std::nullopt;
+  });
+  restart();
+  EXPECT_EQ(opened, 3);
+  disk.set_fault_hook(nullptr);
+  restart();
+  EXPECT_EQ(found(0), 5);
+}
+
+TEST_F(log_end_offsets_test, a_full_disk_rejects_a_new_entry_until_it_has_space) {
   disk.set_capacity_bytes(disk.used_bytes());
-  for (int p = 0; p < 200; ++p) set(p, 5);
+  EXPECT_EQ(set(0, 5).error().code, errc::no_space);
   disk.set_capacity_bytes(UINT64_MAX);
+  ASSERT_TRUE(set(0, 5));
   restart();
-  EXPECT_FALSE(s->kept_epoch());
+  EXPECT_EQ(found(0), 5);
 }
 
-TEST_F(log_end_offsets_test, a_graceful_shutdown_does_not_need_the_file) {
-  ASSERT_TRUE(s->close_clean(broker_epoch{12}));
-  restart(crash_kind::worst);
-  EXPECT_EQ(s->kept_epoch(), broker_epoch{12});
+TEST_F(log_end_offsets_test, an_entry_is_written_again_if_another_program_empties_the_file) {
+  auto entry = log_end_offsets::entry::none;
+  ASSERT_TRUE(s->end_offsets().set(entry, 0, key(0), offset{5}));
+  ASSERT_TRUE(disk.open(path, log::open_mode::truncate));
+  ASSERT_TRUE(s->end_offsets().set(entry, 0, key(0), offset{6}));
+  restart();
+  EXPECT_EQ(found(0), 6);
 }
 
 }  // namespace

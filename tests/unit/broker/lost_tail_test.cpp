@@ -88,7 +88,7 @@ TEST_P(lost_tail, writes_wait_for_the_only_complete_replica_without_a_timeout) {
 }
 
 TEST_P(lost_tail, another_restart_does_not_hide_the_loss) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  ASSERT_NO_FATAL_FAILURE(write_two_batches(GetParam() % 3 == 0 ? "2" : "1"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
   for (const int ms : {0, 1, 3, 10, 30, 100, 15'000}) {
     ASSERT_NO_FATAL_FAILURE(start_two());
@@ -133,24 +133,41 @@ TEST_P(lost_tail, complete_replicas_do_not_wait_for_an_offline_one) {
   EXPECT_LT(cluster.now() - started, seconds(2));
 }
 
-TEST_P(lost_tail, a_follower_that_lost_a_batch_after_a_graceful_shutdown_and_a_reboot_reports_it) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
-  cluster.shut_down(n3);
-  client.forget(n3);
-  auto& disk = cluster.disk(n3);
-  disk.crash(crash_kind::power);
-  ASSERT_TRUE(disk.remove("/data/replication-offset-checkpoint"));  // a follower's high watermark can lag
-  ASSERT_TRUE(disk.open(path, log::open_mode::write_existing).value()->truncate(end_of_a));
-  decide([](metadata::partition_state& s) {
-    s.isr = broker_list{s.leader = n1};
-    s.elr = broker_list{n3};
-    ++s.leader_epoch;
-  });
-  kill(n1);
+TEST_P(lost_tail, the_last_isr_member_reports_a_loss_after_an_unclean_registration_too) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  for (const auto id : {n1, n2}) cluster.state(id).storage().note_loss();
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  expect_no_leader_among_two();
   cluster.start(n3);
-  EXPECT_FALSE(cluster.run_until([this] { return cluster.is_up(n3) && leads(n3); }, seconds(30)));
-  cluster.start(n1);
   expect_no_loss();
+}
+
+TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_replicas_either) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  submit([](const metadata::image&, random_source&) {
+    return std::vector<metadata::record>{metadata::feature_level_set{"eligible.leader.replicas.version", 0}};
+  });
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  expect_no_leader_among_two();
+  cluster.start(n3);
+  expect_no_loss();
+}
+
+TEST_P(lost_tail, a_repaired_replica_reports_no_loss_after_the_next_crash) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{2}); }));
+  const auto reports = [this] {
+    return std::ranges::count_if(cluster.said(n1), [](auto& line) { return line.starts_with("Replica lost records"); });
+  };
+  ASSERT_EQ(reports(), 1);
+  for (const auto id : {n1, n2, n3}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_no_loss();
+  EXPECT_EQ(reports(), 1);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, lost_tail, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

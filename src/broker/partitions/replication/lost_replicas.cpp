@@ -1,5 +1,7 @@
 #include "lost_replicas.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "context/node_pools.hpp"
@@ -75,6 +77,7 @@ bool lost_replicas::lost_records(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   if (state == nullptr || state->replicas.size() < 2) return false;
   p.health().unreported = replica::health::fault::lost_records;
+  p.store_end_offset();
   events_.replica_in(p.key(), metadata::damaged_directory);
   return true;
 }
@@ -102,17 +105,22 @@ bool lost_replicas::mark_unwritable(partition& p) {
 
 void lost_replicas::cannot_write(const partition_key& key) { static_cast<void>(give_up(key)); }
 
-// After an unclean end the controller knows by the registration that it can't count on any replica here.
-void lost_replicas::lost_while_closed(partition& p) {
+// A power failure is expected to lose records, and the registration reports it. The controller may still elect the last
+// leader then, so a loss that no power failure explains is always reported.
+void lost_replicas::lost_while_closed(partition& p, offset stored_end) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (!shard_.storage().kept_epoch_of_present() || state == nullptr) return;
-  if (!state->isr.contains(shard_.node_id()) && !state->elr.contains(shard_.node_id())) return;
-  if (!lost_records(p)) return;
-  shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
-                                   " log_end_offset=" + std::to_string(p.log().log_end_offset().value()) +
-                                   "). Fetching them again from other replicas");
+  const bool is_certain = p.log().log_end_offset() < stored_end;
+  if (state == nullptr || !(is_certain || shard_.storage().kept_epoch_of_present())) return;
+  const auto self = shard_.node_id();
+  const bool can_lead = state->isr.contains(self) || state->elr.contains(self) || state->last_known_elr.contains(self);
+  const bool is_reported = can_lead && lost_records(p);
+  if (!is_reported && !is_certain) return;
+  shard_.log(log_level::error, fmt::format("Replica lost records (partition={} log_end_offset={}). {}",
+                                           log::directory_name(p.name()), p.log().log_end_offset().value(),
+                                           state->replicas.size() > 1 ? "Fetching them again from other replicas"
+                                                                      : "The partition has no other replica"));
   // If this process ends before the controller has heard of the loss, the next one registers as after an unclean end.
-  shard_.note_loss();
+  if (is_reported) shard_.note_loss();
 }
 
 void lost_replicas::follow(partition& p, const metadata::partition_state& state) {
@@ -130,6 +138,7 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
       !metadata::has_heard(state, self, metadata::damaged_directory))
     return events_.replica_in(p.key(), metadata::damaged_directory);
   p.health().unreported = replica::health::fault::none;  // the controller knows: this replica may lead if it decides so
+  p.store_end_offset();
   // While there is no leader, a replica that can only be read is better than none.
   const bool can_serve = !p.health().is_unwritable || state.leader == broker_id{};
   if (!p.log().needs_repair() && can_serve) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory()));

@@ -28,12 +28,6 @@ void log_opening::sync(storage& s) {
 }
 
 void log_opening::open(storage& s) {
-  open_or_replace(s);
-  // The partition is about to overwrite the stored end offset, which is the only evidence of this loss.
-  if (log && (*log)->log_end_offset() < expected_end && how.before_loss) how.before_loss();
-}
-
-void log_opening::open_or_replace(storage& s) {
   if (auto there = how.must_exist ? s.check_place(directory) : s.check_new_log(directory, name); !there) {
     log = there.error();
     return;

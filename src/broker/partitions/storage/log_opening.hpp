@@ -26,7 +26,7 @@ struct log_opening {
   std::size_t directory = 0;  // index into the storage's data directories
   log::open_options how;
   offset high_watermark{0};  // from the checkpoint; 0 if it has none
-  offset expected_end{0};    // the log has lost records if it ends below this
+  offset stored_end{0};      // from log_end_offsets
   // A log start that the checkpoint has under the partition's name alone, after a kill: an earlier topic may have had
   // that name.
   offset uncertain_log_start{0};
@@ -44,13 +44,10 @@ struct log_opening {
   void open(storage& s);
   void sync(storage& s);
   bool may_have_lost_records(offset log_end) const {
-    return has_vanished || report.may_have_lost_records() || std::max(high_watermark, expected_end) > log_end ||
+    return has_vanished || report.may_have_lost_records() || std::max(high_watermark, stored_end) > log_end ||
            (unverified && unverified->is_suspect);
   }
   bool needs_sync() const { return log && ((*log)->needs_repair() || (*log)->wants_flush()); }
-
- private:
-  void open_or_replace(storage& s);
 };
 
 using open_outcome = basic_result<partition*, partition_problem>;

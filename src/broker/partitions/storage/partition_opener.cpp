@@ -138,7 +138,7 @@ task<> partition_opener::make_logs(std::vector<made_log> logs, budget_lease slot
     std::vector<log_opening*> created;
     for (auto& m : logs) {
       // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
-      if (m.opening.expected_end > offset{0} || storage->disk().exists(m.opening.how.directory) ||
+      if (storage->disk().exists(m.opening.how.directory) ||
           !storage->check_new_log(m.opening.directory, m.opening.name)) {
         m.opening.run(*storage);
         continue;
@@ -213,16 +213,15 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
   o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
-  o.expected_end = storage.end_offsets().find(key);
-  if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
-    o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
+  o.stored_end = storage.end_offsets().found(key);
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
+    if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
+      o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
-    if (found.clean) o.expected_end = std::max(o.expected_end, o.how.recovery_point);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
     o.high_watermark = found.high_watermark.of(key.topic_id);
@@ -317,7 +316,8 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
-  if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p);
+  if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p, o.stored_end);
+  if (o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
   roles_.follow(p, topic);
   roles_.check_latest_epoch(p);
   // Fetches that found the partition unallocated continue to wait for its first record.
