@@ -46,7 +46,8 @@ class TopicRestore(unittest.TestCase):
 
     def wait_for_snapshots(self, count):
         def newest():
-            return max(int(path.name.split('-')[0]) for path in (self.cluster.root() / 'metadata').glob('*.checkpoint'))
+            snapshots = (self.cluster.root() / 'metadata').glob('*.checkpoint')
+            return max((int(path.name.split('-')[0]) for path in snapshots), default=0)
         target = newest() + count
         wait_for(lambda: newest() >= target)
 
