@@ -57,6 +57,7 @@ result<void> log_opener::open() {
   if (!found) return found.error();
   content = std::move(*found);
   if (auto checked = check_metadata(); !checked) return checked;
+  if (auto restored = restore_lost_segments(); !restored) return restored;
   if (auto loaded = load_imported_end(); !loaded) return loaded;
   if (auto taken = take_handed_over(); !taken) return taken;
   if (auto loaded = load_tiered_marker(); !loaded) return loaded;
@@ -64,17 +65,39 @@ result<void> log_opener::open() {
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
   synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
+  if (auto loaded = load_epochs(); !loaded) return loaded;
   if (content.segments.empty()) {
     if (auto verified = verify_imported_end(offset{0}); !verified) return verified;
     log.log_start_ = log.log_end_ = log.recovery_point_ = options.log_start_offset;
     if (content.has_failed_sync) content.leftovers.emplace_back(sync_failed_name);
     for (const auto& name : content.leftovers) (void)d.remove(log.directory_ + '/' + name);
     note_loss();
-    return load_epochs();
+    truncate_epochs();
+    return {};
   }
-  if (auto loaded = load_epochs(); !loaded) return loaded;
   if (tiered) log.epochs_ = noted_epochs = tiered->continued_by(noted_epochs);
   return open_segments();
+}
+
+// An index between two segments may be all that is left of a lost one. With an empty log file, that segment is repaired
+// like a truncated one, or removed if an interrupted compaction has merged it into the previous segment.
+result<void> log_opener::restore_lost_segments() {
+  const auto& segments = content.segments;
+  bool is_restored = false;
+  for (const auto& name : content.indexes) {
+    const offset base = *base_of_file(name);
+    const auto next = std::ranges::lower_bound(segments, base);
+    if (next == segments.begin() || next == segments.end() || *next == base || *next <= options.log_start_offset)
+      continue;
+    if (auto created = d.open(segment_path(log.directory_, base, ".log"), open_mode::truncate); !created)
+      return created.error();
+    is_restored = true;
+  }
+  if (!is_restored) return {};
+  auto found = examine_directory(d, log.directory_);
+  if (!found) return found.error();
+  content = std::move(*found);
+  return {};
 }
 
 // An export adds transaction markers to a closed log, in a segment that has no indexes and no snapshot at its end.
@@ -166,6 +189,13 @@ result<void> log_opener::load_epochs() {
     say("ignored the corrupt leader-epoch-checkpoint");
   }
   return {};
+}
+
+// An epoch without records would let this log win an election against longer ones. True if it has removed one.
+bool log_opener::truncate_epochs() {
+  // An empty mirror keeps the epoch of its last, deleted record (see plan_failback).
+  const bool keeps_epoch = log.config_->is_mirror && log.log_start_ == log.log_end_;
+  return log.epochs_.truncate_from_end(log.log_end_ + (keeps_epoch ? 1 : 0));
 }
 
 // Without the checkpoint, the log may lack anything: the cleaner offset does not cover the gaps that a follower copied,
@@ -291,9 +321,7 @@ result<void> log_opener::finish_opening() {
   log.size_bytes_ = 0;
   for (const auto& one : s.segments) log.size_bytes_ += one.size_bytes();
   s.tail.restart(log.log_end_ - s.last().base());
-  // An empty mirror keeps the epoch of its last, deleted record (see plan_failback).
-  const bool keeps_epoch = log.config_->is_mirror && log.log_start_ == log.log_end_;
-  if (log.epochs_.truncate_from_end(log.log_end_ + (keeps_epoch ? 1 : 0))) s.epochs_changed = ++s.sequence;
+  if (truncate_epochs()) s.epochs_changed = ++s.sequence;
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
   const offset rebuild_from = options.clean_shutdown ? log.log_end_ : log.recovery_point_;

@@ -26,6 +26,7 @@ struct log_opener {
 
   result<void> open();
   result<void> check_metadata();
+  result<void> restore_lost_segments();
   bool has_added_segment() const;
   result<void> take_handed_over();
   result<void> load_tiered_marker();
@@ -35,6 +36,7 @@ struct log_opener {
   error incomplete_import(offset end, const std::string& cause) const;
   bool drops_imported_records(offset end, const segment_check& checked) const;
   result<void> load_epochs();
+  bool truncate_epochs();
   result<void> load_removals();
   result<void> find_segments();
   result<void> open_segments();

@@ -91,6 +91,41 @@ TEST_F(offset_checks, a_segment_that_has_lost_its_last_batches_is_corrupt) {
   }
 }
 
+TEST_F(offset_checks, a_missing_segment_between_two_others_is_corrupt) {
+  fill({0, 1, 2});
+  fill({4, 5});
+  put(1);
+  close();
+  ASSERT_TRUE(disk.remove(dir + "/00000000000000000003.log"));
+  for (const bool is_clean : {true, false}) {
+    open(false, is_clean, offset{8});
+    EXPECT_THAT(offsets_from(0), ElementsAre(0, 1, 2));
+    EXPECT_THAT(offsets_from(3), ElementsAre(-1));
+    EXPECT_THAT(offsets_from(6), ElementsAre(6, 7));
+    close();
+  }
+}
+
+TEST_F(offset_checks, the_index_of_a_merged_segment_is_removed) {
+  fill({0, 1, 2});
+  close();
+  ASSERT_TRUE(disk.open(dir + "/00000000000000000001.timeindex", open_mode::truncate));
+  open(false, true, offset{4});
+  EXPECT_THAT(offsets_from(1), ElementsAre(1, 2));
+  EXPECT_FALSE(report.may_have_lost_records());
+  EXPECT_FALSE(disk.exists(dir + "/00000000000000000001.timeindex"));
+  EXPECT_FALSE(disk.exists(dir + "/00000000000000000001.log"));
+}
+
+TEST_F(offset_checks, a_log_that_has_lost_all_segments_has_no_leader_epoch) {
+  put(1);
+  close();
+  ASSERT_TRUE(disk.exists(dir + "/leader-epoch-checkpoint"));
+  ASSERT_TRUE(disk.remove(first_log_path()));
+  open(false, true, offset{1});
+  EXPECT_EQ(log->epochs().latest(), std::nullopt);
+}
+
 TEST_F(offset_checks, recovery_does_not_take_lost_batches_for_a_compaction_gap) {
   config.cleanup_compact = true;
   fill({0, 1, 2, 3, 4, 5});
