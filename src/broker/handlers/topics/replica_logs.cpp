@@ -34,6 +34,7 @@ constexpr backoff log_info_timeouts(std::chrono::seconds(1), std::chrono::second
 struct log_question : partition_question {
   leader_epoch current{};
   controller::log_extent extent{};
+  bool is_omitted = false;  // the controller elects no leader until a later response has the partition
 };
 
 result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, const partition& p) {
@@ -52,9 +53,18 @@ result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, c
   return prefix;
 }
 
+// Whether the broker is about to report that the replica has lost records, or that it can lead again.
+bool has_pending_report(const shard_state& owner, const partition& p) {
+  const auto* state = owner.image->find_partition(p.topic_id(), p.name().partition);
+  const bool is_returning =
+      state != nullptr && state->lost_replicas.contains(owner.node_id()) && !p.log().needs_repair();
+  return is_returning || p.health().unreported == replica::health::fault::lost_records;
+}
+
 task<> measure_log(shard_state& owner, log_question* q) {
   const auto* p = co_await open_partition(owner, q, true);
   if (p == nullptr) co_return;
+  q->is_omitted = has_pending_report(owner, *p);
   q->current = p->epoch();
   const auto superseded = prefix_superseded_by(owner, *p);
   if (!superseded) {
@@ -121,6 +131,7 @@ task<> handle_get_replica_log_info(request_ptr r) {
   co_await on_owners(shard, &questions, measure_log);
   response.broker_epoch = epoch_of_this_process(shard);
   for (const auto& q : questions) {
+    if (q.is_omitted) continue;
     auto& row = protocol::add_partition(response, q.topic_id, q.partition);
     row.last_written_leader_epoch = q.extent.last;
     row.current_leader_epoch = q.current;
