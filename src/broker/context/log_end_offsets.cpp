@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <cstring>
-#include <mutex>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
 
 #include "directory_note.hpp"
+#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/broker/storage.hpp"
 
 namespace jackdaw::broker {
@@ -38,40 +39,40 @@ class log_end_offsets::table {
  public:
   table(log::disk& d, const std::string& directory) : disk_(d), path_(directory + "/log-end-offsets") {
     const auto note = read_note(d, directory);
-    if (note.has_end_offsets && !note.mount.empty() && note.mount == d.mount_id(directory)) load();
-    static_cast<void>(open());
+    if (note.has_end_offsets && !note.mount.empty() && note.mount == d.mount_id(directory) && load() && open()) return;
+    // The file is invalid, or this process cannot write it, such as one that root created.
+    static_cast<void>(d.remove(path_));
+    if (!open()) return;
+    for (const auto& [key, known] : copy_entries()) static_cast<void>(write_entry(*file_, known.at, key, known.found));
   }
 
-  offset found(const partition_key& key) const {
-    const std::lock_guard lock(mutex_);
-    const auto known = entries_.find(key);
-    return known != entries_.end() ? known->second.found : offset{0};
+  std::optional<offset> found(const partition_key& key) const {
+    const auto index = index_.lock();
+    const auto known = index->entries.find(key);
+    return known != index->entries.end() ? std::optional(known->second.found) : std::nullopt;
   }
 
   bool store(entry at, offset end) { return file_->store(end.value(), position_of(at)); }
 
   result<entry> write(const partition_key& key, offset end) {
-    const std::lock_guard lock(mutex_);
     if (auto opened = open(); !opened) return opened.error();
-    const auto [known, is_new] = entries_.try_emplace(key);
-    if (is_new) known->second.at = allocate();
-    known->second.found = offset{0};
-    const auto written = write_entry(*file_, known->second.at, key, end);
-    return written ? result<entry>(known->second.at) : written.error();
+    const entry at = allocate(key);
+    const auto written = write_entry(*file_, at, key, end);
+    return written ? result<entry>(at) : written.error();
   }
 
+  // If the offset stays in the file, it can only cause a false report of a loss.
   void erase(const partition_key& key) {
-    const std::lock_guard lock(mutex_);
-    if (const auto erased = entries_.extract(key)) release(erased.mapped().at);
+    const auto erased = index_.lock()->entries.extract(key);
+    if (!erased) return;
+    if (open()) store(erased.mapped().at, offset{0});
+    index_.lock()->free.push_back(erased.mapped().at);
   }
 
   void erase_if(const std::function<bool(const partition_key&)>& is_removed) {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(entries_, [&](const auto& known) {
-      if (!is_removed(known.first)) return false;
-      release(known.second.at);
-      return true;
-    });
+    for (const auto& known : copy_entries()) {
+      if (is_removed(known.first)) erase(known.first);
+    }
   }
 
  private:
@@ -79,56 +80,56 @@ class log_end_offsets::table {
     entry at = entry::none;
     offset found{0};
   };
+  struct entry_index {
+    std::unordered_map<partition_key, known_entry, partition_key_hash> entries;
+    std::vector<entry> free;
+    std::uint32_t size = 0;  // in entries
+    bool is_open = false;
+  };
 
-  void load() {
+  bool load() {
     const auto content = log::read_whole(disk_, path_);
-    for (; content && (size_ + 1) * sizeof(stored_end) <= content->size(); ++size_) {
+    if (!content) return false;
+    const auto index = index_.lock();
+    for (; (index->size + 1) * sizeof(stored_end) <= content->size(); ++index->size) {
+      const entry at{index->size};
       stored_end stored;
-      std::memcpy(&stored, content->data() + position_of(entry{size_}), sizeof stored);
+      std::memcpy(&stored, content->data() + position_of(at), sizeof stored);
       const partition_key key{stored.topic_id, partition_id{static_cast<std::int32_t>(stored.partition)}};
-      if (stored.end == 0 || !entries_.try_emplace(key, known_entry{entry{size_}, offset{stored.end}}).second)
-        free_.push_back(entry{size_});
+      if (stored.end == 0 || !index->entries.try_emplace(key, known_entry{at, offset{stored.end}}).second)
+        index->free.push_back(at);
     }
+    return true;
   }
 
-  // Replaces a file that is invalid, or that this process cannot write, such as one that root created.
   result<void> open() {
-    if (file_ != nullptr) return {};
-    auto opened = size_ != 0 ? disk_.open_mapped(path_, mapped_end_bytes) : fail(errc::not_found, path_);
-    if (!opened) {
-      if (auto removed = disk_.remove(path_); !removed && removed.error().code != errc::not_found) return removed;
-      opened = disk_.open_mapped(path_, mapped_end_bytes);
-      if (!opened) return opened.error();
-    }
-    if (const auto size = (*opened)->size(); !size || *size < position_of(entry{size_})) {
-      for (const auto& [key, known] : entries_) {
-        if (auto written = write_entry(**opened, known.at, key, known.found); !written) return written;
-      }
-    }
-    file_ = std::move(*opened);
+    if (index_.lock()->is_open) return {};
+    auto opened = disk_.open_mapped(path_, mapped_end_bytes);
+    if (!opened) return fail(opened.error().code, opened.error().detail + "; if this file exists, delete it");
+    if (const auto index = index_.lock(); !std::exchange(index->is_open, true)) file_ = std::move(*opened);
     return {};
   }
 
-  entry allocate() {
-    if (free_.empty()) return entry{size_++};
-    const entry at = free_.back();
-    free_.pop_back();
-    return at;
+  std::vector<std::pair<partition_key, known_entry>> copy_entries() const {
+    const auto index = index_.lock();
+    return {index->entries.begin(), index->entries.end()};
   }
 
-  // If the offset stays, it can only cause a false report of a loss.
-  void release(entry at) {
-    if (file_ != nullptr) store(at, offset{0});
-    free_.push_back(at);
+  entry allocate(const partition_key& key) {
+    const auto index = index_.lock();
+    auto& known = index->entries[key];
+    known.found = offset{0};
+    if (known.at != entry::none) return known.at;
+    if (index->free.empty()) return known.at = entry{index->size++};
+    known.at = index->free.back();
+    index->free.pop_back();
+    return known.at;
   }
 
   log::disk& disk_;
   const std::string path_;
-  mutable std::mutex mutex_;
-  std::shared_ptr<log::file> file_;  // constant once an entry is in use, so store() needs no lock
-  std::unordered_map<partition_key, known_entry, partition_key_hash> entries_;
-  std::vector<entry> free_;
-  std::uint32_t size_ = 0;  // in entries
+  std::shared_ptr<log::file> file_;  // constant once open() has succeeded, so store() needs no lock
+  guarded<entry_index> index_;
 };
 
 log_end_offsets::log_end_offsets(const storage& of) : storage_(of), tables_(of.directory_count()) {
@@ -147,9 +148,10 @@ void log_end_offsets::for_each_table(F&& visit) const {
 }
 
 // A log that has vanished, or whose move a crash has interrupted, can have its entry in any directory.
-offset log_end_offsets::found(const partition_key& key) const {
+offset log_end_offsets::found(std::size_t directory, const partition_key& key) const {
+  if (const auto own = storage_.is_failed(directory) ? std::nullopt : tables_[directory]->found(key)) return *own;
   offset end{0};
-  for_each_table([&](const table& t) { end = std::max(end, t.found(key)); });
+  for_each_table([&](const table& t) { end = std::max(end, t.found(key).value_or(end)); });
   return end;
 }
 

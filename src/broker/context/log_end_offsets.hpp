@@ -32,7 +32,7 @@ class log_end_offsets {
   ~log_end_offsets();
 
   // The offset that an earlier process stored, until this one sets or erases it; otherwise 0.
-  offset found(const partition_key& key) const;
+  offset found(std::size_t directory, const partition_key& key) const;
   // With entry::none, this also erases the partition in the other directories. An error resets `at` to that value.
   result<void> set(entry& at, std::size_t directory, const partition_key& key, offset end);
   // The logs must be closed.

@@ -15,7 +15,9 @@ class log_end_offsets_test : public storage_test {
     auto entry = log_end_offsets::entry::none;
     return s->end_offsets().set(entry, directory, key(partition), offset{end});
   }
-  std::int64_t found(int partition) const { return s->end_offsets().found(key(partition)).value(); }
+  std::int64_t found(int partition, std::size_t directory = 0) const {
+    return s->end_offsets().found(directory, key(partition)).value();
+  }
   void restart() {
     disk.crash(crash_kind::process);
     s = nullptr;
@@ -51,6 +53,32 @@ TEST_F(log_end_offsets_test, a_moved_log_leaves_no_offset_behind) {
   ASSERT_TRUE(set(0, 3, 1));
   restart();
   EXPECT_EQ(found(0), 3);
+}
+
+TEST_F(log_end_offsets_test, a_returning_directory_does_not_override_the_current_one) {
+  ASSERT_TRUE(set(0, 25, 1));
+  const auto outdated = log::read_whole(disk, "/data/b/log-end-offsets").value();
+  ASSERT_TRUE(set(0, 5));
+  const bytes_view parts[] = {std::as_bytes(std::span(outdated))};
+  ASSERT_TRUE(disk.open("/data/b/log-end-offsets", log::open_mode::write_existing).value()->write_at(parts, 0));
+  restart();
+  EXPECT_EQ(found(0), 5);
+  EXPECT_EQ(found(0, 1), 25);
+}
+
+// If the write held a lock that the other directory needs, this thread would deadlock.
+TEST_F(log_end_offsets_test, a_pending_write_does_not_block_another_directory) {
+  bool is_pending = false;
+  disk.set_fault_hook([&](testing::disk_operation operation, const std::string& name) {
+    if (operation == testing::disk_operation::write && name == path && !std::exchange(is_pending, true))
+      EXPECT_TRUE(set(1, 6, 1));
+    return std::optional<errc>();
+  });
+  ASSERT_TRUE(set(0, 5));
+  disk.set_fault_hook(nullptr);
+  restart();
+  EXPECT_EQ(found(0), 5);
+  EXPECT_EQ(found(1, 1), 6);
 }
 
 TEST_F(log_end_offsets_test, offsets_from_another_mount_are_discarded) {

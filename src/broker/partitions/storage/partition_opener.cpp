@@ -213,7 +213,7 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
   o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
-  o.stored_end = storage.end_offsets().found(key);
+  o.stored_end = storage.end_offsets().found(o.directory, key);
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
