@@ -43,9 +43,11 @@ TEST_P(unopened_replicas, a_log_is_deleted_if_its_replica_is_removed_just_as_it_
   // The shard gets the reassignment while it has both free slots and queued logs.
   cluster.stalled_shards.insert({n3, 1});
   reassign(on_shard);
-  cluster.run_for(std::chrono::milliseconds(100));
+  // No longer than that, because a request would make the stalled shard apply the change.
+  ASSERT_TRUE(cluster.run_until([&] {
+    return cluster.state(n3).image->find_partition(topic, partition_id{on_shard.back()})->replicas.size() == 2;
+  }));
   all_slots.reset();
-  cluster.run_for(std::chrono::milliseconds(100));  // the other shard returns its slots
   cluster.stalled_shards.clear();
   ASSERT_TRUE(cluster.run_until([&] { return end_at(n3, on_shard.front()) == offset{1}; }));
   cluster.run_for(seconds(1));
