@@ -82,6 +82,7 @@ result<void> log_opener::open() {
 // An index between two segments may be all that is left of a lost one. With an empty log file, that segment is repaired
 // like a truncated one, or removed if an interrupted compaction has merged it into the previous segment.
 result<void> log_opener::restore_lost_segments() {
+  if (content.has_imported_end) return {};  // Kafka's cleaner can leave such an index inside a gap
   const auto& segments = content.segments;
   bool is_restored = false;
   for (const auto& name : content.indexes) {
@@ -89,6 +90,8 @@ result<void> log_opener::restore_lost_segments() {
     const auto next = std::ranges::lower_bound(segments, base);
     if (next == segments.begin() || next == segments.end() || *next == base || *next <= options.log_start_offset)
       continue;
+    if (!name.ends_with(".timeindex") && !name.ends_with(".index")) continue;
+    if (const auto size = d.file_size(log.directory_ + '/' + name); !size || *size == 0) continue;
     if (auto created = d.open(segment_path(log.directory_, base, ".log"), open_mode::truncate); !created)
       return created.error();
     is_restored = true;
@@ -261,6 +264,17 @@ result<void> log_opener::open_segments() {
   return finish_opening();
 }
 
+// A synced segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
+result<bool> log_opener::is_emptied_segment(std::size_t index) {
+  auto& segments = state().segments;
+  segment& s = segments[index];
+  if (s.size_bytes() != 0 || index + 1 == segments.size() || s.end() > options.recovery_point || imported) return false;
+  const auto view = s.view(d, log.directory_);
+  const auto is_indexed = view ? is_indexed_from(*view, s.base(), wait_mode::may_wait) : view.error();
+  if (!is_indexed) return is_indexed.error();
+  return is_indexed->value_or(false);
+}
+
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.
 result<void> log_opener::recover_segments() {
   auto& segments = state().segments;
@@ -271,6 +285,9 @@ result<void> log_opener::recover_segments() {
     // A segment whose index is gone gets a new one.
     const bool is_indexed = std::binary_search(content.indexed.begin(), content.indexed.end(), segments[i].base());
     if (is_followed && is_indexed && segments[i].end() < options.recovery_point) continue;
+    const auto is_emptied = is_emptied_segment(i);
+    if (!is_emptied) return is_emptied.error();
+    if (*is_emptied) continue;
     auto whole = recover(i);
     if (!whole) return whole.error();
     if (*whole) continue;

@@ -40,6 +40,7 @@ struct log_opener {
   result<void> load_removals();
   result<void> find_segments();
   result<void> open_segments();
+  result<bool> is_emptied_segment(std::size_t index);
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
   result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);

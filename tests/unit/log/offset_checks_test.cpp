@@ -106,10 +106,24 @@ TEST_F(offset_checks, a_missing_segment_between_two_others_is_corrupt) {
   }
 }
 
+TEST_F(offset_checks, missing_segments_up_to_the_recovery_point_do_not_end_the_log) {
+  fill({0, 1, 2});
+  fill({4, 5});
+  fill({7, 8});
+  close();
+  for (const auto* name : {"3.log", "3.index", "6.log"}) ASSERT_TRUE(disk.remove(dir + "/0000000000000000000" + name));
+  open(false, false, offset{9});
+  EXPECT_THAT(offsets_from(3), ElementsAre(-1));
+  EXPECT_THAT(offsets_from(6), ElementsAre(-1));
+  EXPECT_THAT(offsets_from(9), ElementsAre(9));
+}
+
 TEST_F(offset_checks, the_index_of_a_merged_segment_is_removed) {
   fill({0, 1, 2});
   close();
-  ASSERT_TRUE(disk.open(dir + "/00000000000000000001.timeindex", open_mode::truncate));
+  const auto index = read_whole(disk, dir + "/00000000000000000000.timeindex").value();
+  const auto orphan = disk.open(dir + "/00000000000000000001.timeindex", open_mode::truncate).value();
+  ASSERT_TRUE(orphan->write_at(std::array{bytes_view(index)}, 0));
   open(false, true, offset{4});
   EXPECT_THAT(offsets_from(1), ElementsAre(1, 2));
   EXPECT_FALSE(report.may_have_lost_records());
