@@ -38,12 +38,6 @@ bool cluster_rules::has_log(const metadata::partition_state& state, broker_id id
   return broker != nullptr && metadata::has_its_directory(state, *broker);
 }
 
-bool cluster_rules::has_logs_to_compare(const metadata::partition_state& state) const noexcept {
-  return std::ranges::count_if(state.replicas, [&](broker_id id) {
-           return can_compare_logs() ? is_active(id) && has_log(state, id) : can_serve(state, id);
-         }) > 1;
-}
-
 bool cluster_rules::names_directory(const metadata::partition_state& state, broker_id id,
                                     const uuid& directory) const noexcept {
   const auto* broker = image_.find_broker(id);

@@ -57,8 +57,6 @@ class cluster_rules {
   bool has_eligible_replicas() const noexcept { return has_eligible_replicas_; }
   // Whether the brokers can report their logs for an election of the longest one.
   bool can_compare_logs() const noexcept { return all_know_directories_; }
-  // Whether an unclean election has to compare logs. A lost replica counts too, because it may be about to return.
-  bool has_logs_to_compare(const metadata::partition_state& state) const noexcept;
 
   struct topic_demands {
     std::int32_t min_insync_replicas = 1;

@@ -46,7 +46,7 @@ bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const met
     return rules.can_serve(s, id) && !s.adding_replicas.contains(id);
   };
   if (std::none_of(s.replicas.begin(), s.replicas.end(), is_usable_original)) return false;
-  return rules.has_logs_to_compare(s) && rules.demands_of(topic).allows_unclean_election;
+  return usable > 1 && rules.demands_of(topic).allows_unclean_election;
 }
 
 }  // namespace

@@ -206,7 +206,7 @@ class partition_step {
     // An adding replica may be empty, so only an operator can elect it while all original replicas are offline.
     if (choice != leader_choice::unclean && next_.adding_replicas.contains(usable[0])) return std::nullopt;
     // Several are compared first (longest_logs.hpp).
-    if (choice != leader_choice::unclean && rules_.has_logs_to_compare(next_)) return std::nullopt;
+    if (usable.size() > 1 && choice != leader_choice::unclean) return std::nullopt;
     return extents_ == nullptr ? usable[0] : longest_log(usable, *extents_, before_.last_known_elr);
   }
 

@@ -143,6 +143,27 @@ TEST_P(lost_tail, the_last_isr_member_reports_a_loss_after_an_unclean_registrati
   expect_no_loss();
 }
 
+TEST_P(lost_tail, a_comparison_of_logs_does_not_overtake_the_report_of_a_loss) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  for (const auto id : {n1, n2}) cluster.state(id).storage().note_loss();
+  decide([](auto& s) {
+    s.isr = broker_list{n1};
+    ++s.leader_epoch;
+  });
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
+  ASSERT_TRUE(cluster.disk(n1).open(path, log::open_mode::write_existing).value()->truncate(0));
+  cluster.start(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_up(n1); }));
+  auto& slots = cluster.state(n1).pools().log_openings;
+  auto all_slots = slots.force_lease(slots.limit());
+  cluster.start(n2);
+  cluster.run_for(seconds(15));
+  all_slots.reset();
+  expect_no_leader_among_two();
+  cluster.start(n3);
+  expect_no_loss();
+}
+
 TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_replicas_either) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   submit([](const metadata::image&, random_source&) {
@@ -153,28 +174,6 @@ TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_repl
   expect_no_leader_among_two();
   cluster.start(n3);
   expect_no_loss();
-}
-
-TEST_P(lost_tail, an_unclean_election_compares_the_log_that_has_lost_records) {
-  ASSERT_NO_FATAL_FAILURE(begin(1, {{"unclean.leader.election.enable", "true"}}));
-  decide([](auto& s) { s.replicas = s.isr = broker_list{n1, n2}; });
-  kill(n2);
-  ASSERT_TRUE(cluster.run_until([this] { return has_isr(n1, {n1}); }));
-  write(n1, "a");
-  const auto size = cluster.disk(n1).file_size(path).value();
-  write(n1, "lost");
-  kill(n1, crash_kind::process, false);
-  ASSERT_TRUE(cluster.disk(n1).open(path, log::open_mode::write_existing).value()->truncate(size));
-  // Node 1 opens its log only when node 2 can be elected.
-  cluster.start(n1);
-  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_up(n1); }));
-  auto& slots = cluster.state(n1).pools().log_openings;
-  auto all_slots = slots.force_lease(slots.limit());
-  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n1); }));
-  cluster.start(n2);
-  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n2); }));
-  all_slots.reset();
-  EXPECT_EQ(write_to_leader("b"), "1");
 }
 
 TEST_P(lost_tail, a_repaired_replica_reports_no_loss_after_the_next_crash) {

@@ -53,18 +53,13 @@ result<controller::superseded_prefix> prefix_superseded_by(shard_state& owner, c
   return prefix;
 }
 
-// Whether the broker is about to report that the replica has lost records, or that it can lead again.
-bool has_pending_report(const shard_state& owner, const partition& p) {
-  const auto* state = owner.image->find_partition(p.topic_id(), p.name().partition);
-  const bool is_returning =
-      state != nullptr && state->lost_replicas.contains(owner.node_id()) && !p.log().needs_repair();
-  return is_returning || p.health().unreported == replica::health::fault::lost_records;
-}
-
 task<> measure_log(shard_state& owner, log_question* q) {
   const auto* p = co_await open_partition(owner, q, true);
   if (p == nullptr) co_return;
-  q->is_omitted = has_pending_report(owner, *p);
+  // The controller trusts a comparison with the last leader's log, until the report of its loss arrives.
+  const auto* state = owner.image->find_partition(q->topic_id, q->partition);
+  q->is_omitted = p->health().unreported == replica::health::fault::lost_records && state != nullptr &&
+                  state->last_known_elr.contains(owner.node_id());
   q->current = p->epoch();
   const auto superseded = prefix_superseded_by(owner, *p);
   if (!superseded) {
