@@ -34,7 +34,8 @@ result<void> write_entry(log::file& f, log_end_offsets::entry at, const partitio
 
 }  // namespace
 
-// One directory's file. An entry is written before it is stored to, which allocates its disk space.
+// One directory's file. An entry is written before it is stored to, which allocates its disk space. Each entry is free,
+// in the index, or held by an open log.
 class log_end_offsets::table {
  public:
   table(log::disk& d, const std::string& directory) : disk_(d), path_(directory + "/log-end-offsets") {
@@ -56,10 +57,13 @@ class log_end_offsets::table {
 
   result<entry> write(const partition_key& key, offset end) {
     if (auto opened = open(); !opened) return opened.error();
-    const entry at = allocate(key);
+    const entry at = take(key);
     const auto written = write_entry(*file_, at, key, end);
+    if (!written) release(at, key);
     return written ? result<entry>(at) : written.error();
   }
+
+  void release(entry at, const partition_key& key) { index_.lock()->entries.try_emplace(key, known_entry{at}); }
 
   // If the offset stays in the file, it can only cause a false report of a loss.
   void erase(const partition_key& key) {
@@ -115,15 +119,13 @@ class log_end_offsets::table {
     return {index->entries.begin(), index->entries.end()};
   }
 
-  entry allocate(const partition_key& key) {
+  entry take(const partition_key& key) {
     const auto index = index_.lock();
-    auto& known = index->entries[key];
-    known.found = offset{0};
-    if (known.at != entry::none) return known.at;
-    if (index->free.empty()) return known.at = entry{index->size++};
-    known.at = index->free.back();
+    if (const auto known = index->entries.extract(key)) return known.mapped().at;
+    if (index->free.empty()) return entry{index->size++};
+    const entry at = index->free.back();
     index->free.pop_back();
-    return known.at;
+    return at;
   }
 
   log::disk& disk_;
@@ -158,13 +160,18 @@ offset log_end_offsets::found(std::size_t directory, const partition_key& key) c
 result<void> log_end_offsets::set(entry& at, std::size_t directory, const partition_key& key, offset end) {
   auto& own = *tables_[directory];
   if (at != entry::none && own.store(at, end)) return {};
+  release(at, directory, key);
   const auto written = own.write(key, end);
-  at = written ? *written : entry::none;
   if (!written) return written.error();
+  at = *written;
   for_each_table([&](table& t) {
     if (&t != &own) t.erase(key);
   });
   return {};
+}
+
+void log_end_offsets::release(entry& at, std::size_t directory, const partition_key& key) {
+  if (at != entry::none) tables_[directory]->release(std::exchange(at, entry::none), key);
 }
 
 void log_end_offsets::erase(const partition_key& key) {

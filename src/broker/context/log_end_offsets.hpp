@@ -22,7 +22,7 @@ class storage;
 
 class log_end_offsets {
  public:
-  // The index of a partition's entry, which an open log keeps to save the lookup.
+  // The index of a partition's entry, which an open log holds until release().
   enum class entry : std::uint32_t { none = UINT32_MAX };
   // No log reaches this offset, so the next process reports a loss too.
   static constexpr offset unreported_loss{INT64_MAX};
@@ -35,7 +35,9 @@ class log_end_offsets {
   offset found(std::size_t directory, const partition_key& key) const;
   // With entry::none, this also erases the partition in the other directories. An error resets `at` to that value.
   result<void> set(entry& at, std::size_t directory, const partition_key& key, offset end);
-  // The logs must be closed.
+  // Keeps the stored offset, and resets `at`.
+  void release(entry& at, std::size_t directory, const partition_key& key);
+  // The entries must have been released.
   void erase(const partition_key& key);
   void erase_if(const std::function<bool(const partition_key&)>& is_removed);
 

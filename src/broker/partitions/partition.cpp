@@ -84,8 +84,11 @@ partition::partition(partition_host& host, opened_log opened)
 }
 
 partition::~partition() {
+  release_end_entry();
   if (leases_ != nullptr) leases_->owner = nullptr;
 }
+
+void partition::release_end_entry() { host_.shard.storage().end_offsets().release(end_entry_, directory_, key()); }
 
 result<void> partition::store_end_offset(offset end) {
   if (health_.unreported == replica::health::fault::lost_records) end = log_end_offsets::unreported_loss;
@@ -452,8 +455,8 @@ bool partition::end_recovery(const log::repair_job& job, const result<log::repai
 awaited_leases partition::replace_log(std::unique_ptr<log::partition_log> copy, std::size_t directory) {
   auto writers = recall_leases();
   const auto old = std::exchange(log_, std::move(copy));
+  release_end_entry();
   directory_ = directory;
-  end_entry_ = log_end_offsets::entry::none;
   store_end_offset();
   log::inherit(*log_, *old);
   unflushed_ = {0, host_.shard.now.wall};

@@ -270,6 +270,7 @@ class partition {
   void set_role(role_state next);
   void drop_unused_epoch();
   result<void> store_end_offset(offset end);
+  void release_end_entry();
   void after_replay();
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);

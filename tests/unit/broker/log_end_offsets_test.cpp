@@ -13,7 +13,9 @@ class log_end_offsets_test : public storage_test {
   partition_key key(int partition) const { return {topic, partition_id{partition}}; }
   result<void> set(int partition, std::int64_t end, std::size_t directory = 0) {
     auto entry = log_end_offsets::entry::none;
-    return s->end_offsets().set(entry, directory, key(partition), offset{end});
+    const auto stored = s->end_offsets().set(entry, directory, key(partition), offset{end});
+    s->end_offsets().release(entry, directory, key(partition));
+    return stored;
   }
   std::int64_t found(int partition, std::size_t directory = 0) const {
     return s->end_offsets().found(directory, key(partition)).value();

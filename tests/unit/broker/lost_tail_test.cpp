@@ -176,6 +176,16 @@ TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_repl
   expect_no_loss();
 }
 
+TEST_P(lost_tail, a_removed_replica_frees_its_stored_end_offset) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{2}); }));
+  const auto stored = [this] { return log::read_whole(cluster.disk(n3), "/data/log-end-offsets").value().at(0); };
+  ASSERT_EQ(stored(), std::byte{2});
+  decide([](auto& s) { s.replicas = s.isr = broker_list{n1, n2}; });
+  ASSERT_TRUE(cluster.run_until([this] { return at(n3) == nullptr; }));
+  EXPECT_EQ(stored(), std::byte{0});
+}
+
 TEST_P(lost_tail, a_repaired_replica_reports_no_loss_after_the_next_crash) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
