@@ -19,9 +19,9 @@ WIDE_PARTITIONS = 400
 NOT_LEADER_OR_FOLLOWER = 6
 
 
-def commit_large_offsets(client):
-    """1.6 MB of metadata."""
-    partitions = kafka.array([struct.pack('>iq', p, 1) + kafka.string('m' * 4000) for p in range(WIDE_PARTITIONS)])
+def commit_large_offsets(client, offset):
+    """1.6 MB of metadata, unless the group has this offset already."""
+    partitions = kafka.array([struct.pack('>iq', p, offset) + kafka.string('m' * 4000) for p in range(WIDE_PARTITIONS)])
     header = kafka.string('group') + struct.pack('>i', -1) + kafka.string('') + struct.pack('>q', -1)
     client.call(kafka.OFFSET_COMMIT, 2, header + kafka.array([kafka.string('wide') + partitions]))
 
@@ -54,8 +54,8 @@ class StaleMetadata(unittest.TestCase):
         self.cluster.signal(self.stale, signal.SIGSTOP)
         for offset in range(40):
             self.client.commit_offset('group', 'wide', 0, offset)
-        for _ in range(10):
-            commit_large_offsets(self.client)
+        for offset in range(10):
+            commit_large_offsets(self.client, offset)
         self.cluster.signal(self.stale, signal.SIGCONT)
         self.cluster.brokers[self.stale].said('This broker is fenced and its metadata is stale')
 
