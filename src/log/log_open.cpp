@@ -79,7 +79,7 @@ result<void> log_opener::open() {
   return open_segments();
 }
 
-// An index between two segments may be all that is left of a lost one. With an empty log file, that segment is repaired
+// An index before a segment may be all that is left of a lost one. With an empty log file, that segment is repaired
 // like a truncated one, or removed if an interrupted compaction has merged it into the previous segment.
 result<void> log_opener::restore_lost_segments() {
   if (content.has_imported_end) return {};  // Kafka's cleaner can leave such an index inside a gap
@@ -88,10 +88,16 @@ result<void> log_opener::restore_lost_segments() {
   for (const auto& name : content.indexes) {
     const offset base = *base_of_file(name);
     const auto next = std::ranges::lower_bound(segments, base);
-    if (next == segments.begin() || next == segments.end() || *next == base || *next <= options.log_start_offset)
+    if (next == segments.end() || *next == base || *next <= options.log_start_offset) continue;
+    // Uploads and retention delete first segments too, and retention starts by renaming the log file.
+    const bool is_tiered = content.has_tiered_marker || options.has_remote_records;
+    const bool is_synced = *next <= std::min(options.recovery_point, content.recovery_limit.value_or(*next));
+    if (next == segments.begin() &&
+        (is_tiered || !is_synced || d.exists(segment_path(log.directory_, base, ".log.deleted"))))
       continue;
     if (!name.ends_with(".timeindex") && !name.ends_with(".index")) continue;
-    if (const auto size = d.file_size(log.directory_ + '/' + name); !size || *size == 0) continue;
+    const auto index = read_whole(d, log.directory_ + '/' + name);
+    if (!index || std::ranges::all_of(*index, [](std::byte b) { return b == std::byte{0}; })) continue;
     if (auto created = d.open(segment_path(log.directory_, base, ".log"), open_mode::truncate); !created)
       return created.error();
     is_restored = true;

@@ -106,6 +106,32 @@ TEST_F(offset_checks, a_missing_segment_between_two_others_is_corrupt) {
   }
 }
 
+TEST_F(offset_checks, a_missing_first_segment_does_not_advance_the_log_start_offset) {
+  fill({0, 1, 2});
+  close();
+  ASSERT_TRUE(disk.remove(first_log_path()));
+  open(false, true, offset{4});
+  ASSERT_EQ(log->log_start_offset(), offset{0});
+  EXPECT_THAT(offsets_from(0), ElementsAre(-1));
+  EXPECT_THAT(offsets_from(3), ElementsAre(3));
+}
+
+TEST_F(offset_checks, an_index_before_an_unsynced_first_segment_does_not_end_the_log) {
+  fill({0, 1, 2});
+  close();
+  ASSERT_TRUE(disk.remove(first_log_path()));
+  open();
+  EXPECT_THAT(offsets_from(3), ElementsAre(3));
+}
+
+TEST_F(offset_checks, an_interrupted_deletion_advances_the_log_start_offset) {
+  fill({0, 1, 2});
+  close();
+  ASSERT_TRUE(disk.rename(first_log_path(), first_log_path() + ".deleted"));
+  open(false, false, offset{4});
+  EXPECT_EQ(log->log_start_offset(), offset{3});
+}
+
 TEST_F(offset_checks, missing_segments_up_to_the_recovery_point_do_not_end_the_log) {
   fill({0, 1, 2});
   fill({4, 5});
