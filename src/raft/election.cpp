@@ -13,7 +13,8 @@ void raft_node::restart_election_timer() {
   // Candidates keep splitting the vote until their jitter exceeds the latency between them.
   const int backoff = role_ == node_role::candidate ? 1 << std::min(tally_.retries, 4) : 1;
   const duration base = runs ? config_.candidate_timeout * backoff : config_.election_timeout;
-  times_.election_due = now_ + base + duration(random_.below(static_cast<std::uint64_t>(base.count()) + 1));
+  const duration jitter = runs ? base : base * (1 << std::min(tally_.retries, 3));
+  times_.election_due = now_ + base + duration(random_.below(static_cast<std::uint64_t>(jitter.count()) + 1));
 }
 
 bool raft_node::hears_leader() const {
@@ -149,7 +150,11 @@ void raft_node::count_vote(broker_id from, bool granted, bool pre_vote) {
   } else if (votes.size() - yes >= voters().majority()) {
     // The voters that refuse may not have noticed yet that the leader is gone.
     const bool is_gone = doubtful_.dead.is_of(hard_state_.term, now_) && pre_vote;
+    const int retries = tally_.retries + (pre_vote ? 0 : 1);
     become_follower(hard_state_.term, broker_id{});
+    // If every voter was a candidate, they all get here at the same time.
+    tally_.retries = retries;
+    if (retries != 0) restart_election_timer();
     if (!is_gone) return;
     times_.election_due =
         now_ + config_.heartbeat_interval / 4 + wait_for_turn(voters(), broker_id{}, config_, random_);

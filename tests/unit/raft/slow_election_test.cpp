@@ -24,13 +24,14 @@ class slow_cluster : public testing::cluster {
     for (; !in_flight_.empty() && in_flight_.front().first <= now; in_flight_.pop_front())
       deliver(in_flight_.front().second);
   }
+  void set_latency(duration latency) { latency_ = latency; }
   void set_sync_time(duration time) {
     for (auto& [id, disk] : disks_) disk.takes = time;
   }
 
-  // The leader once it has committed an entry of its term; 0 if there is none within 30 seconds.
-  int run_until_elected() {
-    for (const auto end = now + std::chrono::seconds(30); now < end;) {
+  // The leader once it has committed an entry of its term; 0 if there is none in time.
+  int run_until_elected(duration limit = std::chrono::seconds(30)) {
+    for (const auto end = now + limit; now < end;) {
       step();
       if (leader() != 0 && raft(leader()).has_committed_in_term()) return leader();
     }
@@ -71,6 +72,18 @@ TEST(slow_election, survivors_elect_a_leader) {
       if (n.raft) n.raft->peer_changed(broker_id{killed}, false, c.now);
     }
     EXPECT_NE(c.run_until_elected(), 0) << seed;
+  }
+}
+
+TEST(slow_election, voters_that_all_reject_each_other_back_off) {
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    slow_cluster c(3, seed);
+    ASSERT_NE(c.elect(), 0);
+    c.advance(duration_of_ms(500));
+    for (const int id : {1, 2, 3}) c.restart(id);
+    c.set_latency(duration_of_ms(350));
+    c.set_sync_time(duration_of_ms(2000));
+    EXPECT_NE(c.run_until_elected(std::chrono::seconds(45)), 0) << seed;
   }
 }
 
