@@ -55,7 +55,7 @@ class cluster_rules {
 
   // Whether the cluster keeps eligible leader replicas (KIP-966).
   bool has_eligible_replicas() const noexcept { return has_eligible_replicas_; }
-  // Whether the brokers can report their logs for an election of the longest one.
+  // Whether the brokers can report their logs, so that the replica with the longest one is elected.
   bool can_compare_logs() const noexcept { return all_know_directories_; }
 
   struct topic_demands {

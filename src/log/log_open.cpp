@@ -6,6 +6,15 @@
 #include "log_opener.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+result<bool> is_blank_index(disk& d, const std::string& path) {
+  const auto index = d.open(path, open_mode::read_existing);
+  const auto size = index ? (*index)->size() : index.error();
+  return size ? only_zeros(**index, 0, *size) : size.error();
+}
+
+}  // namespace
 
 // An administrator, or the disk, may have removed records at the log's end: the other files don't show it.
 void log_opener::note_loss() {
@@ -79,7 +88,7 @@ result<void> log_opener::open() {
   return open_segments();
 }
 
-// An index before a segment may be all that is left of a lost one. With an empty log file, that segment is repaired
+// An index between two segments may be all that is left of a lost one. With an empty log file, that segment is repaired
 // like a truncated one, or removed if an interrupted compaction has merged it into the previous segment.
 result<void> log_opener::restore_lost_segments() {
   if (content.has_imported_end) return {};  // Kafka's cleaner can leave such an index inside a gap
@@ -88,16 +97,11 @@ result<void> log_opener::restore_lost_segments() {
   for (const auto& name : content.indexes) {
     const offset base = *base_of_file(name);
     const auto next = std::ranges::lower_bound(segments, base);
-    if (next == segments.end() || *next == base || *next <= options.log_start_offset) continue;
-    // Uploads and retention delete first segments too, and retention starts by renaming the log file.
-    const bool is_tiered = content.has_tiered_marker || options.has_remote_records;
-    const bool is_synced = *next <= std::min(options.recovery_point, content.recovery_limit.value_or(*next));
-    if (next == segments.begin() &&
-        (is_tiered || !is_synced || d.exists(segment_path(log.directory_, base, ".log.deleted"))))
-      continue;
-    if (!name.ends_with(".timeindex") && !name.ends_with(".index")) continue;
-    const auto index = read_whole(d, log.directory_ + '/' + name);
-    if (!index || std::ranges::all_of(*index, [](std::byte b) { return b == std::byte{0}; })) continue;
+    if (next == segments.begin() || next == segments.end() || *next == base) continue;
+    if (*next <= options.log_start_offset || !(name.ends_with(".timeindex") || name.ends_with(".index"))) continue;
+    const auto is_blank = is_blank_index(d, log.directory_ + '/' + name);
+    if (!is_blank) return is_blank.error();
+    if (*is_blank) continue;
     if (auto created = d.open(segment_path(log.directory_, base, ".log"), open_mode::truncate); !created)
       return created.error();
     is_restored = true;
@@ -152,12 +156,26 @@ result<void> log_opener::load_tiered_marker() {
   return {};
 }
 
+// Whether a deletion may have been ahead of the checkpoint. Kafka's checkpoint omits the first segment's base, and
+// compaction leaves `.deleted` files too.
+bool log_opener::has_deleted_start() const {
+  if (content.has_imported_end) return true;
+  if (options.clean_shutdown || log.config_->cleanup_compact) return false;
+  return std::ranges::any_of(content.leftovers, [this](const std::string& name) {
+    const auto base = name.ends_with(".log.deleted") ? base_of_file(name) : std::nullopt;
+    return base >= options.log_start_offset && base < content.segments.front();
+  });
+}
+
 void log_opener::set_start_offsets() {
   const offset first = state().segments.front().base();
   if (tiered) state().marked_generation = tiered->generation;
   const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
-  log.remote_until_ = has_remote_records ? first : offset{0};
-  log.log_start_ = has_remote_records ? options.log_start_offset : std::max(options.log_start_offset, first);
+  log.was_start_missing_ =
+      options.is_replicated && !has_remote_records && first > options.log_start_offset && !has_deleted_start();
+  const bool keeps_start = has_remote_records || log.was_start_missing_;
+  log.remote_until_ = keeps_start ? first : offset{0};
+  log.log_start_ = keeps_start ? options.log_start_offset : std::max(options.log_start_offset, first);
 }
 
 // partition.metadata says which topic the directory belongs to; it is written if the directory is new, or if a crash
@@ -227,6 +245,12 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
+// Only a compaction leaves offsets between two segments without a batch, here or in a Kafka cluster.
+bool log_opener::may_have_gaps() const {
+  return log.config_->cleanup_compact || options.cleaned_to > offset{0} || content.has_removal_checkpoint ||
+         content.allows_epoch_decrease;
+}
+
 result<void> log_opener::find_segments() {
   log.state_ = std::make_unique<partition_log::state>();
   auto& s = state();
@@ -255,6 +279,7 @@ result<void> log_opener::find_segments() {
     const bool is_last = i + 1 == content.segments.size();
     s.segments.emplace_back(base, options.now);
     s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);
+    if (options.is_replicated && !may_have_gaps()) s.segments.back().expect_no_gap();
     if (std::binary_search(content.txn_indexes.begin(), content.txn_indexes.end(), base)) {
       s.segments.back().set_has_txn_index();
     }
@@ -276,9 +301,9 @@ result<bool> log_opener::is_emptied_segment(std::size_t index) {
   segment& s = segments[index];
   if (s.size_bytes() != 0 || index + 1 == segments.size() || s.end() > options.recovery_point || imported) return false;
   const auto view = s.view(d, log.directory_);
-  const auto is_indexed = view ? is_indexed_from(*view, s.base(), wait_mode::may_wait) : view.error();
-  if (!is_indexed) return is_indexed.error();
-  return is_indexed->value_or(false);
+  const auto had_batches = view ? had_batch_from(*view, s.base(), wait_mode::may_wait) : view.error();
+  if (!had_batches) return had_batches.error();
+  return had_batches->value_or(false);
 }
 
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.

@@ -30,6 +30,7 @@ struct log_opener {
   bool has_added_segment() const;
   result<void> take_handed_over();
   result<void> load_tiered_marker();
+  bool has_deleted_start() const;
   void set_start_offsets();
   result<void> load_imported_end();
   result<void> verify_imported_end(offset end);
@@ -38,6 +39,7 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
+  bool may_have_gaps() const;
   result<void> find_segments();
   result<void> open_segments();
   result<bool> is_emptied_segment(std::size_t index);

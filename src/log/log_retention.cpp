@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
-#include "log_state.hpp"
+#include "log_upkeep.hpp"
 
 namespace jackdaw::log {
 
@@ -21,13 +21,22 @@ timestamp_ms newest_in(const segment& s) noexcept {
 }
 
 bool is_expired(const segment& s, timestamp_ms now, std::int64_t retention_ms) noexcept {
-  return retention_ms >= 0 && (s.size_bytes() == 0 || now.value - newest_in(s).value > retention_ms);
+  return retention_ms >= 0 && now.value - newest_in(s).value > retention_ms;
+}
+
+// An empty segment may have lost records that other replicas still have, so it expires with the next records.
+const segment& dating_segment(const std::vector<segment>& segments, std::size_t index) noexcept {
+  const auto next = std::find_if(segments.begin() + static_cast<std::ptrdiff_t>(index), segments.end(),
+                                 [](const segment& s) { return s.size_bytes() != 0; });
+  return next != segments.end() ? *next : segments[index];
 }
 
 // Whether the oldest remaining segment may go; nothing if its times have to be read first.
-std::optional<bool> may_go(const partition_log& log, const segment& s, offset end, std::uint64_t bytes_left,
+std::optional<bool> may_go(const partition_log& log, std::size_t index, offset end, std::uint64_t bytes_left,
                            timestamp_ms now) {
   const log_config& config = log.config();
+  const auto& segments = log_upkeep::state_of(log)->segments;
+  const segment& s = segments[index];
   JD_ASSERT(bytes_left >= s.size_bytes(), bytes_left, s.size_bytes(), log.directory());
   if (config.remote_storage_enable) return false;
   if (end <= log.log_start_offset()) return true;
@@ -37,8 +46,9 @@ std::optional<bool> may_go(const partition_log& log, const segment& s, offset en
     return true;
   }
   if (config.retention_ms < 0) return false;
-  if (!s.knows_times()) return std::nullopt;
-  return is_expired(s, now, config.retention_ms);
+  const segment& dated = dating_segment(segments, index);
+  if (!dated.knows_times()) return std::nullopt;
+  return is_expired(dated, now, config.retention_ms);
 }
 
 }  // namespace
@@ -200,7 +210,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
     if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(i) > high_watermark) break;
-    const auto goes = may_go(*this, s, end_of(i), left, now);
+    const auto goes = may_go(*this, i, end_of(i), left, now);
     if (goes == false) break;
     left -= s.size_bytes();
     if (goes) continue;
@@ -209,7 +219,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
       job.unread_->directory = directory_;
       job.unread_->retention_ms = config_->retention_ms;
     }
-    job.unread_->segments.push_back(s);
+    job.unread_->segments.push_back(dating_segment(state_->segments, i));
   }
   return job;
 }
@@ -223,7 +233,7 @@ result<bool> partition_log::retention_done(const retention_job& job) {
   for (; count < segments.size(); ++count) {
     const segment& s = segments[count];
     if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(count) > job.high_watermark_) break;
-    if (!may_go(*this, s, end_of(count), left, job.now_).value_or(false)) break;
+    if (!may_go(*this, count, end_of(count), left, job.now_).value_or(false)) break;
     left -= s.size_bytes();
   }
   // The last segment may go once a new one follows it; on a full disk that must wait, and the others go first.
@@ -266,14 +276,6 @@ void partition_log::drop_snapshots_below(offset start) {
     doom_later(segment_path(directory_, all.front(), ".snapshot"), {INT64_MIN});
     all.erase(all.begin());
   }
-}
-
-timestamp_ms partition_log::next_retention_check(timestamp_ms now) {
-  if (!state_ || !config_->cleanup_delete || config_->retention_ms < 0) return never;
-  segment& first = state_->segments.front();
-  if (first.size_bytes() == 0) return state_->segments.size() == 1 ? never : now;
-  if (!first.max_timestamp(disk_, directory_)) return now;
-  return later(later(newest_in(first), config_->retention_ms), 1);
 }
 
 }  // namespace jackdaw::log

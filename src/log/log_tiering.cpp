@@ -40,7 +40,7 @@ void partition_log::set_config(std::shared_ptr<const log_config> config) {
 
 // The marker stays on the disk: opening ignores it for the same reason.
 void log_tiering::end_old_generation(partition_log& log) {
-  if (log.remote_until_ <= log.log_start_ || !log.state_) return;
+  if (log.remote_until_ <= log.log_start_ || !log.state_ || log.was_start_missing_) return;
   if (log.state_->marked_generation < log.config_->remote_generation) log.start_moved(log.remote_until_);
 }
 
@@ -129,7 +129,9 @@ offset log_tiering::transactions_end(const partition_log& log) noexcept {
 offset transactions_end(const partition_log& log) noexcept { return log_tiering::transactions_end(log); }
 
 prefix_copy::prefix_copy(const partition_log& source)
-    : directory_(source.directory()), start_(source.local_log_start_offset()), log_start_(source.log_start_offset()) {
+    : directory_(source.directory()),
+      start_(source.local_log_start_offset()),
+      log_start_(source.has_lost_start() ? start_ : source.log_start_offset()) {
   if (log_start_ < start_) epochs_ = source.epochs().entries();
 }
 

@@ -234,8 +234,8 @@ bool scrub_step::has_lost_end(disk& d, offset from) const {
   if (!closed_ || from >= segment_end_) return false;
   segment copy = *closed_;
   const auto view = copy.view(d, directory_);
-  const auto is_indexed = view ? is_indexed_from(*view, from, wait_mode::may_wait) : view.error();
-  return is_indexed && is_indexed->value_or(false);
+  const auto had_batch = view ? had_batch_from(*view, from, wait_mode::may_wait) : view.error();
+  return had_batch && had_batch->value_or(false);
 }
 
 bool scrub_step::is_current(const partition_log& log) const noexcept {

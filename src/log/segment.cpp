@@ -270,6 +270,7 @@ result<segment_view> segment::view(disk& d, const std::string& directory) {
   v.time_index_file = time_index_file_;
   v.base = base_;
   v.end = end_;
+  v.expects_no_gap = expects_no_gap_;
   v.size_bytes = size_bytes_;
   v.index_count = index_count_;
   v.time_index_count = time_index_count_;
@@ -282,6 +283,7 @@ void segment::set_found(offset end, std::uint64_t size_bytes) noexcept {
   JD_ASSERT(end >= base_, end.value(), base_.value());
   end_ = end;
   size_bytes_ = size_bytes;
+  expects_no_gap_ = false;
   index_count_ = not_counted;
   time_index_count_ = not_counted;
 }

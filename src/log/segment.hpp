@@ -58,6 +58,8 @@ class segment {
 
   // The segment was found on the disk. Before note_batch it must be rewound.
   void set_found(offset end, std::uint64_t size_bytes) noexcept;
+  // Until the next set_found(): if the last batch ends before end(), records are lost.
+  void expect_no_gap() noexcept { expects_no_gap_ = true; }
   // The end of the log's last segment may lie behind its last batch (an empty or truncated one).
   void set_end(offset end) noexcept {
     JD_ASSERT(end >= end_, end.value(), end_.value());
@@ -152,6 +154,7 @@ class segment {
   timestamp_ms last_arrival_;
   std::optional<timestamp_ms> first_timestamp_;
   bool times_known_ = false;
+  bool expects_no_gap_ = false;
   offset aborted_until_ = no_offset;
   timestamp_ms max_timestamp_{-1};
   offset max_timestamp_offset_ = no_offset;

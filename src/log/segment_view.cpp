@@ -146,7 +146,7 @@ error corrupt_at(const segment_view& s, std::uint64_t position) {
 
 // Kafka's compaction can leave a gap at the end of a segment, but no index entry for it.
 result<std::optional<batch_place>> place_at_end(const segment_view& s, offset target, wait_mode wait) {
-  const auto is_lost = target < s.end ? is_indexed_from(s, target, wait) : std::optional(false);
+  const auto is_lost = target < s.end ? had_batch_from(s, target, wait) : std::optional(false);
   if (!is_lost) return is_lost.error();
   if (!*is_lost) return std::optional<batch_place>{};
   if (**is_lost) return corrupt_at(s, s.size_bytes);
@@ -195,7 +195,8 @@ result<std::optional<std::uint64_t>> boundary_at_or_before(const segment_view& s
   return std::optional<std::uint64_t>{found->entry ? found->entry->position : 0};
 }
 
-result<std::optional<bool>> is_indexed_from(const segment_view& s, offset from, wait_mode wait) {
+result<std::optional<bool>> had_batch_from(const segment_view& s, offset from, wait_mode wait) {
+  if (s.expects_no_gap) return std::optional(true);
   const auto any = [](const auto&) { return true; };
   const auto last = last_entry<offset_entry>(s.pending, s.index_file.get(), s.index_count, any, wait);
   if (!last) return last.error();

@@ -22,7 +22,8 @@ struct segment_view {
   std::shared_ptr<file> index_file;       // null while index_count is 0
   std::shared_ptr<file> time_index_file;  // null while time_index_count is 0
   offset base;
-  offset end;  // the first offset behind the segment
+  offset end;                   // the first offset behind the segment
+  bool expects_no_gap = false;  // the last batch must reach `end`
   std::uint64_t size_bytes = 0;
   std::uint32_t index_count = 0;  // entries in the files
   std::uint32_t time_index_count = 0;
@@ -49,8 +50,8 @@ result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, offse
 // The start of the last indexed batch at or before `position`; 0 if none is.
 result<std::optional<std::uint64_t>> boundary_at_or_before(const segment_view& s, std::uint64_t position,
                                                            wait_mode wait);
-// Whether an index has an entry for an offset from `from` on. If no batch has one, the file has lost its end.
-result<std::optional<bool>> is_indexed_from(const segment_view& s, offset from, wait_mode wait);
+// Whether the segment must have had a batch at or after `from`, which is below its end. If it has none, that is lost.
+result<std::optional<bool>> had_batch_from(const segment_view& s, offset from, wait_mode wait);
 // The first batch whose last offset is `target` or above. errc::corrupt if the offsets contradict each other.
 result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait);
 // Where to start looking for the first record of `timestamp` or later.

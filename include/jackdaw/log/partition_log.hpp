@@ -51,6 +51,8 @@ struct open_options {
   bool has_remote_records = false;  // according to the cluster metadata
   // Recovery keeps a synced batch that fails its CRC, and the records after it, because the caller can repair it.
   bool keeps_corrupt_batches = false;
+  // Other replicas can have the records of a missing segment, so it counts as lost instead of deleted.
+  bool is_replicated = false;
   // Called before recovery removes more than a torn write, because the next recovery would find no trace of that.
   std::function<void()> before_loss = {};
 };
@@ -92,8 +94,15 @@ class partition_log {
   offset log_start_offset() const noexcept { return log_start_; }
   offset log_end_offset() const noexcept { return log_end_; }
   offset recovery_point() const noexcept { return recovery_point_; }
-  // The first offset that this log can read. Records between the log start offset and this are only in tiered storage.
+  // The first offset that this log can read. Earlier records are in tiered storage, unless has_lost_start().
   offset local_log_start_offset() const noexcept { return std::max(log_start_, remote_until_); }
+  // The first segments were missing when the log was opened. The log start offset has not followed, because the other
+  // replicas would then delete their copies. Lasts until that offset reaches the first segment, or the log is emptied.
+  bool has_lost_start() const noexcept {
+    return was_start_missing_ && remote_until_ > log_start_ && !config_->remote_storage_enable;
+  }
+  // The first offset that this log should be able to read.
+  offset required_start_offset() const noexcept { return has_lost_start() ? log_start_ : local_log_start_offset(); }
   std::uint64_t size_bytes() const noexcept { return size_bytes_; }
   std::size_t segment_count() const noexcept;
   // Counts truncations: batches that were found before one may be gone.
@@ -162,9 +171,6 @@ class partition_log {
   void removal_done(removal_job job);
   // Both on this thread, without the removal of files.
   result<bool> apply_retention(offset high_watermark, timestamp_ms now);
-  // When time may next give retention something to do; timestamp_ms{INT64_MAX} if never by time alone. Waits for the
-  // disk if the times of the first segment aren't known.
-  timestamp_ms next_retention_check(timestamp_ms now);
   // Files renamed to *.deleted whose file.delete.delay.ms has passed: remove them on a worker. Not needed by callers of
   // prepare_removal.
   std::vector<std::string> take_removable_files(timestamp_ms now);
@@ -275,14 +281,15 @@ class partition_log {
   std::uint32_t truncations_ = 0;
   std::shared_ptr<const log_config> config_;
   offset log_start_;
-  offset remote_until_{0};  // above log_start_ only in a tiered log, and then the first segment's base
+  offset remote_until_{0};  // if above log_start_, the first segment's base
   offset log_end_;
   offset recovery_point_;
   std::uint64_t size_bytes_ = 0;
   leader_epochs epochs_;
-  std::unique_ptr<state> state_;  // only once there is data
-  bool metadata_synced_ = true;   // partition.metadata; else the first flush syncs it, too
-  bool away_ = false;             // a truncation_job has state and epochs
+  std::unique_ptr<state> state_;    // only once there is data
+  bool metadata_synced_ = true;     // partition.metadata; else the first flush syncs it, too
+  bool was_start_missing_ = false;  // see has_lost_start()
+  bool away_ = false;               // a truncation_job has state and epochs
   std::optional<error> failed_while_away_;
 };
 

@@ -91,14 +91,13 @@ partition::~partition() {
 void partition::release_end_entry() { host_.shard.storage().end_offsets().release(end_entry_, directory_, key()); }
 
 result<void> partition::store_end_offset(offset end) {
+  if (is_placeholder_) return {};
   if (health_.unreported == replica::health::fault::lost_records) end = log_end_offsets::unreported_loss;
   return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
 }
 
 // After an error, the next append tries again.
-void partition::store_end_offset() {
-  if (!is_placeholder_) static_cast<void>(store_end_offset(log_->log_end_offset()));
-}
+void partition::store_end_offset() { static_cast<void>(store_end_offset(log_->log_end_offset())); }
 
 // The log counts no replayed transaction as replicated until it learns the high watermark, which may not move again for
 // a long time.
@@ -385,6 +384,7 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
   auto done = log_->truncation_done(std::move(job), outcome);
   if (outcome && wanted.restarts) {
     health_.corrupt_at.reset();
+    missing_before_ = offset{0};
     high_watermark_ = log_->log_end_offset();
   }
   if (wanted.is_failback) trail_.reset();  // it has the times of high watermarks that no longer exist
@@ -408,8 +408,10 @@ result<void> partition::restart_at(offset start) {
   host_.use_files(*this);
   static_cast<void>(store_end_offset(offset{0}));
   auto done = log_->truncate_fully_and_start_at(start);
-  store_end_offset();
-  if (!done && done.error().code == errc::busy) return done;
+  if (!done && done.error().code == errc::busy) {
+    store_end_offset();
+    return done;
+  }
   if (log_->log_end_offset() == start) source_start_ = start;
   after_truncation(done);
   return done;

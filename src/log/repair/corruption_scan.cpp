@@ -139,8 +139,8 @@ void segment_walk::open_overlap(const frame& intact) {
 
 bool segment_walk::has_lost_end() const {
   if (next_ >= damage.offsets.end || !indexes_) return false;
-  const auto is_indexed = is_indexed_from(*indexes_, next_, wait_mode::may_wait);
-  return is_indexed && is_indexed->value_or(false);
+  const auto had_batch = had_batch_from(*indexes_, next_, wait_mode::may_wait);
+  return had_batch && had_batch->value_or(false);
 }
 
 result<void> segment_walk::open_range(const maybe_frame& found) {

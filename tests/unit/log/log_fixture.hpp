@@ -55,6 +55,7 @@ class log_fixture : public ::testing::Test {
     options.recovery_point = recovery_point;
     options.log_start_offset = log_start;
     options.now = now;
+    options.is_replicated = is_replicated;
     if (is_new) return std::move(create_logs(disk, {options}).front());
     return partition_log::open(disk, options, &report);
   }
@@ -173,6 +174,7 @@ class log_fixture : public ::testing::Test {
   sim_disk disk{1};
   append_scratch scratch;
   recovery_report report;
+  bool is_replicated = false;
   std::unique_ptr<partition_log> log;
   bool was_cold = false;
 };

@@ -106,29 +106,70 @@ TEST_F(offset_checks, a_missing_segment_between_two_others_is_corrupt) {
   }
 }
 
-TEST_F(offset_checks, a_missing_first_segment_does_not_advance_the_log_start_offset) {
+TEST_F(offset_checks, a_segment_that_is_missing_with_its_indexes_is_corrupt_in_a_replicated_log) {
+  is_replicated = true;
   fill({0, 1, 2});
+  fill({4, 5});
+  put(1);
   close();
-  ASSERT_TRUE(disk.remove(first_log_path()));
-  open(false, true, offset{4});
-  ASSERT_EQ(log->log_start_offset(), offset{0});
-  EXPECT_THAT(offsets_from(0), ElementsAre(-1));
-  EXPECT_THAT(offsets_from(3), ElementsAre(3));
+  for (const auto* name : {"3.log", "3.index", "3.timeindex"})
+    ASSERT_TRUE(disk.remove(dir + "/0000000000000000000" + name));
+  open(false, true, offset{8});
+  EXPECT_THAT(offsets_from(3), ElementsAre(-1));
+  EXPECT_THAT(scanned_ranges(), ElementsAre(offset_range{offset{3}, offset{6}}));
+  close();
+  config.cleanup_compact = true;
+  open(false, true, offset{8});
+  EXPECT_THAT(offsets_from(3), ElementsAre(6, 7));
 }
 
-TEST_F(offset_checks, an_index_before_an_unsynced_first_segment_does_not_end_the_log) {
+TEST_F(offset_checks, an_unreadable_index_of_a_missing_segment_is_kept) {
+  fill({0, 1, 2});
+  fill({4, 5});
+  close();
+  ASSERT_TRUE(disk.remove(dir + "/00000000000000000003.log"));
+  disk.set_fault_hook([](disk_operation what, const std::string& path) {
+    const bool is_index = path.find("3.") != std::string::npos && path.ends_with("index");
+    return what == disk_operation::read && is_index ? std::optional(errc::io) : std::nullopt;
+  });
+  EXPECT_FALSE(try_open(false, true, offset{7}, offset{0}));
+  disk.set_fault_hook({});
+  open(false, true, offset{7});
+  EXPECT_THAT(offsets_from(3), ElementsAre(-1));
+}
+
+TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only_without_other_replicas) {
   fill({0, 1, 2});
   close();
   ASSERT_TRUE(disk.remove(first_log_path()));
-  open();
-  EXPECT_THAT(offsets_from(3), ElementsAre(3));
+  for (const bool has_others : {true, false}) {
+    is_replicated = has_others;
+    open();
+    reconfigure();
+    EXPECT_EQ(log->has_lost_start(), has_others);
+    EXPECT_EQ(log->log_start_offset(), offset{has_others ? 0 : 3});
+    EXPECT_THAT(offsets_from(3), ElementsAre(3));
+  }
 }
 
 TEST_F(offset_checks, an_interrupted_deletion_advances_the_log_start_offset) {
+  is_replicated = true;
   fill({0, 1, 2});
   close();
   ASSERT_TRUE(disk.rename(first_log_path(), first_log_path() + ".deleted"));
   open(false, false, offset{4});
+  EXPECT_EQ(log->log_start_offset(), offset{3});
+}
+
+TEST_F(offset_checks, an_emptied_segment_expires_with_the_next_records) {
+  config.retention_ms = 500;
+  fill({0, 1, 2});
+  close();
+  ASSERT_TRUE(disk.open(first_log_path(), open_mode::truncate));
+  open(false, true, offset{4});
+  EXPECT_FALSE(log->apply_retention(offset{3}, {1500}).value());
+  EXPECT_EQ(log->log_start_offset(), offset{0});
+  EXPECT_TRUE(log->apply_retention(offset{3}, {1501}).value());
   EXPECT_EQ(log->log_start_offset(), offset{3});
 }
 

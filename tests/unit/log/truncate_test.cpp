@@ -1,6 +1,7 @@
 // Truncation, DeleteRecords, rolling and retention.
 #include <gmock/gmock.h>
 
+#include "jackdaw/log/tiered.hpp"
 #include "log_fixture.hpp"
 
 namespace jackdaw::log {
@@ -232,7 +233,8 @@ TEST_F(truncate_test, retention_by_time_counts_from_the_newest_record) {
   config.retention_ms = 500;
   reconfigure();
   EXPECT_FALSE(log->apply_retention(offset{120}, {1500}).value());
-  const auto due = log->next_retention_check({1500});
+  const auto first_end = local_segments(*log, no_offset).front().end;
+  const timestamp_ms due{1000 + (first_end.value() - 1) / 2 + 501};
   EXPECT_FALSE(log->apply_retention(offset{120}, {due.value - 1}).value());
   EXPECT_TRUE(log->apply_retention(offset{120}, due).value());
   EXPECT_GT(log->log_end_offset(), log->log_start_offset());

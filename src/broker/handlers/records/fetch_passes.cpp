@@ -131,7 +131,7 @@ void fetch_operation::adjust_out_of_range(read_item& item) const {
     if (may_be_stale) item.error = protocol::error_code::not_leader_or_follower;
     redirect_to_leader(r_->home(), item, !request_.rack_id.empty());
   }
-  item.log_start_offset = no_offset;  // as in Kafka
+  if (is_consumer()) item.log_start_offset = no_offset;  // as in Kafka; a repair needs it
 }
 
 void fetch_operation::end_reads() {

@@ -91,12 +91,13 @@ task<copy_fetcher::response> copy_fetcher::read_replica(const log_lease* lease, 
   const auto& entry = fetched->body.responses[0].partitions[0];
   const bool is_tiered = entry.error_code == error_code::offset_moved_to_tiered_storage;
   response out;
-  out.is_conclusive = is_tiered || entry.error_code == error_code::none ||
-                      entry.error_code == error_code::offset_out_of_range ||
-                      entry.error_code == error_code::corrupt_message;
+  out.is_corrupt = entry.error_code == error_code::corrupt_message;
+  out.is_conclusive = is_tiered || out.is_corrupt || entry.error_code == error_code::none ||
+                      entry.error_code == error_code::offset_out_of_range;
   // The source drops a read that has become outdated.
   const bool is_empty = !entry.records || entry.records->bytes().empty();
   if (entry.error_code == error_code::none && is_empty && from < entry.high_watermark) out.is_conclusive = false;
+  out.log_start = entry.log_start_offset;
   out.local_start = is_tiered ? entry.last_stable_offset : entry.log_start_offset;
   if (entry.error_code != error_code::none) out.error = protocol::name_of(entry.error_code);
   if (is_empty || entry.error_code != error_code::none) {
@@ -197,6 +198,30 @@ task<fetched_copy> copy_fetcher::fetch(const log_lease* lease, log::corrupt_rang
   co_return first;
 }
 
+task<earlier_records> copy_fetcher::find_earlier_records(const log_lease* lease) {
+  const log::offset_range lost{(*lease)->log().log_start_offset(), (*lease)->log().local_log_start_offset()};
+  const auto replicas = other_replicas(**lease, false);
+  earlier_records out;
+  for (const auto replica : replicas) {
+    auto read = co_await read_replica(lease, replica, lost.first);
+    // Only a read at its first local offset shows whether a replica has any records.
+    if (lease->is_uncut() && read.local_start > lost.first && read.local_start < lost.end)
+      read = co_await read_replica(lease, replica, read.local_start);
+    if (!lease->is_uncut()) break;
+    // Release 0.3.0 does not return its log start offset with OFFSET_OUT_OF_RANGE.
+    if (!read.is_conclusive || (!read.is_corrupt && read.log_start == no_offset)) {
+      out.undecided = name_of_source(replica);
+      continue;
+    }
+    out.deleted_before = std::max(out.deleted_before, read.log_start);
+    // A batch that is corrupt there may still be repaired.
+    const auto first = protocol::batch_iterator(read.records).next();
+    const offset start = first && *first ? (*first)->base_offset() : read.resumes_at.value_or(lost.first);
+    if (read.is_corrupt || start < lost.end) out.holders.push_back(replica);
+  }
+  co_return out;
+}
+
 // The end of the response's intact batches. Without compaction, a gap ends them unless this log has it too.
 task<offset> copy_fetcher::verified_end(const log_lease* lease, const response* read, offset from) {
   from = std::max(from, read->local_start);
@@ -220,6 +245,11 @@ task<bool> copy_fetcher::has_intact_replica(const log_lease* lease, offset from)
     for (offset before = no_offset; next < end && next != before;) {
       const auto read = co_await read_replica(lease, replica, next);
       before = next;
+      // To replace lost first segments, the replica must have earlier records, and none of its own to replace.
+      const offset own_start = lease->is_uncut() ? (*lease)->log().local_log_start_offset() : next;
+      if (next < own_start && (*lease)->log().has_lost_start() &&
+          (read.local_start >= own_start || read.local_start > read.log_start))
+        break;
       if (lease->is_uncut()) next = co_await verified_end(lease, &read, next);
       if (!lease->is_uncut()) co_return false;
     }

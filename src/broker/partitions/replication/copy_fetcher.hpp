@@ -24,6 +24,13 @@ struct fetched_copy {
   std::string undecided{};  // a source that may have a copy, but did not respond or has not committed it
 };
 
+// What the other replicas have below the first segment of a log with has_lost_start().
+struct earlier_records {
+  std::vector<broker_id> holders{};
+  offset deleted_before{0};  // the highest log start offset among them
+  std::string undecided{};   // a replica that did not respond
+};
+
 class copy_fetcher {
  public:
   copy_fetcher(shard_context& shard, const read_sources& sources) : shard_(shard), sources_(sources) {}
@@ -31,6 +38,7 @@ class copy_fetcher {
   // If no source has an offset, and one does not say where its batches resume, it tries a sample of the later offsets,
   // or all with `tries_every_offset`.
   task<fetched_copy> fetch(const log_lease* lease, log::corrupt_range range, bool tries_every_offset);
+  task<earlier_records> find_earlier_records(const log_lease* lease);
   // The in-sync replicas come first. A fenced broker that is being decommissioned counts as lost, and is omitted.
   std::vector<broker_id> other_replicas(const partition& p, bool only_in_sync) const;
   // Whether one other in-sync replica has every committed batch from `from` on intact. Several together do not count:
@@ -42,10 +50,12 @@ class copy_fetcher {
     bool is_conclusive = false;  // the source has returned all that it has
     std::vector<std::byte> records{};
     offset committed{0};
+    offset log_start{0};
     offset local_start{0};
     std::optional<offset> removals_end{};
     std::optional<offset> resumes_at{};  // without records: the source has no batch before this offset
     std::string error{};                 // why it is not conclusive, if that is known
+    bool is_corrupt = false;
   };
 
   task<response> read_replica(const log_lease* lease, broker_id replica, offset from);

@@ -37,7 +37,7 @@ replica::follower_log follower_steps::log_of(const partition& p) {
 void follower_steps::begin(partition& p, broker_id leader) {
   p.start_following(leader, ++last_role_);
   auto& corrupt_at = p.health().corrupt_at;
-  if (corrupt_at && (*corrupt_at < p.log().local_log_start_offset() || *corrupt_at >= p.log().log_end_offset()))
+  if (corrupt_at && (*corrupt_at < p.log().required_start_offset() || *corrupt_at >= p.log().log_end_offset()))
     corrupt_at.reset();
   if (corrupt_at) p.as_following()->core.damaged_from(*corrupt_at);
   resume_steps(p);

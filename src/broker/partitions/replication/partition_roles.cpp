@@ -279,7 +279,7 @@ bool partition_roles::resign_as_corrupt(partition& p) {
 
 void partition_roles::replace_damaged(partition& p) {
   if (!p.health().corrupt_at || p.health().has_unreported_fault()) return;
-  if (*p.health().corrupt_at < p.log().local_log_start_offset())
+  if (*p.health().corrupt_at < p.log().required_start_offset())
     return p.health().corrupt_at.reset();  // the segment was deleted
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   const auto* f = p.as_following();

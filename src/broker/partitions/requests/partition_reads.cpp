@@ -188,6 +188,11 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset from = local_read_offset(p, item);
   const offset bound = bound_of(p, job);
+  if (item.target.fetch_offset < from && p.log().has_lost_start()) {
+    p.report_corrupt(item.target.fetch_offset);
+    item.error = error_until_repaired(shard_, p);
+    return std::nullopt;
+  }
   if (item.target.fetch_offset < std::min(from, bound) && read_remote(p, item, job, bound, r)) return std::nullopt;
   if (from >= bound) {
     item.is_watched = job.is_session;

@@ -144,8 +144,9 @@ task<duration> log_mover::copy_piece(log_move* m) {
       std::min<std::uint32_t>(piece_bytes_max, static_cast<std::uint32_t>(p.log().config().segment_bytes));
   auto piece = p.read(m->next, max_bytes, p.log().log_end_offset(), true);
   const bool is_last = piece && !piece->cold && !piece->slice.more && piece->slice.size_bytes <= last_piece_bytes_max;
-  // The copy inherits the producer state, so that must be complete.
-  if (is_last && (!is_announced(p) || p.active_operations().contains(operation::partial_replay))) co_return retry_pause;
+  // The copy inherits the producer state and the log start offset, so neither may wait for a repair.
+  const bool awaits_repair = p.active_operations().contains(operation::partial_replay) || p.log().has_lost_start();
+  if (is_last && (!is_announced(p) || awaits_repair)) co_return retry_pause;
   if (is_last) m->switching.emplace(p, operation::directory_switch);
   std::optional<log::log_handover> handover;
   if (is_last) handover.emplace(p.log(), p.high_watermark());

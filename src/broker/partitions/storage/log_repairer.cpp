@@ -82,6 +82,26 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
                                           log::directory_name(p.name()), at.value(), to_string(why)));
 }
 
+void report_lost_start(const shard_context& shard, const partition& p, log::offset_range lost,
+                       const earlier_records& found) {
+  const auto step =
+      found.holders.empty()
+          ? fmt::format("waiting for {}, which may have the records", found.undecided)
+          : fmt::format("broker {} has records of them. Copying the log again when that replica is in sync",
+                        found.holders.front().value());
+  shard.log(log_level::error,
+            fmt::format("Log segments are missing (partition={} first_offset={} last_offset={} path={}): {}. To delete "
+                        "them on all replicas instead, run kafka-delete-records with offset {}",
+                        log::directory_name(p.name()), lost.first.value(), lost.end.value() - 1, p.log().directory(),
+                        step, lost.end.value()));
+}
+
+void report_unreplaced_start(const shard_context& shard, const partition& p, log::offset_range lost) {
+  shard.log(log_level::warning,
+            fmt::format("Log start offset advanced (partition={} from={} to={}): no replica has the earlier segments",
+                        log::directory_name(p.name()), lost.first.value(), lost.end.value()));
+}
+
 // For corruption outside the ranges, which a rewrite repairs without a copy.
 void report_local_repairs(const shard_context& shard, partition_table& table, const partition& p,
                           const log::segment_damage& damage) {
@@ -125,7 +145,8 @@ void log_repairer::report(partition& p, offset at) {
   const auto contains = [at](const auto& range) { return range.first <= at && at < range.end; };
   if (is_closed_ || p.is_placeholder() || std::ranges::any_of(p.health().corrupt, contains)) return;
   auto& state = state_of(p);
-  if (at == p.health().diverged_at || std::exchange(state.to_scan[at], true)) return;
+  if (at == p.health().diverged_at || at < p.log().local_log_start_offset() || std::exchange(state.to_scan[at], true))
+    return;
   shard_.log(log_level::error, fmt::format("Corrupt log detected (partition={} offset={} path={}): the data on disk is "
                                            "unreadable or differs from what was written",
                                            log::directory_name(p.name()), at.value(), p.log().directory()));
@@ -156,18 +177,19 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
 
 void log_repairer::publish(partition& p, const damaged_log& state) {
   const auto before = std::exchange(p.health().corrupt, {});
+  const auto add = [&](log::offset_range offsets) {
+    if (offsets.end <= std::max(offsets.first, p.log().required_start_offset())) return;
+    const auto known = std::ranges::find_if(
+        before, [offsets](const auto& other) { return other.first < offsets.end && offsets.first < other.end; });
+    const bool is_new = known == before.end();
+    p.health().corrupt.push_back({offsets.first, offsets.end, is_new ? copy_state::unknown : known->copy});
+    if (!is_new) return;
+    table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
+    shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
+  };
+  if (state.is_start_reported) add({p.log().required_start_offset(), p.log().local_log_start_offset()});
   for (const auto& [base, segment] : state.segments) {
-    for (const auto& range : segment.damage.ranges) {
-      const log::offset_range offsets = range.offsets;
-      if (offsets.end <= std::max(offsets.first, p.log().local_log_start_offset())) continue;
-      const auto known = std::ranges::find_if(
-          before, [offsets](const auto& other) { return other.first < offsets.end && offsets.first < other.end; });
-      const bool is_new = known == before.end();
-      p.health().corrupt.push_back({offsets.first, offsets.end, is_new ? copy_state::unknown : known->copy});
-      if (!is_new) continue;
-      table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
-      shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
-    }
+    for (const auto& range : segment.damage.ranges) add(range.offsets);
   }
 }
 
@@ -183,8 +205,10 @@ task<> log_repairer::run(partition_key key) {
     const offset diverged_at = p->health().diverged_at;
     if (state.to_scan.empty()) publish(*p, state);
     const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
-    if (state.to_scan.empty() && state.segments.empty() && diverged_at == no_offset && has_producers) break;
+    const bool has_records = state.to_scan.empty() && state.segments.empty() && !p->log().has_lost_start();
+    if (has_records && diverged_at == no_offset && has_producers) break;
     const log_lease lease(*p, operation::read);
+    if (rewriter_.may_continue(lease) && p->log().has_lost_start()) co_await replace_lost_start(&lease);
     if (rewriter_.may_continue(lease)) co_await scan_reported(&lease);
     const auto segments = state.segments;
     for (const auto& entry : segments) {
@@ -249,7 +273,8 @@ task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
     if (rewritten) co_await rebuild_producers(lease);
     if (rewritten || rewritten.error().code == errc::busy) co_return;
     could_not_write = rewritten.error().code != errc::corrupt;
-    if (rewritten.error().code == errc::unsupported) co_await fetch_again(lease, segment.damage.offsets.first);
+    if (rewritten.error().code == errc::unsupported || rewritten.error().code == errc::too_large)
+      co_await fetch_again(lease, segment.damage.offsets.first);
   }
   if (rewriter_.may_continue(*lease)) on_failure(**lease, segment, could_not_write);
 }
@@ -290,6 +315,36 @@ task<> log_repairer::rebuild_producers(const log_lease* lease) {
   if (const offset next = log::first_unreplayed((*lease)->log()); rebuilt && next != no_offset) report(**lease, next);
 }
 
+// The lost records can be far more than a segment holds, and the producer state depends on them, so a rewrite cannot
+// put them back.
+task<> log_repairer::replace_lost_start(const log_lease* lease) {
+  const auto found = co_await fetcher_.find_earlier_records(lease);
+  if (!rewriter_.may_continue(*lease) || !(*lease)->log().has_lost_start()) co_return;
+  auto& p = **lease;
+  auto& state = state_of(p);
+  const log::offset_range lost{p.log().log_start_offset(), p.log().local_log_start_offset()};
+  if (found.holders.empty() && (found.undecided.empty() || found.deleted_before >= lost.end)) {
+    const auto advanced = p.set_log_start(lost.end, start_reason::deletion);
+    if (advanced && found.deleted_before < lost.end) report_unreplaced_start(shard_, p, lost);
+    co_return;
+  }
+  const bool is_due = !found.holders.empty() || ++state.start_searches > attempts_for_unavailable_source;
+  if (is_due && !std::exchange(state.is_start_reported, true)) {
+    report_lost_start(shard_, p, lost, found);
+    publish(p, state);
+  }
+  const auto in_sync = fetcher_.other_replicas(p, true);
+  if (std::ranges::find_first_of(in_sync, found.holders) == in_sync.end()) co_return;
+  resign(p);
+  co_await fetch_again(lease, lost.first);
+}
+
+void log_repairer::resign(partition& p) {
+  auto& may_resign_at = state_of(p).may_resign_at;
+  if (shard_.now.steady >= may_resign_at && roles_.resign_as_corrupt(p))
+    may_resign_at = shard_.now.steady + resignation_interval;
+}
+
 // Another leader helps if it has a copy that this one cannot store, or if the range is not committed: no follower can
 // fetch it then, and the high watermark stays below it.
 void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool could_not_write) {
@@ -307,19 +362,18 @@ void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool c
     return range.end > p.high_watermark() || (could_not_write && range.copy == copy_state::found);
   });
   const bool blocks_readers = could_not_write && damage.corrupt_txn_index == damage.offsets.first;
-  if ((helps || blocks_readers) && shard_.now.steady >= state.may_resign_at && roles_.resign_as_corrupt(p))
-    state.may_resign_at = shard_.now.steady + resignation_interval;
+  if (helps || blocks_readers) resign(p);
 }
 
 // A follower of a compacted log may have to restart after a truncation, so then the whole log is verified.
 task<bool> log_repairer::fetch_again(const log_lease* lease, offset from) {
   if ((*lease)->health().corrupt_at) co_return true;
   if (!state_of(**lease).verifications.try_attempt(shard_.now.steady)) co_return false;
-  const auto start = (*lease)->log().local_log_start_offset();
+  const auto start = (*lease)->log().required_start_offset();
   const offset verified_from = (*lease)->log().config().cleanup_compact ? start : std::max(from, start);
   const bool is_safe = co_await fetcher_.has_intact_replica(lease, verified_from);
   if (!is_safe || !rewriter_.may_continue(*lease)) co_return false;
-  roles_.fetch_again(**lease, std::max(from, (*lease)->log().local_log_start_offset()));
+  roles_.fetch_again(**lease, std::max(from, (*lease)->log().required_start_offset()));
   co_return true;
 }
 

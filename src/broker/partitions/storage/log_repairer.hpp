@@ -3,6 +3,9 @@
 //   report --> scan the segment --> fetch and verify each range (copy_fetcher) --> rewrite it (segment_rewriter)
 //          --> rebuild the producer state, if a replay had to skip the range (log/producer_rebuild.hpp)
 //
+// If the first segments are missing, the replica copies the whole log again, or advances its log start offset once no
+// other replica can have their records.
+//
 // Invariants:
 //   - Bytes leave a segment only for a verified copy of their offsets, or by discard(). Only a corrupt leader epoch
 //     is corrected without a copy.
@@ -36,7 +39,7 @@ class log_repairer {
                segment_rewriter rewriter)
       : shard_(shard), table_(table), roles_(roles), fetcher_(fetcher), rewriter_(rewriter) {}
 
-  // The batch at that offset is corrupt or unreadable, or `at` is health::diverged_at.
+  // The batch at that offset is corrupt, unreadable or missing, or `at` is health::diverged_at.
   void report(partition& p, offset at);
   // Replaces the corrupt ranges within the offsets, all of one segment, with empty batches, which the other replicas
   // then copy. A range that has a copy is repaired instead. Succeeds if the ranges were discarded before.
@@ -67,6 +70,8 @@ class log_repairer {
     std::map<offset, bool> to_scan;    // true: a reader failed there
     std::map<offset, damaged_segment> segments;
     time_point may_resign_at{};
+    int start_searches = 0;
+    bool is_start_reported = false;  // not at once: a crash can leave the log start offset behind a deletion
     backoff verifications{std::chrono::seconds(1), std::chrono::minutes(10)};  // each can read a replica's whole log
   };
 
@@ -79,6 +84,8 @@ class log_repairer {
   task<result<void>> rewrite(const log_lease* lease, const log::segment_damage* damage,
                              std::vector<log::range_copy> copies);
   task<> rebuild_producers(const log_lease* lease);
+  task<> replace_lost_start(const log_lease* lease);
+  void resign(partition& p);
   void on_failure(partition& p, const damaged_segment& tried, bool could_not_write);
   task<bool> fetch_again(const log_lease* lease, offset from);
   task<result<void>> discard_ranges(const log_lease* lease, const log::segment_damage* damage,

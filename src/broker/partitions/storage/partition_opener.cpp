@@ -219,7 +219,8 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
-    if (storage.kept_epoch_of_present() && topic.partition(key.partition).replicas.size() > 1)
+    o.how.is_replicated = topic.partition(key.partition).replicas.size() > 1;
+    if (storage.kept_epoch_of_present() && o.how.is_replicated)
       o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
@@ -306,8 +307,8 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(o.name));
   auto& opened = **o.log;
   opened.set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
-  const bool lacks_start = opened.log_start_offset() > std::max(o.how.log_start_offset, o.uncertain_log_start);
-  const offset missing_before = lacks_start ? opened.log_start_offset() : offset{0};
+  const offset start = opened.has_lost_start() ? opened.local_log_start_offset() : opened.log_start_offset();
+  const offset missing_before = start > std::max(o.how.log_start_offset, o.uncertain_log_start) ? start : offset{0};
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
                                    missing_before, table_.activity().topics.of(key.topic_id)}));
@@ -325,6 +326,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.cursors().wake(p);
   if (p.log().needs_repair()) flushes_.recover(key);
   for (const offset at : o.report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
+  if (p.log().has_lost_start()) p.report_corrupt(p.log().log_start_offset());
   return &p;
 }
 

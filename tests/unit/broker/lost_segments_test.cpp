@@ -1,0 +1,169 @@
+// Whole segments vanish from a stopped broker. No other replica may delete its copy, and no consumer may skip them.
+#include <gmock/gmock.h>
+
+#include "damaged_replicas.hpp"
+
+namespace jackdaw::testing {
+namespace {
+
+using std::chrono::seconds;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+// Broker 1 leads, and each of the records a to d has its own segment.
+class lost_segments : public damaged_replicas {
+ protected:
+  void fill(const settings& of_topic = {{"min.insync.replicas", "2"}}) {
+    ASSERT_NO_FATAL_FAILURE(begin(1, of_topic));
+    for (const std::string value : {"a", "b", "c", "d"}) {
+      const auto end = write(n1, value).base_offset + 1;
+      ASSERT_TRUE(cluster.run_until([&] { return all_have(end); }));
+      for (const auto id : cluster.ids()) ASSERT_TRUE(value == "d" || log_at(id).roll(cluster.wall_clock(id)));
+    }
+  }
+  // After a kill, the segments are above the recovery point.
+  void stop(broker_id id) {
+    if (GetParam() % 2 == 0) return kill(id);
+    cluster.shut_down(id);
+    client.forget(id);
+  }
+  void stop_all() {
+    for (const auto id : cluster.ids()) stop(id);
+  }
+  static std::string path_of(int base, const char* suffix) {
+    return "/data/t-0/0000000000000000000" + std::to_string(base) + suffix;
+  }
+  void remove_segment(broker_id id, int base) {
+    ASSERT_TRUE(cluster.disk(id).remove(path_of(base, ".log")));
+    if (GetParam() % 4 >= 2) return;
+    for (const auto* suffix : {".index", ".timeindex", ".snapshot"})
+      static_cast<void>(cluster.disk(id).remove(path_of(base, suffix)));
+  }
+  // The base offset of the first batch that a consumer gets, or the error.
+  std::string fetch(broker_id id, std::int64_t from) {
+    protocol::fetch_request request;
+    request.max_bytes = 1;
+    auto& entry = request.topics.emplace_back();
+    entry.topic = "t";
+    entry.partitions.emplace_back().fetch_offset = offset{from};
+    entry.partitions[0].partition_max_bytes = 1;
+    const auto response = client.send<protocol::fetch_response>(id, shard_of(0), 12, request);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    const auto& found = response->body.responses.at(0).partitions.at(0);
+    if (found.error_code != error_code::none) return std::string(protocol::name_of(found.error_code));
+    return std::to_string(protocol::batch_view(found.records->bytes()).base_offset().value());
+  }
+  bool all_start_at(std::int64_t start) {
+    return is_whole() && all_have(offset{4}) && std::ranges::all_of(cluster.ids(), [&](broker_id id) {
+             return log_at(id).log_start_offset() == offset{start} && content_at(id).size() == std::size_t(4 - start);
+           });
+  }
+  // A leader with a higher log start offset would make the others follow it.
+  void expect_start_under_each_leader(std::int64_t start) {
+    ASSERT_TRUE(cluster.run_until([&] { return all_start_at(start); }, seconds(120)));
+    cluster.run_for(seconds(2));
+    for (const auto id : cluster.ids()) {
+      elect(id);
+      cluster.run_for(seconds(2));
+      EXPECT_TRUE(all_start_at(start));
+      EXPECT_EQ(fetch(id, start), std::to_string(start));
+    }
+    expect_equal();
+  }
+};
+
+TEST_P(lost_segments, a_leader_copies_its_first_segments_again) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop_all();
+  remove_segment(n1, 0);
+  remove_segment(n1, 1);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_start_under_each_leader(0);
+  EXPECT_THAT(cluster.said(n1), Contains(StartsWith("Log segments are missing (partition=t-0 first_offset=0")));
+}
+
+TEST_P(lost_segments, one_complete_replica_is_enough) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop_all();
+  remove_segment(n1, 0);
+  remove_segment(n1, 1);
+  remove_segment(n2, 0);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_start_under_each_leader(0);
+}
+
+TEST_P(lost_segments, consumers_wait_for_an_offline_replica_across_restarts) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop_all();
+  for (const auto id : {n1, n2}) remove_segment(id, 0);
+  for (int run = 0; run < 2; ++run) {
+    for (const auto id : {n1, n2}) cluster.start(id);
+    cluster.run_for(seconds(90));
+    for (const auto id : {n1, n2}) {
+      EXPECT_THAT(fetch(id, 0), ::testing::AnyOf("KAFKA_STORAGE_ERROR", "NOT_LEADER_OR_FOLLOWER"));
+    }
+    for (const auto id : {n1, n2}) stop(id);
+  }
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_start_under_each_leader(0);
+}
+
+TEST_P(lost_segments, segments_that_no_replica_has_count_as_deleted) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop_all();
+  for (const auto id : cluster.ids()) remove_segment(id, 0);
+  remove_segment(n1, 1);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_start_under_each_leader(1);
+}
+
+TEST_P(lost_segments, deleting_the_records_ends_the_wait_for_an_offline_replica) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  kill(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2}); }));
+  for (const auto id : {n1, n2}) stop(id);
+  for (const auto id : {n1, n2}) remove_segment(id, 0);
+  for (const auto id : {n1, n2}) cluster.start(id);
+  ASSERT_EQ(write_to_leader("e"), "4");
+  const auto leader = leads(n1) ? n1 : n2;
+  const auto deleted = delete_before(leader, 1);
+  ASSERT_TRUE(cluster.run_until([&] { return deleted->arrived; }));
+  EXPECT_EQ(fetch(leader, 0), "OFFSET_OUT_OF_RANGE");
+  for (const auto id : {n1, n2}) EXPECT_THAT(content_at(id), ElementsAre("1/0:b", "2/0:c", "3/0:d", StartsWith("4/")));
+}
+
+TEST_P(lost_segments, a_lost_checkpoint_causes_no_copy) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  const auto deleted = delete_before(n1, 2);
+  ASSERT_TRUE(cluster.run_until([&] { return deleted->arrived; }));
+  cluster.run_for(seconds(1));
+  for (const auto id : cluster.ids()) kill(id);
+  remove_segment(n1, 0);
+  remove_segment(n1, 1);
+  ASSERT_TRUE(cluster.disk(n1).remove("/data/log-start-offset-checkpoint"));
+  for (const auto id : {n1, n2}) cluster.start(id);
+  ASSERT_TRUE(cluster.run_until([this] { return at(n1) != nullptr && log_at(n1).log_start_offset() == offset{2}; }));
+  cluster.start(n3);
+  expect_start_under_each_leader(2);
+  EXPECT_EQ(log_at(n1).truncations(), 0U);
+  EXPECT_THAT(cluster.said(n1), Not(Contains(StartsWith("Log segments are missing"))));
+}
+
+TEST_P(lost_segments, consumers_do_not_skip_a_later_segment) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop_all();
+  remove_segment(n1, 1);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{4}); }));
+  elect(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }));
+  EXPECT_THAT(fetch(n1, 1), ::testing::AnyOf("1", "KAFKA_STORAGE_ERROR"));
+  expect_start_under_each_leader(0);
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, lost_segments, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));
+
+}  // namespace
+}  // namespace jackdaw::testing
