@@ -236,7 +236,7 @@ class Command(Case):
         self.assertEqual(process.wait(60), 128 + signal.SIGTERM)
 
     def test_the_cluster_outlasts_ctrl_c_until_the_command_exits(self):
-        script = 'trap "jackdaw topic list; exit 9" INT; echo waiting; read line'
+        script = 'trap "jackdaw topic list; exit 9" INT; echo waiting; for i in {1..600}; do sleep 0.1; done'
         pid, terminal = pty.fork()
         if pid == 0:
             signal.signal(signal.SIGINT, signal.SIG_DFL)   # a background job inherits SIG_IGN

@@ -116,6 +116,9 @@ class TieredCluster(Jackdaws):
         root = self.root()
         wait_for(lambda: any(root.glob('cluster-owner-*')))
 
+    def wait_for_snapshot(self) -> None:
+        wait_for(lambda: any(self.root().glob('metadata/*.snapshot')))
+
     def wait_for_voter(self, node: int) -> None:
         """Waits until this node's controller has all metadata that is committed now."""
         def quorum() -> Any:

@@ -13,6 +13,7 @@ class Undo(unittest.TestCase):
     def test_deleted_objects_wait_until_they_are_purged_or_due(self):
         cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
         cluster.wait_for_claim()
+        cluster.wait_for_snapshot()
         bucket = ('--from', f'file://{cluster.store}')
         tiered = [cluster.topic(name).write_segments(2).write_tail() for name in ('deleted', 'expired')]
         backups = [cluster.topic(name, jackdaw_remote_backup='all', **LOCAL).write_tail() for name in ('dropped', 'emptied')]
@@ -60,6 +61,7 @@ class Undo(unittest.TestCase):
     def test_a_topic_restore_postpones_the_deletion_of_its_source(self):
         cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
         cluster.wait_for_claim()
+        cluster.wait_for_snapshot()
         command = ('-b', cluster.servers(), 'topic', 'restore')
         tiered = cluster.topic('tiered').write_segments(2).write_tail()
         backup = cluster.topic('backup', jackdaw_remote_backup='all', **LOCAL).write_tail()
