@@ -147,6 +147,13 @@ result<void> raft_log::load_snapshot(const raft::voter_set& first_voters, restor
   // The snapshot was installed after the log had been cut off, or instead of a log that went another way.
   if (*fits) return {};
   const auto last = found.state.snapshot.position.index;
+  if (log_->log_start_offset() > offset_of(last) + 1 && synced_.at() > last) {
+    return fail(
+        errc::corrupt,
+        fmt::format("Metadata log entries lost: entries {} to {} are missing from {}. Restore the missing segment "
+                    "or snapshot. If the other voters form a majority, you can replace this node's disk instead",
+                    last.value() + 1, log_->log_start_offset().value(), directory_));
+  }
   // If entries are missing already the mark stays, so that the loss is noticed.
   if (last_index() >= synced_.at()) {
     if (auto noted = will_end_at(last); !noted) return noted;

@@ -238,6 +238,23 @@ TEST_F(raft_log_test, entries_that_a_snapshot_covers_go_by_segments) {
   EXPECT_EQ(text(index).size(), 1U << 20);
 }
 
+TEST_F(raft_log_test, a_missing_segment_after_the_snapshot_fails_the_startup) {
+  segment_bytes_ = 1000;
+  open();
+  for (std::int64_t i = 1; i <= 8; ++i) ASSERT_TRUE(write({make(i, 1, std::string(200, 'x'))}));
+  sync();
+  ASSERT_TRUE(write_snapshot(disk_, directory, *some_image(2, 1), {}, {{raft_index{2}, raft_term{1}}, voters_}));
+  log_.reset();
+  const auto first = directory + "/00000000000000000000.log";
+  ASSERT_TRUE(disk_.rename(first, "/data/saved"));
+  const auto opened = raft_log::open(disk_, options(), found_);
+  ASSERT_FALSE(opened);
+  EXPECT_TRUE(opened.error().detail.starts_with("Metadata log entries lost: entries 3 to 3"));
+  ASSERT_TRUE(disk_.rename("/data/saved", first));
+  open();
+  EXPECT_EQ(last(), raft_index{8});
+}
+
 TEST_F(raft_log_test, a_segment_has_at_most_the_bytes_it_may_and_a_larger_entry_its_own) {
   segment_bytes_ = 1000;
   open();
