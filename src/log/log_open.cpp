@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
 
 namespace jackdaw::log {
@@ -156,11 +157,11 @@ result<void> log_opener::load_tiered_marker() {
   return {};
 }
 
-// Whether a deletion may have been ahead of the checkpoint. Kafka's checkpoint omits the first segment's base, and
-// compaction leaves `.deleted` files too.
+// Whether a deletion may have been ahead of the checkpoint. Kafka's checkpoint omits the first segment's base, and the
+// end of tiering deletes the remote records.
 bool log_opener::has_deleted_start() const {
-  if (content.has_imported_end) return true;
-  if (options.clean_shutdown || log.config_->cleanup_compact) return false;
+  if (content.has_imported_end || tiered) return true;
+  if (options.clean_shutdown) return false;
   return std::ranges::any_of(content.leftovers, [this](const std::string& name) {
     const auto base = name.ends_with(".log.deleted") ? base_of_file(name) : std::nullopt;
     return base >= options.log_start_offset && base < content.segments.front();
@@ -171,9 +172,8 @@ void log_opener::set_start_offsets() {
   const offset first = state().segments.front().base();
   if (tiered) state().marked_generation = tiered->generation;
   const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
-  log.was_start_missing_ =
-      options.is_replicated && !has_remote_records && first > options.log_start_offset && !has_deleted_start();
-  const bool keeps_start = has_remote_records || log.was_start_missing_;
+  const bool keeps_start =
+      has_remote_records || (options.is_replicated && first > options.log_start_offset && !has_deleted_start());
   log.remote_until_ = keeps_start ? first : offset{0};
   log.log_start_ = keeps_start ? options.log_start_offset : std::max(options.log_start_offset, first);
 }
@@ -245,12 +245,6 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
-// Only a compaction leaves offsets between two segments without a batch, here or in a Kafka cluster.
-bool log_opener::may_have_gaps() const {
-  return log.config_->cleanup_compact || options.cleaned_to > offset{0} || content.has_removal_checkpoint ||
-         content.allows_epoch_decrease;
-}
-
 result<void> log_opener::find_segments() {
   log.state_ = std::make_unique<partition_log::state>();
   auto& s = state();
@@ -272,6 +266,10 @@ result<void> log_opener::find_segments() {
       return removed;  // a new segment may take the name, and must not find an old index there
     }
   }
+  // Kafka's compaction removes the last batches of a segment too.
+  const bool checks_gaps = options.is_replicated && content.segments.size() > 1;
+  const auto gaps_end = checks_gaps ? find_import_boundary(d, log.directory_, log.topic_id()) : offset{INT64_MAX};
+  if (!gaps_end) return gaps_end.error();
   for (std::size_t i = 0; i < content.segments.size(); ++i) {
     const offset base = content.segments[i];
     auto size = d.file_size(segment_path(log.directory_, base, ".log"));
@@ -279,7 +277,7 @@ result<void> log_opener::find_segments() {
     const bool is_last = i + 1 == content.segments.size();
     s.segments.emplace_back(base, options.now);
     s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);
-    if (options.is_replicated && !may_have_gaps()) s.segments.back().expect_no_gap();
+    if (!is_last && s.segments.back().end() > *gaps_end) s.segments.back().expect_no_gap();
     if (std::binary_search(content.txn_indexes.begin(), content.txn_indexes.end(), base)) {
       s.segments.back().set_has_txn_index();
     }
@@ -363,6 +361,7 @@ void log_opener::remove_overtaken(std::size_t index) {
 result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
+  s.last().end_verified();
   set_start_offsets();
   s.cleaned_to = std::min(s.cleaned_to, log.log_end_);
   if (auto loaded = load_removals(); !loaded) return loaded;

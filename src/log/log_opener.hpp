@@ -39,7 +39,6 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
-  bool may_have_gaps() const;
   result<void> find_segments();
   result<void> open_segments();
   result<bool> is_emptied_segment(std::size_t index);

@@ -162,6 +162,12 @@ aborted_lookup partition_log::find_aborted(offset from) const {
   for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
     if (s.aborted_until() >= from) job.indexes_.push_back({s.base(), s.own_aborted()});
+    if (!s.expects_no_gap()) continue;
+    // run() looks for transactional batches in the first entry. An empty range of offsets needs no verification.
+    const segment& first = state_->segments[state_->segment_of(from)];
+    if (job.unverified_.empty() && &s != &first)
+      job.unverified_.push_back({first.base(), first.base(), first.size_bytes()});
+    job.unverified_.push_back({s.base(), s.end(), s.size_bytes()});
   }
   job.unwritten_ = state_->unwritten_aborts;
   job.compactions_ = state_->compactions;
@@ -172,7 +178,39 @@ bool partition_log::is_current(const aborted_lookup& job) const noexcept {
   return !away_ && (!state_ || state_->compactions == job.compactions_);
 }
 
-result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound) const {
+namespace {
+
+result<segment_view> view_without_gap(disk& d, const std::string& directory, const auto& extent) {
+  segment s(extent.base, {});
+  s.set_found(extent.end, extent.size_bytes);
+  s.expect_no_gap();
+  return s.view(d, directory);
+}
+
+// Also if the segment cannot be read, or ends before `end`.
+bool may_have_transactions(const result<segment_view>& s, offset from, offset end) {
+  const auto start = s ? scan_start_for(*s, from, wait_mode::may_wait) : s.error();
+  if (!start) return true;
+  for (header_scanner headers(*s->log_file, **start, s->size_bytes, wait_mode::may_wait);;) {
+    const auto step = headers.next();
+    if (!step || *step != scan_step::found) return true;
+    if (headers.header().is_transactional() && headers.header().last_offset() >= from) return true;
+    if (headers.header().next_offset() >= end) return false;
+  }
+}
+
+}  // namespace
+
+result<void> aborted_lookup::verify_before(offset end) {
+  for (; verified_count_ < unverified_.size() && unverified_[verified_count_].base < end; ++verified_count_) {
+    const auto view = view_without_gap(*disk_, directory_, unverified_[verified_count_]);
+    if (!view) return view.error().code == errc::not_found ? fail(errc::busy, view.error().detail) : view.error();
+    if (auto verified = verify_end(*view); !verified) return verified;
+  }
+  return {};
+}
+
+result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound) {
   std::vector<aborted_transaction> found;
   if (is_truncating_) return fail(errc::busy, directory_ + " is being truncated");
   const auto add = [&](const aborted_transaction& one) {
@@ -180,13 +218,24 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
     // A later marker can't end a transaction that began before this.
     return one.last_stable_offset >= upper_bound;
   };
+  offset searched_to{INT64_MAX};
   for (const auto& i : indexes_) {
     const txn_index index(*disk_, directory_, i.base);
     auto entries = i.known ? result<std::vector<aborted_transaction>>(*i.known) : index.read();
     if (!entries) return entries.error();
     if (!i.known && entries->empty() && !index.exists())
       return fail(errc::busy, segment_path(directory_, i.base, ".txnindex") + " was deleted concurrently");
-    if (std::ranges::any_of(*entries, add)) break;
+    if (std::ranges::any_of(*entries, add)) {
+      searched_to = i.base;
+      break;
+    }
+  }
+  if (!unverified_.empty() && unverified_.front().base < searched_to) {
+    // A log can have thousands of segments. Unless the result depends on them, each lookup verifies only the next one.
+    const bool needs_all =
+        may_have_transactions(view_without_gap(*disk_, directory_, unverified_.front()), from_, upper_bound);
+    const auto verified = verify_before(needs_all || unverified_.size() < 3 ? searched_to : unverified_[2].base);
+    if (!verified && needs_all) return verified.error();
   }
   for (const auto& one : unwritten_) add(one);
   return found;

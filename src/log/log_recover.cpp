@@ -219,6 +219,7 @@ result<bool> log_opener::recover(std::size_t index) {
   if (!is_last) {
     if (auto finished = finish_recovered_index(d, log, s); !finished) return finished.error();
     restore_epochs_from(s.end());
+    if (continued) s.end_verified();
     s.set_end(limit);
   }
   if (!trusted) {

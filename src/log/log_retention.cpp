@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "log_upkeep.hpp"
+#include "tiered_marker.hpp"
 
 namespace jackdaw::log {
 
@@ -24,11 +26,10 @@ bool is_expired(const segment& s, timestamp_ms now, std::int64_t retention_ms) n
   return retention_ms >= 0 && now.value - newest_in(s).value > retention_ms;
 }
 
-// An empty segment may have lost records that other replicas still have, so it expires with the next records.
+// An empty segment has no timestamps, so it expires with the next records.
 const segment& dating_segment(const std::vector<segment>& segments, std::size_t index) noexcept {
-  const auto next = std::find_if(segments.begin() + static_cast<std::ptrdiff_t>(index), segments.end(),
-                                 [](const segment& s) { return s.size_bytes() != 0; });
-  return next != segments.end() ? *next : segments[index];
+  return *std::find_if(segments.begin() + static_cast<std::ptrdiff_t>(index), segments.end() - 1,
+                       [](const segment& s) { return s.size_bytes() != 0; });
 }
 
 // Whether the oldest remaining segment may go; nothing if its times have to be read first.
@@ -48,7 +49,16 @@ std::optional<bool> may_go(const partition_log& log, std::size_t index, offset e
   if (config.retention_ms < 0) return false;
   const segment& dated = dating_segment(segments, index);
   if (!dated.knows_times()) return std::nullopt;
+  // Other replicas would delete the lost records too, which can be as recent as the opening of this log.
+  const bool has_lost_records = s.expects_no_gap() || has_lost_start(log);
+  if (has_lost_records && now.value - s.last_arrival().value <= config.retention_ms) return false;
   return is_expired(dated, now, config.retention_ms);
+}
+
+// It would make the next start take missing first segments for remote ones that were deleted.
+bool has_obsolete_marker(const partition_log& log) {
+  const auto marked = log_upkeep::state_of(log)->marked_generation;
+  return marked && *marked < log.config().remote_generation && !log.config().remote_storage_enable;
 }
 
 }  // namespace
@@ -178,6 +188,7 @@ struct retention_job::unread {
   std::vector<segment> segments;  // copies: the log goes on with its own
   std::string directory;
   std::int64_t retention_ms = -1;
+  bool removes_marker = false;  // still true after run() if the file is gone
 };
 
 retention_job::retention_job() noexcept = default;
@@ -187,6 +198,7 @@ retention_job::~retention_job() = default;
 
 result<void> retention_job::run(disk& d) {
   if (!unread_) return {};
+  if (unread_->removes_marker) unread_->removes_marker = tiered_marker::remove(d, unread_->directory).has_value();
   for (segment& s : unread_->segments) {
     if (auto largest = s.max_timestamp(d, unread_->directory); !largest) return largest.error();
     s.release_files();
@@ -206,6 +218,11 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   job.now_ = now;
   job.truncations_ = truncations_;
   if (!state_) return job;
+  const auto unread = [&]() -> retention_job::unread& {
+    if (!job.unread_) job.unread_.reset(new retention_job::unread{{}, directory_, config_->retention_ms});
+    return *job.unread_;
+  };
+  if (has_obsolete_marker(*this)) unread().removes_marker = true;
   std::uint64_t left = size_bytes_;
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
@@ -213,13 +230,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
     const auto goes = may_go(*this, i, end_of(i), left, now);
     if (goes == false) break;
     left -= s.size_bytes();
-    if (goes) continue;
-    if (!job.unread_) {
-      job.unread_ = std::make_unique<retention_job::unread>();
-      job.unread_->directory = directory_;
-      job.unread_->retention_ms = config_->retention_ms;
-    }
-    job.unread_->segments.push_back(dating_segment(state_->segments, i));
+    if (!goes) unread().segments.push_back(dating_segment(state_->segments, i));
   }
   return job;
 }
@@ -228,6 +239,7 @@ result<bool> partition_log::retention_done(const retention_job& job) {
   if (!state_ || job.truncations_ != truncations_) return false;
   auto& segments = state_->segments;
   if (job.unread_) state_->take_times(job.unread_->segments);
+  if (job.unread_ && job.unread_->removes_marker && has_obsolete_marker(*this)) state_->marked_generation.reset();
   std::uint64_t left = size_bytes_;
   std::size_t count = 0;
   for (; count < segments.size(); ++count) {

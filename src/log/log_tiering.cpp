@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/tiered.hpp"
 #include "producer_replay.hpp"
 #include "tiered_marker.hpp"
@@ -38,9 +39,9 @@ void partition_log::set_config(std::shared_ptr<const log_config> config) {
   log_tiering::end_old_generation(*this);
 }
 
-// The marker stays on the disk: opening ignores it for the same reason.
+// The marker stays on the disk until the next retention check: opening ignores it for the same reason.
 void log_tiering::end_old_generation(partition_log& log) {
-  if (log.remote_until_ <= log.log_start_ || !log.state_ || log.was_start_missing_) return;
+  if (log.remote_until_ <= log.log_start_ || !log.state_ || !log.state_->marked_generation) return;
   if (log.state_->marked_generation < log.config_->remote_generation) log.start_moved(log.remote_until_);
 }
 
@@ -122,6 +123,12 @@ truncation_job partition_log::prepare_restart(offset start, remote_prefix prefix
   return job;
 }
 
+bool has_lost_start(const partition_log& log) noexcept {
+  const auto* s = log_upkeep::state_of(log);
+  return s != nullptr && log.log_start_offset() < log.local_log_start_offset() && !s->marked_generation &&
+         !log.config().remote_storage_enable;
+}
+
 offset log_tiering::transactions_end(const partition_log& log) noexcept {
   return log.state_ ? log.state_->producers.transactions_end() : offset{0};
 }
@@ -131,7 +138,7 @@ offset transactions_end(const partition_log& log) noexcept { return log_tiering:
 prefix_copy::prefix_copy(const partition_log& source)
     : directory_(source.directory()),
       start_(source.local_log_start_offset()),
-      log_start_(source.has_lost_start() ? start_ : source.log_start_offset()) {
+      log_start_(has_lost_start(source) ? start_ : source.log_start_offset()) {
   if (log_start_ < start_) epochs_ = source.epochs().entries();
 }
 

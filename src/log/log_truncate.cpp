@@ -154,6 +154,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   s.reserved_to = 0;
   JD_ASSERT(size <= kept.size_bytes() && kept.size_bytes() <= size_bytes_, size, kept.size_bytes(), size_bytes_,
             directory_);
+  const bool may_precede_gap = kept.expects_no_gap() && size == kept.size_bytes();
   size_bytes_ -= kept.size_bytes() - size;
   kept.set_found(end, size);
   log_upkeep::end_at(*this, end);
@@ -174,6 +175,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   }
   s.forget_aborts_from(end);
   JD_ASSERT(kept.end() <= end && kept.size_bytes() == size, kept.end().value(), end.value(), size, directory_);
+  if (may_precede_gap && kept.end() < end) kept.expect_no_gap();
   kept.set_end(end);
   s.must_sync(*f);
   for (auto& index : kept.index_files()) s.must_sync(std::move(index));

@@ -58,8 +58,11 @@ class segment {
 
   // The segment was found on the disk. Before note_batch it must be rewound.
   void set_found(offset end, std::uint64_t size_bytes) noexcept;
-  // Until the next set_found(): if the last batch ends before end(), records are lost.
+  // The next segments may be missing: records are lost unless the last batch reaches end(). Until that is verified or
+  // the segment is truncated, any work that relies on end() must check it.
   void expect_no_gap() noexcept { expects_no_gap_ = true; }
+  bool expects_no_gap() const noexcept { return expects_no_gap_; }
+  void end_verified() noexcept { expects_no_gap_ = false; }
   // The end of the log's last segment may lie behind its last batch (an empty or truncated one).
   void set_end(offset end) noexcept {
     JD_ASSERT(end >= end_, end.value(), end_.value());
@@ -92,6 +95,7 @@ class segment {
   result<void> rewind(disk& d, const std::string& directory, offset limit, std::uint64_t size_bytes, bool trusted);
 
   // Largest timestamp and where it is; reads the end of the time index the first time for a segment found on disk.
+  // It also verifies the end, so that expects_no_gap() then means a loss.
   result<std::optional<std::pair<timestamp_ms, offset>>> max_timestamp(disk& d, const std::string& directory);
 
   // Reads the first batch's timestamp, for a segment that was found on the disk.

@@ -30,6 +30,9 @@ result<std::optional<std::pair<timestamp_ms, offset>>> segment::max_timestamp(di
     } else if (auto scanned = scan_max_timestamp(d, directory); !scanned) {
       return scanned.error();
     }
+    const auto verified = expects_no_gap_ ? verify_end(*seen) : result<void>();
+    if (!verified && verified.error().code != errc::corrupt) return verified.error();
+    expects_no_gap_ = !verified;
     times_known_ = true;
   }
   if (max_timestamp_offset_ == no_offset) return std::optional<std::pair<timestamp_ms, offset>>{};
@@ -51,6 +54,7 @@ void segment::take_times(const segment& copy) noexcept {
   JD_ASSERT(copy.base_ == base_ && copy.times_known_, base_.value(), copy.base_.value());
   if (!first_timestamp_) first_timestamp_ = copy.first_timestamp_;
   if (times_known_) return;
+  expects_no_gap_ = expects_no_gap_ && copy.expects_no_gap_;
   max_timestamp_ = copy.max_timestamp_;
   max_timestamp_offset_ = copy.max_timestamp_offset_;
   times_known_ = true;

@@ -209,8 +209,16 @@ result<std::optional<bool>> had_batch_from(const segment_view& s, offset from, w
       (newest->entry && newest->entry->timestamp > 0 && s.base + newest->entry->relative_offset >= from));
 }
 
+result<void> verify_end(const segment_view& s) {
+  if (s.end == s.base) return {};
+  const auto last = find_batch(s, s.end - 1, wait_mode::may_wait);
+  return last || last.error().code == errc::unsupported ? result<void>() : last.error();
+}
+
+namespace {
+
 // No checksum covers a base offset or an index entry, and a wrong one would make the reader skip records.
-result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait) {
+result<std::optional<batch_place>> find_batch_or_end(const segment_view& s, offset target, wait_mode wait) {
   const auto start = last_indexed(s, target - s.base, wait);
   if (!start) return start.error();
   if (start->would_block) return std::optional<batch_place>{};
@@ -221,7 +229,7 @@ result<std::optional<batch_place>> find_batch(const segment_view& s, offset targ
     auto step = headers.next();
     if (!step) return step.error();
     if (*step == scan_step::would_block) return std::optional<batch_place>{};
-    if (*step == scan_step::end) return place_at_end(s, target, wait);
+    if (*step == scan_step::end) return std::optional<batch_place>{{s.size_bytes, 0, s.end}};
     if (*step != scan_step::found) return reject_unreadable_batch(s, headers.next_position(), wait);
     const offset base = headers.header().base_offset();
     const bool skips_indexed = entry.position != 0 && next <= indexed && indexed < base;
@@ -229,6 +237,13 @@ result<std::optional<batch_place>> find_batch(const segment_view& s, offset targ
     if (headers.header().last_offset() >= target)
       return std::optional<batch_place>{{headers.position(), headers.size_bytes(), base}};
   }
+}
+
+}  // namespace
+
+result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait) {
+  auto place = find_batch_or_end(s, target, wait);
+  return place && *place && (*place)->position == s.size_bytes ? place_at_end(s, target, wait) : place;
 }
 
 result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, timestamp_ms timestamp, wait_mode wait) {
@@ -263,7 +278,7 @@ result<slice_search> make_slice(const segment_view& s, offset from, std::uint32_
   found.past_end = start >= s.size_bytes;
   slice_end limit{s.size_bytes, s.end};
   if (upper_bound < s.end) {
-    auto bound = find_batch(s, upper_bound, wait);
+    auto bound = find_batch_or_end(s, upper_bound, wait);  // the batches before a lost end can be read
     if (!bound) return bound.error();
     if (!*bound) return blocked();
     limit = {(*bound)->position, upper_bound};

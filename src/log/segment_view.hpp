@@ -54,6 +54,8 @@ result<std::optional<std::uint64_t>> boundary_at_or_before(const segment_view& s
 result<std::optional<bool>> had_batch_from(const segment_view& s, offset from, wait_mode wait);
 // The first batch whose last offset is `target` or above. errc::corrupt if the offsets contradict each other.
 result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait);
+// errc::corrupt if the segment has lost its last batches. Waits for the disk.
+result<void> verify_end(const segment_view& s);
 // Where to start looking for the first record of `timestamp` or later.
 result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, timestamp_ms timestamp, wait_mode wait);
 // The last entry of the time index, if it has any.

@@ -22,9 +22,8 @@ timestamp_lookup::~timestamp_lookup() = default;
 void timestamp_lookup::candidates::take_from(const std::vector<segment>& all) {
   for (const segment& s : all) {
     if (s.base() >= upper_bound) break;
-    if (s.size_bytes() == 0 || s.end() <= from) continue;
-    if (s.knows_times() && s.known_max_timestamp() < target) continue;
-    segments.push_back(s);
+    const bool has_no_match = s.size_bytes() == 0 || (s.knows_times() && s.known_max_timestamp() < target);
+    if (s.end() > from && (!has_no_match || s.expects_no_gap())) segments.push_back(s);
   }
 }
 
@@ -42,6 +41,13 @@ error damaged_segment(const segment_view& s, std::uint64_t position, const candi
   const auto is_legacy = is_legacy_message(*s.log_file, position);
   if (is_legacy && *is_legacy) return fail(errc::unsupported, all.directory + " has messages of format v0 or v1");
   return fail(errc::corrupt, all.directory + ": a segment is corrupt");
+}
+
+// Lost records can have any timestamp. segment::max_timestamp() must have tried to verify the end.
+result<void> check_for_gap(const segment& s, candidates& all) {
+  if (!s.expects_no_gap()) return {};
+  all.reached = s.end() - 1;
+  return fail(errc::corrupt, all.directory + ": a segment is missing or truncated");
 }
 
 // Calls `stop` with each record of the batch that may be seen, until it says so.
@@ -118,6 +124,7 @@ result<std::vector<claim>> claims_of(candidates& all) {
   for (segment& s : all.segments) {
     const auto largest = s.max_timestamp(all.d, all.directory);
     if (!largest && !has_gone(largest.error(), all)) return largest.error();
+    if (auto whole = largest ? check_for_gap(s, all) : result<void>(); !whole) return whole.error();
     if (largest && *largest) claims.push_back({&s, (*largest)->first});
   }
   return claims;
@@ -153,12 +160,14 @@ result<found_record> find_first(candidates& all) {
   for (segment& s : all.segments) {
     const auto largest = s.max_timestamp(all.d, all.directory);
     // A segment whose largest timestamp can't be read is searched.
-    if (largest && (!*largest || (*largest)->first < all.target)) continue;
-    auto seen = s.view(all.d, all.directory);
-    if (!seen && has_gone(seen.error(), all)) continue;
-    if (!seen) return seen.error();
-    auto found = first_since(*seen, all, all.target, reader);
-    if (!found || *found) return found;
+    if (!largest || (*largest && (*largest)->first >= all.target)) {
+      auto seen = s.view(all.d, all.directory);
+      if (!seen && has_gone(seen.error(), all)) continue;
+      if (!seen) return seen.error();
+      auto found = first_since(*seen, all, all.target, reader);
+      if (!found || *found) return found;
+    }
+    if (auto whole = check_for_gap(s, all); !whole) return whole.error();
     s.release_files();
   }
   return found_record{};

@@ -20,6 +20,7 @@ struct upload_source_job::inputs {
     upload_source out = known;
     const auto v = closed.view(d, directory);
     if (!v) return v.error();
+    if (auto verified = verify_end(*v); !verified) return verified.error();
     if (out.base > v->base) {
       const auto first = find_batch(*v, out.base, wait_mode::may_wait);
       if (!first) return first.error();

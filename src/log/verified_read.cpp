@@ -37,6 +37,15 @@ void note_verified(const partition_log& log, const read_slice& slice) {
   s->trusted.note_verified(range_of_slice(*s, slice));
 }
 
+void note_verified(const partition_log& log, const aborted_lookup& lookup) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || !log.is_current(lookup)) return;
+  for (const auto& verified : std::span(lookup.unverified_).first(lookup.verified_count_)) {
+    segment& own = s->segments[s->segment_of(verified.base)];
+    if (own.base() == verified.base) own.end_verified();
+  }
+}
+
 void release_newest_batch(const partition_log& log) noexcept {
   if (auto* s = log_upkeep::state_of(log)) s->tail.newest.release();
 }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string_view>
 
+#include "facts.hpp"
 #include "jackdaw/base/bytes.hpp"
 #include "scenario.hpp"
 
@@ -23,6 +24,8 @@ class fault {
   virtual bool is_undone(world&) { return true; }
   // Reverts, in a copy of a node's log, exactly the bits that this fault has flipped there and that await their repair.
   virtual void revert_injected_bits(const sim_node&, mutable_bytes) const {}
+  // Until is_undone(), so never at the final check.
+  virtual bool has_removed_segments(const sim_node&, log_number) const { return false; }
 };
 
 // Every line has these, too: how often it strikes, and with which odds a run has it at all.
@@ -45,6 +48,7 @@ std::span<const fault_kind> network_faults();
 std::span<const fault_kind> infrastructure_faults();
 std::span<const fault_kind> quorum_faults();
 std::span<const fault_kind> disk_faults();
+std::span<const fault_kind> segment_faults();
 std::span<const fault_kind> metadata_disk_faults();
 std::span<const fault_kind> directory_faults();
 std::span<const fault_kind> lost_disk_faults();

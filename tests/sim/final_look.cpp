@@ -158,7 +158,7 @@ void look_at_transactions(world& w, sim_node& n, const led_log& l) {
   replica_transactions found{n.id().value(), l.number};
   const auto open = resolve_transactions(l, bytes_on(w, n, l), found);
   w.facts().add(found);
-  if (open.empty() || log.log_end_offset() < l.end) return;
+  if (open.empty() || log.log_end_offset() < l.end || w.has_removed_segments(l.leader, l.number)) return;
   replica_transactions at_leader;
   const auto open_at_leader = resolve_transactions(l, bytes_on(w, l.leader, l), at_leader);
   for (const auto& [producer, records] : open) {
@@ -171,7 +171,7 @@ void look_at_transactions(world& w, sim_node& n, const led_log& l) {
 
 void look_at_replica(world& w, sim_node& n, const led_log& l) {
   // After a power cut there is more on the disk than what counts, until it is checked.
-  if (n.find_log(l.topic, partition_id{l.partition}) == nullptr) return;
+  if (n.find_log(l.topic, partition_id{l.partition}) == nullptr || w.has_removed_segments(n, l.number)) return;
   log_read found{n.id().value(), l.number, {}};
   for_each_record(w, l, whole_log_on(w, n, l),
                   [&](const auto&, offset at, std::uint64_t record) { found.records.emplace_back(at, record); });

@@ -185,8 +185,9 @@ class world {
   void struck(const std::string& name) { ++shared_.faults[name]; }
   void violated(std::string_view rule, const std::string& what);
   bool applies_here(const scenario_line& line) const;
-  // See fault::revert_injected_bits().
+  // See the same methods of `fault`.
   void revert_injected_bits(const sim_node& n, mutable_bytes log) const;
+  bool has_removed_segments(const sim_node& n, log_number log) const;
 
  private:
   void shut_down();

@@ -185,6 +185,10 @@ void world::revert_injected_bits(const sim_node& n, mutable_bytes log) const {
   for (const auto& t : troubles_) t.what->revert_injected_bits(n, log);
 }
 
+bool world::has_removed_segments(const sim_node& n, log_number log) const {
+  return std::ranges::any_of(troubles_, [&](const auto& t) { return t.what->has_removed_segments(n, log); });
+}
+
 void world::watch_leaders() {
   const raft::raft_node* newest = nullptr;
   broker_id leader;

@@ -33,6 +33,7 @@ struct corrupt_range {
   leader_epoch epoch_after{};
   bool is_framed = false;      // one batch with the right offsets and length, so readers can skip it
   bool is_unreadable = false;  // the disk returned an error for a part of it
+  bool lacks_aborts = false;   // a gap at the end, which may have been whole segments with their .txnindex
 };
 
 struct segment_damage {
@@ -42,7 +43,8 @@ struct segment_damage {
   bool has_transactions = false;  // a range may have held transactional records or a marker
   std::vector<corrupt_range> ranges{};
   std::vector<offset_range> discarded{};  // by an earlier range_copy::discard()
-  // The base of the first segment from this one on whose .txnindex is corrupt. This one's readers need them all.
+  // The base of the first segment from this one on whose .txnindex is corrupt, or of a later one that precedes a
+  // missing segment. This one's readers need them all.
   offset corrupt_txn_index = no_offset;
   // The right leader epochs of otherwise intact batches, by base offset. They are still served, and need no copy.
   std::map<offset, leader_epoch> epoch_corrections{};

@@ -94,15 +94,8 @@ class partition_log {
   offset log_start_offset() const noexcept { return log_start_; }
   offset log_end_offset() const noexcept { return log_end_; }
   offset recovery_point() const noexcept { return recovery_point_; }
-  // The first offset that this log can read. Earlier records are in tiered storage, unless has_lost_start().
+  // The first offset that this log can read. Earlier records are in tiered storage, or lost (lost_start.hpp).
   offset local_log_start_offset() const noexcept { return std::max(log_start_, remote_until_); }
-  // The first segments were missing when the log was opened. The log start offset has not followed, because the other
-  // replicas would then delete their copies. Lasts until that offset reaches the first segment, or the log is emptied.
-  bool has_lost_start() const noexcept {
-    return was_start_missing_ && remote_until_ > log_start_ && !config_->remote_storage_enable;
-  }
-  // The first offset that this log should be able to read.
-  offset required_start_offset() const noexcept { return has_lost_start() ? log_start_ : local_log_start_offset(); }
   std::uint64_t size_bytes() const noexcept { return size_bytes_; }
   std::size_t segment_count() const noexcept;
   // Counts truncations: batches that were found before one may be gone.
@@ -286,10 +279,9 @@ class partition_log {
   offset recovery_point_;
   std::uint64_t size_bytes_ = 0;
   leader_epochs epochs_;
-  std::unique_ptr<state> state_;    // only once there is data
-  bool metadata_synced_ = true;     // partition.metadata; else the first flush syncs it, too
-  bool was_start_missing_ = false;  // see has_lost_start()
-  bool away_ = false;               // a truncation_job has state and epochs
+  std::unique_ptr<state> state_;  // only once there is data
+  bool metadata_synced_ = true;   // partition.metadata; else the first flush syncs it, too
+  bool away_ = false;             // a truncation_job has state and epochs
   std::optional<error> failed_while_away_;
 };
 

@@ -49,7 +49,7 @@ class range_copy {
   verdict add(const source_batches& source);
   // No source has next(). The offsets up to the next accepted batch stay corrupt.
   void skip(std::int64_t offsets);
-  // Gives up the whole range. Only if !has_progress().
+  // Gives up the offsets that no source has: the whole range, unless has_progress().
   void discard();
 
   // ---- the result
@@ -58,13 +58,17 @@ class range_copy {
   bool is_complete() const noexcept { return is_done() && !is_skipping_ && holes_.empty(); }
   bool has_progress() const noexcept { return is_complete() || !batches_.empty(); }
   bool has_discarded() const noexcept { return has_discarded_; }
+  bool has_marker() const noexcept { return has_marker_; }
   // False if the source is compacted differently, and its batches could revive a deleted key or leave a transaction
   // without its marker in this log.
-  bool is_safe() const noexcept { return !is_doubtful_ || is_identical(); }
+  bool is_safe() const noexcept { return (!is_doubtful_ || is_identical()) && !hides_missing_aborts(); }
+  // Only a gap at the end of a segment shows that abort markers are missing, so such a range is copied in order.
+  bool hides_missing_aborts() const noexcept { return range_.lacks_aborts && !holes_.empty(); }
   // Whether the corrupt bytes leave the segment without being restored.
   bool needs_quarantine() const noexcept { return is_complete() && (has_discarded_ || !is_identical()); }
   // The batches that replace the bytes `corrupt`. Offsets without a copy get a batch with a correct header and a wrong
-  // CRC, which contains those bytes: readers can skip it, and it is still detected after a restart.
+  // CRC, which contains those bytes: readers can skip it, and it is still detected after a restart. The rest of a range
+  // that lacks its abort entries stays a gap.
   std::vector<std::byte> replacement(bytes_view corrupt, bool ends_segment) const;
 
  private:
@@ -89,6 +93,7 @@ class range_copy {
   bool is_skipping_ = false;  // a hole starts at covered_
   bool is_doubtful_ = false;
   bool has_discarded_ = false;
+  bool has_marker_ = false;
 };
 
 // Whether a segment with these ranges gains from a rewrite, and loses nothing. Bytes that are unreadable now may be the

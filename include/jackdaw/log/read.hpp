@@ -17,6 +17,8 @@
 
 namespace jackdaw::log {
 
+class partition_log;
+
 // Whole batches in one segment file. Empty (no file, size 0) when there is nothing below the upper bound, or when
 // the first batch is larger than allowed.
 struct read_slice {
@@ -71,17 +73,21 @@ struct read_outcome {
 class aborted_lookup {
  public:
   bool needs_disk() const noexcept {
-    return std::any_of(indexes_.begin(), indexes_.end(), [](const auto& i) { return i.known == nullptr; });
+    return std::any_of(indexes_.begin(), indexes_.end(), [](const auto& i) { return i.known == nullptr; }) ||
+           !unverified_.empty();
   }
   // The transactions with records in [from, upper_bound). errc::busy if the log was being truncated, or has lost its
   // oldest records since, and the reader's with them. errc::io, errc::corrupt. Check partition_log::is_current before
   // using it.
-  result<std::vector<aborted_transaction>> run(offset upper_bound) const;
+  result<std::vector<aborted_transaction>> run(offset upper_bound);
 
  private:
   friend class partition_log;
+  friend void note_verified(const partition_log& log, const aborted_lookup& lookup);
   aborted_lookup(disk& d, std::string directory, offset from)
       : disk_(&d), directory_(std::move(directory)), from_(from) {}
+
+  result<void> verify_before(offset end);
 
   disk* disk_;
   std::string directory_;
@@ -91,6 +97,14 @@ class aborted_lookup {
     std::shared_ptr<const std::vector<aborted_transaction>> known;  // null: it lies on the disk
   };
   std::vector<index> indexes_;
+  // Segments whose successors may be missing, together with their abort markers.
+  struct segment_extent {
+    offset base;
+    offset end;
+    std::uint64_t size_bytes;
+  };
+  std::vector<segment_extent> unverified_;
+  std::size_t verified_count_ = 0;              // of those, by run()
   std::vector<aborted_transaction> unwritten_;  // not in an index yet
   std::uint32_t compactions_ = 0;
   bool is_truncating_ = false;

@@ -13,6 +13,8 @@ result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset 
                                    offset upper_bound, bool min_one_batch);
 // `slice` is the result of a cold read of this log. Other readers of its bytes then need no verification.
 void note_verified(const partition_log& log, const read_slice& slice);
+// The same for the segment ends that the lookup has checked.
+void note_verified(const partition_log& log, const aborted_lookup& lookup);
 // Frees the copy of the newest batch, which readers share until this call.
 void release_newest_batch(const partition_log& log) noexcept;
 

@@ -156,6 +156,9 @@ struct health {
   std::vector<corrupt_records> corrupt;  // in offset order
   offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas
   std::optional<offset> corrupt_at;      // the log is to be truncated here: an in-sync replica has the rest intact
+  // The log end offset before that truncation, until the records are copied again. An earlier fetch can still put the
+  // replica into the ISR, so it reports a loss if it is elected meanwhile.
+  offset discarded_end{0};
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }
   // The first range that must not be served and ends after `from`.

@@ -92,6 +92,7 @@ void partition::release_end_entry() { host_.shard.storage().end_offsets().releas
 
 result<void> partition::store_end_offset(offset end) {
   if (is_placeholder_) return {};
+  end = std::max(end, health_.discarded_end);
   if (health_.unreported == replica::health::fault::lost_records) end = log_end_offsets::unreported_loss;
   return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
 }

@@ -134,6 +134,7 @@ struct backup_copy {
   result<void> run(tier::object_store& store) {
     where.backup_chain = input.plan.chain;
     const auto source = input.segment.locate();
+    if (!source && source.error().code == errc::corrupt) output.corrupt_at = input.segment.end() - 1;
     if (!source) return source.error();
     auto copied = output.run(store, where, *source);
     if (!copied) return copied.error();

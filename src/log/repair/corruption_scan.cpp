@@ -30,16 +30,21 @@ class segment_walk {
       if (auto done = open_ ? search() : step(); !done) return done.error();
     }
     if (position_ < damage.size_bytes) return false;
-    if (!open_ && has_lost_end()) open_ = {{next_, next_}, position_, 0, epoch_};
+    if (!open_ && has_lost_end()) {
+      open_ = {{next_, next_}, position_, 0, epoch_};
+      open_->lacks_aborts = indexes_->expects_no_gap;
+    }
     if (open_) close_range(damage.offsets.end);
     const auto corrupt = std::ranges::find_if(txn_indexes, [](const auto& one) { return one.second.is_corrupt(); });
     if (corrupt != txn_indexes.end()) damage.corrupt_txn_index = corrupt->first;
+    if (damage.corrupt_txn_index == no_offset && find_later_gap) damage.corrupt_txn_index = find_later_gap();
     return true;
   }
 
   segment_damage damage;
   std::vector<std::pair<offset, txn_index>> txn_indexes;                                       // to check at the end
   std::function<std::optional<leader_epoch>(const epoch_check::batch_epochs&)> correct_epoch;  // can be empty
+  std::function<offset()> find_later_gap;                                                      // the same
 
  private:
   // A header whose length and offsets are possible in this segment.
@@ -192,6 +197,19 @@ result<std::vector<corrupt_range>> walk_segment(const segment_view& v, std::uint
   return std::move(walk.damage.ranges);
 }
 
+namespace {
+
+offset first_with_lost_end(disk& d, const std::string& directory, const std::vector<segment>& segments) {
+  for (segment copy : segments) {
+    const auto view = copy.view(d, directory);
+    const auto verified = view ? verify_end(*view) : view.error();
+    if (!verified && verified.error().code == errc::corrupt) return copy.base();
+  }
+  return no_offset;
+}
+
+}  // namespace
+
 corruption_scan::corruption_scan(std::unique_ptr<segment_walk> prepared) noexcept : walk_(std::move(prepared)) {}
 corruption_scan::corruption_scan(corruption_scan&&) noexcept = default;
 corruption_scan& corruption_scan::operator=(corruption_scan&&) noexcept = default;
@@ -224,6 +242,12 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
     if (one.has_txn_index() && one.is_placed())
       walk->txn_indexes.emplace_back(one.base(), txn_index(d, log.directory(), one.base()));
   }
+  std::vector<segment> unverified;
+  std::ranges::copy_if(std::span(s->segments).subspan(index + 1), std::back_inserter(unverified),
+                       &segment::expects_no_gap);
+  walk->find_later_gap = [&d, directory = log.directory(), later = std::move(unverified)] {
+    return first_with_lost_end(d, directory, later);
+  };
   return corruption_scan(std::move(walk));
 }
 

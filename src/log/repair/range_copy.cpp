@@ -80,6 +80,7 @@ range_copy::verdict range_copy::take(const protocol::batch_view& batch, const so
   next_ = part.end;
   if (part.first == part.end) return verdict::accepted;
   has_discarded_ = has_discarded_ || is_discarded(batch);
+  has_marker_ = has_marker_ || batch.is_control();
   if (is_inside) {
     batches_.insert(batches_.end(), batch.bytes().begin(), batch.bytes().end());
   } else {
@@ -108,10 +109,15 @@ void range_copy::skip(std::int64_t offsets) {
 }
 
 void range_copy::discard() {
-  JD_ASSERT(!has_progress(), range_.offsets.first.value());
-  append_discarded(batches_, range_.offsets);
-  covered_ = next_ = range_.offsets.end;
-  holes_.clear();
+  if (is_skipping_ || !has_progress()) {
+    append_discarded(batches_, {covered_, range_.offsets.end});
+    covered_ = next_ = range_.offsets.end;
+  }
+  for (; !holes_.empty(); holes_.pop_back()) {
+    std::vector<std::byte> empty;
+    append_discarded(empty, holes_.back().offsets);
+    batches_.insert(batches_.begin() + static_cast<std::ptrdiff_t>(holes_.back().position), empty.begin(), empty.end());
+  }
   is_skipping_ = is_doubtful_ = false;
   has_discarded_ = true;
 }
@@ -139,6 +145,8 @@ void range_copy::append_discarded(std::vector<std::byte>& out, offset_range offs
 
 std::vector<std::byte> range_copy::replacement(bytes_view corrupt, bool ends_segment) const {
   if (!has_progress() && range_.is_framed) return {corrupt.begin(), corrupt.end()};
+  JD_ASSERT(!hides_missing_aborts(), range_.offsets.first.value());
+  if (range_.lacks_aborts && !is_complete()) return batches_;
   auto holes = holes_;
   if (is_skipping_ || !is_done()) holes.push_back({{covered_, range_.offsets.end}, batches_.size()});
   std::vector<std::byte> out;
@@ -158,7 +166,9 @@ std::vector<std::byte> range_copy::replacement(bytes_view corrupt, bool ends_seg
 
 bool should_rewrite(std::span<const range_copy> copies, bool is_suspect) noexcept {
   const auto is_at_risk = [](const range_copy& c) { return c.range().is_unreadable && !c.is_complete(); };
-  const auto gains = [](const range_copy& c) { return c.has_progress() || !c.range().is_framed; };
+  const auto gains = [](const range_copy& c) {
+    return c.has_progress() || !(c.range().is_framed || c.range().lacks_aborts);
+  };
   return std::ranges::none_of(copies, is_at_risk) && (is_suspect || std::ranges::any_of(copies, gains));
 }
 

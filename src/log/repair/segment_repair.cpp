@@ -32,6 +32,13 @@ struct segment_repair::rewrite {
   offset next = source.base();
   offset first_transactional{INT64_MAX};  // of the replacements
 
+  // Only the last range can.
+  bool lacks_aborts() const { return !copies.empty() && copies.back().range().lacks_aborts; }
+  // Missing segments can also follow a corrupt end.
+  bool adds_aborts() const {
+    return source.expects_no_gap() && !copies.empty() && copies.back().has_marker() &&
+           copies.back().range().offsets.end == end && !copies.back().range().is_framed;
+  }
   result<void> open(disk& d);
   result<void> copy_intact_batch(disk& d);
   result<void> replace_range(disk& d);
@@ -44,7 +51,7 @@ struct segment_repair::rewrite {
 result<void> segment_repair::rewrite::open(disk& d) {
   if (const auto free = d.free_bytes(directory); free && *free < source.size_bytes() + source.size_bytes() / 4)
     return fail(errc::no_space, "the disk has no space for a copy of the segment");
-  if (txn_index(d, directory, source.base()).is_corrupt(end)) expected = replacement_aborts;
+  if (adds_aborts() || txn_index(d, directory, source.base()).is_corrupt(end)) expected = replacement_aborts;
   if (auto loaded = expected ? expected->load(d) : result<void>(); !loaded) return loaded;
   auto opened = source.log_file(d, directory);
   if (!opened) return opened.error();
@@ -122,6 +129,13 @@ result<void> segment_repair::rewrite::finish(disk& d) {
   remaining.size_bytes = writer.size_bytes();
   if (auto finished = expected ? expected->finish(d) : result<void>(); !finished) return finished;
   const auto* replayed = expected && remaining.ranges.empty() ? expected->entries() : nullptr;
+  if (replayed == nullptr && lacks_aborts() && adds_aborts())
+    return fail(errc::unsupported, "the transaction index cannot be rebuilt");
+  if (lacks_aborts() && next < end) {
+    remaining.ranges.push_back(copies.back().range());
+    remaining.ranges.back().offsets.first = next;
+    remaining.ranges.back().position = writer.size_bytes();
+  }
   auto aborted = replayed != nullptr ? *replayed : txn_index(d, directory, source.base()).read();
   if (!aborted && aborted.error().code == errc::busy) return aborted.error();
   if (!aborted) return fail(errc::unsupported, "the transaction index is corrupt: " + aborted.error().detail);
@@ -170,6 +184,7 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
   rewrite& r = *rewrite_;
   segment made = r.writer.take();
   made.note_arrival(r.source.last_arrival());
+  if (r.lacks_aborts() && r.next < r.end) made.expect_no_gap();
   if (log.truncations() != r.truncations || log.directory() != r.directory ||
       !replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms)))
     return false;

@@ -163,6 +163,52 @@ TEST_P(lost_segments, consumers_do_not_skip_a_later_segment) {
   expect_start_under_each_leader(0);
 }
 
+// Without a removal checkpoint, a restarted leader makes its lagging followers copy a compacted log again.
+TEST_P(lost_segments, a_lagging_follower_keeps_the_last_copy_until_the_leader_has_it) {
+  ASSERT_NO_FATAL_FAILURE(fill({{"min.insync.replicas", "1"}, {"min.compaction.lag.ms", "86400000"}}));
+  decide([](auto& s) {
+    s.replicas = s.isr = broker_list{n1, n2};
+    ++s.leader_epoch;
+  });
+  kill(n2);
+  ASSERT_EQ(write_to_leader("e"), "4");
+  const auto expected = content_at(n1);
+  cluster.shut_down(n1);
+  client.forget(n1);
+  remove_segment(n1, 1);
+  cluster.start(n1);
+  submit([](const metadata::image&, random_source&) {
+    return std::vector<metadata::record>{
+        metadata::config_changed{metadata::config_resource::topic, "t", "cleanup.policy", "compact"}};
+  });
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1) && log_at(n1).config().cleanup_compact; }));
+  cluster.start(n2);
+  ASSERT_TRUE(cluster.run_until([this] { return at(n2) != nullptr && log_at(n2).log_end_offset() == offset{5}; }));
+  EXPECT_THAT(cluster.said(n2), Contains(StartsWith("Replica missed tombstones")));
+  for (const auto id : {n1, n2}) EXPECT_EQ(content_at(id), expected);
+}
+
+// The leader can add a follower to the ISR because of a fetch from before the truncation.
+TEST_P(lost_segments, a_replica_does_not_lead_before_it_has_copied_the_log_again) {
+  ASSERT_NO_FATAL_FAILURE(fill());
+  stop(n2);
+  remove_segment(n2, 0);
+  cluster.start(n2);
+  ASSERT_TRUE(cluster.run_until([this] { return at(n2) != nullptr && log_at(n2).log_end_offset() == offset{0}; }));
+  cluster.disk(n2).set_fault_hook([](disk_operation what, const std::string& path) {
+    return what == disk_operation::write && path == path_of(0, ".log") ? std::optional(errc::io) : std::nullopt;
+  });
+  decide([](auto& s) {
+    s.isr = broker_list{n1, n2, n3};
+    s.lost_replicas = {};
+    s.leader = n2;
+    ++s.leader_epoch;
+  });
+  cluster.run_for(seconds(1));
+  cluster.disk(n2).set_fault_hook({});
+  expect_start_under_each_leader(0);
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, lost_segments, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "jackdaw/log/corruption_scan.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/scrub.hpp"
 #include "log_fixture.hpp"
 
@@ -117,10 +118,6 @@ TEST_F(offset_checks, a_segment_that_is_missing_with_its_indexes_is_corrupt_in_a
   open(false, true, offset{8});
   EXPECT_THAT(offsets_from(3), ElementsAre(-1));
   EXPECT_THAT(scanned_ranges(), ElementsAre(offset_range{offset{3}, offset{6}}));
-  close();
-  config.cleanup_compact = true;
-  open(false, true, offset{8});
-  EXPECT_THAT(offsets_from(3), ElementsAre(6, 7));
 }
 
 TEST_F(offset_checks, an_unreadable_index_of_a_missing_segment_is_kept) {
@@ -146,7 +143,7 @@ TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only
     is_replicated = has_others;
     open();
     reconfigure();
-    EXPECT_EQ(log->has_lost_start(), has_others);
+    EXPECT_EQ(has_lost_start(*log), has_others);
     EXPECT_EQ(log->log_start_offset(), offset{has_others ? 0 : 3});
     EXPECT_THAT(offsets_from(3), ElementsAre(3));
   }

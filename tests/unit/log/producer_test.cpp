@@ -322,7 +322,7 @@ TEST_F(producer_test, who_reads_behind_the_last_abort_needs_no_disk_to_know_it) 
 TEST_F(producer_test, an_index_that_is_deleted_meanwhile_is_no_index_without_entries) {
   ASSERT_TRUE(send(0, 2, 0, true).ok());
   ASSERT_TRUE(end(false).ok());
-  const auto aborted = log->find_aborted(offset{0});
+  auto aborted = log->find_aborted(offset{0});
   ASSERT_TRUE(disk.remove(dir + "/00000000000000000000.txncrc") && disk.remove(dir + "/00000000000000000000.txnindex"));
   EXPECT_EQ(aborted.run(offset{3}).error().code, errc::busy);
 }
@@ -349,7 +349,7 @@ TEST_F(producer_test, an_abort_that_the_index_cannot_take_is_told_all_the_same) 
     return std::nullopt;
   });
   ASSERT_TRUE(end(false).ok());
-  const auto aborted = log->find_aborted(offset{0});
+  auto aborted = log->find_aborted(offset{0});
   EXPECT_FALSE(aborted.needs_disk());
   EXPECT_EQ(aborted.run(offset{2})->size(), 1u);
   flush();

@@ -116,7 +116,7 @@ void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
     const std::size_t at = item.answer_at;
     JD_ASSERT(at < items_.size() && items_[at].target.partition == item.target.partition, at, items_.size());
     item.target.max_bytes = items_[at].target.max_bytes;
-    if (item.error == protocol::error_code::offset_out_of_range && !is_replica()) adjust_out_of_range(item);
+    if (item.error == protocol::error_code::offset_out_of_range && is_consumer()) adjust_out_of_range(item);
     note(item);
     items_[at] = std::move(item);
   }
@@ -131,7 +131,7 @@ void fetch_operation::adjust_out_of_range(read_item& item) const {
     if (may_be_stale) item.error = protocol::error_code::not_leader_or_follower;
     redirect_to_leader(r_->home(), item, !request_.rack_id.empty());
   }
-  if (is_consumer()) item.log_start_offset = no_offset;  // as in Kafka; a repair needs it
+  item.log_start_offset = no_offset;  // as in Kafka
 }
 
 void fetch_operation::end_reads() {

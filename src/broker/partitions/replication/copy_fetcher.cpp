@@ -4,6 +4,7 @@
 
 #include "context/calls.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/removal_mark.hpp"
 #include "partitions/partition.hpp"
@@ -92,8 +93,8 @@ task<copy_fetcher::response> copy_fetcher::read_replica(const log_lease* lease, 
   const bool is_tiered = entry.error_code == error_code::offset_moved_to_tiered_storage;
   response out;
   out.is_corrupt = entry.error_code == error_code::corrupt_message;
-  out.is_conclusive = is_tiered || out.is_corrupt || entry.error_code == error_code::none ||
-                      entry.error_code == error_code::offset_out_of_range;
+  out.is_out_of_range = entry.error_code == error_code::offset_out_of_range;
+  out.is_conclusive = is_tiered || out.is_corrupt || out.is_out_of_range || entry.error_code == error_code::none;
   // The source drops a read that has become outdated.
   const bool is_empty = !entry.records || entry.records->bytes().empty();
   if (entry.error_code == error_code::none && is_empty && from < entry.high_watermark) out.is_conclusive = false;
@@ -209,7 +210,7 @@ task<earlier_records> copy_fetcher::find_earlier_records(const log_lease* lease)
       read = co_await read_replica(lease, replica, read.local_start);
     if (!lease->is_uncut()) break;
     // Release 0.3.0 does not return its log start offset with OFFSET_OUT_OF_RANGE.
-    if (!read.is_conclusive || (!read.is_corrupt && read.log_start == no_offset)) {
+    if (!read.is_conclusive || (read.is_out_of_range && read.log_start == no_offset)) {
       out.undecided = name_of_source(replica);
       continue;
     }
@@ -217,18 +218,25 @@ task<earlier_records> copy_fetcher::find_earlier_records(const log_lease* lease)
     // A batch that is corrupt there may still be repaired.
     const auto first = protocol::batch_iterator(read.records).next();
     const offset start = first && *first ? (*first)->base_offset() : read.resumes_at.value_or(lost.first);
-    if (read.is_corrupt || start < lost.end) out.holders.push_back(replica);
+    if (!read.is_corrupt && start >= lost.end) continue;
+    read = co_await read_replica(lease, replica, lost.end);
+    if (!lease->is_uncut()) break;
+    if (read.is_conclusive && read.is_out_of_range) {
+      out.lagging = name_of_source(replica);
+    } else {
+      out.holders.push_back(replica);
+    }
   }
   co_return out;
 }
 
-// The end of the response's intact batches. Without compaction, a gap ends them unless this log has it too.
-task<offset> copy_fetcher::verified_end(const log_lease* lease, const response* read, offset from) {
+// The end of the response's intact batches. Without `allows_gaps`, a gap ends them unless this log has it too.
+task<offset> copy_fetcher::verified_end(const log_lease* lease, const response* read, offset from, bool allows_gaps) {
   from = std::max(from, read->local_start);
   protocol::batch_iterator batches(read->records);
   for (auto b = batches.next(); b && *b && protocol::validate(**b) && (*b)->next_offset() > from; b = batches.next()) {
     const log::offset_range gap{from, (*b)->base_offset()};
-    if (gap.first < gap.end && !(*lease)->log().config().cleanup_compact) {
+    if (gap.first < gap.end && !allows_gaps) {
       const bool would_lose = co_await may_have_records(shard_, &**lease, gap);
       if (would_lose || !lease->is_uncut()) break;
     }
@@ -237,23 +245,31 @@ task<offset> copy_fetcher::verified_end(const log_lease* lease, const response* 
   co_return from;
 }
 
+// After a crash, the high watermark can be below committed records, so the rest of the replica's log must be intact
+// too.
+task<bool> copy_fetcher::is_intact(const log_lease* lease, broker_id replica, offset from, bool allows_gaps) {
+  const offset committed = (*lease)->high_watermark();
+  const offset end = (*lease)->log().log_end_offset();
+  const offset lost_end = log::has_lost_start((*lease)->log()) ? (*lease)->log().local_log_start_offset() : offset{0};
+  while (from < end) {
+    const auto read = co_await read_replica(lease, replica, from);
+    // To replace lost first segments, the replica must have earlier records, and none of its own to replace.
+    if (!lease->is_uncut() || (from < lost_end && (read.local_start >= lost_end || read.local_start > read.log_start)))
+      co_return false;
+    const offset next = co_await verified_end(lease, &read, from, allows_gaps);
+    if (!lease->is_uncut()) co_return false;
+    const bool is_at_end = read.is_conclusive && read.resumes_at == never && from >= committed;
+    if (next == from) co_return is_at_end;
+    from = next;
+  }
+  co_return true;
+}
+
 task<bool> copy_fetcher::has_intact_replica(const log_lease* lease, offset from) {
-  const offset end = (*lease)->high_watermark();
   const auto replicas = other_replicas(**lease, true);
   for (const auto replica : replicas) {
-    offset next = from;
-    for (offset before = no_offset; next < end && next != before;) {
-      const auto read = co_await read_replica(lease, replica, next);
-      before = next;
-      // To replace lost first segments, the replica must have earlier records, and none of its own to replace.
-      const offset own_start = lease->is_uncut() ? (*lease)->log().local_log_start_offset() : next;
-      if (next < own_start && (*lease)->log().has_lost_start() &&
-          (read.local_start >= own_start || read.local_start > read.log_start))
-        break;
-      if (lease->is_uncut()) next = co_await verified_end(lease, &read, next);
-      if (!lease->is_uncut()) co_return false;
-    }
-    if (next >= end) co_return true;
+    const bool has_all = co_await is_intact(lease, replica, from, (*lease)->log().config().cleanup_compact);
+    if (has_all || !lease->is_uncut()) co_return has_all;
   }
   co_return false;
 }

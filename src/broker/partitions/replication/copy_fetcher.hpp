@@ -24,11 +24,12 @@ struct fetched_copy {
   std::string undecided{};  // a source that may have a copy, but did not respond or has not committed it
 };
 
-// What the other replicas have below the first segment of a log with has_lost_start().
+// What the other replicas have below the first segment of a log that has lost its start.
 struct earlier_records {
-  std::vector<broker_id> holders{};
-  offset deleted_before{0};  // the highest log start offset among them
-  std::string undecided{};   // a replica that did not respond
+  std::vector<broker_id> holders{};  // they have some of the records, and can catch up
+  std::string lagging{};             // a replica with some of them, whose log ends before the first segment
+  offset deleted_before{0};          // the highest log start offset among them
+  std::string undecided{};           // a replica that did not respond
 };
 
 class copy_fetcher {
@@ -44,6 +45,8 @@ class copy_fetcher {
   // Whether one other in-sync replica has every committed batch from `from` on intact. Several together do not count:
   // two corrupt replicas could then each rely on the other.
   task<bool> has_intact_replica(const log_lease* lease, offset from);
+  // The same for one replica. With `allows_gaps`, it may lack records that this log has.
+  task<bool> is_intact(const log_lease* lease, broker_id replica, offset from, bool allows_gaps);
 
  private:
   struct response {
@@ -56,6 +59,7 @@ class copy_fetcher {
     std::optional<offset> resumes_at{};  // without records: the source has no batch before this offset
     std::string error{};                 // why it is not conclusive, if that is known
     bool is_corrupt = false;
+    bool is_out_of_range = false;
   };
 
   task<response> read_replica(const log_lease* lease, broker_id replica, offset from);
@@ -63,7 +67,7 @@ class copy_fetcher {
   task<response> read_bucket(const log_lease* lease, offset from);
   task<fetched_copy> fetch_from(const log_lease* lease, log::corrupt_range range, std::vector<broker_id> sources,
                                 std::int64_t stride);
-  task<offset> verified_end(const log_lease* lease, const response* read, offset from);
+  task<offset> verified_end(const log_lease* lease, const response* read, offset from, bool allows_gaps);
   task<> advance(const log_lease* lease, std::vector<broker_id>* sources, std::int64_t stride, fetched_copy* out);
 
   shard_context& shard_;

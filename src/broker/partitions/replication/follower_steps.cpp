@@ -4,8 +4,12 @@
 
 #include <algorithm>
 
+#include "context/waits.hpp"
+#include "copy_fetcher.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "unverified_batch.hpp"
@@ -37,7 +41,7 @@ replica::follower_log follower_steps::log_of(const partition& p) {
 void follower_steps::begin(partition& p, broker_id leader) {
   p.start_following(leader, ++last_role_);
   auto& corrupt_at = p.health().corrupt_at;
-  if (corrupt_at && (*corrupt_at < p.log().required_start_offset() || *corrupt_at >= p.log().log_end_offset()))
+  if (corrupt_at && (*corrupt_at < log::required_start_offset(p.log()) || *corrupt_at >= p.log().log_end_offset()))
     corrupt_at.reset();
   if (corrupt_at) p.as_following()->core.damaged_from(*corrupt_at);
   resume_steps(p);
@@ -241,6 +245,16 @@ void roll_after_gap(const shard_context& shard, partition& p, bytes_view records
   p.maintain([&](log::partition_log& log) { static_cast<void>(log.roll(shard.now.wall)); });
 }
 
+// The leader's log can be shorter, if the discarded records were not all committed.
+void note_copied_again(partition& p, const replica::fetch_result& result) {
+  offset& discarded_end = p.health().discarded_end;
+  if (discarded_end == offset{0} || result.what != fetch_outcome::records) return;
+  const offset end = p.log().log_end_offset();
+  if (end < discarded_end && (result.records_end != no_offset || end < result.high_watermark)) return;
+  discarded_end = offset{0};
+  p.store_end_offset();
+}
+
 void report_invalid_records(const shard_context& shard, const partition& p) {
   shard.log(log_level::error,
             fmt::format(
@@ -340,6 +354,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
       f->continued_fetch = fetched.fetch_id;
   }
   note_progress(*p, *f);
+  note_copied_again(*p, result);
   resume_steps(*p);
 }
 
@@ -383,6 +398,8 @@ void follower_steps::note_progress(partition& p, following& f) {
 
 namespace {
 
+constexpr int attempts_before_warning = 7;
+
 log_truncation truncation_for(const partition& p, const replica::follower_step& step) {
   const bool restarts = step.what != step_kind::cut;
   const auto* reason = p.health().corrupt_at ? "corrupt batch"
@@ -395,7 +412,32 @@ log_truncation truncation_for(const partition& p, const replica::follower_step& 
 
 }  // namespace
 
+// This log may have the last copy of records that the leader has lost. Reading them makes the leader repair them.
+task<> follower_steps::wait_for_intact_leader(partition_key key, std::uint64_t role, offset from) {
+  copy_fetcher fetcher(shard_, sources_);
+  backoff retries(std::chrono::milliseconds(100), std::chrono::minutes(1));
+  for (int attempt = 1; role_numbered(key, role) != nullptr && !is_closed_; ++attempt) {
+    const auto leader = role_numbered(key, role)->leader;
+    const log_lease lease(*table_.find(key), operation::read);
+    const bool is_intact = co_await fetcher.is_intact(&lease, leader, from, true);
+    if (is_intact || !lease) co_return;
+    if (attempt == attempts_before_warning) {
+      shard_.log(log_level::error,
+                 fmt::format("Replica cannot copy the log again (partition={} leader={}): it keeps its records until "
+                             "the leader can serve all of them. Run: jackdaw cluster explain",
+                             log::directory_name(lease->name()), leader.value()));
+    }
+    co_await pause(shard_, retries.next());
+  }
+}
+
 task<> follower_steps::truncate(partition_key key, std::uint64_t role, replica::follower_step step) {
+  // With `corrupt_at`, the repair has already found an intact replica.
+  if (const auto& p = *table_.find(key); step.what == step_kind::restart && !p.health().corrupt_at &&
+                                         p.log().size_bytes() != 0 && step.at < p.log().log_end_offset()) {
+    co_await wait_for_intact_leader(key, role, step.at);
+    if (role_numbered(key, role) == nullptr) co_return;
+  }
   const auto generation = shard_.image->remote_generation_of(key.topic_id);
   const bool is_remote = step.what == step_kind::restart_remote;
   std::optional<log_truncation> wanted;
@@ -414,6 +456,7 @@ task<> follower_steps::truncate(partition_key key, std::uint64_t role, replica::
     co_return resume_steps(p);
   }
   if (!wanted) wanted = truncation_for(p, step);
+  if (p.health().corrupt_at) p.health().discarded_end = std::max(p.health().discarded_end, p.log().log_end_offset());
   f->core.log_start_moved(p.log().log_start_offset());
   const auto outcome = co_await partition::truncate(std::move(lease), std::move(*wanted));
   if (auto* still = role_numbered(key, role)) on_truncated(*table_.find(key), *still, outcome);

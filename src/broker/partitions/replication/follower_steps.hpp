@@ -63,6 +63,7 @@ class follower_steps {
   void append(partition& p, following& f, mutable_bytes records);
   void resume_at(partition& p, following& f, time_point until);
   following* role_numbered(const partition_key& key, std::uint64_t number) const;
+  task<> wait_for_intact_leader(partition_key key, std::uint64_t role, offset from);
   task<> truncate(partition_key key, std::uint64_t role, replica::follower_step step);
   void on_truncated(partition& p, following& f, const result<void>& outcome);
   void note_progress(partition& p, following& f);

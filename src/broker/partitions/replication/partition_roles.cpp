@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/log/lost_start.hpp"
 
 namespace jackdaw::broker {
 
@@ -97,7 +98,8 @@ task<> partition_roles::prepare(partition_key key) {
 // The state names this broker leader, perhaps as before.
 void partition_roles::lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (p.health().has_unreported_fault()) return;
-  if (is_outlived(shard_, p, state) && lost_.lost_records(p)) return;
+  const bool is_incomplete = p.log().log_end_offset() < std::exchange(p.health().discarded_end, offset{0});
+  if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
   if (l == nullptr || p.epoch() != state.leader_epoch) {
     steps_.end(p);
@@ -279,7 +281,7 @@ bool partition_roles::resign_as_corrupt(partition& p) {
 
 void partition_roles::replace_damaged(partition& p) {
   if (!p.health().corrupt_at || p.health().has_unreported_fault()) return;
-  if (*p.health().corrupt_at < p.log().required_start_offset())
+  if (*p.health().corrupt_at < log::required_start_offset(p.log()))
     return p.health().corrupt_at.reset();  // the segment was deleted
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   const auto* f = p.as_following();

@@ -6,6 +6,7 @@
 
 #include "context/waits.hpp"
 #include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "jackdaw/log/verified_read.hpp"
 #include "partitions/replication/stale_replicas.hpp"
@@ -188,7 +189,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset from = local_read_offset(p, item);
   const offset bound = bound_of(p, job);
-  if (item.target.fetch_offset < from && p.log().has_lost_start()) {
+  if (item.target.fetch_offset < from && log::has_lost_start(p.log())) {
     p.report_corrupt(item.target.fetch_offset);
     item.error = error_until_repaired(shard_, p);
     return std::nullopt;
@@ -262,8 +263,9 @@ void partition_reads::name_aborted(partition& p, read_item& item, result<std::ve
   item.records = {};  // or the client would take aborted records for committed ones
   item.available_bytes = 0;
   if (found.error().code == errc::corrupt) {
-    // The repair needs no other replica, so the client can always retry.
-    p.report_corrupt(local_read_offset(p, item));
+    // A known range may be the cause. Otherwise, the repair needs no other replica, so the client can always retry.
+    const offset from = local_read_offset(p, item);
+    if (!p.health().next_corrupt(from)) p.report_corrupt(from);
     item.error = error_code::kafka_storage_error;
   } else if (found.error().code != errc::busy) {
     refuse(p, item, found.error());
@@ -320,6 +322,7 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     if (item.records.size == 0 || !read.read.aborted) return true;
     const bool is_compacted = !p->log().is_current(*read.read.aborted);
     if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted during the read");
+    log::note_verified(p->log(), *read.read.aborted);
     name_aborted(*p, item, std::move(read.aborted));
     return !is_compacted;
   }
@@ -433,6 +436,7 @@ task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
     const bool is_corrupt = !found && found.error().code == errc::corrupt && p->log().truncations() == truncations;
     if (is_corrupt && !p->health().next_corrupt(lookup.failed_at())) p->report_corrupt(lookup.failed_at());
     if (!found || p->log().local_log_start_offset() == p->log().log_start_offset()) co_return found;
+    if (log::has_lost_start(p->log())) co_return fail(errc::unreachable, "the first segments are missing");
     // The lookup skips segments that local retention deletes meanwhile.
     if (p->log().local_log_start_offset() != local_start) continue;
     if (sources_.remote == nullptr) co_return fail(errc::unreachable, "this broker has no remote store");

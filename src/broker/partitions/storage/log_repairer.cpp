@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 
 namespace jackdaw::broker {
@@ -82,18 +83,23 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
                                           log::directory_name(p.name()), at.value(), to_string(why)));
 }
 
+std::string advice_for_lost_start(offset end) {
+  return fmt::format(
+      "To give up these offsets on all replicas, run kafka-delete-records with offset {}. For a compacted topic or a "
+      "mirror, reassign the partition without the replicas that may have them",
+      end.value());
+}
+
 void report_lost_start(const shard_context& shard, const partition& p, log::offset_range lost,
                        const earlier_records& found) {
-  const auto step =
-      found.holders.empty()
-          ? fmt::format("waiting for {}, which may have the records", found.undecided)
-          : fmt::format("broker {} has records of them. Copying the log again when that replica is in sync",
-                        found.holders.front().value());
+  std::string step = "waiting for " + found.undecided + ", which may have the records";
+  if (!found.lagging.empty()) step = found.lagging + " has some of the records, but cannot catch up; export them there";
+  if (!found.holders.empty())
+    step = fmt::format("copying the log again when broker {} is in sync", found.holders.front().value());
   shard.log(log_level::error,
-            fmt::format("Log segments are missing (partition={} first_offset={} last_offset={} path={}): {}. To delete "
-                        "them on all replicas instead, run kafka-delete-records with offset {}",
+            fmt::format("Log segments are missing (partition={} first_offset={} last_offset={} path={}): {}. {}",
                         log::directory_name(p.name()), lost.first.value(), lost.end.value() - 1, p.log().directory(),
-                        step, lost.end.value()));
+                        step, advice_for_lost_start(lost.end)));
 }
 
 void report_unreplaced_start(const shard_context& shard, const partition& p, log::offset_range lost) {
@@ -178,7 +184,7 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
 void log_repairer::publish(partition& p, const damaged_log& state) {
   const auto before = std::exchange(p.health().corrupt, {});
   const auto add = [&](log::offset_range offsets) {
-    if (offsets.end <= std::max(offsets.first, p.log().required_start_offset())) return;
+    if (offsets.end <= std::max(offsets.first, log::required_start_offset(p.log()))) return;
     const auto known = std::ranges::find_if(
         before, [offsets](const auto& other) { return other.first < offsets.end && offsets.first < other.end; });
     const bool is_new = known == before.end();
@@ -187,7 +193,8 @@ void log_repairer::publish(partition& p, const damaged_log& state) {
     table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
     shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
   };
-  if (state.is_start_reported) add({p.log().required_start_offset(), p.log().local_log_start_offset()});
+  if (state.lost_start != copy_state::unknown)
+    add({log::required_start_offset(p.log()), p.log().local_log_start_offset()});
   for (const auto& [base, segment] : state.segments) {
     for (const auto& range : segment.damage.ranges) add(range.offsets);
   }
@@ -205,10 +212,10 @@ task<> log_repairer::run(partition_key key) {
     const offset diverged_at = p->health().diverged_at;
     if (state.to_scan.empty()) publish(*p, state);
     const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
-    const bool has_records = state.to_scan.empty() && state.segments.empty() && !p->log().has_lost_start();
+    const bool has_records = state.to_scan.empty() && state.segments.empty() && !log::has_lost_start(p->log());
     if (has_records && diverged_at == no_offset && has_producers) break;
     const log_lease lease(*p, operation::read);
-    if (rewriter_.may_continue(lease) && p->log().has_lost_start()) co_await replace_lost_start(&lease);
+    if (rewriter_.may_continue(lease) && log::has_lost_start(p->log())) co_await replace_lost_start(&lease);
     if (rewriter_.may_continue(lease)) co_await scan_reported(&lease);
     const auto segments = state.segments;
     for (const auto& entry : segments) {
@@ -319,20 +326,22 @@ task<> log_repairer::rebuild_producers(const log_lease* lease) {
 // put them back.
 task<> log_repairer::replace_lost_start(const log_lease* lease) {
   const auto found = co_await fetcher_.find_earlier_records(lease);
-  if (!rewriter_.may_continue(*lease) || !(*lease)->log().has_lost_start()) co_return;
+  if (!rewriter_.may_continue(*lease) || !log::has_lost_start((*lease)->log())) co_return;
   auto& p = **lease;
   auto& state = state_of(p);
   const log::offset_range lost{p.log().log_start_offset(), p.log().local_log_start_offset()};
-  if (found.holders.empty() && (found.undecided.empty() || found.deleted_before >= lost.end)) {
+  const bool has_copy = !found.holders.empty() || !found.lagging.empty();
+  if (!has_copy && (found.undecided.empty() || found.deleted_before >= lost.end)) {
     const auto advanced = p.set_log_start(lost.end, start_reason::deletion);
     if (advanced && found.deleted_before < lost.end) report_unreplaced_start(shard_, p, lost);
     co_return;
   }
-  const bool is_due = !found.holders.empty() || ++state.start_searches > attempts_for_unavailable_source;
-  if (is_due && !std::exchange(state.is_start_reported, true)) {
-    report_lost_start(shard_, p, lost, found);
-    publish(p, state);
-  }
+  // Not reported at once, because a crash can leave the log start offset behind a deletion.
+  if (!has_copy && ++state.start_searches <= attempts_for_unavailable_source) co_return;
+  const auto now = found.holders.empty() ? copy_state::missing : copy_state::found;
+  if (std::exchange(state.lost_start, now) != now) report_lost_start(shard_, p, lost, found);
+  publish(p, state);
+  set_copy_state(p, {lost}, now);
   const auto in_sync = fetcher_.other_replicas(p, true);
   if (std::ranges::find_first_of(in_sync, found.holders) == in_sync.end()) co_return;
   resign(p);
@@ -369,11 +378,11 @@ void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool c
 task<bool> log_repairer::fetch_again(const log_lease* lease, offset from) {
   if ((*lease)->health().corrupt_at) co_return true;
   if (!state_of(**lease).verifications.try_attempt(shard_.now.steady)) co_return false;
-  const auto start = (*lease)->log().required_start_offset();
+  const auto start = log::required_start_offset((*lease)->log());
   const offset verified_from = (*lease)->log().config().cleanup_compact ? start : std::max(from, start);
   const bool is_safe = co_await fetcher_.has_intact_replica(lease, verified_from);
   if (!is_safe || !rewriter_.may_continue(*lease)) co_return false;
-  roles_.fetch_again(**lease, std::max(from, (*lease)->log().required_start_offset()));
+  roles_.fetch_again(**lease, std::max(from, log::required_start_offset((*lease)->log())));
   co_return true;
 }
 
@@ -386,6 +395,10 @@ task<result<void>> log_repairer::discard(partition* p, discard_request request) 
       fmt::format("offsets {} to {} are not a corrupt range on broker {}; jackdaw cluster explain lists the ranges",
                   offsets.first.value(), offsets.end.value() - 1, shard_.node_id().value()));
   const offset at = std::max(offsets.first, p->log().local_log_start_offset());
+  if (at > offsets.first && log::has_lost_start(p->log())) {
+    co_return fail(errc::invalid_argument, "these segments are missing, and another replica may have their records. " +
+                                               advice_for_lost_start(at));
+  }
   if (at >= offsets.end || offsets.end > p->log().log_end_offset()) co_return not_corrupt;
   const log_lease lease(*p, operation::read);
   const auto damage = co_await rewriter_.scan(&lease, at);
@@ -420,7 +433,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
     if (!rewriter_.may_continue(*lease)) co_return fail(errc::busy, "the log was truncated or closed");
     if (!is_requested && !(one.copy.is_complete() && one.copy.is_safe()))
       co_return other_range_at_risk(range.offsets, request->offsets);
-    if (!one.copy.has_progress()) {
+    if (!one.copy.has_progress() || one.copy.hides_missing_aborts()) {
       if (auto allowed = check_discard(one, *damage, *request); !allowed) co_return allowed;
       one.copy.discard();
     }

@@ -71,7 +71,7 @@ class log_repairer {
     std::map<offset, damaged_segment> segments;
     time_point may_resign_at{};
     int start_searches = 0;
-    bool is_start_reported = false;  // not at once: a crash can leave the log start offset behind a deletion
+    replica::corrupt_records::copy_state lost_start{};                         // as last reported
     backoff verifications{std::chrono::seconds(1), std::chrono::minutes(10)};  // each can read a replica's whole log
   };
 

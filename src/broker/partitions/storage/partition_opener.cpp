@@ -11,6 +11,7 @@
 #include "discarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/jobs.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "partitions/replication/stale_replicas.hpp"
 #include "partitions/replication/unverified_batch.hpp"
@@ -282,6 +283,11 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
       log::directory_name(name));
 }
 
+void start_repairs(partition& p, const log::recovery_report& report) {
+  for (const offset at : report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
+  if (log::has_lost_start(p.log())) p.report_corrupt(p.log().log_start_offset());
+}
+
 }  // namespace
 
 open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
@@ -307,7 +313,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(o.name));
   auto& opened = **o.log;
   opened.set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
-  const offset start = opened.has_lost_start() ? opened.local_log_start_offset() : opened.log_start_offset();
+  const offset start = log::has_lost_start(opened) ? opened.local_log_start_offset() : opened.log_start_offset();
   const offset missing_before = start > std::max(o.how.log_start_offset, o.uncertain_log_start) ? start : offset{0};
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
@@ -315,6 +321,8 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
+  // The next start could take these segments for lost ones.
+  if (missing_before != offset{0} && o.how.is_replicated) host_.on_offsets_changed(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p, o.stored_end);
@@ -325,8 +333,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   p.readers().cursors = table_.take_unopened_cursors(key);
   if (p.role() < replica::role::following || p.log().log_end_offset() > offset{0}) progress_.cursors().wake(p);
   if (p.log().needs_repair()) flushes_.recover(key);
-  for (const offset at : o.report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
-  if (p.log().has_lost_start()) p.report_corrupt(p.log().log_start_offset());
+  start_repairs(p, o.report);
   return &p;
 }
 

@@ -1,0 +1,207 @@
+// A replicated log has lost a segment with all its files. No work may take the gap for deleted or compacted records.
+
+#include "jackdaw/log/lost_start.hpp"
+#include "jackdaw/log/partition_survey.hpp"
+#include "jackdaw/log/pinned_segment.hpp"
+#include "jackdaw/log/segment_repair.hpp"
+#include "jackdaw/log/verified_read.hpp"
+#include "tiered_fixture.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+// Segments of two offsets each. The one at 4 has the abort marker of offset 0, and the one at 10 is active.
+class missing_segment : public tiered_fixture {
+ protected:
+  missing_segment() {
+    is_replicated = true;
+    config.remote_storage_enable = false;
+    reconfigure();
+    write({{"aborted", "v"}}, from_producer(7, 0, 0, true));
+    for (std::int64_t at = 1; at <= 10; ++at) {
+      if (at % 2 == 0) roll();
+      if (at == 4) end_transaction(7, false);
+      if (at != 4) EXPECT_TRUE(append(batch_of({{std::to_string(at), "v"}}, {}, 1000 * at)).ok());
+    }
+    flush();
+  }
+  void restart_without(std::int64_t base) {
+    const offset start = log->log_start_offset();
+    const offset end = log->log_end_offset();
+    close();
+    for (const auto* suffix : {".log", ".index", ".timeindex", ".txnindex", ".txncrc", ".snapshot"})
+      static_cast<void>(disk.remove(segment_path(dir, offset{base}, suffix)));
+    open(false, true, end, start);
+    log->high_watermark_moved(end);
+  }
+  segment_damage scan(std::int64_t at) {
+    auto job = corruption_scan::prepare(*log, disk, offset{at}).value();
+    EXPECT_TRUE(job.run(UINT64_MAX).value());
+    return job.damage();
+  }
+  void repair(std::int64_t at, const auto& fill) {
+    const auto damage = scan(at);
+    range_copy copy(damage.ranges.at(0), history_of(*log));
+    fill(copy);
+    ASSERT_TRUE(copy.is_safe());
+    segment_repair job(*log, damage, {copy});
+    ASSERT_TRUE(job.run(disk, UINT64_MAX).value() && job.put_into(*log, now) && place_segment());
+  }
+  std::vector<std::byte> segment_bytes(std::int64_t base) {
+    return disk.content(segment_path(dir, offset{base}, ".log"));
+  }
+  static std::size_t first_batch_size(bytes_view batches) {
+    return (*protocol::batch_iterator(batches).next())->size_bytes();
+  }
+  result<std::vector<aborted_transaction>> aborts_at_start() { return log->find_aborted(offset{0}).run(offset{2}); }
+  static bool is_corrupt(const auto& outcome) { return !outcome && outcome.error().code == errc::corrupt; }
+};
+
+TEST_F(missing_segment, blocks_read_committed_until_a_repair_has_restored_its_abort_marker) {
+  const auto expected = contents();
+  const auto lost = segment_bytes(4);
+  restart_without(4);
+  EXPECT_TRUE(is_corrupt(aborts_at_start()));
+  EXPECT_EQ(scan(0).corrupt_txn_index, offset{2});
+  repair(2, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
+  EXPECT_EQ(contents(), expected);
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+}
+
+TEST_F(missing_segment, blocks_read_committed_after_the_producer_has_expired) {
+  const auto lost = segment_bytes(4);
+  config.producer_id_expiration_ms = 1;
+  now.value += 1'000'000;
+  restart_without(4);
+  put(1);
+  roll();
+  flush();
+  restart_without(4);
+  ASSERT_TRUE(log->describe_producers().empty());
+  EXPECT_TRUE(is_corrupt(aborts_at_start()));
+  EXPECT_EQ(scan(0).corrupt_txn_index, offset{2});
+  EXPECT_TRUE(log->find_aborted(offset{2}).run(offset{4}));
+  repair(2, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+}
+
+TEST_F(missing_segment, is_copied_in_parts_and_stays_a_gap_meanwhile) {
+  const auto expected = contents();
+  const auto lost = segment_bytes(4);
+  restart_without(4);
+  repair(2, [&](range_copy& copy) { copy.add({lost, offset{5}}); });
+  for (int run = 0; run < 2; ++run) {
+    EXPECT_TRUE(is_corrupt(log->find_timestamp({5000}, offset{11}).run()));
+    EXPECT_EQ(scan(2).ranges.at(0).offsets, (offset_range{offset{5}, offset{6}}));
+    restart_without(4);
+  }
+  repair(2, [&](range_copy& copy) { copy.add({bytes_view(lost).subspan(first_batch_size(lost)), offset{11}}); });
+  EXPECT_EQ(contents(), expected);
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+}
+
+TEST_F(missing_segment, a_discard_keeps_the_records_that_have_a_copy) {
+  const auto lost = segment_bytes(6);
+  restart_without(6);
+  repair(4, [&](range_copy& copy) {
+    copy.skip(1);
+    copy.add({bytes_view(lost).subspan(first_batch_size(lost)), offset{11}});
+    EXPECT_FALSE(copy.is_safe());
+    copy.discard();
+  });
+  EXPECT_EQ(scan(4).discarded, (std::vector<offset_range>{{offset{6}, offset{7}}}));
+  EXPECT_EQ(log->find_timestamp({6000}, offset{11}).run().value().value().at, offset{7});
+}
+
+TEST_F(missing_segment, the_previous_segment_can_be_read_up_to_the_gap) {
+  const auto size = segment_bytes(4).size();
+  restart_without(6);
+  auto found = log->read(offset{4}, 1 << 20, offset{6}, true).value();
+  EXPECT_EQ((found.cold ? found.cold->run().value() : found.slice).size_bytes, size);
+}
+
+TEST_F(missing_segment, fails_a_timestamp_lookup_that_reaches_it) {
+  restart_without(6);
+  EXPECT_EQ(log->find_timestamp({5000}, offset{11}).run().value().value().at, offset{5});
+  auto lookup = log->find_timestamp({6000}, offset{11});
+  EXPECT_TRUE(is_corrupt(lookup.run()));
+  EXPECT_EQ(lookup.failed_at(), offset{7});
+  EXPECT_TRUE(is_corrupt(log->find_max_timestamp(offset{11}).run()));
+}
+
+TEST_F(missing_segment, is_still_detected_after_a_truncation_to_its_end) {
+  restart_without(6);
+  ASSERT_TRUE(log->truncate_to(offset{8}));
+  EXPECT_EQ(scan(4).ranges.at(0).offsets, (offset_range{offset{6}, offset{8}}));
+}
+
+TEST_F(missing_segment, counts_as_compacted_only_among_the_segments_that_kafka_wrote) {
+  for (const std::int64_t boundary : {8, 6}) {
+    const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{boundary});
+    ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+    restart_without(6);
+    EXPECT_EQ(scan(4).ranges.empty(), boundary == 8);
+  }
+}
+
+TEST_F(missing_segment, a_replaced_first_segment_is_no_evidence_of_a_deletion) {
+  const auto lost = segment_bytes(2);
+  restart_without(2);
+  repair(0, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
+  log.reset();
+  ASSERT_TRUE(disk.remove(segment_path(dir, offset{0}, ".log")));
+  open(false, false, offset{11});
+  EXPECT_TRUE(has_lost_start(*log));
+}
+
+TEST_F(missing_segment, later_segments_are_verified_only_once) {
+  restart_without(4);
+  auto lookup = log->find_aborted(offset{6});
+  EXPECT_TRUE(lookup.needs_disk());
+  ASSERT_TRUE(lookup.run(offset{8}));
+  note_verified(*log, lookup);
+  EXPECT_FALSE(log->find_aborted(offset{6}).needs_disk());
+}
+
+TEST_F(missing_segment, stops_compaction) {
+  set_tiered(false);
+  restart_without(6);
+  EXPECT_TRUE(is_corrupt(try_compact()));
+  EXPECT_EQ(scan(6).ranges.at(0).offsets, (offset_range{offset{6}, offset{8}}));
+}
+
+TEST_F(missing_segment, stops_uploads_and_backups) {
+  restart_without(6);
+  EXPECT_TRUE(is_corrupt(upload_source_job::prepare(*log, offset{4}, offset{11})->run(disk)));
+  EXPECT_TRUE(is_corrupt(pinned_segment::open(*log, disk, offset{4}, offset{11})->locate()));
+}
+
+TEST_F(missing_segment, expires_as_if_it_had_been_written_when_the_log_was_opened) {
+  config.retention_ms = 500;
+  now = {20'000};
+  const auto start_at = [this](std::int64_t time) {
+    for (int check = 0; check < 3; ++check) EXPECT_TRUE(log->apply_retention(offset{10}, {time}));
+    EXPECT_TRUE(place_segment());
+    return log->log_start_offset().value();
+  };
+  restart_without(6);
+  EXPECT_EQ(start_at(20'500), 4);
+  restart_without(4);
+  EXPECT_EQ(start_at(20'500), 4);
+  EXPECT_EQ(start_at(20'501), 10);
+}
+
+TEST_F(missing_segment, is_detected_in_a_topic_that_is_no_longer_tiered) {
+  set_tiered(true);
+  ASSERT_TRUE(retain(uploaded_to(6)));
+  config.remote_storage_enable = false;
+  ++config.remote_generation;
+  reconfigure();
+  ASSERT_TRUE(log->apply_retention(offset{11}, now));
+  restart_without(6);
+  EXPECT_TRUE(has_lost_start(*log));
+  EXPECT_EQ(bounds(), (offsets{6, 8, 11}));
+}
+
+}  // namespace
+}  // namespace jackdaw::log
