@@ -157,23 +157,13 @@ result<void> log_opener::load_tiered_marker() {
   return {};
 }
 
-// Whether a deletion may have been ahead of the checkpoint. Kafka's checkpoint omits the first segment's base, and the
-// end of tiering deletes the remote records.
-bool log_opener::has_deleted_start() const {
-  if (content.has_imported_end || tiered) return true;
-  if (options.clean_shutdown) return false;
-  return std::ranges::any_of(content.leftovers, [this](const std::string& name) {
-    const auto base = name.ends_with(".log.deleted") ? base_of_file(name) : std::nullopt;
-    return base >= options.log_start_offset && base < content.segments.front();
-  });
-}
-
 void log_opener::set_start_offsets() {
   const offset first = state().segments.front().base();
   if (tiered) state().marked_generation = tiered->generation;
   const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
-  const bool keeps_start =
-      has_remote_records || (options.is_replicated && first > options.log_start_offset && !has_deleted_start());
+  // Kafka's checkpoint omits the first segment's base, and the end of tiering deletes the remote records.
+  const bool may_be_lost = options.is_replicated && !content.has_imported_end && !tiered;
+  const bool keeps_start = has_remote_records || (may_be_lost && first > options.log_start_offset);
   log.remote_until_ = keeps_start ? first : offset{0};
   log.log_start_ = keeps_start ? options.log_start_offset : std::max(options.log_start_offset, first);
 }

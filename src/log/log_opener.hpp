@@ -30,7 +30,6 @@ struct log_opener {
   bool has_added_segment() const;
   result<void> take_handed_over();
   result<void> load_tiered_marker();
-  bool has_deleted_start() const;
   void set_start_offsets();
   result<void> load_imported_end();
   result<void> verify_imported_end(offset end);

@@ -145,6 +145,7 @@ class shard_state final : public shard_context, private partition_events {
   void cursors_found(fetch_key reader, cursor_news& news) override;
   void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) override;
   void checkpoints_moved(std::vector<checkpoint_row> rows) override;
+  task<> wait_for_log_starts() override;
   void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) override;
   void topics_left(std::vector<uuid> topics) override;
   void recovery_begins(std::size_t logs) override;

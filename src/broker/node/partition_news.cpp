@@ -1,6 +1,7 @@
 // What the partitions of a shard tell other shards (partition_events), as messages.
 #include "directory_watch.hpp"
 #include "entry/request.hpp"
+#include "entry/shard_calls.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers/records/fetch_operation.hpp"
 #include "housekeeping.hpp"
@@ -40,6 +41,21 @@ void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
     if (has_start_moved) write_log_starts(s.state());
     if (std::ranges::any_of(rows, &checkpoint_row::is_urgent)) write_recovery_points(s.state());
   });
+}
+
+// Bounded, because other partitions can keep the file busy.
+task<> shard_state::wait_for_log_starts() {
+  const auto is_writing = [](shard_state& s) {
+    for (std::size_t i = 0; i < s.storage().directory_count(); ++i) {
+      if (!s.storage().is_failed(i) && s.storage().directory(i).log_starts().is_being_written()) return true;
+    }
+    return false;
+  };
+  for (int attempt = 0; attempt < 500; ++attempt) {
+    const bool must_wait = co_await on_shard(*this, control_shard_id, is_writing);
+    if (!must_wait) break;
+    co_await pause(*this, std::chrono::milliseconds(10));
+  }
 }
 
 void shard_state::checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) {

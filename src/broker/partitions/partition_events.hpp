@@ -39,6 +39,8 @@ class partition_events {
   virtual void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) = 0;
   // To shard 0, which keeps the checkpoints; rows of one partition keep their order, removals included.
   virtual void checkpoints_moved(std::vector<checkpoint_row> rows) = 0;
+  // Waits until the log start offsets of those rows are on disk, their write has failed, or a few seconds have passed.
+  virtual task<> wait_for_log_starts() = 0;
   virtual void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) = 0;
   // To all shards, this one included: no log of these deleted topics is left here.
   virtual void topics_left(std::vector<uuid> topics) = 0;

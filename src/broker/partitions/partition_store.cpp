@@ -28,7 +28,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
               [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
                 changes_.discard_directory(directory, name, topic);
               }),
-      housekeeping_(shard, table_),
+      housekeeping_(shard, events, table_),
       mover_(shard, events, configs_, progress_),
       cleaner_(shard, table_, progress_, housekeeping_),
       repairer_(shard, table_, roles_, {shard, sources_},

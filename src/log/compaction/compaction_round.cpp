@@ -28,6 +28,12 @@ result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint
 
 // The markers of records in the range may lie in later segments.
 result<void> compaction_job::round::read_aborted(disk& d) {
+  for (segment one : unverified) {
+    const auto view = one.view(d, directory);
+    auto verified = view ? verify_end(*view) : view.error();
+    if (!verified && verified.error().code == errc::corrupt) corrupt_index = one.end() - 1;
+    if (!verified) return verified;
+  }
   for (const offset base : txn_indexes) {
     auto entries = txn_index(d, directory, base).read();
     if (!entries && entries.error().code == errc::corrupt) corrupt_index = base;

@@ -25,8 +25,9 @@ struct compaction_job::round {
   std::uint32_t truncations = 0;
   timestamp_ms now;
   std::vector<segment> sources;              // segments that may be cleaned, clean or not, oldest first
-  offset corrupt_index = no_offset;          // the base of its segment
+  offset corrupt_index = no_offset;          // in the segment whose index is corrupt, or whose end is lost
   std::vector<offset> txn_indexes;           // of these and of all later segments
+  std::vector<segment> unverified;           // the same, if segments with markers may be missing after them
   std::vector<aborted_transaction> aborted;  // first those that no file has yet; then all
   batches_of_producers last_of_producers;
 

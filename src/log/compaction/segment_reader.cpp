@@ -11,8 +11,6 @@ result<void> segment_reader::open(disk& d, const std::string& directory, segment
   s.release_files();
   batches_.emplace(*file_, position, s.size_bytes());
   base_ = next_ = s.base();
-  const bool sees_last_batch = position == 0 || position < s.size_bytes();
-  required_end_ = s.expects_no_gap() && sees_last_batch ? s.end() : base_;
   return {};
 }
 
@@ -20,13 +18,13 @@ result<const protocol::batch_view*> segment_reader::next() {
   const std::uint64_t start = batches_->next_position();
   auto step = batches_->next();
   if (!step) return step.error();
-  if (*step == scan_step::end && next_ >= required_end_) return nullptr;
+  if (*step == scan_step::end) return nullptr;
   const auto damaged = [&](const std::string& what) {
     if (const auto is_legacy = is_legacy_message(*file_, start); !is_legacy || !*is_legacy) corrupt_at_ = next_;
     return fail(errc::corrupt, "the segment with base offset " + std::to_string(base_.value()) +
                                    " is corrupt after offset " + std::to_string(next_.value()) + ": " + what);
   };
-  if (*step != scan_step::found) return damaged("missing, incomplete or invalid batch");
+  if (*step != scan_step::found) return damaged("incomplete or invalid batch");
   const auto& batch = batches_->batch();
   if (auto sound = protocol::validate(batch); !sound) return damaged(sound.error().detail);
   if (batch.base_offset() < next_ || batch.last_offset_delta() < 0) return damaged("offsets are not increasing");

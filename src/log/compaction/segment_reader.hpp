@@ -30,7 +30,6 @@ class segment_reader {
   std::optional<batch_stream> batches_;
   offset base_;
   offset next_;
-  offset required_end_;
   offset corrupt_at_ = no_offset;
 };
 

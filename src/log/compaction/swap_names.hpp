@@ -10,8 +10,7 @@ namespace jackdaw::log {
 
 inline constexpr const char* cleaned_suffix = ".cleaned";  // being written
 inline constexpr const char* swap_suffix = ".swap";        // whole, and to be put in the place of others
-// Recovery takes a plain `.log.deleted` file as evidence that the log start offset has advanced.
-inline constexpr const char* put_away_suffix = ".replaced.deleted";
+inline constexpr const char* put_away_suffix = ".deleted";
 inline constexpr const char* segment_suffixes[] = {".log", ".index", ".timeindex", ".txncrc", ".txnindex"};
 
 // Kafka and release 0.2.0 compact without updating the removal checkpoint. With this name, they delete it when they

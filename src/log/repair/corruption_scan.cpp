@@ -30,10 +30,8 @@ class segment_walk {
       if (auto done = open_ ? search() : step(); !done) return done.error();
     }
     if (position_ < damage.size_bytes) return false;
-    if (!open_ && has_lost_end()) {
-      open_ = {{next_, next_}, position_, 0, epoch_};
-      open_->lacks_aborts = indexes_->expects_no_gap;
-    }
+    if (!open_ && has_lost_end()) open_ = {{next_, next_}, position_, 0, epoch_};
+    if (open_) open_->lacks_aborts = indexes_ && indexes_->expects_no_gap;
     if (open_) close_range(damage.offsets.end);
     const auto corrupt = std::ranges::find_if(txn_indexes, [](const auto& one) { return one.second.is_corrupt(); });
     if (corrupt != txn_indexes.end()) damage.corrupt_txn_index = corrupt->first;

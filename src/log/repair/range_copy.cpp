@@ -109,7 +109,8 @@ void range_copy::skip(std::int64_t offsets) {
 }
 
 void range_copy::discard() {
-  if (is_skipping_ || !has_progress()) {
+  if (batches_.empty()) holes_.clear();
+  if (is_skipping_ || batches_.empty()) {
     append_discarded(batches_, {covered_, range_.offsets.end});
     covered_ = next_ = range_.offsets.end;
   }

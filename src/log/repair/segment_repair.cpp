@@ -34,11 +34,7 @@ struct segment_repair::rewrite {
 
   // Only the last range can.
   bool lacks_aborts() const { return !copies.empty() && copies.back().range().lacks_aborts; }
-  // Missing segments can also follow a corrupt end.
-  bool adds_aborts() const {
-    return source.expects_no_gap() && !copies.empty() && copies.back().has_marker() &&
-           copies.back().range().offsets.end == end && !copies.back().range().is_framed;
-  }
+  bool adds_aborts() const { return lacks_aborts() && copies.back().has_marker(); }
   result<void> open(disk& d);
   result<void> copy_intact_batch(disk& d);
   result<void> replace_range(disk& d);
@@ -100,7 +96,8 @@ result<void> segment_repair::rewrite::replace_range(disk& d) {
       first && *first && (*first)->base_offset() == range.offsets.first &&
       (*first)->next_offset() <= range.offsets.end && protocol::validate(**first))
     return fail(errc::corrupt, "the range has changed since the scan");
-  if (auto kept = copy.needs_quarantine() && !corrupt->empty() ? quarantine(d, range, *corrupt) : result<void>(); !kept)
+  const bool drops_bytes = copy.needs_quarantine() || (range.lacks_aborts && !copy.is_complete());
+  if (auto kept = drops_bytes && !corrupt->empty() ? quarantine(d, range, *corrupt) : result<void>(); !kept)
     return kept;
   const auto replacement = copy.replacement(*corrupt, position == source.size_bytes());
   protocol::batch_iterator batches(replacement);
@@ -129,12 +126,10 @@ result<void> segment_repair::rewrite::finish(disk& d) {
   remaining.size_bytes = writer.size_bytes();
   if (auto finished = expected ? expected->finish(d) : result<void>(); !finished) return finished;
   const auto* replayed = expected && remaining.ranges.empty() ? expected->entries() : nullptr;
-  if (replayed == nullptr && lacks_aborts() && adds_aborts())
-    return fail(errc::unsupported, "the transaction index cannot be rebuilt");
+  if (replayed == nullptr && adds_aborts()) return fail(errc::unsupported, "the transaction index cannot be rebuilt");
   if (lacks_aborts() && next < end) {
-    remaining.ranges.push_back(copies.back().range());
-    remaining.ranges.back().offsets.first = next;
-    remaining.ranges.back().position = writer.size_bytes();
+    remaining.ranges.push_back({{next, end}, writer.size_bytes(), 0, copies.back().range().epoch_before});
+    remaining.ranges.back().lacks_aborts = true;
   }
   auto aborted = replayed != nullptr ? *replayed : txn_index(d, directory, source.base()).read();
   if (!aborted && aborted.error().code == errc::busy) return aborted.error();

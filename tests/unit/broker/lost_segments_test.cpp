@@ -151,6 +151,24 @@ TEST_P(lost_segments, a_lost_checkpoint_causes_no_copy) {
   EXPECT_THAT(cluster.said(n1), Not(Contains(StartsWith("Log segments are missing"))));
 }
 
+TEST_P(lost_segments, retention_stores_the_log_start_offset_before_it_deletes_a_segment) {
+  ASSERT_NO_FATAL_FAILURE(fill({{"retention.ms", "60000"}}));
+  int step = 0;
+  int stored_at = 0;
+  int renamed_at = 0;
+  cluster.disk(n1).set_fault_hook([&](disk_operation what, const std::string& path) -> std::optional<errc> {
+    if (what != disk_operation::rename) return std::nullopt;
+    ++step;
+    if (stored_at == 0 && path.find("log-start-offset-checkpoint") != std::string::npos) stored_at = step;
+    if (path.starts_with(path_of(0, ".log"))) renamed_at = step;
+    return std::nullopt;
+  });
+  ASSERT_TRUE(cluster.run_until([&] { return renamed_at != 0; }, seconds(700)));
+  cluster.disk(n1).set_fault_hook({});
+  EXPECT_GT(stored_at, 0);
+  EXPECT_LT(stored_at, renamed_at);
+}
+
 TEST_P(lost_segments, consumers_do_not_skip_a_later_segment) {
   ASSERT_NO_FATAL_FAILURE(fill());
   stop_all();
@@ -164,28 +182,29 @@ TEST_P(lost_segments, consumers_do_not_skip_a_later_segment) {
 }
 
 // Without a removal checkpoint, a restarted leader makes its lagging followers copy a compacted log again.
-TEST_P(lost_segments, a_lagging_follower_keeps_the_last_copy_until_the_leader_has_it) {
+TEST_P(lost_segments, a_lagging_follower_keeps_the_last_copy) {
   ASSERT_NO_FATAL_FAILURE(fill({{"min.insync.replicas", "1"}, {"min.compaction.lag.ms", "86400000"}}));
   decide([](auto& s) {
     s.replicas = s.isr = broker_list{n1, n2};
     ++s.leader_epoch;
   });
+  const auto expected = content_at(n2);
   kill(n2);
   ASSERT_EQ(write_to_leader("e"), "4");
-  const auto expected = content_at(n1);
   cluster.shut_down(n1);
   client.forget(n1);
-  remove_segment(n1, 1);
+  remove_segment(n1, GetParam() % 3 == 0 ? 1 : 0);
   cluster.start(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(n1); }));
   submit([](const metadata::image&, random_source&) {
     return std::vector<metadata::record>{
         metadata::config_changed{metadata::config_resource::topic, "t", "cleanup.policy", "compact"}};
   });
   ASSERT_TRUE(cluster.run_until([this] { return leads(n1) && log_at(n1).config().cleanup_compact; }));
   cluster.start(n2);
-  ASSERT_TRUE(cluster.run_until([this] { return at(n2) != nullptr && log_at(n2).log_end_offset() == offset{5}; }));
-  EXPECT_THAT(cluster.said(n2), Contains(StartsWith("Replica missed tombstones")));
-  for (const auto id : {n1, n2}) EXPECT_EQ(content_at(id), expected);
+  cluster.run_for(seconds(30));
+  EXPECT_THAT(cluster.said(n2), Contains(StartsWith("Replica cannot copy the log again")));
+  EXPECT_EQ(content_at(n2), expected);
 }
 
 // The leader can add a follower to the ISR because of a fetch from before the truncation.

@@ -176,10 +176,10 @@ TEST_F(compaction_test, readers_of_old_files_go_on) {
   compact();
   EXPECT_EQ(records_in(bytes_of(old)).size(), 2u);
   EXPECT_TRUE(log->is_current(old));
-  EXPECT_TRUE(has_file("00000000000000000000.log.replaced.deleted")) << "it goes after file.delete.delay.ms";
+  EXPECT_TRUE(has_file("00000000000000000000.log.deleted")) << "it goes after file.delete.delay.ms";
   now.value += config.file_delete_delay_ms;
   ASSERT_TRUE(place_segment());
-  EXPECT_FALSE(has_file("00000000000000000000.log.replaced.deleted"));
+  EXPECT_FALSE(has_file("00000000000000000000.log.deleted"));
 }
 
 TEST_F(compaction_test, a_new_segment_is_read_before_the_directory_knows_it) {

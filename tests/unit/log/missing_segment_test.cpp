@@ -144,16 +144,6 @@ TEST_F(missing_segment, counts_as_compacted_only_among_the_segments_that_kafka_w
   }
 }
 
-TEST_F(missing_segment, a_replaced_first_segment_is_no_evidence_of_a_deletion) {
-  const auto lost = segment_bytes(2);
-  restart_without(2);
-  repair(0, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
-  log.reset();
-  ASSERT_TRUE(disk.remove(segment_path(dir, offset{0}, ".log")));
-  open(false, false, offset{11});
-  EXPECT_TRUE(has_lost_start(*log));
-}
-
 TEST_F(missing_segment, later_segments_are_verified_only_once) {
   restart_without(4);
   auto lookup = log->find_aborted(offset{6});
@@ -168,6 +158,27 @@ TEST_F(missing_segment, stops_compaction) {
   restart_without(6);
   EXPECT_TRUE(is_corrupt(try_compact()));
   EXPECT_EQ(scan(6).ranges.at(0).offsets, (offset_range{offset{6}, offset{8}}));
+}
+
+TEST_F(missing_segment, stops_the_compaction_of_earlier_segments) {
+  set_tiered(false);
+  restart_without(4);
+  auto range = look();
+  range.to = offset{2};
+  auto job = compaction_job::prepare(*log, range, limits, now);
+  EXPECT_TRUE(is_corrupt(go_on(job)));
+  EXPECT_EQ(job.corrupt_at(), offset{5});
+}
+
+TEST_F(missing_segment, stays_a_gap_if_the_batch_before_it_is_corrupt_too) {
+  const auto path = segment_path(dir, offset{2}, ".log");
+  const auto before = segment_bytes(2);
+  restart_without(4);
+  ASSERT_TRUE(disk.open(path, open_mode::write_existing).value()->truncate(before.size() - 1));
+  restart_without(4);
+  repair(2, [&](range_copy& copy) { copy.add({bytes_view(before).subspan(first_batch_size(before)), offset{11}}); });
+  EXPECT_EQ(scan(2).ranges.at(0).offsets, (offset_range{offset{4}, offset{6}}));
+  EXPECT_TRUE(is_corrupt(aborts_at_start()));
 }
 
 TEST_F(missing_segment, stops_uploads_and_backups) {

@@ -149,13 +149,13 @@ TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only
   }
 }
 
-TEST_F(offset_checks, an_interrupted_deletion_advances_the_log_start_offset) {
+TEST_F(offset_checks, a_leftover_of_a_repair_or_truncation_is_no_evidence_of_a_deletion) {
   is_replicated = true;
   fill({0, 1, 2});
   close();
   ASSERT_TRUE(disk.rename(first_log_path(), first_log_path() + ".deleted"));
   open(false, false, offset{4});
-  EXPECT_EQ(log->log_start_offset(), offset{3});
+  EXPECT_EQ(log->log_start_offset(), offset{0});
 }
 
 TEST_F(offset_checks, an_emptied_segment_expires_with_the_next_records) {

@@ -253,9 +253,11 @@ task<bool> copy_fetcher::is_intact(const log_lease* lease, broker_id replica, of
   const offset lost_end = log::has_lost_start((*lease)->log()) ? (*lease)->log().local_log_start_offset() : offset{0};
   while (from < end) {
     const auto read = co_await read_replica(lease, replica, from);
-    // To replace lost first segments, the replica must have earlier records, and none of its own to replace.
-    if (!lease->is_uncut() || (from < lost_end && (read.local_start >= lost_end || read.local_start > read.log_start)))
-      co_return false;
+    if (!lease->is_uncut()) co_return false;
+    // The replica must not have lost its first segments. To replace those of this log, it must have earlier records.
+    const bool has_lost_start =
+        !(*lease)->log().config().remote_storage_enable && read.local_start > std::max(from, read.log_start);
+    if (has_lost_start || (from < lost_end && read.local_start >= lost_end)) co_return false;
     const offset next = co_await verified_end(lease, &read, from, allows_gaps);
     if (!lease->is_uncut()) co_return false;
     const bool is_at_end = read.is_conclusive && read.resumes_at == never && from >= committed;

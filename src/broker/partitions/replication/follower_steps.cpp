@@ -422,10 +422,13 @@ task<> follower_steps::wait_for_intact_leader(partition_key key, std::uint64_t r
     const bool is_intact = co_await fetcher.is_intact(&lease, leader, from, true);
     if (is_intact || !lease) co_return;
     if (attempt == attempts_before_warning) {
-      shard_.log(log_level::error,
-                 fmt::format("Replica cannot copy the log again (partition={} leader={}): it keeps its records until "
-                             "the leader can serve all of them. Run: jackdaw cluster explain",
-                             log::directory_name(lease->name()), leader.value()));
+      shard_.log(
+          log_level::error,
+          fmt::format(
+              "Replica cannot copy the log again (partition={} leader={}): it may have the last copy of "
+              "records that the leader cannot read. See the leader's server log. If jackdaw cluster explain prints a "
+              "discard-corrupt command, that command repairs them from this replica",
+              log::directory_name(lease->name()), leader.value()));
     }
     co_await pause(shard_, retries.next());
   }

@@ -98,7 +98,9 @@ task<> partition_roles::prepare(partition_key key) {
 // The state names this broker leader, perhaps as before.
 void partition_roles::lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (p.health().has_unreported_fault()) return;
-  const bool is_incomplete = p.log().log_end_offset() < std::exchange(p.health().discarded_end, offset{0});
+  // During the truncation, the log still has its old end, and the role is deferred.
+  const bool is_incomplete = p.may_start(operation::role_change) &&
+                             p.log().log_end_offset() < std::exchange(p.health().discarded_end, offset{0});
   if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
   if (l == nullptr || p.epoch() != state.leader_epoch) {

@@ -29,13 +29,14 @@ task<> log_housekeeping::run_jobs(std::vector<leased_job<Job>>* jobs) {
 task<> log_housekeeping::apply_retention_to_all() {
   std::vector<partition_key> logs;
   std::vector<leased_job<log::retention_job>> to_read;
+  bool has_deleted = false;
   table_.for_each([&](partition& p) {
     if (!p.may_start(operation::retention) || p.limits().keeps_segments) return;
     logs.push_back(p.key());
     p.maintain([this](log::partition_log& log) { static_cast<void>(log.roll_if_old(shard_.now.wall)); });
     auto job = p.log().prepare_retention(std::min(p.high_watermark(), p.limits().retention_below), shard_.now.wall);
-    if (!job.needs_disk()) return apply_retention(p, job);
-    to_read.push_back({log_lease(p, operation::retention), std::move(job)});
+    if (job.needs_disk()) return to_read.push_back({log_lease(p, operation::retention), std::move(job)});
+    has_deleted |= apply_retention(p, job);
   });
   co_await run_jobs(&to_read);
   for (auto& one : to_read) {
@@ -44,18 +45,22 @@ task<> log_housekeeping::apply_retention_to_all() {
       shard_.log(log_level::error, fmt::format("Log retention failed (partition={}): {}",
                                                log::directory_name(one.lease->name()), to_string(one.outcome.error())));
     }
-    apply_retention(*one.lease, one.job);
+    has_deleted |= apply_retention(*one.lease, one.job);
   }
   to_read.clear();
+  // After a crash, segments that are missing above the checkpoint count as lost.
+  if (has_deleted) co_await events_.wait_for_log_starts();
   co_await drop_files(std::move(logs));
   has_full_round_ = false;
 }
 
-void log_housekeeping::apply_retention(partition& p, const log::retention_job& job) {
-  if (auto went = p.maintain([&](log::partition_log& log) { return log.retention_done(job); }); !went) {
+bool log_housekeeping::apply_retention(partition& p, const log::retention_job& job) {
+  const auto went = p.maintain([&](log::partition_log& log) { return log.retention_done(job); });
+  if (!went) {
     shard_.log(log_level::error, fmt::format("Log retention failed (partition={}): {}", log::directory_name(p.name()),
                                              to_string(went.error())));
   }
+  return went && *went;
 }
 
 // Names first: a crash leaves no gap then, and the round ends without waiting for the removals.

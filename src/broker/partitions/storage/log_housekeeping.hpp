@@ -7,6 +7,7 @@
 
 #include "context/shard_context.hpp"
 #include "jackdaw/log/jobs.hpp"
+#include "partitions/partition_events.hpp"
 #include "partitions/partition_table.hpp"
 
 namespace jackdaw::broker {
@@ -20,7 +21,8 @@ struct leased_job {
 
 class log_housekeeping {
  public:
-  log_housekeeping(shard_context& shard, partition_table& table) : shard_(shard), table_(table) {}
+  log_housekeeping(shard_context& shard, partition_events& events, partition_table& table)
+      : shard_(shard), events_(events), table_(table) {}
 
   // Starts a round over all open logs, unless one is running or waiting.
   void begin_round();
@@ -38,9 +40,11 @@ class log_housekeeping {
   template <class Job>
   task<> run_jobs(std::vector<leased_job<Job>>* jobs);
   task<> apply_retention_to_all();
-  void apply_retention(partition& p, const log::retention_job& job);
+  // Whether it has deleted segments.
+  bool apply_retention(partition& p, const log::retention_job& job);
 
   shard_context& shard_;
+  partition_events& events_;
   partition_table& table_;
   bool is_in_round_ = false;
   bool has_full_round_ = false;  // running or waiting

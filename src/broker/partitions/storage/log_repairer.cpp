@@ -86,7 +86,7 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
 std::string advice_for_lost_start(offset end) {
   return fmt::format(
       "To give up these offsets on all replicas, run kafka-delete-records with offset {}. For a compacted topic or a "
-      "mirror, reassign the partition without the replicas that may have them",
+      "mirror, reassign the partition without the replicas that may have them, and add new replicas only afterwards",
       end.value());
 }
 
