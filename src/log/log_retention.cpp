@@ -219,7 +219,9 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   job.truncations_ = truncations_;
   if (!state_) return job;
   const auto unread = [&]() -> retention_job::unread& {
-    if (!job.unread_) job.unread_.reset(new retention_job::unread{{}, directory_, config_->retention_ms});
+    if (!job.unread_)
+      job.unread_ =
+          std::make_unique<retention_job::unread>(retention_job::unread{{}, directory_, config_->retention_ms});
     return *job.unread_;
   };
   if (has_obsolete_marker(*this)) unread().removes_marker = true;
