@@ -71,6 +71,7 @@ result<void> log_opener::open() {
   if (auto loaded = load_imported_end(); !loaded) return loaded;
   if (auto taken = take_handed_over(); !taken) return taken;
   if (auto loaded = load_tiered_marker(); !loaded) return loaded;
+  resume_restore();
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
@@ -139,6 +140,16 @@ result<void> log_opener::take_handed_over() {
   return {};
 }
 
+// Restored segments are synced, so the gap after them is no torn write, whatever the checkpoint says.
+void log_opener::resume_restore() {
+  if (content.restoring_until == no_offset) return;
+  if (content.segments.empty() || content.has_imported_end || content.restoring_until <= options.log_start_offset) {
+    const offset until = std::exchange(content.restoring_until, no_offset);
+    content.leftovers.push_back(segment_path("", until, restoring_suffix).substr(1));
+  }
+  options.recovery_point = std::max(options.recovery_point, content.restoring_until);
+}
+
 result<void> log_opener::load_tiered_marker() {
   const bool is_expected =
       options.has_remote_records && !content.segments.empty() && content.segments.front() > options.log_start_offset;
@@ -162,7 +173,7 @@ void log_opener::set_start_offsets() {
   if (tiered) state().marked_generation = tiered->generation;
   const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
   // Kafka's checkpoint omits the first segment's base, and the end of tiering deletes the remote records.
-  const bool may_be_lost = options.is_replicated && !content.has_imported_end && !tiered;
+  const bool may_be_lost = options.may_have_copies && !content.has_imported_end && !tiered;
   const bool keeps_start = has_remote_records || (may_be_lost && first > options.log_start_offset);
   log.remote_until_ = keeps_start ? first : offset{0};
   log.log_start_ = keeps_start ? options.log_start_offset : std::max(options.log_start_offset, first);
@@ -235,6 +246,14 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
+// Kafka's compaction removes the last batches of a segment too, and a truncation of compacted records can leave the
+// same gap. Only a copy can show that nothing is missing there. The cleaner has removed any aborted records before it.
+result<offset> log_opener::find_valid_gaps_end() const {
+  if (!options.keeps_corrupt_batches || content.segments.size() == 1) return offset{INT64_MAX};
+  const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
+  return !boundary || options.may_have_copies ? boundary : std::max(*boundary, options.cleaned_to);
+}
+
 result<void> log_opener::find_segments() {
   log.state_ = std::make_unique<partition_log::state>();
   auto& s = state();
@@ -256,9 +275,8 @@ result<void> log_opener::find_segments() {
       return removed;  // a new segment may take the name, and must not find an old index there
     }
   }
-  // Kafka's compaction removes the last batches of a segment too.
-  const bool checks_gaps = options.is_replicated && content.segments.size() > 1;
-  const auto gaps_end = checks_gaps ? find_import_boundary(d, log.directory_, log.topic_id()) : offset{INT64_MAX};
+  s.restoring_until = content.restoring_until;
+  const auto gaps_end = find_valid_gaps_end();
   if (!gaps_end) return gaps_end.error();
   for (std::size_t i = 0; i < content.segments.size(); ++i) {
     const offset base = content.segments[i];
@@ -267,7 +285,8 @@ result<void> log_opener::find_segments() {
     const bool is_last = i + 1 == content.segments.size();
     s.segments.emplace_back(base, options.now);
     s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);
-    if (!is_last && s.segments.back().end() > *gaps_end) s.segments.back().expect_no_gap();
+    const offset end = s.segments.back().end();
+    if (!is_last && (end > *gaps_end || end <= s.restoring_until)) s.segments.back().expect_no_gap();
     if (std::binary_search(content.txn_indexes.begin(), content.txn_indexes.end(), base)) {
       s.segments.back().set_has_txn_index();
     }

@@ -29,6 +29,7 @@ struct log_opener {
   result<void> restore_lost_segments();
   bool has_added_segment() const;
   result<void> take_handed_over();
+  void resume_restore();
   result<void> load_tiered_marker();
   void set_start_offsets();
   result<void> load_imported_end();
@@ -38,6 +39,7 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
+  result<offset> find_valid_gaps_end() const;
   result<void> find_segments();
   result<void> open_segments();
   result<bool> is_emptied_segment(std::size_t index);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "log_tail_headers.hpp"
 #include "log_upkeep.hpp"
@@ -72,6 +73,11 @@ result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_fr
   if (!from) return from.error();
   // A replay that skips batches has to be repeated from the same table.
   producer_replay replay{*from, *from < log_end_ ? s.producers : std::move(s.producers), config_->foreign};
+  // Without a snapshot, the missing first segments may have producers and open transactions.
+  if (has_lost_start(*this) && s.snapshots.empty()) {
+    replay.from = log_start_;
+    replay.skipped = {.first = log_start_, .end = *from, .has_unknown_headers = true};
+  }
   for (std::size_t i = s.segment_of(*from); *from < log_end_ && i < s.segments.size(); ++i) {
     const auto v = s.segments[i].view(disk_, directory_);
     if (!v) return v.error();

@@ -203,7 +203,9 @@ result<bool> log_opener::recover(std::size_t index) {
   if (!trusted) report.bytes_checked += checked->valid_bytes - std::min(from, checked->valid_bytes);
   // With the next segment right behind it, bytes too many at its end are no loss.
   const bool continued = is_last || s.end() == limit;
-  const auto is_intact = continued ? result<bool>(true) : is_compaction_gap(s.end(), limit, *last_indexed);
+  const bool awaits_repair = s.expects_no_gap() && limit <= options.recovery_point && !imported;
+  const auto is_intact =
+      continued || awaits_repair ? result<bool>(true) : is_compaction_gap(s.end(), limit, *last_indexed);
   if (!is_intact) return is_intact.error();
   const bool ends_early = checked->damage.empty() ? !*is_intact : is_last || !continued;
   if (ends_early && drops_imported_records(s.end(), *checked))

@@ -98,8 +98,9 @@ struct partition_log::state {
   bool has_stray_segment = false;
   // Of the file `tiered`. -1: the file may exist, but has to be written again.
   std::optional<std::int32_t> marked_generation;
-  bool is_marker_outdated = false;  // the disk was full
-  offset found_until = no_offset;   // snapshots up to here are from an earlier process, which may not have synced them
+  bool is_marker_outdated = false;     // the disk was full
+  offset restoring_until = no_offset;  // see restoring_suffix
+  offset found_until = no_offset;  // snapshots up to here are from an earlier process, which may not have synced them
 
   // Flushing. A change takes the next sequence; a job covers all up to its own.
   std::uint64_t sequence = 0;

@@ -79,7 +79,8 @@ result<void> partition_log::truncate_to(offset end) {
   std::size_t keep = s.segment_of(end);
   auto v = s.segments[keep].view(disk_, directory_);
   if (!v) return v.error();
-  auto place = find_batch(*v, end, wait_mode::may_wait);
+  // The segment may be empty until a repair.
+  auto place = end == v->base ? std::optional(batch_place{0, 0, end}) : find_batch(*v, end, wait_mode::may_wait);
   if (!place) return place.error();
   std::uint64_t size = (*place)->position;
   offset new_end = std::min(end, (*place)->base);
@@ -91,6 +92,10 @@ result<void> partition_log::truncate_to(offset end) {
   if (size == 0) {
     // No record of that segment stays: the one before it becomes the last.
     if (keep == 0) return log_upkeep::truncate_all(*this, new_end);
+    // Appends to an empty segment would hide that its records are missing.
+    const segment& previous = s.segments[keep - 1];
+    if (previous.size_bytes() == 0 && previous.expects_no_gap())
+      return log_upkeep::truncate_within(*this, keep, 0, previous.end());
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);

@@ -25,6 +25,7 @@ struct log_upkeep {
     JD_ASSERT(log.size_bytes_ >= before, log.size_bytes_, before, log.directory_);
     log.size_bytes_ = log.size_bytes_ - before + after;
   }
+  static void lower_local_start(partition_log& log, offset start) noexcept { log.remote_until_ = start; }
   static result<void> ensure_state(partition_log& log, timestamp_ms now) {
     return log.state_ ? result<void>{} : log.make_state(now);
   }

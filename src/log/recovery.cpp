@@ -47,6 +47,7 @@ void sort_name(const std::string& name, directory_content& out) {
   const std::string_view suffix = std::string_view(name).substr(digits);
   if (suffix == ".log") out.segments.push_back(*base);
   if (suffix == ".snapshot") out.snapshots.push_back(*base);
+  if (suffix == restoring_suffix) out.restoring_until = std::max(out.restoring_until, *base);
   const bool is_txn_index = suffix == ".txnindex" || suffix == ".txncrc";
   if (is_txn_index) out.txn_indexes.push_back(*base);
   if (is_txn_index || suffix == ".index" || suffix == ".timeindex") out.indexes.push_back(name);

@@ -26,6 +26,7 @@ struct directory_content {
   std::vector<std::string> leftovers;  // names of files that the log doesn't need any more
   bool has_metadata = false;
   std::optional<offset> recovery_limit;
+  offset restoring_until = no_offset;
   bool has_failed_sync = false;
   bool has_tiered_marker = false;
   bool has_removal_checkpoint = false;
@@ -45,6 +46,9 @@ result<offset> read_recovery_limit(disk& d, const std::string& directory);
 // succeeds. The file itself needn't outlive more than the process: after a power cut only what is on the disk is read.
 inline constexpr std::string_view sync_failed_name = "sync-failed";
 void note_failed_sync(disk& d, const std::string& directory);
+
+// An empty file that is named like a segment: a repair is restoring the missing segments before that offset.
+inline constexpr const char* restoring_suffix = ".restoring";
 
 // errc::not_found if there is no such directory. First finishes or undoes a compaction that a crash interrupted.
 result<directory_content> examine_directory(disk& d, const std::string& directory);

@@ -288,6 +288,13 @@ void segment::set_found(offset end, std::uint64_t size_bytes) noexcept {
   time_index_count_ = not_counted;
 }
 
+// On a copy, so that no file stays open.
+result<void> segment::check_end(disk& d, const std::string& directory) const {
+  segment copy = *this;
+  const auto seen = copy.view(d, directory);
+  return seen ? verify_end(*seen) : seen.error();
+}
+
 void segment::write_beside() noexcept { name_suffix_ = cleaned_suffix; }
 
 void segment::release_files() noexcept {

@@ -63,6 +63,14 @@ class segment {
   void expect_no_gap() noexcept { expects_no_gap_ = true; }
   bool expects_no_gap() const noexcept { return expects_no_gap_; }
   void end_verified() noexcept { expects_no_gap_ = false; }
+  // errc::corrupt if the segment has lost its last batches. Waits for the disk.
+  result<void> check_end(disk& d, const std::string& directory) const;
+  // The last batch ends here, and the gap after it has become a segment.
+  void end_before_gap(offset end) noexcept {
+    JD_ASSERT(base_ < end && end < end_, end.value(), base_.value(), end_.value());
+    end_ = end;
+    expects_no_gap_ = false;
+  }
   // The end of the log's last segment may lie behind its last batch (an empty or truncated one).
   void set_end(offset end) noexcept {
     JD_ASSERT(end >= end_, end.value(), end_.value());

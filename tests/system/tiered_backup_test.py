@@ -9,7 +9,7 @@ import unittest
 
 import kafka
 import preload
-from tiered import HOUR, LATEST, TieredCluster, wait_for
+from tiered import EARLIEST, HOUR, LATEST, TieredCluster, wait_for
 from tiered_restore_test import jackdaw, restore
 
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2}
@@ -185,18 +185,47 @@ class LostRecords(unittest.TestCase):
         self.purge_and_change_leader(topic, 320)
         self.cluster.brokers[1].said(r'Keeping backup objects .*\(partition=purged-0 first_offset=0 backup_end=320')
 
-    def test_objects_outlive_removed_segments(self):
-        topic = self.cluster.topic('removed', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_segments(5)
-        wait_for(lambda: backed_up(topic), topic.written)
-        chain = topic.objects('.log')[0].parent
+    def restart_without(self, topic, bases):
         broker = self.cluster.brokers[3]
         broker.stop()
-        for base in (0, 10):
-            for path in pathlib.Path(broker.data).rglob(f'removed-0/{base:020}.*'):
+        for base in bases:
+            files = list(pathlib.Path(broker.data).rglob(f'{topic.name}-0/{base:020}.*'))
+            self.assertTrue(files)
+            for path in files:
                 path.unlink()
         broker.launch()
+        return broker
+
+    def test_the_only_replica_restores_missing_segments(self):
+        topic = self.cluster.topic('missing', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_segments(6)
+        wait_for(lambda: backed_up(topic), topic.written)
+        topic.delete_records(5)
+        with self.cluster.store_outage():
+            broker = self.restart_without(topic, (0, 10, 30))
+            self.assertEqual(topic.offset(EARLIEST), 5)
+            broker.said(r'Log segments are missing \(partition=missing-0 first_offset=5 .*waiting for the object store')
+        self.assertEqual(topic.read(), topic.written[5:])
         self.cluster.wait_for()
-        broker.said(r'Backup has records that the log has lost \(partition=removed-0 first_offset=0 backup_end=20')
+
+    def test_the_only_replica_restores_an_abort_marker(self):
+        topic = self.cluster.topic('marker', replicas=(3,), jackdaw_remote_backup='all', segment_ms=1, **LOCAL)
+        topic.write_tail()
+        self.write_transaction(topic, 'marker', False)
+        topic.wait_for_offset(LATEST, 12)
+        topic.write_tail()
+        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [22])
+        self.restart_without(topic, (0, 10, 11))
+        partition = self.fetch_committed(topic)
+        self.assertEqual(list(kafka.read_batches(partition['records'])), topic.written[:10] + [(10, b'marker')])
+        self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10])
+        self.cluster.wait_for()
+
+    def test_objects_outlive_a_log_start_offset_of_an_earlier_leader(self):
+        topic = self.cluster.topic('removed', replicas=(3, 1), jackdaw_remote_backup='all', **LOCAL).write_segments(5)
+        wait_for(lambda: backed_up(topic), topic.written)
+        chain = topic.objects('.log')[0].parent
+        self.purge_and_change_leader(topic, 20)
+        self.cluster.brokers[1].said(r'Keeping backup objects .*\(partition=removed-0 first_offset=0 backup_end=20')
         topic.delete_records(30)
         wait_for(lambda: backed_up(topic), topic.written[:20] + topic.written[30:])
         [mark] = chain.glob('keep-*')
@@ -207,7 +236,6 @@ class LostRecords(unittest.TestCase):
         topic.move(3, 1)
         self.purge_and_change_leader(topic, 40)
         self.cluster.brokers[1].said(r'Keeping backup objects .*\(partition=removed-0 first_offset=30')
-        self.assertNotIn('the log has lost (partition=removed-0', self.cluster.brokers[1].output())
         dump = jackdaw('log', 'dump', '--deep', '--print', *map(str, topic.objects('.log')[:2])).stdout
         self.assertEqual([value for _, value in topic.written if value.decode() in dump],
                          [value for _, value in topic.written[:20]])

@@ -1,13 +1,13 @@
-// A replicated log whose first segments were missing when it was opened. Its log start offset does not follow, because
-// the other replicas would then delete their copies.
+// A log whose first segments were missing when it was opened. Its log start offset does not follow, because the other
+// replicas and the backup would then delete their copies.
 #pragma once
 
 #include "jackdaw/log/partition_log.hpp"
 
 namespace jackdaw::log {
 
-// Until the log start offset reaches the first segment, or the log is emptied. In a tiered topic, such offsets are
-// handled like any that are in neither tier.
+// Until the log start offset reaches the first segment, a segment_insertion precedes that, or the log is emptied. In a
+// tiered topic, such offsets are handled like any that are in neither tier.
 bool has_lost_start(const partition_log& log) noexcept;
 
 // The first offset that the log should be able to read.

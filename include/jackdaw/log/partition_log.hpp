@@ -49,10 +49,10 @@ struct open_options {
   bool must_exist = false;      // true: errc::not_found when the directory isn't there, instead of a new one
   bool is_placeholder = false;  // true: an empty log without a directory, for reading only; opening it does no I/O
   bool has_remote_records = false;  // according to the cluster metadata
-  // Recovery keeps a synced batch that fails its CRC, and the records after it, because the caller can repair it.
+  // The caller can repair a synced batch that fails its CRC, or a missing segment. Recovery keeps the later records.
   bool keeps_corrupt_batches = false;
-  // Other replicas can have the records of a missing segment, so it counts as lost instead of deleted.
-  bool is_replicated = false;
+  // A replica or a backup can have the records. Missing first segments then count as lost instead of deleted.
+  bool may_have_copies = false;
   // Called before recovery removes more than a torn write, because the next recovery would find no trace of that.
   std::function<void()> before_loss = {};
 };

@@ -54,7 +54,7 @@ enum class operation : std::uint8_t {
   // These are conditions that the partition derives from its state.
   required_sync,   // the topic's flush settings require a sync of appended records
   failed_sync,     // the log rejects writes until a recovery has succeeded
-  partial_replay,  // the producer state lacks corrupt batches
+  partial_replay,  // the producer state lacks corrupt batches, or the log its first segments
   handover,        // the leader is about to be replaced
 };
 

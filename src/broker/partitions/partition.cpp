@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/log/local_retention.hpp"
+#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/removals.hpp"
@@ -77,7 +78,6 @@ partition::partition(partition_host& host, opened_log opened)
       // Only committed records are deleted, so the log start is a lower bound, whichever checkpoint is older.
       high_watermark_(
           std::max(std::min(opened.high_watermark, log_->log_end_offset()), log_->local_log_start_offset())),
-      missing_before_(opened.missing_before),
       unflushed_{0, host.shard.now.wall},
       traffic_(std::move(opened.traffic)) {
   after_replay();
@@ -234,7 +234,7 @@ replica::operation_set partition::active_operations() const noexcept {
   auto active = leases_ != nullptr ? leases_->running.all() : replica::operation_set{};
   active.set(operation::required_sync, awaits_sync());
   active.set(operation::failed_sync, log_->needs_repair());
-  active.set(operation::partial_replay, log::first_unreplayed(*log_) != no_offset);
+  active.set(operation::partial_replay, log::first_unreplayed(*log_) != no_offset || log::has_lost_start(*log_));
   return active;
 }
 
@@ -385,7 +385,6 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
   auto done = log_->truncation_done(std::move(job), outcome);
   if (outcome && wanted.restarts) {
     health_.corrupt_at.reset();
-    missing_before_ = offset{0};
     high_watermark_ = log_->log_end_offset();
   }
   if (wanted.is_failback) trail_.reset();  // it has the times of high watermarks that no longer exist

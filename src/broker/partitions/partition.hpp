@@ -85,7 +85,6 @@ class partition {
     std::size_t directory = 0;  // index into the storage's data directories
     std::unique_ptr<log::partition_log> log;
     offset high_watermark{0};      // from the checkpoint
-    offset missing_before{0};      // the log starts here, above its checkpointed log start offset
     topic_counters_ptr traffic{};  // of the topic
     bool is_placeholder = false;   // see partition_opener::placeholder()
   };
@@ -116,7 +115,6 @@ class partition {
   offset_trail& trail_of_high_watermark();
   // The highest log start offset for start_reason::source since the last truncation.
   offset source_start() const noexcept { return source_start_; }
-  offset missing_before() const noexcept { return missing_before_; }
   // Whether the log has another cluster's leader epochs. A promotion takes effect with its own epoch, which the role
   // gets just after the log gets its config.
   bool is_mirror() const noexcept { return epoch_ < log_->config().foreign.below_epoch; }
@@ -289,7 +287,6 @@ class partition {
   bool is_resume_due_ = false;
   offset high_watermark_;  // unless leading; the leader's core has it then
   offset source_start_{0};
-  offset missing_before_;
   log::flush_state unflushed_;
   offset must_sync_to_{0};
   replica::health health_;

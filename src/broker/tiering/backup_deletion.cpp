@@ -1,8 +1,6 @@
 // The step that deletes or queues a partition's expired and replaced backup objects.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "backup_steps.hpp"
 #include "jackdaw/tier/backup_removal.hpp"
 #include "partitions/partition_store.hpp"
@@ -12,31 +10,22 @@ namespace {
 
 tier::backup_removal_rules removal_rules_of(const led_backup& led, const partition& p) {
   tier::backup_removal_rules rules{.own_epoch = led.epoch,
-                                   .first_start = std::max(led.first_start, p.missing_before()),
+                                   .first_start = led.first_start,
                                    .now = led.shard.now.wall,
                                    .has_undo_period = deletion_schedule_of(led.shard).has_undo_period()};
   rules.set_retention(p.log().config(), p.log().size_bytes());
   return rules;
 }
 
-// A leader cannot tell its predecessor's DeleteRecords from its predecessor's loss, so a warning needs other evidence.
-void report_kept_range(const led_backup& led, const tier::queued_deletion& range, offset missing_before) {
+// A leader cannot tell its predecessor's DeleteRecords from its predecessor's loss, so this is no warning.
+void report_kept_range(const led_backup& led, const tier::queued_deletion& range) {
   const auto key = tier::keep_mark_key(led.location(), range.chain);
-  const auto values = fmt::format("partition={}-{} first_offset={} backup_end={} prefix={} grace_ms={}", led.topic_name,
-                                  led.key.partition.value(), range.base.value(), range.end.value(),
-                                  key.substr(0, key.rfind('/') + 1), grace_period_ms(led.shard));
-  if (range.base >= missing_before) {
-    return led.shard.log(log_level::info,
-                         fmt::format("Keeping backup objects below the log start offset ({}): it advanced before this "
-                                     "leader was elected, usually because of DeleteRecords",
-                                     values));
-  }
-  led.report_problem(
-      fmt::format("Backup has records that the log has lost ({}): the log start offset advanced, but this leader "
-                  "applied neither retention nor DeleteRecords. These objects are deleted after the grace period. To "
-                  "recover the records, download the .log objects, print them with `jackdaw log dump --export`, and "
-                  "import them",
-                  values));
+  led.shard.log(log_level::info,
+                fmt::format("Keeping backup objects below the log start offset (partition={}-{} first_offset={} "
+                            "backup_end={} prefix={} grace_ms={}): it advanced before this leader was elected, usually "
+                            "because of DeleteRecords",
+                            led.topic_name, led.key.partition.value(), range.base.value(), range.end.value(),
+                            key.substr(0, key.rfind('/') + 1), grace_period_ms(led.shard)));
 }
 
 task<result<void>> mark_backup_range(led_backup* led, tier::queued_deletion range) {
@@ -55,7 +44,6 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
   const auto deletion = led->state.due_deletion().value_or(tier::backup_deletion{});
   const auto where = led->location();
   const auto rules = removal_rules_of(*led, *p);
-  const offset missing_before = p->missing_before();
   tier::backup_removal removal;
   const store_job plan = [&](tier::object_store& store) -> result<void> {
     auto planned = tier::plan_backup_removal(store, where, deletion, rules);
@@ -69,7 +57,7 @@ task<result<void>> delete_replaced_backup(led_backup* led) {
     outcome = co_await mark_backup_range(led, range);
     // A kept chain was reported with its keep mark.
     if (outcome && range.wait == tier::deletion_wait::grace && !removal.kept_chains.contains(range.chain))
-      report_kept_range(*led, range, missing_before);
+      report_kept_range(*led, range);
     if (outcome) outcome = co_await queue_deletion(led->shard, where.roots.back(), range);
   }
   if (led->has_ended) co_return fail(errc::closed, "the leadership has ended");

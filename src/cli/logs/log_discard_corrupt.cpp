@@ -39,7 +39,7 @@ void discard_corrupt(context& ctx, const discard_corrupt_options& o) {
     ctx.print(rows);
   }
   ctx.note("discarded the corrupt records at " + records +
-           "; their bytes are in a .quarantined file in the partition's directory");
+           "; any remaining bytes are in a .quarantined file in the partition's directory");
 }
 
 }  // namespace

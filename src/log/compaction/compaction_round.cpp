@@ -28,9 +28,8 @@ result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint
 
 // The markers of records in the range may lie in later segments.
 result<void> compaction_job::round::read_aborted(disk& d) {
-  for (segment one : unverified) {
-    const auto view = one.view(d, directory);
-    auto verified = view ? verify_end(*view) : view.error();
+  for (const segment& one : unverified) {
+    auto verified = one.check_end(d, directory);
     if (!verified && verified.error().code == errc::corrupt) corrupt_index = one.end() - 1;
     if (!verified) return verified;
   }

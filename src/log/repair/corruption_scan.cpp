@@ -198,10 +198,9 @@ result<std::vector<corrupt_range>> walk_segment(const segment_view& v, std::uint
 namespace {
 
 offset first_with_lost_end(disk& d, const std::string& directory, const std::vector<segment>& segments) {
-  for (segment copy : segments) {
-    const auto view = copy.view(d, directory);
-    const auto verified = view ? verify_end(*view) : view.error();
-    if (!verified && verified.error().code == errc::corrupt) return copy.base();
+  for (const segment& one : segments) {
+    const auto verified = one.check_end(d, directory);
+    if (!verified && verified.error().code == errc::corrupt) return one.base();
   }
   return no_offset;
 }

@@ -8,6 +8,7 @@
 #include "expected_aborts.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "log_upkeep.hpp"
+#include "recovery.hpp"
 #include "salvaging_reader.hpp"
 #include "txn_index.hpp"
 
@@ -59,7 +60,8 @@ result<void> segment_repair::rewrite::add(disk& d, const protocol::batch_view& b
   if (batch.base_offset() < next || batch.last_offset_delta() < 0 || batch.next_offset() > end)
     return fail(errc::corrupt, "offsets are not increasing after offset " + std::to_string(next.value()));
   // A replica that is less compacted can have far more in the same range.
-  if (writer.size_bytes() > INT32_MAX) return fail(errc::too_large, "the repaired segment would exceed 2 GiB");
+  if (writer.size_bytes() > INT32_MAX || batch.last_offset() - source.base() > INT32_MAX)
+    return fail(errc::too_large, "the repaired segment would exceed 2 GiB or 2^31 offsets");
   next = batch.next_offset();
   if (expected) expected->add(batch);
   return writer.add(d, batch);
@@ -183,8 +185,12 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
   if (log.truncations() != r.truncations || log.directory() != r.directory ||
       !replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms)))
     return false;
+  auto& s = *log_upkeep::state_of(log);
+  if (r.end == s.restoring_until && r.next == r.end)
+    log_upkeep::delete_later(log,
+                             segment_path(r.directory, std::exchange(s.restoring_until, no_offset), restoring_suffix));
   // The skipped batches have become readable, but their transactions are still unknown.
-  if (auto& gap = log_upkeep::state_of(log)->gap; gap && gap->skipped.first < r.end) {
+  if (auto& gap = s.gap; gap && gap->skipped.first < r.end) {
     gap->skipped.stable_end = std::min(gap->skipped.stable_end, std::max(gap->from, r.first_transactional));
     gap->is_repaired = true;
   }

@@ -82,6 +82,30 @@ TEST_P(lost_segments, a_leader_copies_its_first_segments_again) {
   ASSERT_NO_FATAL_FAILURE(start_all());
   expect_start_under_each_leader(0);
   EXPECT_THAT(cluster.said(n1), Contains(StartsWith("Log segments are missing (partition=t-0 first_offset=0")));
+  EXPECT_EQ(log_at(n1).truncations(), 0U);
+}
+
+TEST_P(lost_segments, a_follower_that_cannot_catch_up_has_the_first_segment) {
+  ASSERT_NO_FATAL_FAILURE(fill({{"min.insync.replicas", "1"}}));
+  decide([](auto& s) {
+    s.replicas = s.isr = broker_list{n1, n2};
+    ++s.leader_epoch;
+  });
+  cluster.run_for(seconds(1));
+  cluster.shut_down(n2);
+  client.forget(n2);
+  for (const std::string value : {"e", "f"}) {
+    write_to_leader(value);
+    ASSERT_TRUE(log_at(n1).roll(cluster.wall_clock(n1)));
+  }
+  cluster.shut_down(n1);
+  client.forget(n1);
+  for (const int base : {0, 1, 2, 3}) remove_segment(n1, base);
+  for (const auto id : {n1, n2}) cluster.start(id);
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }));
+  cluster.run_for(seconds(30));
+  for (const int at : {0, 1, 2, 3, 5}) EXPECT_EQ(fetch(n1, at), std::to_string(at));
+  EXPECT_EQ(fetch(n1, 4), "CORRUPT_MESSAGE");
 }
 
 TEST_P(lost_segments, one_complete_replica_is_enough) {
@@ -212,6 +236,12 @@ TEST_P(lost_segments, a_replica_does_not_lead_before_it_has_copied_the_log_again
   ASSERT_NO_FATAL_FAILURE(fill());
   stop(n2);
   remove_segment(n2, 0);
+  // The repair then cannot scan its empty segment.
+  cluster.disk(n2).set_fault_hook([this](disk_operation what, const std::string& path) {
+    const bool is_inserted = at(n2) != nullptr && log_at(n2).segment_count() == 4 && !log_at(n2).is_truncating();
+    return what == disk_operation::open && path == path_of(0, ".log") && is_inserted ? std::optional(errc::io)
+                                                                                     : std::nullopt;
+  });
   cluster.start(n2);
   ASSERT_TRUE(cluster.run_until([this] { return at(n2) != nullptr && log_at(n2).log_end_offset() == offset{0}; }));
   cluster.disk(n2).set_fault_hook([](disk_operation what, const std::string& path) {

@@ -54,8 +54,10 @@ class log_fixture : public ::testing::Test {
     options.clean_shutdown = clean;
     options.recovery_point = recovery_point;
     options.log_start_offset = log_start;
+    options.cleaned_to = cleaner_checkpoint;
     options.now = now;
-    options.is_replicated = is_replicated;
+    options.keeps_corrupt_batches = is_repairable;
+    options.may_have_copies = is_repairable && may_have_copies;
     if (is_new) return std::move(create_logs(disk, {options}).front());
     return partition_log::open(disk, options, &report);
   }
@@ -174,7 +176,9 @@ class log_fixture : public ::testing::Test {
   sim_disk disk{1};
   append_scratch scratch;
   recovery_report report;
-  bool is_replicated = false;
+  bool is_repairable = false;
+  bool may_have_copies = true;
+  offset cleaner_checkpoint{0};
   std::unique_ptr<partition_log> log;
   bool was_cold = false;
 };

@@ -1,8 +1,10 @@
-// A replicated log has lost a segment with all its files. No work may take the gap for deleted or compacted records.
+// A log has lost a segment with all its files. No work may take the gap for deleted or compacted records.
 
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/pinned_segment.hpp"
+#include "jackdaw/log/producer_rebuild.hpp"
+#include "jackdaw/log/segment_insertion.hpp"
 #include "jackdaw/log/segment_repair.hpp"
 #include "jackdaw/log/verified_read.hpp"
 #include "tiered_fixture.hpp"
@@ -14,7 +16,7 @@ namespace {
 class missing_segment : public tiered_fixture {
  protected:
   missing_segment() {
-    is_replicated = true;
+    is_repairable = true;
     config.remote_storage_enable = false;
     reconfigure();
     write({{"aborted", "v"}}, from_producer(7, 0, 0, true));
@@ -46,6 +48,10 @@ class missing_segment : public tiered_fixture {
     ASSERT_TRUE(copy.is_safe());
     segment_repair job(*log, damage, {copy});
     ASSERT_TRUE(job.run(disk, UINT64_MAX).value() && job.put_into(*log, now) && place_segment());
+  }
+  void insert(std::int64_t base) {
+    segment_insertion job(*log, offset{base});
+    ASSERT_TRUE(job.run(disk) && job.put_into(*log, now));
   }
   std::vector<std::byte> segment_bytes(std::int64_t base) {
     return disk.content(segment_path(dir, offset{base}, ".log"));
@@ -212,6 +218,82 @@ TEST_F(missing_segment, is_detected_in_a_topic_that_is_no_longer_tiered) {
   restart_without(6);
   EXPECT_TRUE(has_lost_start(*log));
   EXPECT_EQ(bounds(), (offsets{6, 8, 11}));
+}
+
+TEST_F(missing_segment, counts_as_compacted_below_the_cleaner_offset_only_without_copies) {
+  for (const bool has_copies : {true, false}) {
+    for (const std::int64_t at : {7, 8}) {
+      may_have_copies = has_copies;
+      cleaner_checkpoint = offset{at};
+      restart_without(6);
+      EXPECT_EQ(scan(4).ranges.empty(), at == 8 && !has_copies);
+    }
+  }
+}
+
+TEST_F(missing_segment, does_not_end_the_log_at_the_recovery_point) {
+  restart_without(8);
+  log.reset();
+  open(false, false, offset{10});
+  EXPECT_EQ(log->log_end_offset(), offset{11});
+  EXPECT_EQ(scan(6).ranges.at(0).offsets, (offset_range{offset{8}, offset{10}}));
+}
+
+// Kafka wrote these segments, and all checkpoints are lost, so only the repair's own file shows what the gap is.
+TEST_F(missing_segment, the_first_ones_are_restored_in_parts_across_power_failures) {
+  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
+  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+  const auto expected = contents();
+  const std::vector lost{segment_bytes(0), segment_bytes(2), segment_bytes(4)};
+  for (const std::int64_t base : {0, 2, 4}) restart_without(base);
+  for (const std::int64_t base : {0, 2, 4}) {
+    insert(base);
+    flush();
+    crash_and_open(crash_kind::power);
+    EXPECT_EQ(bounds(), (offsets{0, 0, 11}));
+    EXPECT_EQ(scan(base).ranges.at(0).offsets, (offset_range{offset{base}, offset{6}}));
+    flush();
+    repair(base, [&](range_copy& copy) { copy.add({lost[static_cast<std::size_t>(base / 2)], offset{11}}); });
+    flush();
+    crash_and_open(crash_kind::power);
+    flush();
+  }
+  EXPECT_EQ(contents(), expected);
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+  EXPECT_EQ(log->segment_count(), 6U);
+  EXPECT_FALSE(disk.exists(segment_path(dir, offset{6}, ".restoring")));
+}
+
+TEST_F(missing_segment, without_a_snapshot_the_producers_of_the_first_one_are_replayed_after_the_repair) {
+  ASSERT_TRUE(log->truncate_to(offset{4}));
+  flush();
+  const auto lost = segment_bytes(0);
+  close();
+  for (const std::int64_t at : {2, 4}) ASSERT_TRUE(disk.remove(segment_path(dir, offset{at}, ".snapshot")));
+  ASSERT_TRUE(disk.remove(segment_path(dir, offset{0}, ".log")));
+  open(false, true, offset{4});
+  EXPECT_EQ(append(make_batch(1, "t", 1000, from_producer(7, 0, 0, true))).error, append_error::kafka_storage_error);
+  insert(0);
+  repair(0, [&](range_copy& copy) { copy.add({lost, offset{4}}); });
+  EXPECT_EQ(log->last_stable_offset(offset{4}), offset{0});
+  for (producer_rebuild job(*log, now); !job.advance(*log).value();) ASSERT_TRUE(job.run(disk));
+  end_transaction(7, false);
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+}
+
+TEST_F(missing_segment, an_inserted_segment_outlives_a_truncation_to_its_end) {
+  restart_without(0);
+  insert(0);
+  ASSERT_TRUE(log->truncate_to(offset{2}));
+  EXPECT_EQ(put(1), 2);
+  EXPECT_EQ(scan(0).ranges.at(0).offsets, (offset_range{offset{0}, offset{2}}));
+}
+
+TEST_F(missing_segment, the_log_can_be_truncated_to_the_base_of_an_inserted_segment) {
+  restart_without(6);
+  insert(6);
+  ASSERT_TRUE(log->truncate_to(offset{6}));
+  EXPECT_EQ(put(1), 6);
 }
 
 }  // namespace

@@ -107,8 +107,8 @@ TEST_F(offset_checks, a_missing_segment_between_two_others_is_corrupt) {
   }
 }
 
-TEST_F(offset_checks, a_segment_that_is_missing_with_its_indexes_is_corrupt_in_a_replicated_log) {
-  is_replicated = true;
+TEST_F(offset_checks, a_segment_that_is_missing_with_its_indexes_is_corrupt) {
+  is_repairable = true;
   fill({0, 1, 2});
   fill({4, 5});
   put(1);
@@ -135,12 +135,13 @@ TEST_F(offset_checks, an_unreadable_index_of_a_missing_segment_is_kept) {
   EXPECT_THAT(offsets_from(3), ElementsAre(-1));
 }
 
-TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only_without_other_replicas) {
+TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only_without_copies) {
   fill({0, 1, 2});
   close();
   ASSERT_TRUE(disk.remove(first_log_path()));
   for (const bool has_others : {true, false}) {
-    is_replicated = has_others;
+    is_repairable = true;
+    may_have_copies = has_others;
     open();
     reconfigure();
     EXPECT_EQ(has_lost_start(*log), has_others);
@@ -150,7 +151,7 @@ TEST_F(offset_checks, a_missing_first_segment_advances_the_log_start_offset_only
 }
 
 TEST_F(offset_checks, a_leftover_of_a_repair_or_truncation_is_no_evidence_of_a_deletion) {
-  is_replicated = true;
+  is_repairable = true;
   fill({0, 1, 2});
   close();
   ASSERT_TRUE(disk.rename(first_log_path(), first_log_path() + ".deleted"));

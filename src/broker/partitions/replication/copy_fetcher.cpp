@@ -150,6 +150,10 @@ task<copy_fetcher::response> copy_fetcher::read_bucket(const log_lease* lease, o
   co_return out;
 }
 
+task<copy_fetcher::response> copy_fetcher::read_source(const log_lease* lease, broker_id source, offset from) {
+  return source == bucket_source ? read_bucket(lease, from) : read_replica(lease, source, from);
+}
+
 // Copies or skips the next offset. An undecided source is removed, so that it causes at most one timeout.
 task<> copy_fetcher::advance(const log_lease* lease, std::vector<broker_id>* sources, std::int64_t stride,
                              fetched_copy* out) {
@@ -158,8 +162,7 @@ task<> copy_fetcher::advance(const log_lease* lease, std::vector<broker_id>* sou
   const offset from = out->copy.next();
   offset next = never;
   for (const auto source : all) {
-    auto reading = source == bucket_source ? read_bucket(lease, from) : read_replica(lease, source, from);
-    const auto read = co_await std::move(reading);
+    const auto read = co_await read_source(lease, source, from);
     if (!lease->is_uncut()) co_return;
     const auto added = out->copy.add({read.records, read.committed, read.removals_end});
     if (added == verdict::accepted) {
@@ -200,31 +203,27 @@ task<fetched_copy> copy_fetcher::fetch(const log_lease* lease, log::corrupt_rang
 }
 
 task<earlier_records> copy_fetcher::find_earlier_records(const log_lease* lease) {
-  const log::offset_range lost{(*lease)->log().log_start_offset(), (*lease)->log().local_log_start_offset()};
-  const auto replicas = other_replicas(**lease, false);
-  earlier_records out;
-  for (const auto replica : replicas) {
-    auto read = co_await read_replica(lease, replica, lost.first);
-    // Only a read at its first local offset shows whether a replica has any records.
-    if (lease->is_uncut() && read.local_start > lost.first && read.local_start < lost.end)
-      read = co_await read_replica(lease, replica, read.local_start);
-    if (!lease->is_uncut()) break;
-    // Release 0.3.0 does not return its log start offset with OFFSET_OUT_OF_RANGE.
-    if (!read.is_conclusive || (read.is_out_of_range && read.log_start == no_offset)) {
-      out.undecided = name_of_source(replica);
-      continue;
-    }
-    out.deleted_before = std::max(out.deleted_before, read.log_start);
-    // A batch that is corrupt there may still be repaired.
-    const auto first = protocol::batch_iterator(read.records).next();
-    const offset start = first && *first ? (*first)->base_offset() : read.resumes_at.value_or(lost.first);
-    if (!read.is_corrupt && start >= lost.end) continue;
-    read = co_await read_replica(lease, replica, lost.end);
-    if (!lease->is_uncut()) break;
-    if (read.is_conclusive && read.is_out_of_range) {
-      out.lagging = name_of_source(replica);
-    } else {
-      out.holders.push_back(replica);
+  const offset start = (*lease)->log().log_start_offset();
+  const offset end = (*lease)->log().local_log_start_offset();
+  auto sources = other_replicas(**lease, false);
+  sources.push_back(bucket_source);
+  earlier_records out{end};
+  for (const auto source : sources) {
+    for (offset at = start; at < out.first;) {
+      const auto read = co_await read_source(lease, source, at);
+      if (!lease->is_uncut()) co_return out;
+      // A corrupt batch may still be repaired. Release 0.3.0 does not return its log start offset with
+      // OFFSET_OUT_OF_RANGE.
+      if (!read.is_conclusive || read.is_corrupt || (read.is_out_of_range && read.log_start == no_offset)) {
+        out.undecided = name_of_source(source) + (read.error.empty() ? "" : " (" + read.error + ')');
+        break;
+      }
+      out.deleted_before = std::max(out.deleted_before, read.log_start);
+      // The log start offset can be inside the batch, or in a compaction gap before it.
+      const auto batch = protocol::batch_iterator(read.records).next();
+      if (batch && *batch && (*batch)->base_offset() < end)
+        out.first = std::clamp((*batch)->base_offset(), at - std::max((*batch)->last_offset_delta(), 0), at);
+      at = std::max(read.resumes_at.value_or(never), at + 1);
     }
   }
   co_return out;

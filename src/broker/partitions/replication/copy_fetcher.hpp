@@ -24,12 +24,11 @@ struct fetched_copy {
   std::string undecided{};  // a source that may have a copy, but did not respond or has not committed it
 };
 
-// What the other replicas have below the first segment of a log that has lost its start.
+// What the other replicas and the bucket have below the first segment of a log that has lost its start.
 struct earlier_records {
-  std::vector<broker_id> holders{};  // they have some of the records, and can catch up
-  std::string lagging{};             // a replica with some of them, whose log ends before the first segment
-  offset deleted_before{0};          // the highest log start offset among them
-  std::string undecided{};           // a replica that did not respond
+  offset first;              // where the earliest copy starts; without one, the base of that segment
+  offset deleted_before{0};  // the highest log start offset among the replicas
+  std::string undecided{};   // a source that did not respond, or cannot read its first batch
 };
 
 class copy_fetcher {
@@ -65,6 +64,7 @@ class copy_fetcher {
   task<response> read_replica(const log_lease* lease, broker_id replica, offset from);
   task<response> read_backup(partition_key key, offset from);
   task<response> read_bucket(const log_lease* lease, offset from);
+  task<response> read_source(const log_lease* lease, broker_id source, offset from);
   task<fetched_copy> fetch_from(const log_lease* lease, log::corrupt_range range, std::vector<broker_id> sources,
                                 std::int64_t stride);
   task<offset> verified_end(const log_lease* lease, const response* read, offset from, bool allows_gaps);

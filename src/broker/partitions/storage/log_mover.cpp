@@ -7,7 +7,6 @@
 #include "context/node_pools.hpp"
 #include "discarding.hpp"
 #include "jackdaw/log/handover.hpp"
-#include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -146,7 +145,7 @@ task<duration> log_mover::copy_piece(log_move* m) {
   auto piece = p.read(m->next, max_bytes, p.log().log_end_offset(), true);
   const bool is_last = piece && !piece->cold && !piece->slice.more && piece->slice.size_bytes <= last_piece_bytes_max;
   // The copy inherits the producer state and the log start offset, so neither may wait for a repair.
-  const bool awaits_repair = p.active_operations().contains(operation::partial_replay) || log::has_lost_start(p.log());
+  const bool awaits_repair = p.active_operations().contains(operation::partial_replay);
   if (is_last && (!is_announced(p) || awaits_repair)) co_return retry_pause;
   if (is_last) m->switching.emplace(p, operation::directory_switch);
   std::optional<log::log_handover> handover;

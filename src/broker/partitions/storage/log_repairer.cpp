@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 
@@ -44,7 +45,7 @@ std::vector<log::range_copy> empty_copies(const partition& p, const log::segment
 bool can_rebuild_producers(const partition& p) {
   const offset skipped = log::first_unreplayed(p.log());
   const auto contains = [skipped](const auto& range) { return range.first <= skipped && skipped < range.end; };
-  return skipped != no_offset &&
+  return skipped != no_offset && !log::has_lost_start(p.log()) &&
          (log::is_replay_outdated(p.log()) || std::ranges::none_of(p.health().corrupt, contains));
 }
 
@@ -85,27 +86,22 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
 
 std::string advice_for_lost_start(offset end) {
   return fmt::format(
-      "To give up these offsets on all replicas, run kafka-delete-records with offset {}. For a compacted topic or a "
-      "mirror, reassign the partition without the replicas that may have them, and add new replicas only afterwards",
+      "To give up these offsets on all replicas, run kafka-delete-records with offset {}. Or stop the wait: start to "
+      "decommission a lost broker, or set jackdaw.remote.backup=none on the topic",
       end.value());
 }
 
-void report_lost_start(const shard_context& shard, const partition& p, log::offset_range lost,
-                       const earlier_records& found) {
-  std::string step = "waiting for " + found.undecided + ", which may have the records";
-  if (!found.lagging.empty()) step = found.lagging + " has some of the records, but cannot catch up; export them there";
-  if (!found.holders.empty())
-    step = fmt::format("copying the log again when broker {} is in sync", found.holders.front().value());
-  shard.log(log_level::error,
-            fmt::format("Log segments are missing (partition={} first_offset={} last_offset={} path={}): {}. {}",
-                        log::directory_name(p.name()), lost.first.value(), lost.end.value() - 1, p.log().directory(),
-                        step, advice_for_lost_start(lost.end)));
+void report_lost_start(const shard_context& shard, const partition& p, log_level level, const std::string& step) {
+  shard.log(level, fmt::format("Log segments are missing (partition={} first_offset={} last_offset={} path={}): {}",
+                               log::directory_name(p.name()), p.log().log_start_offset().value(),
+                               p.log().local_log_start_offset().value() - 1, p.log().directory(), step));
 }
 
-void report_unreplaced_start(const shard_context& shard, const partition& p, log::offset_range lost) {
-  shard.log(log_level::warning,
-            fmt::format("Log start offset advanced (partition={} from={} to={}): no replica has the earlier segments",
-                        log::directory_name(p.name()), lost.first.value(), lost.end.value()));
+void report_advanced_start(const shard_context& shard, const partition& p, log::offset_range lost) {
+  shard.log(
+      log_level::warning,
+      fmt::format("Log start offset advanced (partition={} from={} to={}): no replica or backup has these records",
+                  log::directory_name(p.name()), lost.first.value(), lost.end.value()));
 }
 
 // For corruption outside the ranges, which a rewrite repairs without a copy.
@@ -193,7 +189,7 @@ void log_repairer::publish(partition& p, const damaged_log& state) {
     table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
     shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
   };
-  if (state.lost_start != copy_state::unknown)
+  if (state.start_searches > attempts_for_unavailable_source)
     add({log::required_start_offset(p.log()), p.log().local_log_start_offset()});
   for (const auto& [base, segment] : state.segments) {
     for (const auto& range : segment.damage.ranges) add(range.offsets);
@@ -215,11 +211,13 @@ task<> log_repairer::run(partition_key key) {
     const bool has_records = state.to_scan.empty() && state.segments.empty() && !log::has_lost_start(p->log());
     if (has_records && diverged_at == no_offset && has_producers) break;
     const log_lease lease(*p, operation::read);
-    if (rewriter_.may_continue(lease) && log::has_lost_start(p->log())) co_await replace_lost_start(&lease);
+    if (rewriter_.may_continue(lease) && log::has_lost_start(p->log())) co_await find_lost_start(&lease);
     if (rewriter_.may_continue(lease)) co_await scan_reported(&lease);
     const auto segments = state.segments;
     for (const auto& entry : segments) {
-      if (rewriter_.may_continue(lease)) co_await repair(&lease, entry.second);
+      if (!rewriter_.may_continue(lease)) break;
+      const bool has_progress = co_await repair(&lease, entry.second);
+      if (has_progress) retries = repair_backoff;
     }
     if (rewriter_.may_continue(lease)) co_await rebuild_producers(&lease);
     if (diverged_at != no_offset && rewriter_.may_continue(lease)) co_await fetch_again(&lease, diverged_at);
@@ -251,39 +249,61 @@ task<> log_repairer::scan_reported(const log_lease* lease) {
   }
 }
 
-task<> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
-  if (!segment.damage.ranges.empty() && !segment.is_durable) {
-    const auto made = co_await rewriter_.make_durable(lease, &segment.damage);
-    segment.is_durable = made.has_value();
-  }
-  if (!rewriter_.may_continue(*lease)) co_return;
-  auto copies = empty_copies(**lease, segment.damage);
+// A copy that is not safe stays empty.
+task<std::vector<log::range_copy>> log_repairer::fetch_copies(const log_lease* lease, const damaged_segment* segment) {
+  auto copies = empty_copies(**lease, segment->damage);
   std::size_t size_bytes = 0;
   for (std::size_t i = 0; i < copies.size() && size_bytes < repair_bytes_max; ++i) {
-    auto fetched = co_await fetcher_.fetch(lease, segment.damage.ranges[i], false);
+    const auto& range = segment->damage.ranges[i];
+    auto fetched = co_await fetcher_.fetch(lease, range, false);
+    if (!rewriter_.may_continue(*lease)) break;
     bool has_copy = fetched.copy.has_progress();
-    if (!fetched.copy.is_safe() && rewriter_.may_continue(*lease)) has_copy = co_await fetch_again(lease, offset(0));
-    if (!rewriter_.may_continue(*lease)) co_return;
-    if (!has_copy && !fetched.undecided.empty() && segment.failed_attempts == attempts_for_unavailable_source)
-      report_failed_repair(shard_, **lease, fetched.copy.range().offsets.first,
+    // A follower that has diverged within a gap cannot truncate there.
+    const bool may_have_diverged =
+        range.lacks_aborts && !has_copy && fetched.undecided.empty() && (*lease)->as_following() != nullptr;
+    if (!fetched.copy.is_safe() || may_have_diverged) has_copy = co_await fetch_again(lease, offset(0));
+    if (!rewriter_.may_continue(*lease)) break;
+    if (!has_copy && !fetched.undecided.empty() && segment->failed_attempts == attempts_for_unavailable_source)
+      report_failed_repair(shard_, **lease, range.offsets.first,
                            fail(errc::unreachable, "cannot read from " + fetched.undecided));
-    if (has_copy || fetched.undecided.empty() || segment.failed_attempts >= attempts_for_unavailable_source)
-      set_copy_state(**lease, segment.damage.ranges[i], has_copy ? copy_state::found : copy_state::missing);
+    if (has_copy || fetched.undecided.empty() || segment->failed_attempts >= attempts_for_unavailable_source)
+      set_copy_state(**lease, range, has_copy ? copy_state::found : copy_state::missing);
     size_bytes += fetched.copy.size_bytes();
     if (fetched.copy.is_safe()) copies[i] = std::move(fetched.copy);
   }
+  co_return copies;
+}
+
+task<bool> log_repairer::repair(const log_lease* lease, damaged_segment segment) {
+  const auto& ranges = segment.damage.ranges;
+  if (!ranges.empty() && !segment.is_durable) {
+    const auto made = co_await rewriter_.make_durable(lease, &segment.damage);
+    segment.is_durable = made.has_value();
+  }
+  // All logs of a disk can lose their segments together.
+  const bool has_gap = !ranges.empty() && ranges.back().lacks_aborts;
+  const auto slot = has_gap ? shard_.pools().gap_repairs.try_lease(1) : budget_lease();
+  if (!rewriter_.may_continue(*lease) || (has_gap && !slot)) co_return false;
+  auto copies = co_await fetch_copies(lease, &segment);
+  if (!rewriter_.may_continue(*lease)) co_return false;
   bool could_not_write = false;
   if (log::should_rewrite(copies, segment.is_suspect)) {
-    const auto rewritten = co_await rewrite(lease, &segment.damage, std::move(copies));
+    const bool has_records = std::ranges::any_of(copies, [](const auto& copy) { return copy.size_bytes() != 0; });
+    auto rewritten = co_await rewrite(lease, &segment.damage, std::move(copies));
+    // The gap then gets a segment of its own.
+    if (!rewritten && rewritten.error().code == errc::too_large && has_gap && ranges.back().position != 0 &&
+        std::ranges::none_of(ranges, &log::corrupt_range::is_unreadable))
+      rewritten = co_await rewrite(lease, &segment.damage, empty_copies(**lease, segment.damage));
     if (rewritten && segment.is_suspect)
       rebuilt_at_[{(*lease)->key(), segment.damage.offsets.first}] = shard_.now.steady;
     if (rewritten) co_await rebuild_producers(lease);
-    if (rewritten || rewritten.error().code == errc::busy) co_return;
+    if (rewritten || rewritten.error().code == errc::busy) co_return rewritten&& has_records;
     could_not_write = rewritten.error().code != errc::corrupt;
     if (rewritten.error().code == errc::unsupported || rewritten.error().code == errc::too_large)
       co_await fetch_again(lease, segment.damage.offsets.first);
   }
   if (rewriter_.may_continue(*lease)) on_failure(**lease, segment, could_not_write);
+  co_return false;
 }
 
 task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segment_damage* damage,
@@ -306,8 +326,9 @@ task<result<void>> log_repairer::rewrite(const log_lease* lease, const log::segm
   }
   report_local_repairs(shard_, table_, p, *damage);
   // These reports are about the old file.
-  to_scan.erase(to_scan.lower_bound(remaining->offsets.first), to_scan.lower_bound(remaining->offsets.end));
-  note(p, std::move(*remaining));
+  to_scan.erase(to_scan.lower_bound(damage->offsets.first), to_scan.lower_bound(remaining->back().offsets.end));
+  // A gap comes first, so that it is never unlisted.
+  for (; !remaining->empty(); remaining->pop_back()) note(p, std::move(remaining->back()));
   for (auto& event : repaired) shard_.report_event(std::move(event));
   co_return result<void>{};
 }
@@ -322,30 +343,32 @@ task<> log_repairer::rebuild_producers(const log_lease* lease) {
   if (const offset next = log::first_unreplayed((*lease)->log()); rebuilt && next != no_offset) report(**lease, next);
 }
 
-// The lost records can be far more than a segment holds, and the producer state depends on them, so a rewrite cannot
-// put them back.
-task<> log_repairer::replace_lost_start(const log_lease* lease) {
+// The log does not start with a later copy while an earlier one may exist, because the transaction index of the
+// restored records depends on all earlier ones.
+task<> log_repairer::find_lost_start(const log_lease* lease) {
   const auto found = co_await fetcher_.find_earlier_records(lease);
   if (!rewriter_.may_continue(*lease) || !log::has_lost_start((*lease)->log())) co_return;
   auto& p = **lease;
-  auto& state = state_of(p);
-  const log::offset_range lost{p.log().log_start_offset(), p.log().local_log_start_offset()};
-  const bool has_copy = !found.holders.empty() || !found.lagging.empty();
-  if (!has_copy && (found.undecided.empty() || found.deleted_before >= lost.end)) {
-    const auto advanced = p.set_log_start(lost.end, start_reason::deletion);
-    if (advanced && found.deleted_before < lost.end) report_unreplaced_start(shard_, p, lost);
-    co_return;
+  const offset start = p.log().log_start_offset();
+  const offset end = p.log().local_log_start_offset();
+  const bool gives_up_records = found.first > std::max(start, found.deleted_before);
+  if (gives_up_records && !found.undecided.empty()) {
+    // Not reported at once, because a crash can leave the log start offset behind a deletion.
+    if (++state_of(p).start_searches != attempts_for_unavailable_source + 1) co_return;
+    report_lost_start(shard_, p, log_level::error,
+                      "waiting for " + found.undecided + ", which may have the records. " + advice_for_lost_start(end));
+    publish(p, state_of(p));
+    co_return set_copy_state(p, {{start, end}}, copy_state::missing);
   }
-  // Not reported at once, because a crash can leave the log start offset behind a deletion.
-  if (!has_copy && ++state.start_searches <= attempts_for_unavailable_source) co_return;
-  const auto now = found.holders.empty() ? copy_state::missing : copy_state::found;
-  if (std::exchange(state.lost_start, now) != now) report_lost_start(shard_, p, lost, found);
-  publish(p, state);
-  set_copy_state(p, {lost}, now);
-  const auto in_sync = fetcher_.other_replicas(p, true);
-  if (std::ranges::find_first_of(in_sync, found.holders) == in_sync.end()) co_return;
-  resign(p);
-  co_await fetch_again(lease, lost.first);
+  if (!p.set_log_start(found.first, start_reason::deletion)) co_return;
+  if (gives_up_records) report_advanced_start(shard_, p, {start, found.first});
+  if (found.first == end) co_return;
+  if (!std::exchange(state_of(p).has_found_start, true))
+    report_lost_start(shard_, p, log_level::warning, "restoring them from a replica or the backup");
+  const auto prepended = co_await rewriter_.prepend_segment(lease, found.first);
+  if (!rewriter_.may_continue(*lease)) co_return;
+  if (!prepended) co_return report_failed_repair(shard_, p, found.first, prepended.error());
+  state_of(p).to_scan.emplace(p.log().local_log_start_offset(), false);
 }
 
 void log_repairer::resign(partition& p) {
@@ -396,8 +419,9 @@ task<result<void>> log_repairer::discard(partition* p, discard_request request) 
                   offsets.first.value(), offsets.end.value() - 1, shard_.node_id().value()));
   const offset at = std::max(offsets.first, p->log().local_log_start_offset());
   if (at > offsets.first && log::has_lost_start(p->log())) {
-    co_return fail(errc::invalid_argument, "these segments are missing, and another replica may have their records. " +
-                                               advice_for_lost_start(at));
+    co_return fail(
+        errc::invalid_argument,
+        "these segments are missing, and a replica or the backup may have their records. " + advice_for_lost_start(at));
   }
   if (at >= offsets.end || offsets.end > p->log().log_end_offset()) co_return not_corrupt;
   const log_lease lease(*p, operation::read);

@@ -3,8 +3,7 @@
 //   report --> scan the segment --> fetch and verify each range (copy_fetcher) --> rewrite it (segment_rewriter)
 //          --> rebuild the producer state, if a replay had to skip the range (log/producer_rebuild.hpp)
 //
-// If the first segments are missing, the replica copies the whole log again, or advances its log start offset once no
-// other replica can have their records.
+// If the first segments are missing, the log start offset advances to the earliest copy, and the rest is such a range.
 //
 // Invariants:
 //   - Bytes leave a segment only for a verified copy of their offsets, or by discard(). Only a corrupt leader epoch
@@ -70,8 +69,8 @@ class log_repairer {
     std::map<offset, bool> to_scan;    // true: a reader failed there
     std::map<offset, damaged_segment> segments;
     time_point may_resign_at{};
-    int start_searches = 0;
-    replica::corrupt_records::copy_state lost_start{};                         // as last reported
+    int start_searches = 0;  // that a source has left undecided
+    bool has_found_start = false;
     backoff verifications{std::chrono::seconds(1), std::chrono::minutes(10)};  // each can read a replica's whole log
   };
 
@@ -80,11 +79,13 @@ class log_repairer {
   task<> scan_reported(const log_lease* lease);
   void note(partition& p, log::segment_damage damage);
   void publish(partition& p, const damaged_log& state);
-  task<> repair(const log_lease* lease, damaged_segment segment);
+  // True if it has restored records.
+  task<bool> repair(const log_lease* lease, damaged_segment segment);
+  task<std::vector<log::range_copy>> fetch_copies(const log_lease* lease, const damaged_segment* segment);
   task<result<void>> rewrite(const log_lease* lease, const log::segment_damage* damage,
                              std::vector<log::range_copy> copies);
   task<> rebuild_producers(const log_lease* lease);
-  task<> replace_lost_start(const log_lease* lease);
+  task<> find_lost_start(const log_lease* lease);
   void resign(partition& p);
   void on_failure(partition& p, const damaged_segment& tried, bool could_not_write);
   task<bool> fetch_again(const log_lease* lease, offset from);

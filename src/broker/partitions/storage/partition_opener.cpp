@@ -220,8 +220,9 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
-    o.how.is_replicated = topic.partition(key.partition).replicas.size() > 1;
-    if (storage.kept_epoch_of_present() && o.how.is_replicated)
+    const bool is_replicated = topic.partition(key.partition).replicas.size() > 1;
+    o.how.may_have_copies = is_replicated || !shard_.image->remote_roots().empty();
+    if (storage.kept_epoch_of_present() && is_replicated)
       o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
@@ -284,7 +285,7 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
 }
 
 void start_repairs(partition& p, const log::recovery_report& report) {
-  for (const offset at : report.corrupt_batches) p.report_corrupt(std::max(at, p.log().local_log_start_offset()));
+  for (const offset at : report.corrupt_batches) p.report_corrupt(std::max(at, log::required_start_offset(p.log())));
   if (log::has_lost_start(p.log())) p.report_corrupt(p.log().log_start_offset());
 }
 
@@ -313,16 +314,15 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(o.name));
   auto& opened = **o.log;
   opened.set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
-  const offset start = log::has_lost_start(opened) ? opened.local_log_start_offset() : opened.log_start_offset();
-  const offset missing_before = start > std::max(o.how.log_start_offset, o.uncertain_log_start) ? start : offset{0};
+  const bool has_start_moved = opened.log_start_offset() > std::max(o.how.log_start_offset, o.uncertain_log_start);
   auto& p = table_.add(std::make_unique<partition>(
       host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
-                                   missing_before, table_.activity().topics.of(key.topic_id)}));
+                                   table_.activity().topics.of(key.topic_id)}));
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
   // The next start could take these segments for lost ones.
-  if (missing_before != offset{0} && o.how.is_replicated) host_.on_offsets_changed(p);
+  if (has_start_moved) host_.on_offsets_changed(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p, o.stored_end);

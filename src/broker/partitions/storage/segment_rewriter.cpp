@@ -2,6 +2,7 @@
 
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
+#include "jackdaw/log/segment_insertion.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -46,12 +47,13 @@ task<result<void>> segment_rewriter::make_durable(const log_lease* lease, const 
   co_return interrupted_repair();
 }
 
-task<result<log::segment_damage>> segment_rewriter::rewrite(const log_lease* lease, const log::segment_damage* damage,
-                                                            std::vector<log::range_copy> copies) {
+task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const log_lease* lease,
+                                                                         const log::segment_damage* damage,
+                                                                         std::vector<log::range_copy> copies) {
   std::optional<std::size_t> cancelled_move;
   auto prepared = co_await make_durable(lease, damage);
   if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
-  result<log::segment_damage> remaining = prepared ? interrupted_repair() : prepared.error();
+  result<std::vector<log::segment_damage>> remaining = prepared ? interrupted_repair() : prepared.error();
   if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
   if (cancelled_move && *lease && !mover_.find(**lease)) mover_.move(**lease, *cancelled_move);
   co_return remaining;
@@ -77,8 +79,8 @@ task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::
   co_return interrupted_repair();
 }
 
-task<result<log::segment_damage>> segment_rewriter::write(partition* p, const log::segment_damage* damage,
-                                                          std::vector<log::range_copy> copies) {
+task<result<std::vector<log::segment_damage>>> segment_rewriter::write(partition* p, const log::segment_damage* damage,
+                                                                       std::vector<log::range_copy> copies) {
   const log_lease lease(*p, operation::repair);
   log::segment_repair job(p->log(), *damage, std::move(copies));
   auto& disk = shard_.disk();
@@ -90,10 +92,44 @@ task<result<log::segment_damage>> segment_rewriter::write(partition* p, const lo
   if (is_current && is_done && *is_done && p->maintain(put)) {
     cleaner_.forget(p->key());
     co_await place_segment(p->key());
-    co_return job.remaining();
+    std::vector remaining(1, job.remaining());
+    const auto& ranges = job.remaining().ranges;
+    if (ranges.empty() || !ranges.back().lacks_aborts || job.remaining().size_bytes == 0) co_return remaining;
+    if (!may_continue(lease) || !log::is_current(lease->log(), job.remaining())) co_return remaining;
+    const auto inserted = co_await insert_segment(&lease, ranges.back().offsets.first);
+    if (inserted) remaining.push_back(log::split_off_gap(remaining.front()));
+    co_return remaining;
   }
   co_await on_worker(shard_, work_class::bulk, [&] { job.clear(disk); });
   co_return is_current && !is_done ? is_done.error() : interrupted_repair();
+}
+
+task<result<void>> segment_rewriter::prepend_segment(const log_lease* lease, offset base) {
+  // The opening has requested this flush. Recovery will trust everything before the present first segment.
+  if ((*lease)->log().recovery_point() < (*lease)->log().local_log_start_offset()) co_return interrupted_repair();
+  const auto move = mover_.find(**lease);
+  if (move) mover_.cancel((*lease)->key());
+  auto retries = backoff::up_to(std::chrono::milliseconds(100));
+  while (may_continue(*lease) && !mover_.find(**lease) && !(*lease)->may_start(operation::repair))
+    co_await pause(shard_, retries.next());
+  result<void> outcome = interrupted_repair();
+  if (may_continue(*lease) && (*lease)->may_start(operation::repair) && log::has_lost_start((*lease)->log())) {
+    const log_lease repair(**lease, operation::repair);
+    outcome = co_await insert_segment(&repair, base);
+  }
+  if (move && *lease && !mover_.find(**lease)) mover_.move(**lease, move->directory);
+  co_return outcome;
+}
+
+// The second lease excludes truncations and deletions.
+task<result<void>> segment_rewriter::insert_segment(const log_lease* repair, offset base) {
+  if (!(*repair)->may_start(operation::retention)) co_return interrupted_repair();
+  const log_lease lease(**repair, operation::retention);
+  log::segment_insertion job(lease->log(), base);
+  const auto prepared = co_await on_worker(shard_, work_class::bulk, [&] { return job.run(shard_.disk()); });
+  if (!prepared) co_return prepared;
+  if (!may_continue(lease) || !repair->is_undisturbed()) co_return interrupted_repair();
+  co_return lease->maintain([&](log::partition_log& log) { return job.put_into(log, shard_.now.wall); });
 }
 
 task<result<void>> segment_rewriter::rebuild_producers(const log_lease* lease) {

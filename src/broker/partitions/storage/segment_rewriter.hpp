@@ -28,9 +28,11 @@ class segment_rewriter {
   task<result<log::segment_damage>> scan(const log_lease* lease, offset at);
   // Closes and syncs the segment, so that a recovery does not take its corrupt batches for a torn write.
   task<result<void>> make_durable(const log_lease* lease, const log::segment_damage* damage);
-  // Returns the damage that remains.
-  task<result<log::segment_damage>> rewrite(const log_lease* lease, const log::segment_damage* damage,
-                                            std::vector<log::range_copy> copies);
+  // Returns the damage that remains. If the segment still ends with a gap, that becomes a second segment.
+  task<result<std::vector<log::segment_damage>>> rewrite(const log_lease* lease, const log::segment_damage* damage,
+                                                         std::vector<log::range_copy> copies);
+  // Gives a log with a lost start an empty first segment.
+  task<result<void>> prepend_segment(const log_lease* lease, offset base);
   // Only if the log has unreplayed batches.
   task<result<void>> rebuild_producers(const log_lease* lease);
   void close() { is_closed_ = true; }
@@ -39,8 +41,9 @@ class segment_rewriter {
  private:
   task<result<void>> prepare(const log_lease* lease, const log::segment_damage* damage,
                              std::optional<std::size_t>* cancelled_move);
-  task<result<log::segment_damage>> write(partition* p, const log::segment_damage* damage,
-                                          std::vector<log::range_copy> copies);
+  task<result<std::vector<log::segment_damage>>> write(partition* p, const log::segment_damage* damage,
+                                                       std::vector<log::range_copy> copies);
+  task<result<void>> insert_segment(const log_lease* repair, offset base);
   task<> place_segment(partition_key key);
 
   shard_context& shard_;
