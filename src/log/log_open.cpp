@@ -276,6 +276,7 @@ result<void> log_opener::find_segments() {
     }
   }
   s.restoring_until = content.restoring_until;
+  s.may_have_copies = options.may_have_copies;
   const auto gaps_end = find_valid_gaps_end();
   if (!gaps_end) return gaps_end.error();
   for (std::size_t i = 0; i < content.segments.size(); ++i) {
@@ -375,7 +376,11 @@ result<void> log_opener::finish_opening() {
   s.cleaned_to = std::min(s.cleaned_to, log.log_end_);
   if (auto loaded = load_removals(); !loaded) return loaded;
   log.size_bytes_ = 0;
-  for (const auto& one : s.segments) log.size_bytes_ += one.size_bytes();
+  for (const auto& one : s.segments) {
+    log.size_bytes_ += one.size_bytes();
+    if (one.size_bytes() == 0 && one.expects_no_gap() && one.end() > log.log_start_)
+      report.corrupt_batches.push_back(one.base());  // a repair was interrupted
+  }
   s.tail.restart(log.log_end_ - s.last().base());
   if (truncate_epochs()) s.epochs_changed = ++s.sequence;
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;

@@ -52,7 +52,7 @@ struct log_opener {
   offset_bounds bounds_of(std::size_t index) const;
   result<void> note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs);
   result<offset> last_indexed_offset(std::size_t index);
-  result<bool> is_compaction_gap(offset from, offset to, offset last_indexed) const;
+  result<bool> keeps_gap(const segment& before, offset to, offset last_indexed) const;
   void restore_epochs_from(offset start);
   void drop_unsafe_snapshots();
   offset next_records(std::size_t index) const;

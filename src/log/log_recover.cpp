@@ -43,9 +43,10 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
 
 // Kafka's compaction leaves gaps between segments, and so does the truncation of a compacted log. In an imported log,
 // they can be above the recovery point, and they remain if the topic is no longer compacted. An index entry inside such
-// a gap shows a loss instead.
-result<bool> log_opener::is_compaction_gap(offset from, offset to, offset last_indexed) const {
-  if (last_indexed >= from) return false;
+// a gap shows a loss instead. A synced gap is left to a repair.
+result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) const {
+  if (before.expects_no_gap() && to <= options.recovery_point && !imported) return true;
+  if (last_indexed >= before.end()) return false;
   if (log.config_->cleanup_compact && to <= options.recovery_point) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
@@ -203,9 +204,7 @@ result<bool> log_opener::recover(std::size_t index) {
   if (!trusted) report.bytes_checked += checked->valid_bytes - std::min(from, checked->valid_bytes);
   // With the next segment right behind it, bytes too many at its end are no loss.
   const bool continued = is_last || s.end() == limit;
-  const bool awaits_repair = s.expects_no_gap() && limit <= options.recovery_point && !imported;
-  const auto is_intact =
-      continued || awaits_repair ? result<bool>(true) : is_compaction_gap(s.end(), limit, *last_indexed);
+  const auto is_intact = continued ? result<bool>(true) : keeps_gap(s, limit, *last_indexed);
   if (!is_intact) return is_intact.error();
   const bool ends_early = checked->damage.empty() ? !*is_intact : is_last || !continued;
   if (ends_early && drops_imported_records(s.end(), *checked))

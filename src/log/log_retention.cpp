@@ -49,9 +49,11 @@ std::optional<bool> may_go(const partition_log& log, std::size_t index, offset e
   if (config.retention_ms < 0) return false;
   const segment& dated = dating_segment(segments, index);
   if (!dated.knows_times()) return std::nullopt;
-  // Other replicas would delete the lost records too, which can be as recent as the opening of this log.
+  // The copies of lost records would be deleted too, although they can be as recent as the opening of this log.
   const bool has_lost_records = s.expects_no_gap() || has_lost_start(log);
-  if (has_lost_records && now.value - s.last_arrival().value <= config.retention_ms) return false;
+  if (has_lost_records && log_upkeep::state_of(log)->may_have_copies &&
+      now.value - s.last_arrival().value <= config.retention_ms)
+    return false;
   return is_expired(dated, now, config.retention_ms);
 }
 
@@ -205,6 +207,12 @@ result<void> retention_job::run(disk& d) {
     if (!is_expired(s, now_, unread_->retention_ms)) break;  // the segments behind it stay, too
   }
   return {};
+}
+
+offset gap_before_retention(const partition_log& log) noexcept {
+  const auto* s = log_upkeep::state_of(log);
+  const bool has_gap = s != nullptr && s->segments.front().knows_times() && s->segments.front().expects_no_gap();
+  return has_gap && s->segments.front().end() > log.log_start_offset() ? s->segments.front().end() - 1 : no_offset;
 }
 
 offset partition_log::end_of(std::size_t index) const {

@@ -91,6 +91,7 @@ struct partition_log::state {
   std::uint32_t compactions = 0;                      // new segments that compaction has put in
   std::optional<segment_swap> swap;                   // a compacted segment that doesn't have its final name yet
   bool is_swapping = false;                           // a removal_job runs the swap
+  bool may_have_copies = false;                       // see open_options
   bool must_roll = false;                             // before the next append, whatever its size
   std::size_t old_in_use = SIZE_MAX;                  // the segment besides the last that has files open
   // A failed roll left an empty segment file at the log end. The next roll reuses it, or a truncation removes it: once

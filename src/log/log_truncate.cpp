@@ -205,6 +205,7 @@ result<void> log_upkeep::drop_all_segments(partition_log& log, offset start) {
     for (const offset at : s.snapshots) log.doom(segment_path(log.directory_, at, ".snapshot"), timestamp_ms{0});
     s.snapshots.clear();
     s.producers.clear();
+    end_restore(log);
     s.gap.reset();
     s.unwritten_aborts.clear();
     s.unsynced_aborts.clear();

@@ -32,6 +32,9 @@ struct log_upkeep {
   // Removes the file soon.
   static void delete_later(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
 
+  // Removes the file of restoring_suffix soon, if there is one.
+  static void end_restore(partition_log& log);
+
   // Makes a replay that has reached the log end offset the producer state, and corrects the transaction indexes. Their
   // entries from `rebuild_from` on are written again in any case.
   static result<void> adopt(partition_log& log, producer_replay replay, offset rebuild_from);

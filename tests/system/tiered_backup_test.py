@@ -220,6 +220,19 @@ class LostRecords(unittest.TestCase):
         self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10])
         self.cluster.wait_for()
 
+    def test_the_only_replica_loads_its_last_segments(self):
+        for name, bases in ('last', (20,)), ('every', (0, 10, 20)):
+            topic = self.cluster.topic(name, replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_segments(3)
+            wait_for(lambda topic=topic: backed_up(topic), topic.written)
+            with self.cluster.store_outage():
+                broker = self.restart_without(topic, bases)
+                broker.said(rf'Failed to load lost records from the backup \(partition={name}-0')
+                broker.kill()
+            broker.launch()
+            self.assertEqual(topic.write_tail().read(), topic.written)
+            self.assertEqual(topic.written[-1][0], 39)
+            self.cluster.wait_for()
+
     def test_objects_outlive_a_log_start_offset_of_an_earlier_leader(self):
         topic = self.cluster.topic('removed', replicas=(3, 1), jackdaw_remote_backup='all', **LOCAL).write_segments(5)
         wait_for(lambda: backed_up(topic), topic.written)

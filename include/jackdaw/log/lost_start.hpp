@@ -10,6 +10,9 @@ namespace jackdaw::log {
 // tiered topic, such offsets are handled like any that are in neither tier.
 bool has_lost_start(const partition_log& log) noexcept;
 
+// The last offset of a gap that retention has found after the first segment, and may not pass. Otherwise no_offset.
+offset gap_before_retention(const partition_log& log) noexcept;
+
 // The first offset that the log should be able to read.
 inline offset required_start_offset(const partition_log& log) noexcept {
   return has_lost_start(log) ? log.log_start_offset() : log.local_log_start_offset();

@@ -62,6 +62,8 @@ class range_copy {
   // False if the source is compacted differently, and its batches could revive a deleted key or leave a transaction
   // without its marker in this log.
   bool is_safe() const noexcept { return (!is_doubtful_ || is_identical()) && !hides_missing_aborts(); }
+  // The cleaner drops the index entry of an aborted transaction after its records, which the source may still have.
+  bool may_expose_aborted() const noexcept { return has_cleaned_transaction_ && !is_identical(); }
   // Only a gap at the end of a segment shows that abort markers are missing, so such a range is copied in order.
   bool hides_missing_aborts() const noexcept { return range_.lacks_aborts && !holes_.empty(); }
   // Whether the corrupt bytes leave the segment without being restored.
@@ -94,6 +96,7 @@ class range_copy {
   bool is_doubtful_ = false;
   bool has_discarded_ = false;
   bool has_marker_ = false;
+  bool has_cleaned_transaction_ = false;
 };
 
 // Whether a segment with these ranges gains from a rewrite, and loses nothing. Bytes that are unreadable now may be the

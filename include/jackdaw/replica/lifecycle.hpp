@@ -152,6 +152,7 @@ struct health {
   // A fault that the controller has not yet recorded. The replica must not lead meanwhile.
   fault unreported = fault::none;
   bool is_unwritable = false;            // the disk rejects writes, so other replicas take over where possible
+  bool has_lost_end = false;             // the only replica has lost its last records, and has not led since
   bool is_move_announced = false;        // the metadata is to say that the log may be in any data directory
   std::vector<corrupt_records> corrupt;  // in offset order
   offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas

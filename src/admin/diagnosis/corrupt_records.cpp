@@ -19,11 +19,12 @@ finding describe_corruption(broker_id broker, const corrupt_replica& range) {
     return {std::move(what), "the broker is repairing them",
             "if this persists, check its disk space, and its server log for Log repair failed"};
   }
-  return {std::move(what), "no available replica or bucket has an intact and equally compacted copy",
-          fmt::format("start any replica that is down, or start to decommission its broker if it is lost. Otherwise, "
-                      "accept any copy, and give up the other records permanently: jackdaw log "
-                      "discard-corrupt {} --broker {} --first {} --last {}",
-                      partition, broker.value(), range.first_offset.value(), range.last_offset.value())};
+  return {
+      std::move(what), "no available replica or bucket has an intact and equally compacted copy",
+      fmt::format("start any replica or object store that is down, or start to decommission a lost broker. Otherwise, "
+                  "accept any copy, and give up the other records permanently: jackdaw log "
+                  "discard-corrupt {} --broker {} --first {} --last {}",
+                  partition, broker.value(), range.first_offset.value(), range.last_offset.value())};
 }
 
 }  // namespace

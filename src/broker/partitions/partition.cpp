@@ -93,7 +93,8 @@ void partition::release_end_entry() { host_.shard.storage().end_offsets().releas
 result<void> partition::store_end_offset(offset end) {
   if (is_placeholder_) return {};
   end = std::max(end, health_.discarded_end);
-  if (health_.unreported == replica::health::fault::lost_records) end = log_end_offsets::unreported_loss;
+  if (health_.unreported == replica::health::fault::lost_records || health_.has_lost_end)
+    end = log_end_offsets::unreported_loss;
   return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
 }
 
@@ -192,6 +193,7 @@ void partition::start_following(broker_id leader, std::uint64_t number) {
     drop_unused_epoch();  // this broker may have led without appending anything
     high_watermark_ = initial_high_watermark(replica::role::following);
   }
+  if (std::exchange(health_.has_lost_end, false)) store_end_offset();
   const replica::follower_log own{log_->log_start_offset(), log_->log_end_offset(), last_record_epoch()};
   const auto backoff_max = duration_of_ms(host_.shard.config().replica_fetch_backoff_ms);
   set_role(following{leader, replica::partition_follower(epoch_, own, high_watermark_, backoff_max), number});
@@ -209,6 +211,7 @@ void partition::start_leading(replica::partition_leader core) {
     log::limit_removals(*log_, end);
     if (log::needs_mark_id(*log_)) log::set_mark_id(*log_, static_cast<std::int64_t>(host_.shard.random.next() >> 1));
   }
+  if (std::exchange(health_.has_lost_end, false)) store_end_offset();
   // A mirror's epoch history has only the source's epochs.
   is_mirror() ? drop_unused_epoch() : log_->assign_epoch(epoch_, end);
   log_->high_watermark_moved(high_watermark());

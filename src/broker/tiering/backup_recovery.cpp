@@ -44,6 +44,7 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
 
 elected_log_state elected_state_of(const shard_context& shard, const partition& p) {
   if (has_backup_plan(p) || has_unfinished_backup_load(shard, p)) return elected_log_state::loading;
+  if (p.health().has_lost_end) return elected_log_state::missing;
   if (p.log().size_bytes() != 0 || !p.log().epochs().empty()) return elected_log_state::has_records;
   return shard.storage().find(p.name()) == nullptr ? elected_log_state::missing : elected_log_state::empty;
 }
@@ -80,7 +81,8 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   const auto& image = *shard.image;
   if (!shard.server().remote_store || image.remote_roots().empty() || p.is_placeholder() || p.is_mirror()) return false;
   const auto* state = image.find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || (!state->leader_recovering && !has_unfinished_backup_load(shard, p))) return false;
+  if (state == nullptr) return false;
+  if (!state->leader_recovering && !p.health().has_lost_end && !has_unfinished_backup_load(shard, p)) return false;
   const auto* load = p.find_attachment<backup_load>();
   if (load != nullptr && load->finished_in == p.epoch()) return false;
   if (p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p)) return false;  // it has led in this epoch

@@ -1,5 +1,5 @@
-// Loads the records that a backed-up partition has lost from its backup, after an unclean election. The partition is
-// `preparing` meanwhile, so the leader neither serves clients nor changes the backup.
+// Loads the records that a backed-up partition has lost from its backup, after an unclean election or a loss in its
+// only replica. The partition is `preparing` meanwhile, so the leader neither serves clients nor changes the backup.
 //
 // A leader whose log is missing or partly loaded waits for the store. Any other makes one attempt, because a crash of
 // all replicas also causes an unclean election, and must not make the partition depend on the store.

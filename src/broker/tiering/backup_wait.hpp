@@ -10,7 +10,7 @@ namespace jackdaw::broker {
 enum class elected_log_state : std::uint8_t {
   has_records,
   empty,    // it was on the disk at startup, so the partition may never have had records
-  missing,  // empty, and created since startup
+  missing,  // empty and created since startup, or the only replica and known to have lost records
   loading,  // a load from the backup is planned or unfinished
 };
 

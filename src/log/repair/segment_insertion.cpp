@@ -1,6 +1,7 @@
 #include "jackdaw/log/segment_insertion.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "jackdaw/log/lost_start.hpp"
 #include "log_upkeep.hpp"
@@ -51,6 +52,11 @@ result<void> segment_insertion::put_into(partition_log& log, timestamp_ms now) {
   s.names_changed();
   log.check();
   return {};
+}
+
+void log_upkeep::end_restore(partition_log& log) {
+  const offset until = std::exchange(log.state_->restoring_until, no_offset);
+  if (until != no_offset) delete_later(log, segment_path(log.directory_, until, restoring_suffix));
 }
 
 segment_damage split_off_gap(segment_damage& damage) {

@@ -8,7 +8,6 @@
 #include "expected_aborts.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "log_upkeep.hpp"
-#include "recovery.hpp"
 #include "salvaging_reader.hpp"
 #include "txn_index.hpp"
 
@@ -186,9 +185,7 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
       !replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms)))
     return false;
   auto& s = *log_upkeep::state_of(log);
-  if (r.end == s.restoring_until && r.next == r.end)
-    log_upkeep::delete_later(log,
-                             segment_path(r.directory, std::exchange(s.restoring_until, no_offset), restoring_suffix));
+  if (r.end == s.restoring_until && r.next == r.end) log_upkeep::end_restore(log);
   // The skipped batches have become readable, but their transactions are still unknown.
   if (auto& gap = s.gap; gap && gap->skipped.first < r.end) {
     gap->skipped.stable_end = std::min(gap->skipped.stable_end, std::max(gap->from, r.first_transactional));

@@ -193,6 +193,18 @@ TEST_P(lost_segments, retention_stores_the_log_start_offset_before_it_deletes_a_
   EXPECT_LT(stored_at, renamed_at);
 }
 
+TEST_P(lost_segments, retention_starts_the_repair_of_a_gap_that_delays_it) {
+  ASSERT_NO_FATAL_FAILURE(fill({{"retention.ms", "86400000"}}));
+  cluster.shut_down(n2);
+  client.forget(n2);
+  for (const auto* suffix : {".log", ".index", ".timeindex"}) ASSERT_TRUE(cluster.disk(n2).remove(path_of(1, suffix)));
+  cluster.start(n2);
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{4}); }));
+  const auto size = log_at(n1).size_bytes();
+  EXPECT_TRUE(cluster.run_until([&] { return log_at(n2).size_bytes() == size; }, seconds(400)));
+  expect_equal();
+}
+
 TEST_P(lost_segments, consumers_do_not_skip_a_later_segment) {
   ASSERT_NO_FATAL_FAILURE(fill());
   stop_all();

@@ -208,6 +208,31 @@ TEST_F(missing_segment, expires_as_if_it_had_been_written_when_the_log_was_opene
   EXPECT_EQ(start_at(20'501), 10);
 }
 
+TEST_F(missing_segment, delays_retention_only_if_it_may_have_a_copy) {
+  config.retention_ms = 500;
+  now = {20'000};
+  for (const bool has_copies : {true, false}) {
+    may_have_copies = has_copies;
+    restart_without(6);
+    for (int check = 0; check < 3; ++check) EXPECT_TRUE(log->apply_retention(offset{10}, now));
+    EXPECT_EQ(log->log_start_offset(), offset{has_copies ? 4 : 10});
+    EXPECT_EQ(gap_before_retention(*log), has_copies ? offset{7} : no_offset);
+  }
+}
+
+TEST_F(missing_segment, a_copy_of_a_cleaned_transaction_is_not_safe_after_compaction_was_disabled) {
+  const auto lost = segment_bytes(0);
+  for (const std::int64_t at : {0, 2}) {
+    cleaner_checkpoint = offset{at};
+    restart_without(0);
+    insert(0);
+    range_copy copy(scan(0).ranges.at(0), history_of(*log));
+    copy.add({lost, offset{11}});
+    EXPECT_EQ(copy.is_safe(), at == 0);
+    EXPECT_EQ(copy.may_expose_aborted(), at == 2);
+  }
+}
+
 TEST_F(missing_segment, is_detected_in_a_topic_that_is_no_longer_tiered) {
   set_tiered(true);
   ASSERT_TRUE(retain(uploaded_to(6)));
@@ -251,6 +276,7 @@ TEST_F(missing_segment, the_first_ones_are_restored_in_parts_across_power_failur
     flush();
     crash_and_open(crash_kind::power);
     EXPECT_EQ(bounds(), (offsets{0, 0, 11}));
+    EXPECT_EQ(report.corrupt_batches.at(0), offset{base});
     EXPECT_EQ(scan(base).ranges.at(0).offsets, (offset_range{offset{base}, offset{6}}));
     flush();
     repair(base, [&](range_copy& copy) { copy.add({lost[static_cast<std::size_t>(base / 2)], offset{11}}); });

@@ -180,22 +180,24 @@ task<> copy_fetcher::advance(const log_lease* lease, std::vector<broker_id>* sou
 }
 
 task<fetched_copy> copy_fetcher::fetch_from(const log_lease* lease, log::corrupt_range range,
-                                            std::vector<broker_id> sources, std::int64_t stride) {
+                                            std::vector<broker_id> sources, bool is_exhaustive) {
+  const std::int64_t stride = is_exhaustive ? 1 : 1 + (range.offsets.end - range.offsets.first) / sampled_offsets;
   fetched_copy out{log::range_copy(range, log::history_of((*lease)->log()))};
-  while (!out.copy.is_done() && !sources.empty() && lease->is_uncut() && out.copy.size_bytes() < repair_bytes_max)
+  while (!out.copy.is_done() && !sources.empty() && lease->is_uncut() && out.copy.size_bytes() < repair_bytes_max) {
     co_await advance(lease, &sources, stride, &out);
+    if (!is_exhaustive && !out.copy.is_safe() && out.copy.size_bytes() > range.size_bytes) break;
+  }
   co_return out;
 }
 
 // If the first source's copy is not safe, that of a later one may be.
-task<fetched_copy> copy_fetcher::fetch(const log_lease* lease, log::corrupt_range range, bool tries_every_offset) {
+task<fetched_copy> copy_fetcher::fetch(const log_lease* lease, log::corrupt_range range, bool is_exhaustive) {
   auto sources = other_replicas(**lease, false);
   sources.push_back(bucket_source);
-  const std::int64_t stride = tries_every_offset ? 1 : 1 + (range.offsets.end - range.offsets.first) / sampled_offsets;
-  auto first = co_await fetch_from(lease, range, sources, stride);
+  auto first = co_await fetch_from(lease, range, sources, is_exhaustive);
   while (!first.copy.is_safe() && sources.size() > 1 && lease->is_uncut()) {
     sources.erase(sources.begin());
-    auto other = co_await fetch_from(lease, range, sources, stride);
+    auto other = co_await fetch_from(lease, range, sources, is_exhaustive);
     if (other.copy.is_safe() && other.copy.has_progress()) co_return other;
     if (first.undecided.empty()) first.undecided = other.undecided;
   }

@@ -36,8 +36,8 @@ class copy_fetcher {
   copy_fetcher(shard_context& shard, const read_sources& sources) : shard_(shard), sources_(sources) {}
 
   // If no source has an offset, and one does not say where its batches resume, it tries a sample of the later offsets,
-  // or all with `tries_every_offset`.
-  task<fetched_copy> fetch(const log_lease* lease, log::corrupt_range range, bool tries_every_offset);
+  // and it stops once the copy cannot become safe. With `is_exhaustive`, it tries all offsets.
+  task<fetched_copy> fetch(const log_lease* lease, log::corrupt_range range, bool is_exhaustive);
   task<earlier_records> find_earlier_records(const log_lease* lease);
   // The in-sync replicas come first. A fenced broker that is being decommissioned counts as lost, and is omitted.
   std::vector<broker_id> other_replicas(const partition& p, bool only_in_sync) const;
@@ -66,7 +66,7 @@ class copy_fetcher {
   task<response> read_bucket(const log_lease* lease, offset from);
   task<response> read_source(const log_lease* lease, broker_id source, offset from);
   task<fetched_copy> fetch_from(const log_lease* lease, log::corrupt_range range, std::vector<broker_id> sources,
-                                std::int64_t stride);
+                                bool is_exhaustive);
   task<offset> verified_end(const log_lease* lease, const response* read, offset from, bool allows_gaps);
   task<> advance(const log_lease* lease, std::vector<broker_id>* sources, std::int64_t stride, fetched_copy* out);
 

@@ -24,13 +24,6 @@ std::vector<std::byte> random_bytes(std::uint64_t count) {
   return bytes;
 }
 
-// A hundredth of the disk must be free: with less, a replica would have to give way again after a few records.
-bool has_room_to_spare(log::disk& d, const std::string& directory) {
-  const auto free = d.free_bytes(directory);
-  const auto total = d.total_bytes(directory);
-  return free && total && *free >= std::min(*total / 100, spare_bytes_max);
-}
-
 // Where the log's next record would be written in its file.
 std::uint64_t end_of_last_segment(log::disk& d, const std::string& directory) {
   const auto entries = d.list(directory);
@@ -44,6 +37,12 @@ std::uint64_t end_of_last_segment(log::disk& d, const std::string& directory) {
 }
 
 }  // namespace
+
+bool has_room_to_spare(log::disk& d, const std::string& directory, std::uint64_t after_bytes) {
+  const auto free = d.free_bytes(directory);
+  const auto total = d.total_bytes(directory);
+  return free && total && *free >= after_bytes + std::min(*total / 100, spare_bytes_max);
+}
 
 disk_verdict disk_trial::run(log::disk& d) const {
   // If a crash leaves this file, the next start removes it.

@@ -17,6 +17,9 @@ enum class disk_verdict : std::uint8_t {
   takes_writes,
 };
 
+// Whether a hundredth of the disk stays free after a write: with less, other logs would soon reject writes.
+bool has_room_to_spare(log::disk& d, const std::string& directory, std::uint64_t after_bytes = 0);
+
 struct disk_trial {
   std::string directory;            // one of log.dirs
   std::string log;                  // the directory of a log there that was refused

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "discarding.hpp"
+#include "jackdaw/log/lost_start.hpp"
 
 namespace jackdaw::broker {
 
@@ -60,6 +61,7 @@ bool log_housekeeping::apply_retention(partition& p, const log::retention_job& j
     shard_.log(log_level::error, fmt::format("Log retention failed (partition={}): {}", log::directory_name(p.name()),
                                              to_string(went.error())));
   }
+  if (const offset gap = log::gap_before_retention(p.log()); gap != no_offset) p.report_corrupt(gap);
   return went && *went;
 }
 

@@ -18,6 +18,7 @@ constexpr backoff repair_backoff(std::chrono::milliseconds(50), std::chrono::sec
 constexpr int attempts_for_unavailable_source = 9;
 // The next leader may be as corrupt, and hand the partition back.
 constexpr duration resignation_interval = std::chrono::minutes(10);
+constexpr duration failed_gap_interval = std::chrono::seconds(30);  // each attempt reads up to repair_bytes_max
 constexpr duration rebuild_interval = std::chrono::hours(1);
 
 events::event corruption_event(events::event_type type, const partition& p, log::offset_range offsets) {
@@ -69,6 +70,13 @@ result<void> check_discard(const fetched_copy& fetched, const log::segment_damag
               "--allow-partial-transactions");
 }
 
+error aborts_at_risk(const std::string& source) {
+  return fail(errc::unsupported, source +
+                                     " has transactional records of this range, but compaction may have removed their "
+                                     "outcome. read_committed consumers could then see aborted records. To restore "
+                                     "them anyway, add --allow-partial-transactions");
+}
+
 error other_range_at_risk(log::offset_range other, log::offset_range requested) {
   return fail(
       errc::invalid_argument,
@@ -84,10 +92,23 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
                                           log::directory_name(p.name()), at.value(), to_string(why)));
 }
 
+void report_missing_copy(const shard_context& shard, const partition& p, const fetched_copy& fetched, int attempts) {
+  const offset at = fetched.copy.range().offsets.first;
+  if (!fetched.undecided.empty() && attempts == attempts_for_unavailable_source)
+    report_failed_repair(shard, p, at, fail(errc::unreachable, "cannot read from " + fetched.undecided));
+  if (fetched.copy.is_safe() || attempts != 0) return;
+  report_failed_repair(
+      shard, p, at,
+      fail(errc::unsupported, fetched.source +
+                                  " has only a partial or differently compacted copy. To "
+                                  "accept it, run the discard-corrupt command from jackdaw cluster explain"));
+}
+
 std::string advice_for_lost_start(offset end) {
   return fmt::format(
-      "To give up these offsets on all replicas, run kafka-delete-records with offset {}. Or stop the wait: start to "
-      "decommission a lost broker, or set jackdaw.remote.backup=none on the topic",
+      "Restore access to that source. If it is permanently lost, start to decommission the broker, or for the object "
+      "store set jackdaw.remote.backup=none on the topic. Unless the topic is compacted, kafka-delete-records with "
+      "offset {} also gives up these records",
       end.value());
 }
 
@@ -263,9 +284,7 @@ task<std::vector<log::range_copy>> log_repairer::fetch_copies(const log_lease* l
         range.lacks_aborts && !has_copy && fetched.undecided.empty() && (*lease)->as_following() != nullptr;
     if (!fetched.copy.is_safe() || may_have_diverged) has_copy = co_await fetch_again(lease, offset(0));
     if (!rewriter_.may_continue(*lease)) break;
-    if (!has_copy && !fetched.undecided.empty() && segment->failed_attempts == attempts_for_unavailable_source)
-      report_failed_repair(shard_, **lease, range.offsets.first,
-                           fail(errc::unreachable, "cannot read from " + fetched.undecided));
+    if (!has_copy) report_missing_copy(shard_, **lease, fetched, segment->failed_attempts);
     if (has_copy || fetched.undecided.empty() || segment->failed_attempts >= attempts_for_unavailable_source)
       set_copy_state(**lease, range, has_copy ? copy_state::found : copy_state::missing);
     size_bytes += fetched.copy.size_bytes();
@@ -282,8 +301,10 @@ task<bool> log_repairer::repair(const log_lease* lease, damaged_segment segment)
   }
   // All logs of a disk can lose their segments together.
   const bool has_gap = !ranges.empty() && ranges.back().lacks_aborts;
+  if (!rewriter_.may_continue(*lease) || (has_gap && shard_.now.steady < state_of(**lease).may_fill_gap_at))
+    co_return false;
   const auto slot = has_gap ? shard_.pools().gap_repairs.try_lease(1) : budget_lease();
-  if (!rewriter_.may_continue(*lease) || (has_gap && !slot)) co_return false;
+  if (has_gap && !slot) co_return false;
   auto copies = co_await fetch_copies(lease, &segment);
   if (!rewriter_.may_continue(*lease)) co_return false;
   bool could_not_write = false;
@@ -299,6 +320,8 @@ task<bool> log_repairer::repair(const log_lease* lease, damaged_segment segment)
     if (rewritten) co_await rebuild_producers(lease);
     if (rewritten || rewritten.error().code == errc::busy) co_return rewritten&& has_records;
     could_not_write = rewritten.error().code != errc::corrupt;
+    if (could_not_write && has_records && segment.failed_attempts > 0)
+      state_of(**lease).may_fill_gap_at = shard_.now.steady + failed_gap_interval;
     if (rewritten.error().code == errc::unsupported || rewritten.error().code == errc::too_large)
       co_await fetch_again(lease, segment.damage.offsets.first);
   }
@@ -368,6 +391,7 @@ task<> log_repairer::find_lost_start(const log_lease* lease) {
   const auto prepended = co_await rewriter_.prepend_segment(lease, found.first);
   if (!rewriter_.may_continue(*lease)) co_return;
   if (!prepended) co_return report_failed_repair(shard_, p, found.first, prepended.error());
+  set_copy_state(p, {{start, end}}, copy_state::unknown);
   state_of(p).to_scan.emplace(p.log().local_log_start_offset(), false);
 }
 
@@ -457,6 +481,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
     if (!rewriter_.may_continue(*lease)) co_return fail(errc::busy, "the log was truncated or closed");
     if (!is_requested && !(one.copy.is_complete() && one.copy.is_safe()))
       co_return other_range_at_risk(range.offsets, request->offsets);
+    if (one.copy.may_expose_aborted() && !request->allows_partial_transactions) co_return aborts_at_risk(one.source);
     if (!one.copy.has_progress() || one.copy.hides_missing_aborts()) {
       if (auto allowed = check_discard(one, *damage, *request); !allowed) co_return allowed;
       one.copy.discard();
@@ -468,9 +493,17 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   }
   const auto rewritten = co_await rewrite(lease, damage, std::move(copies));
   if (!rewritten) co_return rewritten;
+  // A gap is restored in parts.
+  const auto& last = damage->ranges.back();
+  const auto rest = (*lease)->health().next_corrupt(last.offsets.first);
+  const bool has_rest = last.lacks_aborts && is_within(last, request->offsets) && rest &&
+                        rest->first > last.offsets.first && rest->end == last.offsets.end;
+  for (auto& event : discarded) shard_.report_event(event.with(request->from));
+  if (has_rest)
+    co_return co_await discard(&**lease,
+                               {{rest->first, rest->end}, request->allows_partial_transactions, request->from});
   if (discarded.empty())
     co_return fail(errc::invalid_argument, source + " has records of this range; they were repaired, not discarded");
-  for (auto& event : discarded) shard_.report_event(event.with(request->from));
   co_await rebuild_producers(lease);
   co_return result<void>{};
 }

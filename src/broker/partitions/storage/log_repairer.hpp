@@ -69,6 +69,7 @@ class log_repairer {
     std::map<offset, bool> to_scan;    // true: a reader failed there
     std::map<offset, damaged_segment> segments;
     time_point may_resign_at{};
+    time_point may_fill_gap_at{};
     int start_searches = 0;  // that a source has left undecided
     bool has_found_start = false;
     backoff verifications{std::chrono::seconds(1), std::chrono::minutes(10)};  // each can read a replica's whole log

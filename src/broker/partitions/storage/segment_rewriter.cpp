@@ -1,5 +1,6 @@
 #include "segment_rewriter.hpp"
 
+#include "disk_trial.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/segment_insertion.hpp"
@@ -12,6 +13,16 @@ constexpr std::uint64_t rewrite_step_bytes = 8 << 20;
 constexpr duration prerequisite_timeout = std::chrono::seconds(30);
 
 error interrupted_repair() { return fail(errc::busy, "the log changed during the repair"); }
+
+// The segments may have been deleted to free space.
+task<result<void>> check_space(shard_context& shard, std::string directory, std::uint64_t bytes) {
+  const bool fits = co_await on_worker(shard, work_class::bulk,
+                                       [&] { return bytes == 0 || has_room_to_spare(shard.disk(), directory, bytes); });
+  if (fits) co_return result<void>{};
+  co_return fail(errc::no_space,
+                 "the disk has no space for the missing segments. Free space, or give up the oldest records with "
+                 "kafka-delete-records or a lower retention.bytes");
+}
 
 }  // namespace
 
@@ -52,6 +63,8 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const l
                                                                          std::vector<log::range_copy> copies) {
   std::optional<std::size_t> cancelled_move;
   auto prepared = co_await make_durable(lease, damage);
+  if (prepared && !copies.empty() && copies.back().range().lacks_aborts)
+    prepared = co_await check_space(shard_, (*lease)->log().directory(), copies.back().size_bytes());
   if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
   result<std::vector<log::segment_damage>> remaining = prepared ? interrupted_repair() : prepared.error();
   if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
