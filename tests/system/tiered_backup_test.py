@@ -4,12 +4,14 @@ import contextlib
 import os
 import pathlib
 import shutil
+import tempfile
 import time
 import unittest
 
 import kafka
 import preload
-from tiered import EARLIEST, HOUR, LATEST, TieredCluster, wait_for
+from broker import Broker
+from tiered import EARLIEST, HOUR, LATEST, SETTINGS, TieredCluster, wait_for
 from tiered_restore_test import jackdaw, restore
 
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2}
@@ -380,6 +382,23 @@ class LostRecords(unittest.TestCase):
         os.utime(grace_entries(topic)[0], (1, 1))
         wait_for(lambda: [path for path in topic.objects() if path.parent == chain], [])
         self.assertEqual(backed_up(topic), topic.written)
+
+
+class SingleNode(unittest.TestCase):
+    def test_loads_a_lost_log_in_the_same_leader_epoch(self):
+        store = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        broker = self.enterContext(Broker((f'jackdaw.remote.storage.url=file://{store}', 'jackdaw.log.remote.backup=all',
+                                           'jackdaw.remote.storage.snapshot.interval.ms=200', *SETTINGS)))
+        with broker.client() as client:
+            client.create_topic('lost', 1, [('retention.ms', '-1')])
+            client.produce('lost', 0, [b'before'])
+        wait_for(lambda: any(store.glob('*/backups/**/*.index')))
+        broker.stop()
+        shutil.rmtree(broker.data / 'lost-0')
+        broker.start().said(r'Restored records loaded \(partition=lost-0 end_offset=1')
+        with broker.client() as client:
+            wait_for(lambda: list(kafka.read_batches(client.fetch('lost', 0, 0)[1] or b'')), [(0, b'before')])
+            self.assertEqual(client.produce('lost', 0, [b'after']), 1)
 
 
 if __name__ == '__main__':

@@ -42,6 +42,13 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
+// A cluster of one node keeps its leader epochs across a restart.
+bool may_have_lost_own_epoch(const shard_context& shard, const partition& p) {
+  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
+  return state != nullptr && state->replicas.size() == 1 &&
+         (p.health().has_lost_end || has_unfinished_backup_load(shard, p));
+}
+
 elected_log_state elected_state_of(const shard_context& shard, const partition& p) {
   if (has_backup_plan(p) || has_unfinished_backup_load(shard, p)) return elected_log_state::loading;
   if (p.health().has_lost_end) return elected_log_state::missing;
@@ -85,7 +92,8 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   if (!state->leader_recovering && !p.health().has_lost_end && !has_unfinished_backup_load(shard, p)) return false;
   const auto* load = p.find_attachment<backup_load>();
   if (load != nullptr && load->finished_in == p.epoch()) return false;
-  if (p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p)) return false;  // it has led in this epoch
+  const bool has_led = p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p);
+  if (has_led && !may_have_lost_own_epoch(shard, p)) return false;
   if (!backup_wait_of(shard, p).searches) return false;
   return find_restored_tail(image, p.key()) == nullptr &&
          is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
@@ -130,7 +138,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   const restore::elected_log local{p->log().log_start_offset(),
                                    p->log().log_end_offset(),
                                    p->last_record_epoch(),
-                                   epoch,
+                                   may_have_lost_own_epoch(shard_, *p) ? epoch + 1 : epoch,
                                    committed,
                                    p->log().epochs().epoch_at(committed - 1).value_or(leader_epoch{})};
   std::optional<restore::backup_continuation> found;
