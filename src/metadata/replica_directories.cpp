@@ -68,7 +68,9 @@ bool has_to_name(const partition_state& state, const broker_registered& broker, 
 bool has_heard(const partition_state& state, broker_id broker, const uuid& what) noexcept {
   if (!state.lost_replicas.contains(broker)) return false;
   if (what == read_only_directory) return true;
-  return !state.elr.contains(broker) && (what != damaged_directory || !state.last_known_elr.contains(broker));
+  // An only replica stays in the last known ELR, and is elected again.
+  const bool must_be_forgotten = what == damaged_directory && state.replicas.size() > 1;
+  return !state.elr.contains(broker) && !(must_be_forgotten && state.last_known_elr.contains(broker));
 }
 
 }  // namespace jackdaw::metadata

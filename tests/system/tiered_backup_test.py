@@ -235,6 +235,21 @@ class LostRecords(unittest.TestCase):
             self.assertEqual(topic.written[-1][0], 39)
             self.cluster.wait_for()
 
+    def test_a_wait_for_the_store_aborts_no_transaction_of_the_surviving_log(self):
+        topic = self.cluster.topic('surviving', replicas=(3,), jackdaw_remote_backup='all', segment_ms=1, **LOCAL)
+        ids = self.write_transaction(topic, 'waiting', None)
+        topic.write_tail()
+        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [11])
+        with self.cluster.store_outage():
+            broker = self.restart_without(topic, (1,))
+            broker.said(r'Failed to load lost records from the backup \(partition=surviving-0')
+            broker.stop()
+        broker.launch()
+        self.cluster.request('end_txn', 1, committed=True, **ids)
+        wait_for(lambda: self.fetch_committed(topic)['last_stable_offset'], 12)
+        self.assertFalse(self.fetch_committed(topic)['aborted_transactions'])
+        self.cluster.wait_for()
+
     def test_objects_outlive_a_log_start_offset_of_an_earlier_leader(self):
         topic = self.cluster.topic('removed', replicas=(3, 1), jackdaw_remote_backup='all', **LOCAL).write_segments(5)
         wait_for(lambda: backed_up(topic), topic.written)
@@ -385,20 +400,47 @@ class LostRecords(unittest.TestCase):
 
 
 class SingleNode(unittest.TestCase):
-    def test_loads_a_lost_log_in_the_same_leader_epoch(self):
-        store = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        broker = self.enterContext(Broker((f'jackdaw.remote.storage.url=file://{store}', 'jackdaw.log.remote.backup=all',
-                                           'jackdaw.remote.storage.snapshot.interval.ms=200', *SETTINGS)))
-        with broker.client() as client:
-            client.create_topic('lost', 1, [('retention.ms', '-1')])
+    """Its restart alone starts no new leader epoch."""
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.store = self.folder / 'store'
+        self.store.mkdir()
+        self.broker = self.enterContext(Broker((
+            f'jackdaw.remote.storage.url=file://{self.store}', 'jackdaw.log.remote.backup=all', *SETTINGS,
+            'jackdaw.remote.storage.snapshot.interval.ms=200', f'jackdaw.remote.storage.orphan.grace.ms={HOUR}')))
+
+    def lose_backed_up_log(self, *configs):
+        with self.broker.client() as client:
+            client.create_topic('lost', 1, [('retention.ms', '-1'), *configs])
             client.produce('lost', 0, [b'before'])
-        wait_for(lambda: any(store.glob('*/backups/**/*.index')))
-        broker.stop()
-        shutil.rmtree(broker.data / 'lost-0')
-        broker.start().said(r'Restored records loaded \(partition=lost-0 end_offset=1')
-        with broker.client() as client:
-            wait_for(lambda: list(kafka.read_batches(client.fetch('lost', 0, 0)[1] or b'')), [(0, b'before')])
-            self.assertEqual(client.produce('lost', 0, [b'after']), 1)
+        wait_for(lambda: any(self.store.glob('*/backups/**/*.index')))
+        self.broker.stop()
+        shutil.rmtree(self.broker.data / 'lost-0')
+
+    def produce(self, value):
+        def leads():
+            with contextlib.suppress(kafka.Refused):
+                return client.fetch('lost', 0, 0, max_wait_ms=0) is not None
+        with self.broker.client() as client:
+            wait_for(leads)
+            return client.produce('lost', 0, [value])
+
+    def test_loads_a_lost_log(self):
+        self.lose_backed_up_log()
+        self.broker.start().said(r'Restored records loaded \(partition=lost-0 end_offset=1')
+        self.assertEqual(self.produce(b'after'), 1)
+        with self.broker.client() as client:
+            self.assertEqual(list(kafka.read_batches(client.fetch('lost', 0, 0)[1])), [(0, b'before'), (1, b'after')])
+
+    def test_backs_up_the_offsets_that_it_reuses(self):
+        self.lose_backed_up_log(('jackdaw.remote.allow.missing.state', 'true'))
+        moved = self.store.rename(self.folder / 'unavailable')
+        self.broker.start().said('Continuing without the backup')
+        self.assertEqual(self.produce(b'after'), 0)
+        moved.rename(self.store)
+        wait_for(lambda: sorted(record for path in self.store.glob('*/backups/**/*.log')
+                                for record in kafka.read_batches(path.read_bytes())), [(0, b'after'), (0, b'before')])
 
 
 if __name__ == '__main__':

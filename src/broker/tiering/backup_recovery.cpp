@@ -23,6 +23,7 @@ constexpr const char* backup_load_advice =
     "unavailable records, set jackdaw.remote.allow.missing.state=true on the topic; their offsets can then be reused";
 
 struct backup_load final : partition_attachment {
+  bool has_reported_loss = false;
   leader_epoch finished_in;
   leader_epoch planned_in;
   restore::backup_continuation continuation;  // only valid in that epoch
@@ -42,11 +43,10 @@ bool has_unfinished_backup_load(const shard_context& shard, const partition& p) 
   return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
 }
 
-// A cluster of one node keeps its leader epochs across a restart.
-bool may_have_lost_own_epoch(const shard_context& shard, const partition& p) {
-  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
-  return state != nullptr && state->replicas.size() == 1 &&
-         (p.health().has_lost_end || has_unfinished_backup_load(shard, p));
+// An unfinished load keeps this offset in place of its source's mark ID.
+offset surviving_log_end(const shard_context& shard, const partition& p) {
+  return has_unfinished_backup_load(shard, p) ? offset{log::removals(p.log()).source.mark_id}
+                                              : p.log().log_end_offset();
 }
 
 elected_log_state elected_state_of(const shard_context& shard, const partition& p) {
@@ -93,10 +93,14 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   const auto* load = p.find_attachment<backup_load>();
   if (load != nullptr && load->finished_in == p.epoch()) return false;
   const bool has_led = p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p);
-  if (has_led && !may_have_lost_own_epoch(shard, p)) return false;
+  if (has_led && !p.health().has_lost_end) return false;
   if (!backup_wait_of(shard, p).searches) return false;
   return find_restored_tail(image, p.key()) == nullptr &&
          is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
+}
+
+bool backup_recovery::must_report_loss(partition& p) {
+  return p.health().has_lost_end && !std::exchange(p.attachment<backup_load>().has_reported_loss, true);
 }
 
 task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
@@ -106,7 +110,7 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   if (p == nullptr || (!outcome && outcome.error().code == errc::closed)) co_return;
   if (!outcome && backup_wait_of(shard_, *p, outcome.error().code == errc::busy).retries) {
     if (!has_unfinished_backup_load(shard_, *p))
-      co_await store_removal_mark(key, epoch, p->log().log_end_offset() + 1, true);
+      co_await store_removal_mark(key, epoch, p->log().log_end_offset() + 1, p->log().log_end_offset());
     co_await reconciler_.report_and_back_off(key, backup_load_failure, outcome.error(), backup_load_advice);
     co_return;
   }
@@ -117,13 +121,12 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
   // A mark that also covered the abort markers would make the leader upload the whole log again.
   const auto removals = log::removals(p->log());
   if (removals.source.leader == shard_.node_id())
-    co_await store_removal_mark(key, epoch, std::min(removals.mark.end, p->log().log_end_offset()), false);
+    co_await store_removal_mark(key, epoch, std::min(removals.mark.end, p->log().log_end_offset()), std::nullopt);
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return;
   auto& load = p->attachment<backup_load>();
   load.finished_in = epoch;
   load.continuation = {};
-  load.aborts_from = offset{0};
 }
 
 task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch epoch) {
@@ -138,7 +141,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
   const restore::elected_log local{p->log().log_start_offset(),
                                    p->log().log_end_offset(),
                                    p->last_record_epoch(),
-                                   may_have_lost_own_epoch(shard_, *p) ? epoch + 1 : epoch,
+                                   epoch,
                                    committed,
                                    p->log().epochs().epoch_at(committed - 1).value_or(leader_epoch{})};
   std::optional<restore::backup_continuation> found;
@@ -163,7 +166,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
                   found->plan.end.value()));
   auto& load = p->attachment<backup_load>();
   load.planned_in = epoch;
-  if (!has_unfinished_backup_load(shard_, *p)) load.aborts_from = local.end;
+  load.aborts_from = surviving_log_end(shard_, *p);
   load.continuation = std::move(*found);
   co_return outcome;
 }
@@ -192,7 +195,7 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
     const auto truncated = p->maintain([](log::partition_log& log) { return log.truncate_to(log.log_end_offset()); });
     if (!truncated) co_return truncated.error();
     // The backup can lack tombstones and markers, so a follower with older records must copy the log again.
-    const auto marked = co_await store_removal_mark(key, epoch, plan.end, true);
+    const auto marked = co_await store_removal_mark(key, epoch, plan.end, aborts_from);
     if (!marked) co_return marked;
   }
   co_return co_await reconciler_.load_records(key, epoch, plan, aborts_from, report_backup_abort);
@@ -207,20 +210,19 @@ task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoc
   shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
                                              log::directory_name(p->name()), loaded.end.value(), why.detail));
   if (!is_partly_loaded) co_return result<void>();
-  const offset aborts_from = p->attachment<backup_load>().aborts_from;
   // Only writes abort markers.
-  co_return co_await reconciler_.load_records(key, epoch, loaded, aborts_from, report_backup_abort);
+  co_return co_await reconciler_.load_records(key, epoch, loaded, surviving_log_end(shard_, *p), report_backup_abort);
 }
 
 task<result<void>> backup_recovery::store_removal_mark(partition_key key, leader_epoch epoch, offset end,
-                                                       bool is_loading) {
+                                                       std::optional<offset> surviving_end) {
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_backup_load();
   const auto lease = co_await p->reserve(operation::removal_checkpoint);
   if (!lease || reconciler_.find_idle(key, epoch) == nullptr) co_return interrupted_backup_load();
   log::removal_checkpoint next{.mark = {end, static_cast<std::int64_t>(shard_.random.next() >> 1U | 1U)},
                                .is_stored = true};
-  if (is_loading) next.source = {shard_.node_id(), next.mark.id};
+  if (surviving_end) next.source = {shard_.node_id(), surviving_end->value()};
   auto stored = lease->maintain([&](log::partition_log& log) { return log::prepare_removals(log, shard_.now.wall); });
   if (!stored) co_return stored;
   const std::string directory = lease->log().directory();

@@ -16,6 +16,9 @@ class backup_recovery {
 
   // Whether the elected leader must first compare its log with the backup.
   static bool is_needed(const shard_context& shard, const partition& p);
+  // True once for an only replica that has lost records. The report gets it a new leader epoch, which a single node's
+  // restart does not: the backup could not tell the lost records from new ones at the same offsets.
+  static bool must_report_loss(partition& p);
   // Makes one attempt, and backs off after a failure.
   task<> take_step(partition_key key, leader_epoch epoch);
 
@@ -24,7 +27,8 @@ class backup_recovery {
   task<result<void>> find_records(partition_key key, leader_epoch epoch);
   task<result<void>> load_records(partition_key key, leader_epoch epoch);
   task<result<void>> abandon(partition_key key, leader_epoch epoch, error why);
-  task<result<void>> store_removal_mark(partition_key key, leader_epoch epoch, offset end, bool is_loading);
+  task<result<void>> store_removal_mark(partition_key key, leader_epoch epoch, offset end,
+                                        std::optional<offset> surviving_end);
 
   shard_context& shard_;
   leader_reconciler& reconciler_;

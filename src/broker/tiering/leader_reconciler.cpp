@@ -376,7 +376,6 @@ struct leader_reconciler::tail_load {
   protocol::record_reader reader{};
   offset completes_from{0};
   marker_report report_marker = nullptr;
-  leader_epoch batches_below = epoch;
 };
 
 bool leader_reconciler::must_load_tail(const metadata::image& image, const partition& p) {
@@ -413,7 +412,6 @@ task<result<void>> leader_reconciler::load_records(partition_key key, leader_epo
   tail_load load{key, epoch, log::directory_name(p->name()), {}, std::move(plan)};
   load.completes_from = completes_from;
   load.report_marker = report;
-  load.batches_below = epoch + 1;  // the only replica can have lost records of its own epoch
   load.report_at = shard_.now.steady + tail_progress_interval;
   auto outcome = co_await load_sources(&load);
   if (outcome) outcome = co_await finish_tail(&load);
@@ -542,7 +540,7 @@ task<result<void>> leader_reconciler::append_batches(tail_load* load, std::vecto
     if (!batches) co_return batches.error();
     if (batches->empty()) co_return result<void>();
     // As for a mirror, the batches must be split among segments, and a gap can be wider than a segment.
-    const auto append = log::plan_mirrored_append(p->log(), *batches, {offset{0}, load->batches_below}, load->reader);
+    const auto append = log::plan_mirrored_append(p->log(), *batches, {offset{0}, load->epoch}, load->reader);
     if (!append) co_return append.error();
     for (const auto piece : append->pieces) {
       if (!append_replicated(shard_, *p, piece, log::append_origin::replication))

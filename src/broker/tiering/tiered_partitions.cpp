@@ -65,7 +65,10 @@ restart_loader& tiered_partitions::loader() {
 std::optional<std::string_view> tiered_partitions::obstacle_to(replica::role role, partition& p) {
   const auto& image = *shard_.image;
   if (role != replica::role::leading) return std::nullopt;
-  if (backup_recovery::is_needed(shard_, p)) return "this replica is recovering from its backup";
+  if (backup_recovery::is_needed(shard_, p)) {
+    if (backup_recovery::must_report_loss(p)) partitions_.report_lost_records(p);
+    return "this replica is recovering from its backup";
+  }
   if (leader_reconciler::is_reconciled(image, p)) return std::nullopt;
   if (lacks_own_uploads(image, p) &&
       partitions_.has_other_in_sync(*image.find_partition(p.topic_id(), p.name().partition)))

@@ -72,15 +72,10 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
   events_.replica_in(key, id);
 }
 
-// An only replica isn't reported: no other broker has more records, but a backup may.
+// An only replica isn't reported, because no other broker has more records, unless a feature can load its lost end.
 bool lost_replicas::lost_records(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr) return false;
-  if (state->replicas.size() < 2) {
-    p.health().has_lost_end = p.as_leading() == nullptr;
-    p.store_end_offset();
-    return false;
-  }
+  if (state == nullptr || (state->replicas.size() < 2 && !p.health().has_lost_end)) return false;
   p.health().unreported = replica::health::fault::lost_records;
   p.store_end_offset();
   events_.replica_in(p.key(), metadata::damaged_directory);

@@ -318,7 +318,7 @@ task<bool> log_repairer::repair(const log_lease* lease, damaged_segment segment)
     if (rewritten && segment.is_suspect)
       rebuilt_at_[{(*lease)->key(), segment.damage.offsets.first}] = shard_.now.steady;
     if (rewritten) co_await rebuild_producers(lease);
-    if (rewritten || rewritten.error().code == errc::busy) co_return rewritten&& has_records;
+    if (rewritten || rewritten.error().code == errc::busy) co_return rewritten.has_value() && has_records;
     could_not_write = rewritten.error().code != errc::corrupt;
     if (could_not_write && has_records && segment.failed_attempts > 0)
       state_of(**lease).may_fill_gap_at = shard_.now.steady + failed_gap_interval;

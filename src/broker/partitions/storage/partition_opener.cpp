@@ -326,7 +326,10 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p, o.stored_end);
-  if (o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
+  const bool is_short =
+      o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
+  p.health().has_lost_end = is_short && topic.partition(key.partition).replicas.size() == 1;
+  if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
   roles_.follow(p, topic);
   roles_.check_latest_epoch(p);
   // Fetches that found the partition unallocated continue to wait for its first record.
