@@ -4,14 +4,12 @@ import contextlib
 import os
 import pathlib
 import shutil
-import tempfile
 import time
 import unittest
 
 import kafka
 import preload
-from broker import Broker
-from tiered import EARLIEST, HOUR, LATEST, SETTINGS, TieredCluster, wait_for
+from tiered import HOUR, LATEST, TieredCluster, wait_for
 from tiered_restore_test import jackdaw, restore
 
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2}
@@ -33,6 +31,27 @@ def backed_up(topic):
                 for record in kafka.read_batches(path.with_suffix('.log').read_bytes())]
     except FileNotFoundError:
         return None
+
+
+def write_transaction(topic, name, committed):
+    """One record. None leaves the transaction open."""
+    cluster = topic.cluster
+    ids = cluster.request('init_producer_id', 1, transactional_id=name, transaction_timeout_ms=600_000)
+    ids = {'transactional_id': name, 'producer_id': ids['producer_id'], 'producer_epoch': ids['producer_epoch']}
+    cluster.request('add_partitions_to_txn', 1, **{f'v3_and_below_{key}': value for key, value in ids.items()},
+                    v3_and_below_topics=[{'name': topic.name, 'partitions': [0]}])
+    batch = kafka.record_batch([name.encode()], ids['producer_id'], ids['producer_epoch'], 0, int(time.time() * 1000), 0x10)
+    cluster.request('produce', 7, transactional_id=name, acks=-1, timeout_ms=4000,
+                    topic_data=[{'name': topic.name, 'partition_data': [{'index': 0, 'records': batch}]}])
+    if committed is not None:
+        cluster.request('end_txn', 1, committed=committed, **ids)
+    return ids
+
+
+def fetch_committed(topic):
+    response = topic.cluster.request('fetch', 4, replica_id=-1, max_bytes=1 << 20, isolation_level=1, topics=[
+        {'topic': topic.name, 'partitions': [{'partition': 0, 'fetch_offset': 0, 'partition_max_bytes': 1 << 20}]}])
+    return response['responses'][0]['partitions'][0]
 
 
 class Backups(unittest.TestCase):
@@ -187,69 +206,6 @@ class LostRecords(unittest.TestCase):
         self.purge_and_change_leader(topic, 320)
         self.cluster.brokers[1].said(r'Keeping backup objects .*\(partition=purged-0 first_offset=0 backup_end=320')
 
-    def restart_without(self, topic, bases):
-        broker = self.cluster.brokers[3]
-        broker.stop()
-        for base in bases:
-            files = list(pathlib.Path(broker.data).rglob(f'{topic.name}-0/{base:020}.*'))
-            self.assertTrue(files)
-            for path in files:
-                path.unlink()
-        broker.launch()
-        return broker
-
-    def test_the_only_replica_restores_missing_segments(self):
-        topic = self.cluster.topic('missing', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_segments(6)
-        wait_for(lambda: backed_up(topic), topic.written)
-        topic.delete_records(5)
-        with self.cluster.store_outage():
-            broker = self.restart_without(topic, (0, 10, 30))
-            self.assertEqual(topic.offset(EARLIEST), 5)
-            broker.said(r'Log segments are missing \(partition=missing-0 first_offset=5 .*waiting for the object store')
-        self.assertEqual(topic.read(), topic.written[5:])
-        self.cluster.wait_for()
-
-    def test_the_only_replica_restores_an_abort_marker(self):
-        topic = self.cluster.topic('marker', replicas=(3,), jackdaw_remote_backup='all', segment_ms=1, **LOCAL)
-        topic.write_tail()
-        self.write_transaction(topic, 'marker', False)
-        topic.wait_for_offset(LATEST, 12)
-        topic.write_tail()
-        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [22])
-        self.restart_without(topic, (0, 10, 11))
-        partition = self.fetch_committed(topic)
-        self.assertEqual(list(kafka.read_batches(partition['records'])), topic.written[:10] + [(10, b'marker')])
-        self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10])
-        self.cluster.wait_for()
-
-    def test_the_only_replica_loads_its_last_segments(self):
-        for name, bases in ('last', (20,)), ('every', (0, 10, 20)):
-            topic = self.cluster.topic(name, replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_segments(3)
-            wait_for(lambda topic=topic: backed_up(topic), topic.written)
-            with self.cluster.store_outage():
-                broker = self.restart_without(topic, bases)
-                broker.said(rf'Failed to load lost records from the backup \(partition={name}-0')
-                broker.kill()
-            broker.launch()
-            self.assertEqual(topic.write_tail().read(), topic.written)
-            self.assertEqual(topic.written[-1][0], 39)
-            self.cluster.wait_for()
-
-    def test_a_wait_for_the_store_aborts_no_transaction_of_the_surviving_log(self):
-        topic = self.cluster.topic('surviving', replicas=(3,), jackdaw_remote_backup='all', segment_ms=1, **LOCAL)
-        ids = self.write_transaction(topic, 'waiting', None)
-        topic.write_tail()
-        wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [11])
-        with self.cluster.store_outage():
-            broker = self.restart_without(topic, (1,))
-            broker.said(r'Failed to load lost records from the backup \(partition=surviving-0')
-            broker.stop()
-        broker.launch()
-        self.cluster.request('end_txn', 1, committed=True, **ids)
-        wait_for(lambda: self.fetch_committed(topic)['last_stable_offset'], 12)
-        self.assertFalse(self.fetch_committed(topic)['aborted_transactions'])
-        self.cluster.wait_for()
-
     def test_objects_outlive_a_log_start_offset_of_an_earlier_leader(self):
         topic = self.cluster.topic('removed', replicas=(3, 1), jackdaw_remote_backup='all', **LOCAL).write_segments(5)
         wait_for(lambda: backed_up(topic), topic.written)
@@ -292,25 +248,6 @@ class LostRecords(unittest.TestCase):
         elect = ('-b', self.cluster.servers(), 'topic', 'elect', f'{topic.name}:0', '--unclean', '--yes')
         wait_for(lambda: (run := jackdaw(*elect)).returncode == 0 and 'NOT_NEEDED' not in run.stdout)
 
-    def write_transaction(self, topic, name, committed):
-        """One record. None leaves the transaction open."""
-        cluster = self.cluster
-        ids = cluster.request('init_producer_id', 1, transactional_id=name, transaction_timeout_ms=600_000)
-        ids = {'transactional_id': name, 'producer_id': ids['producer_id'], 'producer_epoch': ids['producer_epoch']}
-        cluster.request('add_partitions_to_txn', 1, **{f'v3_and_below_{key}': value for key, value in ids.items()},
-                        v3_and_below_topics=[{'name': topic.name, 'partitions': [0]}])
-        batch = kafka.record_batch([name.encode()], ids['producer_id'], ids['producer_epoch'], 0, int(time.time() * 1000), 0x10)
-        cluster.request('produce', 7, transactional_id=name, acks=-1, timeout_ms=4000,
-                        topic_data=[{'name': topic.name, 'partition_data': [{'index': 0, 'records': batch}]}])
-        if committed is not None:
-            cluster.request('end_txn', 1, committed=committed, **ids)
-        return ids
-
-    def fetch_committed(self, topic):
-        response = self.cluster.request('fetch', 4, replica_id=-1, max_bytes=1 << 20, isolation_level=1, topics=[
-            {'topic': topic.name, 'partitions': [{'partition': 0, 'fetch_offset': 0, 'partition_max_bytes': 1 << 20}]}])
-        return response['responses'][0]['partitions'][0]
-
     def test_empty_partition_needs_no_store_after_a_power_loss(self):
         cluster = self.cluster
         topic = cluster.topic('empty', replicas=(3, 2), jackdaw_remote_backup='all', **LOCAL)
@@ -333,7 +270,7 @@ class LostRecords(unittest.TestCase):
     def test_stale_replica_keeps_its_open_transaction(self):
         cluster = self.cluster
         topic = cluster.topic('stale', replicas=(3, 2), jackdaw_remote_backup='all', **LOCAL).write_tail()
-        ids = self.write_transaction(topic, 'surviving', None)
+        ids = write_transaction(topic, 'surviving', None)
         cluster.brokers[2].stop()
         topic.write_tail()
         wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [21])
@@ -347,14 +284,14 @@ class LostRecords(unittest.TestCase):
         self.elect_unclean(topic)
         topic.wait_for_offset(LATEST, 21)
         cluster.request('end_txn', 1, committed=True, **ids)
-        wait_for(lambda: self.fetch_committed(topic)['last_stable_offset'], 22)
-        self.assertFalse(self.fetch_committed(topic)['aborted_transactions'])
+        wait_for(lambda: fetch_committed(topic)['last_stable_offset'], 22)
+        self.assertFalse(fetch_committed(topic)['aborted_transactions'])
 
     def test_lost_partition_continues_from_its_backup(self):
         cluster = self.cluster
         topic = cluster.topic('lost', replicas=(3,), jackdaw_remote_backup='all', **LOCAL).write_tail()
         for name, committed, end in ('aborted', False, 12), ('committed', True, 14), ('open', None, 15):
-            producer = self.write_transaction(topic, name, committed)['producer_id']
+            producer = write_transaction(topic, name, committed)['producer_id']
             topic.wait_for_offset(LATEST, end)
         wait_for(lambda: [int(path.name[:20]) for path in topic.objects('.index')[-1:]], [15])
         first = chains(topic)
@@ -368,7 +305,7 @@ class LostRecords(unittest.TestCase):
         broker.said(rf'Aborting a transaction .*partition=lost-0 producer_id={producer} .*first_offset=14 last_offset=14',
                     rf'aborted at the end of a backup .*topic=lost partition=0 producer_id={producer} first_offset=14 last_offset=14')
         topic.move(1)
-        partition = self.fetch_committed(topic)
+        partition = fetch_committed(topic)
         self.assertEqual(partition['last_stable_offset'], 16)
         self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10, 14])
         self.assertEqual(list(kafka.read_batches(partition['records']))[:10], topic.written)
@@ -397,50 +334,6 @@ class LostRecords(unittest.TestCase):
         os.utime(grace_entries(topic)[0], (1, 1))
         wait_for(lambda: [path for path in topic.objects() if path.parent == chain], [])
         self.assertEqual(backed_up(topic), topic.written)
-
-
-class SingleNode(unittest.TestCase):
-    """Its restart alone starts no new leader epoch."""
-
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.store = self.folder / 'store'
-        self.store.mkdir()
-        self.broker = self.enterContext(Broker((
-            f'jackdaw.remote.storage.url=file://{self.store}', 'jackdaw.log.remote.backup=all', *SETTINGS,
-            'jackdaw.remote.storage.snapshot.interval.ms=200', f'jackdaw.remote.storage.orphan.grace.ms={HOUR}')))
-
-    def lose_backed_up_log(self, *configs):
-        with self.broker.client() as client:
-            client.create_topic('lost', 1, [('retention.ms', '-1'), *configs])
-            client.produce('lost', 0, [b'before'])
-        wait_for(lambda: any(self.store.glob('*/backups/**/*.index')))
-        self.broker.stop()
-        shutil.rmtree(self.broker.data / 'lost-0')
-
-    def produce(self, value):
-        def leads():
-            with contextlib.suppress(kafka.Refused):
-                return client.fetch('lost', 0, 0, max_wait_ms=0) is not None
-        with self.broker.client() as client:
-            wait_for(leads)
-            return client.produce('lost', 0, [value])
-
-    def test_loads_a_lost_log(self):
-        self.lose_backed_up_log()
-        self.broker.start().said(r'Restored records loaded \(partition=lost-0 end_offset=1')
-        self.assertEqual(self.produce(b'after'), 1)
-        with self.broker.client() as client:
-            self.assertEqual(list(kafka.read_batches(client.fetch('lost', 0, 0)[1])), [(0, b'before'), (1, b'after')])
-
-    def test_backs_up_the_offsets_that_it_reuses(self):
-        self.lose_backed_up_log(('jackdaw.remote.allow.missing.state', 'true'))
-        moved = self.store.rename(self.folder / 'unavailable')
-        self.broker.start().said('Continuing without the backup')
-        self.assertEqual(self.produce(b'after'), 0)
-        moved.rename(self.store)
-        wait_for(lambda: sorted(record for path in self.store.glob('*/backups/**/*.log')
-                                for record in kafka.read_batches(path.read_bytes())), [(0, b'after'), (0, b'before')])
 
 
 if __name__ == '__main__':

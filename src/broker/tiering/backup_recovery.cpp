@@ -38,9 +38,10 @@ bool has_backup_plan(const partition& p) {
 }
 
 // A follower's source is never its own broker. This state survives a restart, after which the election can be clean.
+// At the mark's end, the abort markers are still missing.
 bool has_unfinished_backup_load(const shard_context& shard, const partition& p) {
   const auto removals = log::removals(p.log());
-  return removals.source.leader == shard.node_id() && removals.mark.end > p.log().log_end_offset();
+  return removals.source.leader == shard.node_id() && removals.mark.end >= p.log().log_end_offset();
 }
 
 // An unfinished load keeps this offset in place of its source's mark ID.
@@ -174,7 +175,7 @@ task<result<void>> backup_recovery::find_records(partition_key key, leader_epoch
 task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch epoch) {
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_backup_load();
-  if (!has_backup_plan(*p)) co_return result<void>();
+  if (!has_backup_plan(*p)) co_return co_await abort_loaded_transactions(key, epoch);
   const auto plan = p->attachment<backup_load>().continuation.plan;
   const offset aborts_from = p->attachment<backup_load>().aborts_from;
   if (p->attachment<backup_load>().continuation.restarts_log) {
@@ -205,12 +206,18 @@ task<result<void>> backup_recovery::load_records(partition_key key, leader_epoch
 task<result<void>> backup_recovery::abandon(partition_key key, leader_epoch epoch, error why) {
   auto* p = reconciler_.find_idle(key, epoch);
   if (p == nullptr) co_return interrupted_backup_load();
-  const bool is_partly_loaded = has_unfinished_backup_load(shard_, *p) && p->log().size_bytes() != 0;
+  shard_.log(log_level::warning,
+             fmt::format("Continuing without the backup (partition={} log_end={}): {}", log::directory_name(p->name()),
+                         p->log().log_end_offset().value(), why.detail));
+  co_return co_await abort_loaded_transactions(key, epoch);
+}
+
+// Completes an interrupted load without further records.
+task<result<void>> backup_recovery::abort_loaded_transactions(partition_key key, leader_epoch epoch) {
+  const auto* p = reconciler_.find_idle(key, epoch);
+  if (p == nullptr) co_return interrupted_backup_load();
+  if (!has_unfinished_backup_load(shard_, *p) || p->log().size_bytes() == 0) co_return result<void>();
   const tier::tail_plan loaded{p->log().log_start_offset(), p->log().log_end_offset(), {}, {}};
-  shard_.log(log_level::warning, fmt::format("Continuing without the backup (partition={} log_end={}): {}",
-                                             log::directory_name(p->name()), loaded.end.value(), why.detail));
-  if (!is_partly_loaded) co_return result<void>();
-  // Only writes abort markers.
   co_return co_await reconciler_.load_records(key, epoch, loaded, surviving_log_end(shard_, *p), report_backup_abort);
 }
 

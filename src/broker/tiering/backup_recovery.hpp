@@ -27,6 +27,7 @@ class backup_recovery {
   task<result<void>> find_records(partition_key key, leader_epoch epoch);
   task<result<void>> load_records(partition_key key, leader_epoch epoch);
   task<result<void>> abandon(partition_key key, leader_epoch epoch, error why);
+  task<result<void>> abort_loaded_transactions(partition_key key, leader_epoch epoch);
   task<result<void>> store_removal_mark(partition_key key, leader_epoch epoch, offset end,
                                         std::optional<offset> surviving_end);
 

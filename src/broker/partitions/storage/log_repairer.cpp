@@ -499,9 +499,11 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   const bool has_rest = last.lacks_aborts && is_within(last, request->offsets) && rest &&
                         rest->first > last.offsets.first && rest->end == last.offsets.end;
   for (auto& event : discarded) shard_.report_event(event.with(request->from));
-  if (has_rest)
-    co_return co_await discard(&**lease,
-                               {{rest->first, rest->end}, request->allows_partial_transactions, request->from});
+  if (has_rest) {
+    discard_request next = *request;
+    next.offsets = {rest->first, rest->end};
+    co_return co_await discard(&**lease, std::move(next));
+  }
   if (discarded.empty())
     co_return fail(errc::invalid_argument, source + " has records of this range; they were repaired, not discarded");
   co_await rebuild_producers(lease);

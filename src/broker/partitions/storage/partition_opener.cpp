@@ -284,6 +284,16 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
       log::directory_name(name));
 }
 
+void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const log_opening& o, bool is_only_replica) {
+  // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
+  if (o.has_vanished && !shard.storage().kept_epoch_of_present()) lost.lost_records(p);
+  if (o.may_have_lost_records(p.log().log_end_offset())) lost.lost_while_closed(p, o.stored_end);
+  const bool is_short =
+      o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
+  p.health().has_lost_end = is_short && is_only_replica;
+  if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
+}
+
 void start_repairs(partition& p, const log::recovery_report& report) {
   for (const offset at : report.corrupt_batches) p.report_corrupt(std::max(at, log::required_start_offset(p.log())));
   if (log::has_lost_start(p.log())) p.report_corrupt(p.log().log_start_offset());
@@ -323,13 +333,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   progress_.recovery_point_moved(p);
   // The next start could take these segments for lost ones.
   if (has_start_moved) host_.on_offsets_changed(p);
-  // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
-  if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
-  if (o.may_have_lost_records(p.log().log_end_offset())) lost_.lost_while_closed(p, o.stored_end);
-  const bool is_short =
-      o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
-  p.health().has_lost_end = is_short && topic.partition(key.partition).replicas.size() == 1;
-  if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
+  note_losses(shard_, lost_, p, o, topic.partition(key.partition).replicas.size() == 1);
   roles_.follow(p, topic);
   roles_.check_latest_epoch(p);
   // Fetches that found the partition unallocated continue to wait for its first record.
