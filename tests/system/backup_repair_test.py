@@ -4,12 +4,14 @@ import contextlib
 import pathlib
 import shutil
 import tempfile
+import time
 import unittest
 
 import kafka
 from broker import Broker
 from tiered import EARLIEST, HOUR, LATEST, SETTINGS, TieredCluster, wait_for
 from tiered_backup_test import LOCAL, backed_up, fetch_committed, write_transaction
+from tiered_restore_test import jackdaw
 
 FREQUENT_BACKUPS = ('jackdaw.remote.storage.snapshot.interval.ms=200', f'jackdaw.remote.storage.orphan.grace.ms={HOUR}')
 
@@ -17,7 +19,7 @@ FREQUENT_BACKUPS = ('jackdaw.remote.storage.snapshot.interval.ms=200', f'jackdaw
 class OnlyReplica(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(TieredCluster(FREQUENT_BACKUPS))
+        cls.cluster = cls.enterClassContext(TieredCluster((*FREQUENT_BACKUPS, 'log.cleaner.backoff.ms=50')))
 
     def files(self, topic, pattern):
         return list(pathlib.Path(self.cluster.brokers[3].data).glob(f'{topic.name}-0/{pattern}'))
@@ -53,6 +55,24 @@ class OnlyReplica(unittest.TestCase):
         partition = fetch_committed(topic)
         self.assertEqual(list(kafka.read_batches(partition['records'])), topic.written[:10] + [(10, b'marker')])
         self.assertEqual([aborted['first_offset'] for aborted in partition['aborted_transactions']], [10])
+        self.cluster.wait_for()
+
+    def test_consumers_retry_until_the_operator_accepts_a_less_compacted_copy(self):
+        topic = self.cluster.topic('compacted', replicas=(3,), cleanup_policy='compact', min_cleanable_dirty_ratio=0, **LOCAL)
+        for at, key in enumerate((b'old', b'old', b'new')):   # each batch starts a segment
+            batch = kafka.record_batch([b'%d' % at], key=key, timestamp_ms=topic.timestamp_ms + at * HOUR)
+            self.cluster.request('produce', 7, transactional_id=None, acks=-1, timeout_ms=4000,
+                                 topic_data=[{'name': topic.name, 'partition_data': [{'index': 0, 'records': batch}]}])
+        expected = [(1, b'1'), (2, b'2')]
+        wait_for(topic.read, expected)
+        wait_for(lambda: (backed_up(topic) or [])[-2:], expected)
+        self.restart_without(topic, (0, 1)).said(r'Corrupt records found \(broker=3 topic=compacted')
+        time.sleep(0.5)   # several attempts
+        with self.cluster.client(3) as client, self.assertRaisesRegex(kafka.Refused, '56'):   # KAFKA_STORAGE_ERROR
+            client.fetch(topic.name, 0, 0)
+        discard = ('log', 'discard-corrupt', 'compacted-0', '--broker', '3', '--first', '0', '--last', '1', '--yes')
+        self.assertIn('they were repaired', jackdaw('-b', self.cluster.servers(), *discard).stderr)
+        self.assertEqual(topic.read()[-2:], expected)
         self.cluster.wait_for()
 
     def test_loads_its_last_segments(self):

@@ -92,11 +92,11 @@ void report_failed_repair(const shard_context& shard, const partition& p, offset
                                           log::directory_name(p.name()), at.value(), to_string(why)));
 }
 
-void report_missing_copy(const shard_context& shard, const partition& p, const fetched_copy& fetched, int attempts) {
+void report_missing_copy(const shard_context& shard, const partition& p, const fetched_copy& fetched) {
   const offset at = fetched.copy.range().offsets.first;
-  if (!fetched.undecided.empty() && attempts == attempts_for_unavailable_source)
+  if (!fetched.undecided.empty())
     report_failed_repair(shard, p, at, fail(errc::unreachable, "cannot read from " + fetched.undecided));
-  if (fetched.copy.is_safe() || attempts != 0) return;
+  if (fetched.copy.is_safe()) return;
   report_failed_repair(
       shard, p, at,
       fail(errc::unsupported, fetched.source +
@@ -284,8 +284,11 @@ task<std::vector<log::range_copy>> log_repairer::fetch_copies(const log_lease* l
         range.lacks_aborts && !has_copy && fetched.undecided.empty() && (*lease)->as_following() != nullptr;
     if (!fetched.copy.is_safe() || may_have_diverged) has_copy = co_await fetch_again(lease, offset(0));
     if (!rewriter_.may_continue(*lease)) break;
-    if (!has_copy) report_missing_copy(shard_, **lease, fetched, segment->failed_attempts);
-    if (has_copy || fetched.undecided.empty() || segment->failed_attempts >= attempts_for_unavailable_source)
+    if (!has_copy && segment->failed_attempts == attempts_for_unavailable_source)
+      report_missing_copy(shard_, **lease, fetched);
+    // A replica with an unsafe copy may soon be in sync, and can then replace the whole log.
+    const bool is_decided = has_copy || (fetched.undecided.empty() && fetched.copy.is_safe());
+    if (is_decided || segment->failed_attempts >= attempts_for_unavailable_source)
       set_copy_state(**lease, range, has_copy ? copy_state::found : copy_state::missing);
     size_bytes += fetched.copy.size_bytes();
     if (fetched.copy.is_safe()) copies[i] = std::move(fetched.copy);
