@@ -74,9 +74,11 @@ range_copy::verdict range_copy::take(const protocol::batch_view& batch, const so
   const bool is_inside = part == offset_range{batch.base_offset(), batch.next_offset()};
   if (!is_inside && batch.base_offset() < end && !is_discarded(batch)) return verdict::rejected;
   if (part.end > source.committed) return verdict::uncommitted;
-  // Also if the topic is no longer compacted.
-  if (is_inside && batch.is_transactional() && !batch.is_control() && batch.record_count() > 0)
-    has_cleaned_transaction_ = has_cleaned_transaction_ || batch.base_offset() < history_.cleaned_to;
+  // The topic may no longer be compacted, or the cleaner offset may be from an outdated checkpoint.
+  const bool may_be_cleaned =
+      batch.base_offset() < history_.cleaned_to || (history_.is_compacted && range_.lacks_aborts);
+  if (is_inside && may_be_cleaned && batch.is_transactional() && !batch.is_control() && batch.record_count() > 0)
+    has_cleaned_transaction_ = true;
   is_doubtful_ = is_doubtful_ || has_cleaned_transaction_ || is_doubtful(batch, source);
   if (std::exchange(is_skipping_, false) && part.first > covered_)
     holes_.push_back({{covered_, part.first}, batches_.size()});

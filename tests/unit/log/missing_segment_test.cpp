@@ -233,6 +233,16 @@ TEST_F(missing_segment, a_copy_of_a_cleaned_transaction_is_not_safe_after_compac
   }
 }
 
+TEST_F(missing_segment, a_copy_of_a_transaction_is_not_safe_in_a_compacted_log_without_a_cleaner_checkpoint) {
+  const auto lost = segment_bytes(0);
+  set_tiered(false);
+  restart_without(0);
+  insert(0);
+  range_copy copy(scan(0).ranges.at(0), history_of(*log));
+  copy.add({lost, offset{11}, offset{INT64_MAX}});
+  EXPECT_TRUE(copy.may_expose_aborted());
+}
+
 TEST_F(missing_segment, is_detected_in_a_topic_that_is_no_longer_tiered) {
   set_tiered(true);
   ASSERT_TRUE(retain(uploaded_to(6)));
