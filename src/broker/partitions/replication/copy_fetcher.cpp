@@ -22,6 +22,10 @@ std::string name_of_source(broker_id source) {
   return source == bucket_source ? "the object store" : "broker " + std::to_string(source.value());
 }
 
+std::string name_with_error(broker_id source, const std::string& error) {
+  return name_of_source(source) + (error.empty() ? "" : " (" + error + ')');
+}
+
 // Without a leader epoch, because the batches show whether the source's log is the same there.
 protocol::fetch_request fetch_for_copy(const partition_key& key, offset from) {
   protocol::fetch_request request;
@@ -173,7 +177,7 @@ task<> copy_fetcher::advance(const log_lease* lease, std::vector<broker_id>* sou
       next = std::min(next, read.resumes_at.value_or(end_of_first_batch(read.records).value_or(from + stride)));
       continue;
     }
-    out->undecided = name_of_source(source) + (read.error.empty() ? "" : " (" + read.error + ')');
+    out->undecided = name_with_error(source, read.error);
     std::erase(*sources, source);
   }
   out->copy.skip(std::max<std::int64_t>(next - from, 1));
@@ -217,7 +221,7 @@ task<earlier_records> copy_fetcher::find_earlier_records(const log_lease* lease)
       // A corrupt batch may still be repaired. Release 0.3.0 does not return its log start offset with
       // OFFSET_OUT_OF_RANGE.
       if (!read.is_conclusive || read.is_corrupt || (read.is_out_of_range && read.log_start == no_offset)) {
-        out.undecided = name_of_source(source) + (read.error.empty() ? "" : " (" + read.error + ')');
+        out.undecided = name_with_error(source, read.error);
         break;
       }
       out.deleted_before = std::max(out.deleted_before, read.log_start);

@@ -302,7 +302,7 @@ task<bool> log_repairer::repair(const log_lease* lease, damaged_segment segment)
     const auto made = co_await rewriter_.make_durable(lease, &segment.damage);
     segment.is_durable = made.has_value();
   }
-  // All logs of a disk can lose their segments together.
+  // Gap repairs share a few slots, because all logs of a data directory can lose segments at the same time.
   const bool has_gap = !ranges.empty() && ranges.back().lacks_aborts;
   if (!rewriter_.may_continue(*lease) || (has_gap && shard_.now.steady < state_of(**lease).may_fill_gap_at))
     co_return false;
