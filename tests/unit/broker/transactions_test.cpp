@@ -39,6 +39,17 @@ TEST_F(transactions, that_are_aborted_are_named) {
   EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "2:b0", "aborted " + std::to_string(p.id.value()) + "@0"));
 }
 
+TEST_F(transactions, an_abort_marker_survives_a_power_failure) {
+  auto p = init();
+  EXPECT_EQ(write(p, 0, "a"), error_code::none);
+  p = next(p, false);
+  b.crash(crash_kind::worst);
+  b.start();
+  EXPECT_EQ(write(p, 0, "b"), error_code::none);
+  next(p, true);
+  EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "2:b0", "aborted " + std::to_string(p.id.value()) + "@0"));
+}
+
 TEST_F(transactions, of_older_producers_have_what_they_were_told_to_have) {
   auto p = init();
   EXPECT_EQ(write(p, 0, "a", old_produce), error_code::transaction_abortable);

@@ -8,6 +8,7 @@
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/link_records.hpp"
@@ -30,6 +31,7 @@ using protocol::write_txn_markers_response;
 // A leader that is gone is followed by another one within milliseconds.
 constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
+constexpr std::chrono::milliseconds marker_timeout{30'000};
 
 constexpr std::uint32_t marker_partitions_tag = 10'001;  // of each marker
 constexpr std::size_t tag_attempt_bytes = 16;
@@ -204,6 +206,7 @@ namespace {
 struct marker_question : partition_question {
   std::shared_ptr<buffer> frame{};  // the batch
   transaction_part part = transaction_part::marker;
+  bool commits = false;
   std::optional<marker_origin> origin{};
   std::optional<operator_marker> by_operator{};
 };
@@ -226,22 +229,42 @@ void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker
   }
 }
 
+// The coordinator does not repeat an acknowledged marker. If a power failure lost an abort marker, the producer's next
+// commit would expose the aborted records. Only this response waits for the sync, not the partition's other writes.
+task<> sync_abort_marker(shard_state& owner, marker_question* q) {
+  const auto* p = owner.partitions.find_open({q->topic_id, q->partition});
+  const auto epoch = p != nullptr ? p->epoch() : leader_epoch{};
+  const auto end = p != nullptr ? p->log().log_end_offset() : no_offset;
+  const auto deadline = owner.now.steady + marker_timeout;
+  for (auto retries = backoff::up_to(std::chrono::milliseconds(32)); owner.now.steady < deadline;) {
+    auto* led = owner.partitions.find_open({q->topic_id, q->partition});
+    if (led == nullptr || led->as_leading() == nullptr || led->epoch() != epoch || led->log().needs_repair()) break;
+    if (led->log().recovery_point() >= end) co_return;
+    owner.partitions.flush(*led);
+    co_await pause(owner, retries.next());
+  }
+  q->error = error_code::not_leader_or_follower;
+}
+
 // Finished once every in-sync replica has the marker: the next leader has it then, too, whichever replica that is.
 void append_marker(shard_state& owner, marker_question& q, unique_function<void()> finished) {
   if (q.error != error_code::none) return finished();
   auto job = std::make_unique<append_job>();
   job->frame = q.frame;
   job->wait_for_all = true;
-  job->timeout_ms = 30'000;
+  job->timeout_ms = static_cast<std::int32_t>(marker_timeout.count());
   auto& item = job->items.emplace_back();
   item.topic_id = q.topic_id;
   item.partition = q.partition;
   item.records = {q.frame->data(), q.frame->size()};
   item.transaction = q.part;
   job->marker_from = q.origin;
-  job->done = [&q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
+  job->done = [&owner, &q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
     q.error = filled->items.front().error;
-    finished();
+    if (q.commits || q.error != error_code::none) return finished();
+    owner.tasks.spawn(sync_abort_marker(owner, &q), [finished = std::move(finished)](bool has_finished) mutable {
+      if (has_finished) finished();
+    });
   };
   owner.partitions.append(std::move(job));
 }
@@ -319,6 +342,7 @@ void handle_write_txn_markers(request_ptr r) {
         fields.partitions = ranges.of({q.topic_id, partition});
         q.frame = marker_batch(fields, marker_timestamps::read(m.unknown_tags, shard.now.wall));
         q.part = part;
+        q.commits = m.transaction_result;
         if (may_be_from_operator(*r, asked))
           q.by_operator = {m.producer_id, m.producer_epoch, m.coordinator_epoch, part == transaction_part::last_marker,
                            m.transaction_result};
