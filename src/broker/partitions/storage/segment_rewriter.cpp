@@ -72,19 +72,21 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const l
   co_return remaining;
 }
 
-// Polls instead of waiting for the lease, because a move that starts meanwhile would never end.
+// Polls instead of waiting for the lease, because a move that starts meanwhile would never end. `damage` is null if no
+// segment will be replaced.
 task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::segment_damage* damage,
                                              std::optional<std::size_t>* cancelled_move) {
   using enum log::repair_prerequisite;
   auto retries = backoff::up_to(std::chrono::milliseconds(100));
   const auto deadline = shard_.now.steady + prerequisite_timeout;
-  while (may_continue(*lease) && log::is_current((*lease)->log(), *damage) && shard_.now.steady < deadline) {
+  while (may_continue(*lease) && shard_.now.steady < deadline) {
     auto& p = **lease;
+    if (damage != nullptr && !log::is_current(p.log(), *damage)) break;
     if (const auto moving = mover_.find(p)) {
       *cancelled_move = moving->directory;
       mover_.cancel(p.key());
     }
-    const auto needed = log::prerequisite_for(p.log(), *damage);
+    const auto needed = damage != nullptr ? log::prerequisite_for(p.log(), *damage) : none;
     if (needed == none && p.may_start(operation::repair)) co_return result<void>{};
     if (needed == swap) co_await place_segment(p.key());
     co_await pause(shard_, retries.next());
@@ -120,17 +122,14 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::write(partition
 task<result<void>> segment_rewriter::prepend_segment(const log_lease* lease, offset base) {
   // The opening has requested this flush. Recovery will trust everything before the present first segment.
   if ((*lease)->log().recovery_point() < (*lease)->log().local_log_start_offset()) co_return interrupted_repair();
-  const auto move = mover_.find(**lease);
-  if (move) mover_.cancel((*lease)->key());
-  auto retries = backoff::up_to(std::chrono::milliseconds(100));
-  while (may_continue(*lease) && !mover_.find(**lease) && !(*lease)->may_start(operation::repair))
-    co_await pause(shard_, retries.next());
-  result<void> outcome = interrupted_repair();
-  if (may_continue(*lease) && (*lease)->may_start(operation::repair) && log::has_lost_start((*lease)->log())) {
+  std::optional<std::size_t> cancelled_move;
+  auto outcome = co_await prepare(lease, nullptr, &cancelled_move);
+  if (outcome && !log::has_lost_start((*lease)->log())) outcome = interrupted_repair();
+  if (outcome) {
     const log_lease repair(**lease, operation::repair);
     outcome = co_await insert_segment(&repair, base);
   }
-  if (move && *lease && !mover_.find(**lease)) mover_.move(**lease, move->directory);
+  if (cancelled_move && *lease && !mover_.find(**lease)) mover_.move(**lease, *cancelled_move);
   co_return outcome;
 }
 
