@@ -19,10 +19,10 @@ result<bool> is_blank_index(disk& d, const std::string& path) {
 
 // An administrator, or the disk, may have removed records at the log's end: the other files don't show it.
 void log_opener::note_loss() {
-  if (log.log_end_ >= synced_end) return;
+  if (log.log_end_ >= report.synced_end) return;
   report.damaged_below_recovery_point = true;
   say("records are missing: the log end offset is " + std::to_string(log.log_end_.value()) +
-      ", but the recovery point is " + std::to_string(synced_end.value()));
+      ", but the recovery point is " + std::to_string(report.synced_end.value()));
 }
 
 void log_opener::say(const std::string& what) {
@@ -75,7 +75,7 @@ result<void> log_opener::open() {
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
-  synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
+  report.synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
   if (auto loaded = load_epochs(); !loaded) return loaded;
   if (content.segments.empty()) {
     if (auto verified = verify_imported_end(offset{0}); !verified) return verified;
@@ -246,12 +246,29 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
-// Kafka's compaction removes the last batches of a segment too, and a truncation of compacted records can leave the
-// same gap. Only a copy can show that nothing is missing there. The cleaner has removed any aborted records before it.
-result<offset> log_opener::find_valid_gaps_end() const {
-  if (!options.keeps_corrupt_batches || content.segments.size() == 1) return offset{INT64_MAX};
-  const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
-  return !boundary || options.may_have_copies ? boundary : std::max(*boundary, options.cleaned_to);
+// Kafka's compaction removes the last batches of a segment too, so an imported segment has only lost a gap in which
+// another one began. A truncation of compacted records can also leave a gap, and only a copy can show that nothing is
+// missing there. The cleaner has removed any aborted records before it.
+result<void> log_opener::expect_no_gaps() {
+  auto& segments = state().segments;
+  const auto imported_bases = load_imported_segments();
+  if (!imported_bases) return imported_bases.error();
+  for (segment& s : std::span(segments).first(segments.size() - 1)) {
+    if (s.end() <= content.restoring_until) s.expect_no_gap();
+    if (!options.keeps_corrupt_batches || (!options.may_have_copies && s.end() <= options.cleaned_to)) continue;
+    const auto next = std::ranges::lower_bound(*imported_bases, s.end());
+    if (next == imported_bases->end()) {
+      s.expect_no_gap();
+    } else if (next != imported_bases->begin() && *std::prev(next) >= s.base() + (s.size_bytes() != 0 ? 1 : 0)) {
+      // The cleaner may have merged that segment into this one.
+      segment probe(s.base(), options.now);
+      probe.set_found(*std::prev(next) + 1, s.size_bytes());
+      probe.expect_no_gap();
+      const auto reached = probe.check_end(d, log.directory_);
+      if (!reached) s.expect_no_gap();
+    }
+  }
+  return {};
 }
 
 result<void> log_opener::find_segments() {
@@ -277,8 +294,6 @@ result<void> log_opener::find_segments() {
   }
   s.restoring_until = content.restoring_until;
   s.may_have_copies = options.may_have_copies;
-  const auto gaps_end = find_valid_gaps_end();
-  if (!gaps_end) return gaps_end.error();
   for (std::size_t i = 0; i < content.segments.size(); ++i) {
     const offset base = content.segments[i];
     auto size = d.file_size(segment_path(log.directory_, base, ".log"));
@@ -286,13 +301,11 @@ result<void> log_opener::find_segments() {
     const bool is_last = i + 1 == content.segments.size();
     s.segments.emplace_back(base, options.now);
     s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);
-    const offset end = s.segments.back().end();
-    if (!is_last && (end > *gaps_end || end <= s.restoring_until)) s.segments.back().expect_no_gap();
     if (std::binary_search(content.txn_indexes.begin(), content.txn_indexes.end(), base)) {
       s.segments.back().set_has_txn_index();
     }
   }
-  return {};
+  return expect_no_gaps();
 }
 
 result<void> log_opener::open_segments() {
@@ -303,15 +316,19 @@ result<void> log_opener::open_segments() {
   return finish_opening();
 }
 
-// A synced segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
+// A complete segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
 result<bool> log_opener::is_emptied_segment(std::size_t index) {
   auto& segments = state().segments;
   segment& s = segments[index];
-  if (s.size_bytes() != 0 || index + 1 == segments.size() || s.end() > options.recovery_point || imported) return false;
+  if (s.size_bytes() != 0 || index + 1 == segments.size() || imported) return false;
+  if (auto trusted = trust_written(); !trusted) return trusted.error();
+  if (s.end() > complete_end()) return false;
   const auto view = s.view(d, log.directory_);
   const auto had_batches = view ? had_batch_from(*view, s.base(), wait_mode::may_wait) : view.error();
   if (!had_batches) return had_batches.error();
-  return had_batches->value_or(false);
+  if (!had_batches->value_or(false)) return false;
+  restore_epochs_from(s.base());
+  return true;
 }
 
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.

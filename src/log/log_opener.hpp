@@ -1,7 +1,10 @@
 // The steps of opening a log, and what they share.
 #pragma once
 
+#include <algorithm>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "jackdaw/log/partition_log.hpp"
 #include "log_state.hpp"
@@ -16,13 +19,15 @@ struct log_opener {
   recovery_report& report;
   partition_log& log;
   directory_content content;
-  leader_epochs noted_epochs{};  // as the checkpoint has them
-  offset synced_end{0};          // the log was synced up to here when it was last used
+  leader_epochs noted_epochs{};         // as the checkpoint has them
+  std::optional<offset> written_end{};  // once trust_written() has run
   std::optional<tiered_marker> tiered{};
   std::optional<imported_end> imported{};  // only at the first open after an import
 
   partition_log::state& state() { return *log.state_; }
   std::uint32_t interval() const { return static_cast<std::uint32_t>(log.config_->index_interval_bytes); }
+  // Below this offset, corruption or a gap is no torn write, and `noted_epochs` is complete.
+  offset complete_end() const { return std::max(options.recovery_point, written_end.value_or(offset{0})); }
 
   result<void> open();
   result<void> check_metadata();
@@ -39,20 +44,22 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
-  result<offset> find_valid_gaps_end() const;
+  result<std::vector<offset>> load_imported_segments();
+  result<void> expect_no_gaps();
   result<void> find_segments();
   result<void> open_segments();
   result<bool> is_emptied_segment(std::size_t index);
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
+  result<void> trust_written();
   result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
-  result<bool> keep_synced_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
-                                   bool corrects_epochs);
-  result<corrupt_range> synced_part(std::size_t index, corrupt_range range, std::uint64_t file_size);
+  result<bool> keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
+                                     bool corrects_epochs);
+  result<corrupt_range> complete_part(std::size_t index, corrupt_range range, std::uint64_t file_size);
   offset_bounds bounds_of(std::size_t index) const;
   result<void> note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs);
   result<offset> last_indexed_offset(std::size_t index);
-  result<bool> keeps_gap(const segment& before, offset to, offset last_indexed) const;
+  result<bool> keeps_gap(const segment& before, offset to, offset last_indexed);
   void restore_epochs_from(offset start);
   void drop_unsafe_snapshots();
   offset next_records(std::size_t index) const;

@@ -43,20 +43,21 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
 
 // Kafka's compaction leaves gaps between segments, and so does the truncation of a compacted log. In an imported log,
 // they can be above the recovery point, and they remain if the topic is no longer compacted. An index entry inside such
-// a gap shows a loss instead. A synced gap is left to a repair.
-result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) const {
-  if (before.expects_no_gap() && to <= options.recovery_point && !imported) return true;
+// a gap shows a loss instead. A gap that is no torn write is left to a repair.
+result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) {
+  if (auto trusted = trust_written(); !trusted) return trusted.error();
+  if (before.expects_no_gap() && to <= complete_end() && !imported) return true;
   if (last_indexed >= before.end()) return false;
-  if (log.config_->cleanup_compact && to <= options.recovery_point) return true;
+  if (log.config_->cleanup_compact && to <= complete_end()) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
   return to <= *boundary && to <= content.recovery_limit.value_or(to);
 }
 
-// Scanning a segment drops all later epochs, but the synced batches that follow are not scanned to find them again.
+// Scanning a segment drops all later epochs, but the complete batches that follow are not scanned to find them again.
 void log_opener::restore_epochs_from(offset start) {
   for (const epoch_start& e : noted_epochs.entries()) {
-    if (e.start_offset < start || e.start_offset >= options.recovery_point) continue;
+    if (e.start_offset < start || e.start_offset >= complete_end()) continue;
     if (content.allows_epoch_decrease || log.epochs_.latest() < e.epoch) log.epochs_.assign(e.epoch, e.start_offset);
   }
 }
@@ -71,11 +72,11 @@ bool log_opener::drops_imported_records(offset end, const segment_check& checked
 // The active segment is not compacted, so it still has the batch that ended at the recovery point.
 offset_bounds log_opener::bounds_of(std::size_t index) const {
   const bool is_active = index + 1 == log.state_->segments.size() && !imported;
-  return {next_records(index), is_active ? std::min(synced_end, options.recovery_point) : no_offset};
+  return {next_records(index), is_active ? std::min(report.synced_end, options.recovery_point) : no_offset};
 }
 
-// Notes the synced batches before `end_position`, whose checksums the caller has verified. No checksum covers a batch's
-// base offset or epoch, so the checkpoints may have to correct them.
+// Notes the complete batches before `end_position`, whose checksums the caller has verified. No checksum covers a
+// batch's base offset or epoch, so the checkpoints may have to correct them.
 result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs) {
   segment& s = state().segments[index];
   const auto bounds = bounds_of(index);
@@ -96,7 +97,7 @@ result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t en
     const auto& batch = headers.header();
     const offset base = bounds.is_displaced(batch, s.end()) ? s.end() : batch.base_offset();
     const offset last = base + batch.last_offset_delta();
-    if (base < s.end() || last >= options.recovery_point) return {};
+    if (base < s.end() || last >= complete_end()) return {};
     const auto epoch = corrects_epochs ? noted_epochs.epoch_at(base) : std::nullopt;
     auto done = correct("base offset", protocol::batch_field::base_offset, batch.base_offset(), base);
     if (done && epoch)
@@ -106,25 +107,25 @@ result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t en
   }
 }
 
-// The synced part of a corrupt range, if something shows where that ends: an intact batch, the next segment, or a batch
-// inside the range that ends at the recovery point. Otherwise an empty range.
-result<corrupt_range> log_opener::synced_part(std::size_t index, corrupt_range range, std::uint64_t file_size) {
+// The part of a corrupt range that is no torn write, if something shows where that ends: an intact batch, the next
+// segment, or a batch inside the range that ends at the recovery point. Otherwise an empty range.
+result<corrupt_range> log_opener::complete_part(std::size_t index, corrupt_range range, std::uint64_t file_size) {
   const auto& segments = state().segments;
   if (range.position + range.size_bytes == file_size)
     range.offsets.end = index + 1 < segments.size() ? segments[index + 1].base() : offset{INT64_MAX};
-  if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= options.recovery_point) return range;
-  const auto end =
-      find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first, synced_end);
+  if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= complete_end()) return range;
+  const auto end = find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first,
+                                    report.synced_end);
   if (!end) return end.error();
-  range.offsets.end = synced_end;
+  range.offsets.end = report.synced_end;
   range.size_bytes = *end ? (*end)->position + (*end)->size_bytes - range.position : 0;
   return range;
 }
 
-// Corruption below the recovery point is no torn write, so it must not end the log. Notes the synced batches again from
-// before `position`, and each corrupt range as one batch. False if it has stopped at a range that has to be truncated.
-result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
-                                             bool corrects_epochs) {
+// Corruption below complete_end() must not end the log. Notes the batches again from before `position`, and each
+// corrupt range as one batch. False if it has stopped at a range that has to be truncated.
+result<bool> log_opener::keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
+                                               bool corrects_epochs) {
   segment& s = state().segments[index];
   const offset end = s.base() + std::min<std::int64_t>(next_records(index) - s.base(), std::int64_t{INT32_MAX} + 1);
   const auto walk_from_before = [&](std::uint64_t limit) -> result<std::vector<corrupt_range>> {
@@ -142,8 +143,8 @@ result<bool> log_opener::keep_synced_batches(std::size_t index, std::uint64_t po
   if (!ranges) return ranges.error().code == errc::unsupported ? result<bool>(true) : ranges.error();
   for (const corrupt_range& found : *ranges) {
     if (auto noted = note_intact_batches(index, found.position, corrects_epochs); !noted) return noted.error();
-    if (s.size_bytes() != found.position || s.end() >= options.recovery_point || found.size_bytes == 0) return true;
-    const auto range = synced_part(index, found, file_size);
+    if (s.size_bytes() != found.position || s.end() >= complete_end() || found.size_bytes == 0) return true;
+    const auto range = complete_part(index, found, file_size);
     if (!range) return range.error();
     if (range->size_bytes == 0 || s.end() >= range->offsets.end || range->offsets.end > end) return false;
     report.corrupt_batches.push_back(s.end());
@@ -172,10 +173,13 @@ result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t
   }
   if (!checked || checked->damage.empty() || !options.keeps_corrupt_batches || imported) return checked;
   // A base offset that is too high is noticed only at the next batch.
-  if ((checked->has_invalid_offsets ? s.base() : s.end()) >= options.recovery_point) return checked;
+  const offset intact_end = checked->has_invalid_offsets ? s.base() : s.end();
+  if (auto trusted = intact_end < options.written_end ? trust_written() : result<void>(); !trusted)
+    return trusted.error();
+  if (intact_end >= complete_end()) return checked;
   // Only if the batches contradict each other, because the checkpoint has no checksum either.
   const bool corrects_epochs = checked->has_invalid_offsets && !content.allows_epoch_decrease;
-  const auto is_kept = keep_synced_batches(index, from, file_size, corrects_epochs);
+  const auto is_kept = keep_complete_batches(index, from, file_size, corrects_epochs);
   if (!is_kept) return is_kept.error();
   log.epochs_ = epochs;
   log.epochs_.truncate_from_end(s.base());

@@ -49,12 +49,14 @@ struct open_options {
   bool must_exist = false;      // true: errc::not_found when the directory isn't there, instead of a new one
   bool is_placeholder = false;  // true: an empty log without a directory, for reading only; opening it does no I/O
   bool has_remote_records = false;  // according to the cluster metadata
-  // The caller can repair a synced batch that fails its CRC, or a missing segment. Recovery keeps the later records.
+  // The caller can repair a batch that fails its CRC, or a missing segment. Recovery keeps the later records.
   bool keeps_corrupt_batches = false;
   // A replica or a backup can have the records. Missing first segments then count as lost instead of deleted.
   bool may_have_copies = false;
   // Called before recovery removes more than a torn write, because the next recovery would find no trace of that.
   std::function<void()> before_loss = {};
+  offset written_end{0};       // the earlier batches were written in full, and no reboot has happened since
+  bool is_replicated = false;  // other replicas rely on the leader epoch history
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.
@@ -66,6 +68,7 @@ struct recovery_report {
   bool removed_complete_batches = false;      // after an unclean shutdown; they may have been acknowledged
   std::string detail;                         // what happened, in words
   std::vector<offset> corrupt_batches;        // that were kept, and need a repair
+  offset synced_end{0};                       // the log was synced up to here when it was last used
 
   bool may_have_lost_records() const noexcept { return damaged_below_recovery_point || removed_complete_batches; }
   bool notable() const noexcept { return bytes_cut != 0 || !quarantined.empty() || !detail.empty(); }

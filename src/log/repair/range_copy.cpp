@@ -57,10 +57,11 @@ range_copy::verdict range_copy::add(const source_batches& source) {
   return next_ > before ? verdict::accepted : last;
 }
 
-// The epoch history of an imported log omits the epochs before a decrease.
+// The epoch history of an imported log omits the epochs before a decrease. Recovery starts an epoch after the range if
+// only the corrupt batches could show where it started.
 bool range_copy::has_local_epoch(const protocol::batch_view& batch) const noexcept {
   const leader_epoch epoch = batch.leader_epoch();
-  if (epoch.value() >= 0 && epoch == range_.epoch_before && epoch == range_.epoch_after) return true;
+  if (epoch.value() >= 0 && epoch == range_.epoch_after) return true;
   const auto known = history_.epochs.epoch_at(batch.last_offset());
   return known ? epoch == *known : epoch >= range_.epoch_before;
 }

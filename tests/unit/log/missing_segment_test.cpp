@@ -150,6 +150,29 @@ TEST_F(missing_segment, counts_as_compacted_only_among_the_segments_that_kafka_w
   }
 }
 
+TEST_F(missing_segment, is_detected_among_imported_segments_that_the_log_has_seen) {
+  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
+  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+  const auto lost = segment_bytes(4);
+  restart_without(8);  // as Kafka's compaction can leave it
+  restart_without(4);
+  EXPECT_TRUE(is_corrupt(aborts_at_start()));
+  EXPECT_TRUE(scan(6).ranges.empty());
+  repair(2, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
+  restart_without(4);
+  EXPECT_EQ(aborts_at_start().value().size(), 1U);
+}
+
+TEST_F(missing_segment, an_imported_segment_that_the_cleaner_has_merged_is_not_missing) {
+  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
+  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+  restart_without(8);
+  compact();
+  restart_without(8);
+  ASSERT_EQ(log->segment_count(), 2U);
+  EXPECT_TRUE(scan(0).ranges.empty());
+}
+
 TEST_F(missing_segment, later_segments_are_verified_only_once) {
   restart_without(4);
   auto lookup = log->find_aborted(offset{6});
