@@ -312,7 +312,7 @@ class corrupt_batches final : public fault {
     // The simulator looks at logs only through const pointers.
     return topic != nullptr ? const_cast<broker::partition*>(n.find_log(topic->id(), partition)) : nullptr;
   }
-  // Recovery treats a corrupt batch after this offset as a torn write.
+  // After a power failure, recovery treats a corrupt batch after this offset as a torn write.
   offset recovery_point(world& w, sim_node& n) const {
     return checkpoint_of(n.disk(), "/data/recovery-point-offset-checkpoint", w.topic_of(log_).name,
                          w.partition_of(log_).second);

@@ -160,6 +160,7 @@ struct health {
   // The log end offset before that truncation, until the records are copied again. An earlier fetch can still put the
   // replica into the ISR, so it reports a loss if it is elected meanwhile.
   offset discarded_end{0};
+  offset lost_until{0};  // where the log should have ended when it was opened, until it is in sync again
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }
   // The first range that must not be served and ends after `from`.

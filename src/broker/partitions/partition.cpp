@@ -13,6 +13,7 @@
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "jackdaw/log/segment_insertion.hpp"
 #include "jackdaw/log/verified_read.hpp"
 
 namespace jackdaw::broker {
@@ -92,9 +93,9 @@ void partition::release_end_entry() { host_.shard.storage().end_offsets().releas
 
 result<void> partition::store_end_offset(offset end) {
   if (is_placeholder_) return {};
-  end = std::max(end, health_.discarded_end);
-  if (health_.unreported == replica::health::fault::lost_records || health_.has_lost_end)
-    end = log_end_offsets::unreported_loss;
+  const bool is_unreported = health_.unreported == replica::health::fault::lost_records || health_.has_lost_end;
+  end = std::max({end, health_.discarded_end, health_.lost_until});
+  if (is_unreported && health_.lost_until <= log_->log_end_offset()) end = log_end_offsets::unreported_loss;
   return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
 }
 
@@ -212,6 +213,7 @@ void partition::start_leading(replica::partition_leader core) {
     if (log::needs_mark_id(*log_)) log::set_mark_id(*log_, static_cast<std::int64_t>(host_.shard.random.next() >> 1));
   }
   if (std::exchange(health_.has_lost_end, false)) store_end_offset();
+  forget_lost_offsets();
   // A mirror's epoch history has only the source's epochs.
   is_mirror() ? drop_unused_epoch() : log_->assign_epoch(epoch_, end);
   log_->high_watermark_moved(high_watermark());
@@ -418,6 +420,26 @@ result<void> partition::restart_at(offset start) {
   if (log_->log_end_offset() == start) source_start_ = start;
   after_truncation(done);
   return done;
+}
+
+// Without its marker, a transaction would take the outcome of its producer's next one.
+result<void> partition::settle_lost_offsets(bool is_unclean_election) {
+  const offset end = log_->log_end_offset();
+  // A backup load can pass the offset with its own abort markers.
+  const bool has_no_copy = health_.has_lost_end || (is_unclean_election && end < health_.lost_until);
+  if (!has_no_copy || health_.lost_until == offset{0} || !log::has_open_transaction(*log_)) return {};
+  if (!may_start(operation::roll) || log_->needs_repair()) return fail(errc::busy, "the log is busy");
+  const bool is_known = health_.lost_until > end && health_.lost_until != log_end_offsets::unreported_loss;
+  host_.use_files(*this);
+  if (auto added = log::append_gap(*log_, is_known ? health_.lost_until : end + 1, host_.shard.now.wall); !added)
+    return added;
+  report_corrupt(end);
+  host_.make_durable(*this);
+  return {};
+}
+
+void partition::forget_lost_offsets() {
+  if (std::exchange(health_.lost_until, offset{0}) != offset{0}) store_end_offset();
 }
 
 void partition::after_truncation(const result<void>& outcome) {

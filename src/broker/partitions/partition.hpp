@@ -184,6 +184,11 @@ class partition {
   bool update_log_start();
   // Truncates on a worker, under the lease from reserve(operation::truncation). errc::closed if that was recalled.
   static task<result<void>> truncate(log_lease lease, log_truncation wanted);
+  // Before this replica leads. If it has lost its last records, no copy has replaced them, and they can include a
+  // transaction marker, they become a corrupt range. Otherwise, their offsets are used again.
+  result<void> settle_lost_offsets(bool is_unclean_election);
+  // A copy has replaced them, or the leader does not have them either.
+  void forget_lost_offsets();
   // Empties the log on this thread. Only if may_start(operation::truncation).
   result<void> restart_at(offset start);
 

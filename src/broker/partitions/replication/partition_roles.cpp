@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/lost_start.hpp"
@@ -156,8 +157,24 @@ void partition_roles::brokers_changed() {
   }
 }
 
+bool partition_roles::settle_lost_offsets(partition& p, const metadata::partition_state& state) {
+  const auto settled = p.settle_lost_offsets(state.leader_recovering);
+  if (settled) return true;
+  if (settled.error().code != errc::busy && shard_.pools().warnings.lock()->should_say("lost offsets")) {
+    shard_.log(
+        log_level::error,
+        fmt::format(
+            "Failed to record lost offsets (partition={}): {}. The partition is unavailable until a retry succeeds",
+            log::directory_name(p.name()), to_string(settled.error())));
+  }
+  shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this, key = p.key()] {
+    if (auto* still = is_closed_ ? nullptr : table_.find(key)) take_role(*still);
+  });
+  return false;
+}
+
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
-  if (must_prepare(p, replica::role::leading, state)) return;
+  if (must_prepare(p, replica::role::leading, state) || !settle_lost_offsets(p, state)) return;
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;

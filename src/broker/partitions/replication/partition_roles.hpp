@@ -94,6 +94,7 @@ class partition_roles {
 
  private:
   void lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state);
+  bool settle_lost_offsets(partition& p, const metadata::partition_state& state);
   void lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state);
   bool defers_role(partition& p);
   bool must_prepare(partition& p, replica::role role, const metadata::partition_state& state);

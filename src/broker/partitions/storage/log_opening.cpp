@@ -63,7 +63,7 @@ void log_opening::open(storage& s) {
   orphan = std::move(path);
   orphan_bytes = log::size_of(s.disk(), orphan);
   how.must_exist = how.clean_shutdown = false;
-  how.recovery_point = how.log_start_offset = offset{0};
+  how.recovery_point = how.written_end = how.log_start_offset = offset{0};
   report = {};
   log = log::partition_log::open(s.disk(), how, &report);
 }

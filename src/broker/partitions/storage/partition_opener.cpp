@@ -220,11 +220,12 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
-    const bool is_replicated = topic.partition(key.partition).replicas.size() > 1;
-    o.how.may_have_copies = is_replicated || !shard_.image->remote_roots().empty();
-    if (storage.kept_epoch_of_present() && is_replicated)
+    o.how.is_replicated = topic.partition(key.partition).replicas.size() > 1;
+    o.how.may_have_copies = o.how.is_replicated || !shard_.image->remote_roots().empty();
+    if (storage.kept_epoch_of_present() && o.how.is_replicated)
       o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
+    o.how.written_end = o.stored_end;
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
     o.high_watermark = found.high_watermark.of(key.topic_id);
@@ -291,6 +292,8 @@ void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const 
   const bool is_short =
       o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
   p.health().has_lost_end = is_short && is_only_replica;
+  const offset expected_end = std::max(o.stored_end, o.report.synced_end);
+  if (p.log().log_end_offset() < expected_end) p.health().lost_until = expected_end;
   if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
 }
 
