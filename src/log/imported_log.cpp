@@ -4,7 +4,6 @@
 
 #include "batch_scan.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
-#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "log_opener.hpp"
 
@@ -205,31 +204,6 @@ result<void> log_opener::load_imported_end() {
   const offset end{words.next_number().value_or(0)};
   imported = imported_end{end, words.next() == "exact"};
   return {};
-}
-
-// The bases of the imported segments that had records, and then the import boundary. Empty for any other log. The list
-// is written here and not by the import, so that logs from earlier releases get one too.
-result<std::vector<offset>> log_opener::load_imported_segments() {
-  std::vector<offset> bases;
-  if (!options.keeps_corrupt_batches || content.segments.size() == 1) return bases;
-  const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
-  if (!boundary) return boundary.error();
-  if (*boundary <= content.segments.front()) return bases;
-  const auto path = log.directory_ + '/' + std::string(imported_segments_name);
-  const auto stored = read_whole(d, path);
-  if (!stored && stored.error().code != errc::not_found) return stored.error();
-  text_lines lines(stored && !imported ? as_text(*stored) : std::string_view());
-  while (const auto base = lines.next_number()) bases.emplace_back(*base);
-  if (!bases.empty() && bases.back() == *boundary && std::ranges::is_sorted(bases)) return bases;
-  bases.clear();
-  for (const segment& s : state().segments) {
-    if (s.base() < *boundary && s.size_bytes() != 0) bases.push_back(s.base());
-  }
-  bases.push_back(*boundary);
-  std::string text;
-  for (const offset base : bases) text += std::to_string(base.value()) + '\n';
-  static_cast<void>(replace_file(d, path, as_bytes(text), true));  // a log must open on a full disk
-  return bases;
 }
 
 error log_opener::incomplete_import(offset end, const std::string& cause) const {

@@ -5,6 +5,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
+#include "txn_index.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -246,27 +247,23 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
-// Kafka's compaction removes the last batches of a segment too, so an imported segment has only lost a gap in which
-// another one began. A truncation of compacted records can also leave a gap, and only a copy can show that nothing is
-// missing there. The cleaner has removed any aborted records before it.
+// Kafka's compaction removes the last batches of a segment too. A truncation of compacted records can leave the same
+// gap, and only a copy can show that nothing is missing there. The cleaner has removed any aborted records before it.
 result<void> log_opener::expect_no_gaps() {
-  auto& segments = state().segments;
-  const auto imported_bases = load_imported_segments();
-  if (!imported_bases) return imported_bases.error();
-  for (segment& s : std::span(segments).first(segments.size() - 1)) {
+  const auto closed = std::span(state().segments).first(state().segments.size() - 1);
+  for (segment& s : closed) {
     if (s.end() <= content.restoring_until) s.expect_no_gap();
-    if (!options.keeps_corrupt_batches || (!options.may_have_copies && s.end() <= options.cleaned_to)) continue;
-    const auto next = std::ranges::lower_bound(*imported_bases, s.end());
-    if (next == imported_bases->end()) {
-      s.expect_no_gap();
-    } else if (next != imported_bases->begin() && *std::prev(next) >= s.base() + (s.size_bytes() != 0 ? 1 : 0)) {
-      // The cleaner may have merged that segment into this one.
-      segment probe(s.base(), options.now);
-      probe.set_found(*std::prev(next) + 1, s.size_bytes());
-      probe.expect_no_gap();
-      const auto reached = probe.check_end(d, log.directory_);
-      if (!reached) s.expect_no_gap();
-    }
+  }
+  if (!options.keeps_corrupt_batches || closed.empty()) return {};
+  const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
+  const auto gaps = boundary ? load_imported_gaps(*boundary) : boundary.error();
+  if (!gaps) return gaps.error();
+  if (!*gaps) unlisted_until = *boundary;
+  for (segment& s : closed) {
+    if (s.end() <= std::max(unlisted_until, options.may_have_copies ? offset{0} : options.cleaned_to)) continue;
+    const auto is_explained = *gaps ? has_only_imported_gap(s, **gaps) : result<bool>(false);
+    if (!is_explained) return is_explained.error();
+    if (!*is_explained) s.expect_no_gap();
   }
   return {};
 }
@@ -313,6 +310,7 @@ result<void> log_opener::open_segments() {
   if (options.clean_shutdown) options.recovery_point = offset{INT64_MAX};
   if (auto recovered = recover_segments(); !recovered) return recovered;
   if (auto verified = verify_imported_end(state().last().end()); !verified) return verified;
+  if (unlisted_until != offset{0}) store_imported_gaps();
   return finish_opening();
 }
 
@@ -321,14 +319,13 @@ result<bool> log_opener::is_emptied_segment(std::size_t index) {
   auto& segments = state().segments;
   segment& s = segments[index];
   if (s.size_bytes() != 0 || index + 1 == segments.size() || imported) return false;
-  if (auto trusted = trust_written(); !trusted) return trusted.error();
-  if (s.end() > complete_end()) return false;
   const auto view = s.view(d, log.directory_);
   const auto had_batches = view ? had_batch_from(*view, s.base(), wait_mode::may_wait) : view.error();
   if (!had_batches) return had_batches.error();
   if (!had_batches->value_or(false)) return false;
-  restore_epochs_from(s.base());
-  return true;
+  const auto is_complete = is_complete_up_to(s.end());
+  if (is_complete && *is_complete) restore_epochs_from(s.base());
+  return is_complete;
 }
 
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.
@@ -385,6 +382,19 @@ void log_opener::remove_overtaken(std::size_t index) {
   }
 }
 
+// The transaction index of complete batches is kept, because only it knows the outcome of a corrupt marker.
+result<void> log_opener::reload_producers() {
+  if (auto loaded = log.reload_producers(options.now, std::min(complete_end(), log.log_end_)); !loaded) return loaded;
+  for (const segment& one : state().segments) {
+    if (!trusted_end || !one.has_txn_index() || one.end() <= log.recovery_point_) continue;
+    auto unsynced = txn_index(d, log.directory_, one.base()).open();
+    if (!unsynced) return unsynced.error();
+    state().must_sync(std::move(unsynced->entries));
+    state().must_sync(std::move(unsynced->checksums));
+  }
+  return {};
+}
+
 result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
@@ -402,8 +412,7 @@ result<void> log_opener::finish_opening() {
   if (truncate_epochs()) s.epochs_changed = ++s.sequence;
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
-  const offset rebuild_from = options.clean_shutdown ? log.log_end_ : log.recovery_point_;
-  if (auto loaded = log.reload_producers(options.now, rebuild_from); !loaded) return loaded;
+  if (auto loaded = reload_producers(); !loaded) return loaded;
   if (log.log_start_ > log.log_end_) {
     const offset start = log.log_start_;
     say("all records are below the log start offset " + std::to_string(start.value()));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -20,14 +21,15 @@ struct log_opener {
   partition_log& log;
   directory_content content;
   leader_epochs noted_epochs{};         // as the checkpoint has them
-  std::optional<offset> written_end{};  // once trust_written() has run
+  std::optional<offset> trusted_end{};  // once trust_written() has run
   std::optional<tiered_marker> tiered{};
+  offset unlisted_until{0};                // the import boundary, if the gaps below it are not stored yet
   std::optional<imported_end> imported{};  // only at the first open after an import
 
   partition_log::state& state() { return *log.state_; }
   std::uint32_t interval() const { return static_cast<std::uint32_t>(log.config_->index_interval_bytes); }
   // Below this offset, corruption or a gap is no torn write, and `noted_epochs` is complete.
-  offset complete_end() const { return std::max(options.recovery_point, written_end.value_or(offset{0})); }
+  offset complete_end() const { return std::max(options.recovery_point, trusted_end.value_or(offset{0})); }
 
   result<void> open();
   result<void> check_metadata();
@@ -44,14 +46,16 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
-  result<std::vector<offset>> load_imported_segments();
+  result<std::optional<std::vector<offset_range>>> load_imported_gaps(offset boundary) const;
+  void store_imported_gaps();
+  result<bool> has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const;
   result<void> expect_no_gaps();
   result<void> find_segments();
   result<void> open_segments();
   result<bool> is_emptied_segment(std::size_t index);
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
-  result<void> trust_written();
+  result<bool> is_complete_up_to(offset end);
   result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
   result<bool> keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
                                      bool corrects_epochs);
@@ -68,6 +72,7 @@ struct log_opener {
   void note_complete_batches_removed();
   result<void> copy_aside(segment& s, std::uint64_t from, std::uint64_t to);
   result<void> put_aside_from(std::size_t index);
+  result<void> reload_producers();
   result<void> finish_opening();
   void note_loss();
   void say(const std::string& what);

@@ -45,10 +45,11 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
 // they can be above the recovery point, and they remain if the topic is no longer compacted. An index entry inside such
 // a gap shows a loss instead. A gap that is no torn write is left to a repair.
 result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) {
-  if (auto trusted = trust_written(); !trusted) return trusted.error();
-  if (before.expects_no_gap() && to <= complete_end() && !imported) return true;
+  const auto is_complete = is_complete_up_to(to);
+  if (!is_complete) return is_complete;
+  if (before.expects_no_gap() && *is_complete && !imported) return true;
   if (last_indexed >= before.end()) return false;
-  if (log.config_->cleanup_compact && to <= complete_end()) return true;
+  if (log.config_->cleanup_compact && *is_complete) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
   return to <= *boundary && to <= content.recovery_limit.value_or(to);
@@ -108,17 +109,23 @@ result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t en
 }
 
 // The part of a corrupt range that is no torn write, if something shows where that ends: an intact batch, the next
-// segment, or a batch inside the range that ends at the recovery point. Otherwise an empty range.
+// segment, or a batch inside the range that ends at a known end offset. Otherwise an empty range.
 result<corrupt_range> log_opener::complete_part(std::size_t index, corrupt_range range, std::uint64_t file_size) {
   const auto& segments = state().segments;
   if (range.position + range.size_bytes == file_size)
     range.offsets.end = index + 1 < segments.size() ? segments[index + 1].base() : offset{INT64_MAX};
   if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= complete_end()) return range;
-  const auto end = find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first,
-                                    report.synced_end);
-  if (!end) return end.error();
-  range.offsets.end = report.synced_end;
-  range.size_bytes = *end ? (*end)->position + (*end)->size_bytes - range.position : 0;
+  range.size_bytes = 0;
+  for (const offset end : {trusted_end.value_or(no_offset), report.synced_end}) {
+    if (end <= range.offsets.first) continue;
+    const auto last =
+        find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first, end);
+    if (!last) return last.error();
+    if (!*last) continue;
+    range.offsets.end = end;
+    range.size_bytes = (*last)->position + (*last)->size_bytes - range.position;
+    break;
+  }
   return range;
 }
 
@@ -174,8 +181,9 @@ result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t
   if (!checked || checked->damage.empty() || !options.keeps_corrupt_batches || imported) return checked;
   // A base offset that is too high is noticed only at the next batch.
   const offset intact_end = checked->has_invalid_offsets ? s.base() : s.end();
-  if (auto trusted = intact_end < options.written_end ? trust_written() : result<void>(); !trusted)
-    return trusted.error();
+  // More corruption can follow above the recovery point.
+  const auto raised = intact_end < options.written_end ? is_complete_up_to(options.written_end) : result<bool>(false);
+  if (!raised) return raised.error();
   if (intact_end >= complete_end()) return checked;
   // Only if the batches contradict each other, because the checkpoint has no checksum either.
   const bool corrects_epochs = checked->has_invalid_offsets && !content.allows_epoch_decrease;

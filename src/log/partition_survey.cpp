@@ -19,7 +19,7 @@ constexpr std::int32_t legacy_message_bytes_max = 128 << 20;
 bool is_side_file(const std::string& name) {
   return name == recovery_limit_name || name == sync_failed_name || name == tiered_marker_name ||
          name == handed_over_name || name == imported_end_name || name == imported_marker_name ||
-         name == imported_segments_name || '/' + name == moved_here_marker;
+         name == imported_gaps_name || '/' + name == moved_here_marker;
 }
 
 }  // namespace

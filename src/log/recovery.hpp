@@ -47,8 +47,8 @@ result<offset> read_recovery_limit(disk& d, const std::string& directory);
 inline constexpr std::string_view sync_failed_name = "sync-failed";
 void note_failed_sync(disk& d, const std::string& directory);
 
-// A file in a partition's directory, text: the offsets from log_opener::load_imported_segments(), one per line.
-inline constexpr std::string_view imported_segments_name = "imported-segments";
+// A file in a partition's directory, text: the import boundary, then a line with the first and end offset of each gap.
+inline constexpr std::string_view imported_gaps_name = "imported-gaps";
 
 // An empty file that is named like a segment: a repair is restoring the missing segments before that offset.
 inline constexpr const char* restoring_suffix = ".restoring";

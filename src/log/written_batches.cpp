@@ -84,9 +84,11 @@ result<void> add_segment_epochs(const segment_view& v, epoch_completion& epochs)
 
 }  // namespace
 
-// Raises complete_end(). It reads the unsynced segments a second time, so only a log with corruption or a gap calls it.
-result<void> log_opener::trust_written() {
-  if (written_end || options.written_end <= options.recovery_point || content.has_failed_sync || imported) return {};
+// Raises complete_end() if that can help. It reads the unsynced segments a second time, so it is only for corruption or
+// a gap.
+result<bool> log_opener::is_complete_up_to(offset end) {
+  const bool may_be_written = options.recovery_point < end && end <= options.written_end;
+  if (trusted_end || !may_be_written || content.has_failed_sync || imported) return end <= complete_end();
   const auto& segments = state().segments;
   const std::size_t first = state().segment_of(options.recovery_point);
   epoch_completion epochs(noted_epochs, segments[first].base(), options.recovery_point, content.allows_epoch_decrease);
@@ -97,12 +99,12 @@ result<void> log_opener::trust_written() {
     segment whole(base, options.now);
     whole.set_found(base + std::min<std::int64_t>(next_records(i) - base, std::int64_t{INT32_MAX} + 1), *size);
     const auto view = whole.view(d, log.directory_);
-    if (auto added = view ? add_segment_epochs(*view, epochs) : view.error(); !added) return added;
+    if (auto added = view ? add_segment_epochs(*view, epochs) : view.error(); !added) return added.error();
   }
   // With a wrong history, replicas could diverge unnoticed. It is safer to fetch the rest from them again.
   const offset known_end = epochs.finish();
-  written_end = options.is_replicated ? std::min(options.written_end, known_end) : options.written_end;
-  return {};
+  trusted_end = options.is_replicated ? std::min(options.written_end, known_end) : options.written_end;
+  return end <= complete_end();
 }
 
 }  // namespace jackdaw::log

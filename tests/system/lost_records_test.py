@@ -65,8 +65,9 @@ class LostRecords(unittest.TestCase):
         for name, stop in ('killed', Broker.kill), ('stopped', Broker.stop):
             topic = self.restart_without(name, (11, 12, 22), stop)
             self.assertEqual(topic.offset(LATEST), 22)
-            self.assertEqual(self.jackdaw('txn', 'abort', '--partition', f'{name}:0').returncode, 0)
             self.discard(topic, 11, 21)
+            self.assertIn(name, self.jackdaw('txn', 'find-hanging', '--longer-than', '0s').stdout)
+            self.assertEqual(self.jackdaw('txn', 'abort', '--partition', f'{name}:0').returncode, 0)
             self.assert_aborted(topic, 23)
 
     def test_replication_continues_after_the_discard_of_a_marker_that_all_replicas_lost(self):

@@ -100,6 +100,7 @@ class partition_store final : private partition_host {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
   void flush(partition& p) { flushes_.want(p); }
+  void after_sync(partition& p, partition::continuation then) { flushes_.after_sync(p, std::move(then)); }
   log_repairer& repairer() noexcept { return repairer_; }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.

@@ -158,16 +158,27 @@ TEST_F(missing_segment, is_detected_among_imported_segments_that_the_log_has_see
   restart_without(4);
   EXPECT_TRUE(is_corrupt(aborts_at_start()));
   EXPECT_TRUE(scan(6).ranges.empty());
-  repair(2, [&](range_copy& copy) { copy.add({lost, offset{11}}); });
+  repair(2, [&](range_copy& copy) { copy.add({lost, offset{5}}); });
   restart_without(4);
+  EXPECT_EQ(scan(2).ranges.at(0).offsets, (offset_range{offset{5}, offset{6}}));
+  repair(2, [&](range_copy& copy) { copy.add({bytes_view(lost).subspan(first_batch_size(lost)), offset{11}}); });
   EXPECT_EQ(aborts_at_start().value().size(), 1U);
 }
 
-TEST_F(missing_segment, an_imported_segment_that_the_cleaner_has_merged_is_not_missing) {
+TEST_F(missing_segment, is_detected_next_to_an_imported_gap) {
   const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
   ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
   restart_without(8);
-  compact();
+  restart_without(6);
+  EXPECT_EQ(scan(4).ranges.at(0).offsets, (offset_range{offset{6}, offset{10}}));
+}
+
+TEST_F(missing_segment, an_imported_gap_stays_valid_after_the_cleaner_has_merged_its_segment) {
+  set_tiered(false);
+  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
+  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+  restart_without(8);
+  ASSERT_TRUE(try_compact());
   restart_without(8);
   ASSERT_EQ(log->segment_count(), 2U);
   EXPECT_TRUE(scan(0).ranges.empty());

@@ -5,6 +5,7 @@
 #include "jackdaw/log/range_copy.hpp"
 #include "jackdaw/log/segment_insertion.hpp"
 #include "log_fixture.hpp"
+#include "segment.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -121,6 +122,24 @@ TEST_F(written_batches, an_epoch_of_truncated_batches_does_not_return) {
   open();
   EXPECT_EQ(read_all(4).size(), 4U);
   EXPECT_EQ(log->epochs().latest(), leader_epoch{1});
+}
+
+TEST_F(written_batches, the_transaction_index_keeps_the_outcome_of_a_corrupt_abort_marker) {
+  ASSERT_TRUE(append(make_batch(1, "aborted", 1000, from_producer(7, 0, 0, true))).ok());
+  const auto marker_position = log->size_bytes();
+  ASSERT_TRUE(append(make_marker(7, 0, false), append_origin::coordinator).ok());
+  ASSERT_TRUE(append(make_batch(1, "committed", 1000, from_producer(7, 0, 1, true))).ok());
+  ASSERT_TRUE(append(make_marker(7, 0, true), append_origin::coordinator).ok());
+  disk.flip_bit(first_log_path(), marker_position + protocol::batch_header_bytes, 0);
+  written_end = offset{4};
+  open();
+  flush();
+  log.reset();
+  disk.crash(crash_kind::worst);
+  open(false, false, offset{4});
+  const auto aborted = log->find_aborted(offset{0}).run(offset{4}).value();
+  ASSERT_EQ(aborted.size(), 1U);
+  EXPECT_EQ(aborted.front().last_offset, offset{1});
 }
 
 TEST_F(written_batches, an_appended_gap_holds_back_an_open_transaction_across_restarts) {

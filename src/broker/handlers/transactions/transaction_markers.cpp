@@ -8,7 +8,6 @@
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/metadata/fenced_producers.hpp"
 #include "jackdaw/metadata/link_records.hpp"
@@ -31,7 +30,6 @@ using protocol::write_txn_markers_response;
 // A leader that is gone is followed by another one within milliseconds.
 constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
-constexpr std::chrono::milliseconds marker_timeout{30'000};
 
 constexpr std::uint32_t marker_partitions_tag = 10'001;  // of each marker
 constexpr std::size_t tag_attempt_bytes = 16;
@@ -231,19 +229,14 @@ void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker
 
 // The coordinator does not repeat an acknowledged marker. If a power failure lost an abort marker, the producer's next
 // commit would expose the aborted records. Only this response waits for the sync, not the partition's other writes.
-task<> sync_abort_marker(shard_state& owner, marker_question* q) {
-  const auto* p = owner.partitions.find_open({q->topic_id, q->partition});
-  const auto epoch = p != nullptr ? p->epoch() : leader_epoch{};
-  const auto end = p != nullptr ? p->log().log_end_offset() : no_offset;
-  const auto deadline = owner.now.steady + marker_timeout;
-  for (auto retries = backoff::up_to(std::chrono::milliseconds(32)); owner.now.steady < deadline;) {
-    auto* led = owner.partitions.find_open({q->topic_id, q->partition});
-    if (led == nullptr || led->as_leading() == nullptr || led->epoch() != epoch || led->log().needs_repair()) break;
-    if (led->log().recovery_point() >= end) co_return;
-    owner.partitions.flush(*led);
-    co_await pause(owner, retries.next());
-  }
-  q->error = error_code::not_leader_or_follower;
+void sync_abort_marker(shard_state& owner, marker_question& q, offset marker, unique_function<void()> finished) {
+  auto then = [&q, marker, finished = std::move(finished)](const partition* p) mutable {
+    if (p == nullptr || p->as_leading() == nullptr || p->log().log_end_offset() <= marker)
+      q.error = error_code::not_leader_or_follower;
+    finished();
+  };
+  auto* p = owner.partitions.find_open({q.topic_id, q.partition});
+  p != nullptr ? owner.partitions.after_sync(*p, std::move(then)) : then(nullptr);
 }
 
 // Finished once every in-sync replica has the marker: the next leader has it then, too, whichever replica that is.
@@ -252,7 +245,7 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   auto job = std::make_unique<append_job>();
   job->frame = q.frame;
   job->wait_for_all = true;
-  job->timeout_ms = static_cast<std::int32_t>(marker_timeout.count());
+  job->timeout_ms = 30'000;
   auto& item = job->items.emplace_back();
   item.topic_id = q.topic_id;
   item.partition = q.partition;
@@ -262,9 +255,7 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   job->done = [&owner, &q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
     q.error = filled->items.front().error;
     if (q.commits || q.error != error_code::none) return finished();
-    owner.tasks.spawn(sync_abort_marker(owner, &q), [finished = std::move(finished)](bool has_finished) mutable {
-      if (has_finished) finished();
-    });
+    sync_abort_marker(owner, q, filled->items.front().base_offset, std::move(finished));
   };
   owner.partitions.append(std::move(job));
 }

@@ -66,8 +66,9 @@ result<void> check_discard(const fetched_copy& fetched, const log::segment_damag
   if (!damage.has_transactions || request.allows_partial_transactions) return {};
   return fail(errc::unsupported,
               "the range may contain transactional records or a marker. Consumers could then see a part of a "
-              "transaction, or the outcome of its producer's next one. To accept that, add "
-              "--allow-partial-transactions");
+              "transaction, or the outcome of its producer's next one. To accept that, stop the partition's "
+              "transactional producers and add --allow-partial-transactions. Before you restart them, complete the "
+              "transactions that jackdaw txn find-hanging --longer-than 0s lists");
 }
 
 error aborts_at_risk(const std::string& source) {

@@ -292,7 +292,8 @@ void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const 
   const bool is_short =
       o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
   p.health().has_lost_end = is_short && is_only_replica;
-  const offset expected_end = std::max(o.stored_end, o.report.synced_end);
+  const bool is_exact = o.stored_end != log_end_offsets::unreported_loss;
+  const offset expected_end = std::max(is_exact ? o.stored_end : offset{0}, o.report.synced_end);
   if (p.log().log_end_offset() < expected_end) p.health().lost_until = expected_end;
   if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
 }

@@ -1,0 +1,73 @@
+// The gaps that Kafka left between the segments of an imported log. Any other gap there is a loss. They are recorded
+// when the log is opened, not by the import, so that logs from earlier releases get the list too.
+#include <algorithm>
+
+#include "batch_scan.hpp"
+#include "jackdaw/log/text_lines.hpp"
+#include "log_opener.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+// The offset after the last readable batch header, or no_offset. The index has no checksum, so it is only a hint.
+result<offset> end_of_batches(disk& d, const std::string& directory, segment s) {
+  if (s.size_bytes() == 0) return no_offset;
+  const auto view = s.view(d, directory);
+  if (!view) return view.error();
+  const auto indexed = boundary_at_or_before(*view, s.size_bytes() - 1, wait_mode::may_wait);
+  offset end = no_offset;
+  for (const std::uint64_t start : {indexed ? **indexed : 0, std::uint64_t{0}}) {
+    header_scanner headers(*view->log_file, start, s.size_bytes(), wait_mode::may_wait);
+    auto step = headers.next();
+    for (end = no_offset; step && *step == scan_step::found; step = headers.next())
+      end = headers.header().next_offset();
+    if (!step) return step.error();
+    if (*step == scan_step::end) break;
+  }
+  return end;
+}
+
+}  // namespace
+
+// Nothing if the list is missing, corrupt or from an earlier import.
+result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(offset boundary) const {
+  std::optional<std::vector<offset_range>> gaps;
+  if (boundary <= content.segments.front()) return std::optional(std::vector<offset_range>());
+  const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
+  if (!text && text.error().code != errc::not_found) return text.error();
+  text_lines lines(text ? as_text(*text) : std::string_view());
+  if (imported || lines.next_number() != boundary.value()) return gaps;
+  for (gaps.emplace(); gaps && !lines.at_end();) {
+    text_words words(lines.next());
+    const offset first{words.next_number().value_or(INT64_MAX)};
+    gaps->push_back({first, offset{words.next_number().value_or(0)}});
+    if (first >= gaps->back().end) gaps.reset();
+  }
+  return gaps;
+}
+
+// Errors are ignored, because a log must open on a full or failing disk. The next opening tries again.
+void log_opener::store_imported_gaps() {
+  std::string text = std::to_string(unlisted_until.value()) + '\n';
+  const auto& segments = state().segments;
+  offset first = segments.front().base();
+  for (const segment& s : std::span(segments).first(segments.size() - 1)) {
+    if (s.base() >= unlisted_until) break;
+    const auto end = end_of_batches(d, log.directory_, s);
+    if (!end) return;
+    first = std::max(first, *end);
+    if (first < s.end()) text += std::to_string(first.value()) + ' ' + std::to_string(s.end().value()) + '\n';
+  }
+  static_cast<void>(replace_file(d, log.directory_ + '/' + std::string(imported_gaps_name), as_bytes(text), true));
+}
+
+// Whether the segment ends in one of the gaps, and has its batches up to there. The cleaner keeps the last of them.
+result<bool> log_opener::has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const {
+  const auto gap = std::ranges::lower_bound(gaps, s.end(), {}, &offset_range::end);
+  if (gap == gaps.end() || gap->first >= s.end()) return false;
+  const auto end = end_of_batches(d, log.directory_, s);
+  if (!end) return end.error();
+  return std::max(*end, s.base()) >= gap->first;
+}
+
+}  // namespace jackdaw::log
