@@ -21,7 +21,7 @@ struct log_opener {
   partition_log& log;
   directory_content content;
   leader_epochs noted_epochs{};         // as the checkpoint has them
-  std::optional<offset> trusted_end{};  // once trust_written() has run
+  std::optional<offset> trusted_end{};  // set by is_complete_up_to()
   std::optional<tiered_marker> tiered{};
   offset unlisted_until{0};                // the import boundary, if the gaps below it are not stored yet
   std::optional<imported_end> imported{};  // only at the first open after an import

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A cluster link copies records, topics and configs exactly, and stops a mirror that cannot follow its source."""
+import os
 import shutil
 import tempfile
 import time
@@ -33,6 +34,22 @@ class Records(LinkTest):
         target.restart()
         producer.end(is_committed=False)
         self.wait_for(target, lambda: target.values('orders'), [b'0', b'1', b'committed', b'behind the open transaction'])
+
+    def test_a_mirror_that_lost_a_marker_fetches_it_again(self):
+        source, target = self.linked(records=2)
+        producer = Producer(source, 'ledger')
+        producer.send('orders', [b'aborted'])
+        self.assert_mirrored(source, target, 'orders')
+        [segment] = target.broker.data.glob('orders-0/*.log')
+        size = segment.stat().st_size
+        producer.end(is_committed=False)
+        producer.transact('orders', [b'committed'])
+        self.assert_mirrored(source, target, 'orders')
+        target.broker.kill()
+        os.truncate(segment, size)
+        target.broker.start()
+        self.assert_mirrored(source, target, 'orders')
+        self.assertEqual(target.values('orders'), [b'0', b'1', b'committed'])
 
     def test_log_append_time_is_not_stamped_again(self):
         source, target = self.start(), self.start()

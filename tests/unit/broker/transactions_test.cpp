@@ -50,6 +50,24 @@ TEST_F(transactions, an_abort_marker_survives_a_power_failure) {
   EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "2:b0", "aborted " + std::to_string(p.id.value()) + "@0"));
 }
 
+TEST_F(transactions, an_abort_completes_without_disk_space_for_the_leader_epoch_checkpoint) {
+  auto p = init();
+  EXPECT_EQ(write(p, 0, "a"), error_code::none);
+  int failures = 0;
+  b.disk->set_fault_hook([&](disk_operation what, const std::string& path) -> std::optional<errc> {
+    if (what != disk_operation::write || path.find("/t-0/leader-epoch-checkpoint") == std::string::npos) return {};
+    ++failures;
+    return errc::no_space;
+  });
+  p = next(p, false);
+  EXPECT_EQ(write(p, 1, "b"), error_code::none);
+  next(p, true);
+  b.disk->set_fault_hook(nullptr);
+  EXPECT_GT(failures, 0);
+  EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "aborted " + std::to_string(p.id.value()) + "@0"));
+  EXPECT_THAT(read_committed(1), ElementsAre("0:b0"));
+}
+
 TEST_F(transactions, of_older_producers_have_what_they_were_told_to_have) {
   auto p = init();
   EXPECT_EQ(write(p, 0, "a", old_produce), error_code::transaction_abortable);
