@@ -7,6 +7,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "log_upkeep.hpp"
+#include "recovery.hpp"
 
 namespace jackdaw::log {
 
@@ -106,7 +107,7 @@ result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& h
   copy.epochs_ = std::move(epochs);
   if (!has_files) return {};
   // Behind the last batch there may be offsets whose records are gone.
-  const bool has_gap = copy.log_end_ < end;
+  const offset_range gap{copy.log_end_, end};
   copy.log_end_ = end;
   if (!copy.state_) {
     copy.log_start_ = copy.recovery_point_ = end;  // no record is left
@@ -117,7 +118,8 @@ result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& h
   s.cleaned_to = handed.cleaned_to;
   if (s.snapshots.empty() || s.snapshots.back() != end) s.snapshots.push_back(end);
   if (copy.log_start_ < handed.log_start) copy.start_moved(handed.log_start);
-  if (!has_gap || s.last().size_bytes() == 0) return {};
+  if (gap.first == end || s.last().size_bytes() == 0) return {};
+  if (auto stored = store_moved_gap(copy.disk_, copy, gap); !stored) return stored;
   s.last().set_end(end);
   return copy.roll(now);  // the new segment's name tells the next start where the log ends
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "batch_scan.hpp"
+#include "jackdaw/log/imported_epochs.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "log_opener.hpp"
 
@@ -27,12 +29,26 @@ result<offset> end_of_batches(disk& d, const std::string& directory, segment s) 
   return end;
 }
 
+result<void> write_gaps(disk& d, const std::string& directory, offset boundary, std::span<const offset_range> gaps) {
+  std::string text = std::to_string(boundary.value()) + '\n';
+  for (const auto& gap : gaps) text += std::to_string(gap.first.value()) + ' ' + std::to_string(gap.end.value()) + '\n';
+  return replace_file(d, directory + '/' + std::string(imported_gaps_name), as_bytes(text), true);
+}
+
 }  // namespace
+
+result<void> store_moved_gap(disk& d, const partition_log& copy, offset_range gap) {
+  if (!d.exists(copy.directory() + '/' + imported_marker_name)) return {};
+  const auto boundary = find_import_boundary(d, copy.directory(), copy.topic_id());
+  if (!boundary) return boundary.error();
+  return write_gaps(d, copy.directory(), *boundary, {&gap, 1});
+}
 
 // Nothing if the list is missing, corrupt or from an earlier import.
 result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(offset boundary) const {
   std::optional<std::vector<offset_range>> gaps;
-  if (boundary <= content.segments.front()) return std::optional(std::vector<offset_range>());
+  if (boundary <= content.segments.front() && !content.allows_epoch_decrease)
+    return std::optional(std::vector<offset_range>());
   const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
   if (!text && text.error().code != errc::not_found) return text.error();
   text_lines lines(text ? as_text(*text) : std::string_view());
@@ -48,17 +64,17 @@ result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(
 
 // Errors are ignored, because a log must open on a full or failing disk. The next opening tries again.
 void log_opener::store_imported_gaps() {
-  std::string text = std::to_string(unlisted_until.value()) + '\n';
+  std::vector<offset_range> gaps;
   const auto& segments = state().segments;
   offset first = segments.front().base();
   for (const segment& s : std::span(segments).first(segments.size() - 1)) {
-    if (s.base() >= unlisted_until) break;
+    if (s.end() > unlisted_until) break;
     const auto end = end_of_batches(d, log.directory_, s);
     if (!end) return;
     first = std::max(first, *end);
-    if (first < s.end()) text += std::to_string(first.value()) + ' ' + std::to_string(s.end().value()) + '\n';
+    if (first < s.end()) gaps.push_back({first, s.end()});
   }
-  static_cast<void>(replace_file(d, log.directory_ + '/' + std::string(imported_gaps_name), as_bytes(text), true));
+  static_cast<void>(write_gaps(d, log.directory_, unlisted_until, gaps));
 }
 
 // Whether the segment ends in one of the gaps, and has its batches up to there. The cleaner keeps the last of them.

@@ -262,8 +262,7 @@ result<void> log_opener::expect_no_gaps() {
   for (segment& s : closed) {
     if (s.end() <= std::max(unlisted_until, options.may_have_copies ? offset{0} : options.cleaned_to)) continue;
     const auto is_explained = *gaps ? has_only_imported_gap(s, **gaps) : result<bool>(false);
-    if (!is_explained) return is_explained.error();
-    if (!*is_explained) s.expect_no_gap();
+    if (!is_explained || !*is_explained) s.expect_no_gap();  // an unreadable segment is left to a repair
   }
   return {};
 }

@@ -425,14 +425,12 @@ result<void> partition::restart_at(offset start) {
 // Without its marker, a transaction would take the outcome of its producer's next one.
 result<void> partition::settle_lost_offsets(bool is_unclean_election) {
   const offset end = log_->log_end_offset();
-  // A backup load can pass the offset with its own abort markers.
-  const bool has_no_copy = health_.has_lost_end || (is_unclean_election && end < health_.lost_until);
   // A mirror fetches the records from its source again.
-  if (!has_no_copy || health_.lost_until == offset{0} || is_mirror() || !log::has_open_transaction(*log_)) return {};
+  const bool has_no_copy = (health_.has_lost_end || is_unclean_election) && !is_mirror();
+  if (!has_no_copy || end >= health_.lost_until || !log::has_open_transaction(*log_)) return {};
   if (!may_start(operation::roll) || log_->needs_repair()) return fail(errc::busy, "the log is busy");
   host_.use_files(*this);
-  if (auto added = log::append_gap(*log_, std::max(health_.lost_until, end + 1), host_.shard.now.wall); !added)
-    return added;
+  if (auto added = log::append_gap(*log_, health_.lost_until, host_.shard.now.wall); !added) return added;
   report_corrupt(end);
   host_.make_durable(*this);
   return {};

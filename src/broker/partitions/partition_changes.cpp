@@ -189,7 +189,7 @@ awaited_leases partition_changes::close(const partition_key& key, const partitio
   if (p == nullptr) return {};
   auto leases = p->recall_leases();
   mover_.cancel(key);
-  flushes_.cancel(*p);
+  flushes_.cancel_timer(*p);
   roles_.resign(*p, why.code, why.detail);
   p->take_log().reset();
   for (auto& waiting : p->take_waiting()) waiting.then(nullptr);

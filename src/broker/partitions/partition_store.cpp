@@ -194,7 +194,7 @@ task<> partition_store::close_logs() {
   std::vector<partition::waiting_operation> waiting;
   table_.for_each([&](partition& p) {
     p.recall_leases();
-    flushes_.cancel(p);
+    flushes_.cancel_timer(p);
     if (p.health().has_unreported_fault()) events_.closed_uncleanly();  // the controller doesn't know yet
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     rows.push_back({p.directory(), p.name(), p.topic_id(), {}, {}, p.high_watermark()});

@@ -100,7 +100,11 @@ class partition_store final : private partition_host {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
   void flush(partition& p) { flushes_.want(p); }
-  void after_sync(partition& p, partition::continuation then) { flushes_.after_sync(p, std::move(then)); }
+  // Flushes the leading partition `p`. See partition_progress::await_flush().
+  void await_flush(partition& p, append_job_ptr job) {
+    progress_.await_flush(p, std::move(job));
+    flushes_.want(p);
+  }
   log_repairer& repairer() noexcept { return repairer_; }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.

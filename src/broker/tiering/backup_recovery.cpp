@@ -115,8 +115,6 @@ task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {
     co_await reconciler_.report_and_back_off(key, backup_load_failure, outcome.error(), backup_load_advice);
     co_return;
   }
-  if (outcome && has_backup_plan(*p) && p->attachment<backup_load>().continuation.plan.end >= p->health().lost_until)
-    p->forget_lost_offsets();
   if (!outcome) outcome = co_await abandon(key, epoch, outcome.error());
   p = reconciler_.find_idle(key, epoch);
   if (p == nullptr || !outcome) co_return;

@@ -147,6 +147,8 @@ TEST_F(missing_segment, counts_as_compacted_only_among_the_segments_that_kafka_w
     ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
     restart_without(6);
     EXPECT_EQ(scan(4).ranges.empty(), boundary == 8);
+    restart_without(6);
+    EXPECT_EQ(scan(4).ranges.empty(), boundary == 8);
   }
 }
 
@@ -171,6 +173,18 @@ TEST_F(missing_segment, is_detected_next_to_an_imported_gap) {
   restart_without(8);
   restart_without(6);
   EXPECT_EQ(scan(4).ranges.at(0).offsets, (offset_range{offset{6}, offset{10}}));
+}
+
+TEST_F(missing_segment, a_read_error_before_an_imported_gap_does_not_fail_the_opening) {
+  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
+  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
+  restart_without(4);
+  disk.set_fault_hook([unreadable = segment_path(dir, offset{2}, ".log")](disk_operation what, const auto& path) {
+    return what == disk_operation::read && path == unreadable ? std::optional(errc::io) : std::nullopt;
+  });
+  restart_without(4);
+  disk.set_fault_hook(nullptr);
+  EXPECT_EQ(log->log_end_offset(), offset{11});
 }
 
 TEST_F(missing_segment, an_imported_gap_stays_valid_after_the_cleaner_has_merged_its_segment) {

@@ -229,14 +229,14 @@ void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker
 
 // The coordinator does not repeat an acknowledged marker. If a power failure lost an abort marker, the producer's next
 // commit would expose the aborted records. Only this response waits for the sync, not the partition's other writes.
-void sync_abort_marker(shard_state& owner, marker_question& q, offset marker, unique_function<void()> finished) {
-  auto then = [&q, marker, finished = std::move(finished)](const partition* p) mutable {
-    if (p == nullptr || p->as_leading() == nullptr || p->log().log_end_offset() <= marker)
-      q.error = error_code::not_leader_or_follower;
-    finished();
-  };
-  auto* p = owner.partitions.find_open({q.topic_id, q.partition});
-  p != nullptr ? owner.partitions.after_sync(*p, std::move(then)) : then(nullptr);
+void sync_abort_marker(shard_state& owner, append_job_ptr job, unique_function<void(append_job_ptr)> done) {
+  auto& item = job->items.front();
+  auto* p = owner.partitions.find_open({item.topic_id, item.partition});
+  if (item.error == error_code::none && (p == nullptr || p->as_leading() == nullptr))
+    item.error = error_code::not_leader_or_follower;
+  if (item.error != error_code::none) return done(std::move(job));
+  job->done = std::move(done);
+  owner.partitions.await_flush(*p, std::move(job));
 }
 
 // Finished once every in-sync replica has the marker: the next leader has it then, too, whichever replica that is.
@@ -252,11 +252,15 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   item.records = {q.frame->data(), q.frame->size()};
   item.transaction = q.part;
   job->marker_from = q.origin;
-  job->done = [&owner, &q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
+  job->done = [&q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
     q.error = filled->items.front().error;
-    if (q.commits || q.error != error_code::none) return finished();
-    sync_abort_marker(owner, q, filled->items.front().base_offset, std::move(finished));
+    finished();
   };
+  if (!q.commits) {
+    job->done = [&owner, done = std::move(job->done)](append_job_ptr replicated) mutable {
+      sync_abort_marker(owner, std::move(replicated), std::move(done));
+    };
+  }
   owner.partitions.append(std::move(job));
 }
 

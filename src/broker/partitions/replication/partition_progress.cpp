@@ -158,6 +158,26 @@ void partition_progress::timed_out(const std::shared_ptr<waiting_append>& append
   answer(std::move(ready));
 }
 
+void partition_progress::await_flush(partition& p, append_job_ptr job) {
+  const auto deadline = shard_.now.steady + std::chrono::milliseconds(job->timeout_ms);
+  auto w = std::make_shared<waiting_append>(waiting_append{std::move(job), 1});
+  w->timer = shard_.timers.schedule(deadline, [this, w, key = p.key()] {
+    w->timer = {};
+    reject_flush_waiters(key, error_code::request_timed_out);
+  });
+  flush_waiters_[p.key()].add({w, 0, p.log().log_end_offset()});
+}
+
+void partition_progress::flushed(const partition_key& key, offset end, error_code code) {
+  const auto found = flush_waiters_.find(key);
+  if (found == flush_waiters_.end()) return;
+  std::vector<ack_queue::waiter> ready;
+  found->second.take_up_to(end, ready);
+  if (found->second.is_empty()) flush_waiters_.erase(found);
+  for (auto& w : ready) w.append->job->items[w.item].error = code;
+  answer(std::move(ready));
+}
+
 // `done` may begin other work here: the caller's partition may be gone afterwards.
 void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
   for (auto& w : ready) {

@@ -4,6 +4,7 @@
 //   appended --held here (synced where asked)--> core --all in sync have it--> high watermark --> readers, acks
 #pragma once
 
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,6 +37,14 @@ class partition_progress {
   void wait(append_job_ptr job);
   // Refuses all appends that wait for this partition.
   void refuse_waiting(leading& l, protocol::error_code code, const std::string& why);
+
+  // ---- appends that wait for a flush, whatever the topic's settings
+  // Calls `job->done` when the present records of the leading partition are on disk, or with an error in its only item.
+  void await_flush(partition& p, append_job_ptr job);
+  void flushed(const partition_key& key, offset end, protocol::error_code code = protocol::error_code::none);
+  void reject_flush_waiters(const partition_key& key, protocol::error_code code) {
+    flushed(key, offset{INT64_MAX}, code);
+  }
 
   read_cursors& cursors() noexcept { return cursors_; }
 
@@ -81,6 +90,7 @@ class partition_progress {
   partition_table& table_;
   read_cursors cursors_{shard_, events_, table_};
   write_failed_function write_failed_;
+  std::map<partition_key, ack_queue> flush_waiters_;
   std::vector<partition_key> recovery_points_due_;
   std::vector<partition_key> high_watermarks_due_;
 };

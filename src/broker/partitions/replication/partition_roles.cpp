@@ -209,6 +209,7 @@ void partition_roles::resign(partition& p, error_code code, const std::string& w
   if (auto* l = std::get_if<leading>(&ended)) {
     shard_.timers.cancel(l->isr_timer);
     note_sync(p);
+    progress_.reject_flush_waiters(p.key(), code);
     progress_.refuse_waiting(*l, code, why);
   }
   progress_.cursors().wake(p);

@@ -34,27 +34,6 @@ void flush_rounds::want(partition& p) {
     disks_.at(p.directory()).wanted.push_back(p.key());
 }
 
-void flush_rounds::after_sync(partition& p, partition::continuation then) {
-  waiters_[p.key()].push_back(std::move(then));
-  want(p);
-}
-
-void flush_rounds::cancel(partition& p) {
-  shard_.timers.cancel(p.notes().flushing.timer);
-  resume_waiters(p.key(), nullptr);
-}
-
-void flush_rounds::resume_waiters(const partition_key& key, partition* p, std::size_t count) {
-  auto found = waiters_.extract(key);
-  if (!found) return;
-  auto& all = found.mapped();
-  const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(count, all.size()));
-  std::vector ready(std::make_move_iterator(all.begin()), std::make_move_iterator(end));
-  all.erase(all.begin(), end);
-  if (!all.empty()) waiters_.insert(std::move(found));
-  for (auto& then : ready) then(p);
-}
-
 void flush_rounds::want_later(partition& p) {
   if (p.notes().flushing.timer != timer_queue::handle{}) return;
   const auto due = p.flush_due().value;
@@ -121,9 +100,7 @@ std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t direct
       continue;
     }
     p->notes().flushing.is_wanted = false;
-    const auto waiting = waiters_.find(key);
-    r->flushes.push_back({log_lease(*p, operation::sync), p->begin_flush(), key,
-                          waiting != waiters_.end() ? waiting->second.size() : 0});
+    r->flushes.push_back({log_lease(*p, operation::sync), p->begin_flush(), key});
   }
   return r;
 }
@@ -136,7 +113,7 @@ void flush_rounds::on_round_ended(const std::shared_ptr<round>& r) {
     table_.activity().flushes.add((now - r->began) / r->flushes.size(), now);
     const auto synced = f.lease ? log_lease(*f.lease, operation::read) : log_lease();
     f.lease.give_back();  // here, since the worker's thread may be the one that destroys the round
-    synced ? on_flush_ended(*synced, f) : resume_waiters(f.key, nullptr);
+    synced ? on_flush_ended(*synced, f) : progress_.reject_flush_waiters(f.key, error_code::not_leader_or_follower);
     if (synced && synced->notes().flushing.is_wanted) want(*synced);
   }
   files_.synced();
@@ -148,11 +125,12 @@ void flush_rounds::on_flush_ended(partition& p, const flush& f) {
   if (!f.outcome) return failed(p, f.outcome.error());
   if (p.log().needs_repair()) return recover(p.key());
   progress_.recovery_point_moved(p);
-  resume_waiters(f.key, &p, f.waiters);
+  progress_.flushed(p.key(), f.job.end);
   progress_.holds(p, p.awaits_sync() ? f.job.end : p.log().log_end_offset());
 }
 
-// Appends that wait for this sync or for the next are refused.
+// Appends that wait for this sync or for the next are refused. Flush waiters get the outcome of the recovery, which can
+// succeed on a full disk.
 void flush_rounds::failed(partition& p, const error& why) {
   table_.activity().changes.add<metrics::metric::log_flush_failures>();
   shard_.log(log_level::error, fmt::format("Log flush failed: {}", to_string(why)));
@@ -188,6 +166,8 @@ task<bool> flush_rounds::try_recovery(partition* p) {
   lease.give_back();
   const auto end = p->log().log_end_offset();
   const bool is_done = p->end_recovery(*job, outcome);
+  if (!outcome || p->log().log_end_offset() < end)
+    progress_.reject_flush_waiters(p->key(), error_code::kafka_storage_error);
   roles_.log_was_recovered(*p, end);
   if (!outcome) roles_.mark_unwritable(*p);
   if (is_done) recovered(*p);
@@ -204,7 +184,7 @@ void flush_rounds::recovered(partition& p) {
       if (auto* still = table_.find(key)) want(*still);
     });
   }
-  resume_waiters(p.key(), &p);
+  progress_.flushed(p.key(), p.log().log_end_offset());
   progress_.holds(p, p.log().log_end_offset());
   roles_.take_role(p);  // it may have lost its role
 }

@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
 #include <vector>
 
@@ -31,11 +30,8 @@ class flush_rounds {
   // Syncs the log as soon as its disk has a free worker.
   void want(partition& p);
   void on_appended(partition& p, log::flush_decision decision);
-  // Syncs the log, and calls `then` when that or a recovery has succeeded, or with null if the log is closed first. A
-  // recovery can truncate the log.
-  void after_sync(partition& p, partition::continuation then);
   // The partition is being closed.
-  void cancel(partition& p);
+  void cancel_timer(partition& p) { shard_.timers.cancel(p.notes().flushing.timer); }
   // Begins the wanted flushes, as far as there are workers for them.
   void begin();
   // Rewrites the unsynced records of a log that needs it, and retries until that succeeds.
@@ -48,7 +44,6 @@ class flush_rounds {
     log_lease lease;
     log::flush_job job;
     partition_key key;
-    std::size_t waiters = 0;  // the first entries of `waiters_`, which were there when it began
     result<void> outcome{};
   };
   struct round {
@@ -68,7 +63,6 @@ class flush_rounds {
   std::shared_ptr<round> next_round(std::size_t directory);
   void on_round_ended(const std::shared_ptr<round>& r);
   void on_flush_ended(partition& p, const flush& f);
-  void resume_waiters(const partition_key& key, partition* p, std::size_t count = SIZE_MAX);
   void failed(partition& p, const error& why);
   task<> keep_recovering(partition_key key);
   // Returns whether the log still needs a recovery.
@@ -82,7 +76,6 @@ class flush_rounds {
   partition_progress& progress_;
   unique_function<void()> ended_;
   std::vector<disk_queue> disks_;  // by data directory
-  std::map<partition_key, std::vector<partition::continuation>> waiters_;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
 };

@@ -67,9 +67,9 @@ result<void> log_copy::flush(log::disk& d) {
 }
 
 result<void> log_copy::sync_and_rename(log::disk& d, const std::string& source) {
+  if (auto copied = log::copy_imported_marker(d, source, how_.directory); !copied) return copied;
   if (auto taken = log::take_handover(*log_, d, how_.now); !taken) return taken;
   if (auto flushed = flush(d); !flushed) return flushed;
-  if (auto copied = log::copy_imported_marker(d, source, how_.directory); !copied) return copied;
   // Only the copy may have the marker. A power failure may have brought back that of an earlier move.
   if (d.exists(source + log::moved_here_marker)) {
     if (auto removed = d.remove(source + log::moved_here_marker); !removed) return removed;
