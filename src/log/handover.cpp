@@ -96,6 +96,8 @@ result<void> take_handover(partition_log& copy, disk& d, timestamp_ms now) {
   auto epochs = leader_epochs::decode(as_text(*text));
   if (!epochs) return epochs.error();
   JD_ASSERT(handed->has_value(), copy.directory());
+  const offset_range gap{copy.log_end_offset(), (*handed)->recovery_point};
+  if (auto stored = store_moved_gap(d, copy.directory(), gap); !stored) return stored;
   const bool has_files = d.exists(segment_path(copy.directory(), (*handed)->recovery_point, ".snapshot"));
   return log_upkeep::take_handover(copy, **handed, std::move(*epochs), has_files, now);
 }
@@ -107,7 +109,7 @@ result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& h
   copy.epochs_ = std::move(epochs);
   if (!has_files) return {};
   // Behind the last batch there may be offsets whose records are gone.
-  const offset_range gap{copy.log_end_, end};
+  const bool has_gap = copy.log_end_ < end;
   copy.log_end_ = end;
   if (!copy.state_) {
     copy.log_start_ = copy.recovery_point_ = end;  // no record is left
@@ -118,8 +120,7 @@ result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& h
   s.cleaned_to = handed.cleaned_to;
   if (s.snapshots.empty() || s.snapshots.back() != end) s.snapshots.push_back(end);
   if (copy.log_start_ < handed.log_start) copy.start_moved(handed.log_start);
-  if (gap.first == end || s.last().size_bytes() == 0) return {};
-  if (auto stored = store_moved_gap(copy.disk_, copy, gap); !stored) return stored;
+  if (!has_gap || s.last().size_bytes() == 0) return {};
   s.last().set_end(end);
   return copy.roll(now);  // the new segment's name tells the next start where the log ends
 }

@@ -4,7 +4,6 @@
 
 #include "batch_scan.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
-#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "log_opener.hpp"
 
@@ -37,11 +36,9 @@ result<void> write_gaps(disk& d, const std::string& directory, offset boundary, 
 
 }  // namespace
 
-result<void> store_moved_gap(disk& d, const partition_log& copy, offset_range gap) {
-  if (!d.exists(copy.directory() + '/' + imported_marker_name)) return {};
-  const auto boundary = find_import_boundary(d, copy.directory(), copy.topic_id());
-  if (!boundary) return boundary.error();
-  return write_gaps(d, copy.directory(), *boundary, {&gap, 1});
+result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap) {
+  if (!d.exists(directory + '/' + imported_marker_name)) return {};
+  return write_gaps(d, directory, offset{0}, {&gap, gap.first < gap.end ? 1U : 0U});
 }
 
 // Nothing if the list is missing, corrupt or from an earlier import.
@@ -52,7 +49,8 @@ result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(
   const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
   if (!text && text.error().code != errc::not_found) return text.error();
   text_lines lines(text ? as_text(*text) : std::string_view());
-  if (imported || lines.next_number() != boundary.value()) return gaps;
+  const auto listed = lines.next_number();
+  if (imported || (listed != boundary.value() && listed != 0)) return gaps;
   for (gaps.emplace(); gaps && !lines.at_end();) {
     text_words words(lines.next());
     const offset first{words.next_number().value_or(INT64_MAX)};

@@ -49,7 +49,8 @@ result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last
   if (!is_complete) return is_complete;
   if (before.expects_no_gap() && *is_complete && !imported) return true;
   if (last_indexed >= before.end()) return false;
-  if (log.config_->cleanup_compact && *is_complete) return true;
+  const bool is_explained = options.keeps_corrupt_batches && !imported;  // see expect_no_gaps()
+  if ((log.config_->cleanup_compact || is_explained) && *is_complete) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
   return to <= *boundary && to <= content.recovery_limit.value_or(to);

@@ -49,8 +49,9 @@ void note_failed_sync(disk& d, const std::string& directory);
 
 // A file in a partition's directory, text: the import boundary, then a line with the first and end offset of each gap.
 inline constexpr std::string_view imported_gaps_name = "imported-gaps";
-// The copy of a move has its gaps inside segments, except one at the end. Does nothing unless the log was imported.
-result<void> store_moved_gap(disk& d, const partition_log& copy, offset_range gap);
+// The copy of a move has its gaps inside segments, except for `gap` at the end, which can be empty. Its list has the
+// boundary 0, and is valid in any data directory. Does nothing unless the log was imported.
+result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap);
 
 // An empty file that is named like a segment: a repair is restoring the missing segments before that offset.
 inline constexpr const char* restoring_suffix = ".restoring";

@@ -464,7 +464,7 @@ void partition::end_flush(const log::flush_job& job, const result<void>& outcome
   // If another operation on these files has failed meanwhile, this success says nothing about them.
   if (log_->needs_repair()) return;
   unflushed_ = {std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point()), host_.shard.now.wall};
-  if (job.end >= must_sync_to_) must_sync_to_ = offset{0};
+  if (job.end >= must_sync_to_ && job.truncations == log_->truncations()) must_sync_to_ = offset{0};
 }
 
 bool partition::end_recovery(const log::repair_job& job, const result<log::repair_job::outcome>& outcome) {

@@ -118,6 +118,36 @@ TEST_F(syncs, that_fail_during_maintenance_start_one_recovery) {
   EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"0:first", "1:second"}));
 }
 
+TEST_F(syncs, from_before_a_truncation_acknowledge_nothing) {
+  test_broker b(1);
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
+  auto& store = b.state(0).partitions;
+  auto& p = *store.find_open({topic_id_of(b, "t"), partition_id{0}});
+  auto truncated = batch(b, {"a", "b"}, {});
+  log::append_options options;
+  options.now = b.now().wall;
+  options.epoch = p.epoch();
+  log::append_scratch scratch;
+  auto& as_follower = const_cast<log::partition_log&>(p.log());
+  ASSERT_TRUE(as_follower.append(truncated, options, scratch).ok());
+  b.hold_workers(0);
+  store.flush(p);
+  b.run();
+  ASSERT_EQ(b.waiting_jobs(0), 1U);
+  ASSERT_TRUE(as_follower.truncate_to(offset{1}));
+  ASSERT_EQ(produce(b, "t", 0, {"second"}).error_code, error_code::none);
+  auto job = std::make_unique<broker::append_job>();
+  job->items.emplace_back();
+  job->timeout_ms = 1000;
+  std::optional<offset> synced_end;
+  job->done = [&](const broker::append_job_ptr&) { synced_end = p.log().recovery_point(); };
+  store.await_flush(p, std::move(job));
+  b.release_workers();
+  b.run();
+  EXPECT_EQ(synced_end, offset{2});
+}
+
 TEST_F(syncs, of_each_disk_have_workers_of_their_own) {
   broker_config config;
   config.log_dirs = {"/a"};

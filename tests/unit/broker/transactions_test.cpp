@@ -92,6 +92,30 @@ TEST_F(transactions, an_abort_marker_that_cannot_be_synced_delays_no_other_trans
   EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "aborted " + std::to_string(p.id.value()) + "@0"));
 }
 
+TEST_F(transactions, an_abort_marker_is_written_again_if_the_second_recovery_attempt_truncates_it) {
+  const auto p = init();
+  EXPECT_EQ(write(p, 0, "a"), error_code::none);
+  const std::string segment = "/data/t-0/00000000000000000001.log";  // the marker starts it
+  std::set failing{disk_operation::sync, disk_operation::truncate};
+  b.disk->set_fault_hook([&](disk_operation what, const std::string& path) -> std::optional<errc> {
+    if (path != segment || failing.erase(what) == 0) return {};
+    if (what == disk_operation::sync) b.disk->flip_bit(segment, protocol::batch_header_bytes, 0);
+    return errc::io;
+  });
+  protocol::end_txn_request request;
+  request.transactional_id = "tx";
+  request.producer_id = p.id;
+  request.producer_epoch = p.epoch;
+  b.send(b.connect(0), 5, request);
+  for (int i = 0; i < 5; ++i) {
+    b.advance(1000);
+    produce(b, "t", 0, {"later"});
+  }
+  b.disk->set_fault_hook(nullptr);
+  EXPECT_THAT(failing, IsEmpty());
+  EXPECT_THAT(read_committed(0), ::testing::Contains("aborted " + std::to_string(p.id.value()) + "@0"));
+}
+
 TEST_F(transactions, of_older_producers_have_what_they_were_told_to_have) {
   auto p = init();
   EXPECT_EQ(write(p, 0, "a", old_produce), error_code::transaction_abortable);

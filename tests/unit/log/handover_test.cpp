@@ -130,7 +130,11 @@ TEST_F(handover_test, a_gap_at_the_end_of_an_imported_log_is_no_loss) {
   ASSERT_TRUE(log->truncate_to(offset{3}));
   ASSERT_TRUE(replace_file(disk, dir + '/' + imported_marker_name, as_bytes("\n"), true));
   move_log();
-  restart(crash_kind::process);
+  config.cleanup_compact = false;
+  write({{"c", "1"}});
+  log.reset();
+  open(false, false, offset{3});
+  EXPECT_EQ(log->log_end_offset(), offset{4});
   auto scan = corruption_scan::prepare(*log, disk, offset{0}).value();
   ASSERT_TRUE(scan.run(UINT64_MAX).value());
   EXPECT_TRUE(scan.damage().ranges.empty());

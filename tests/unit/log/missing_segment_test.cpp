@@ -178,12 +178,15 @@ TEST_F(missing_segment, is_detected_next_to_an_imported_gap) {
 TEST_F(missing_segment, a_read_error_before_an_imported_gap_does_not_fail_the_opening) {
   const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
   ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-  restart_without(4);
-  disk.set_fault_hook([unreadable = segment_path(dir, offset{2}, ".log")](disk_operation what, const auto& path) {
-    return what == disk_operation::read && path == unreadable ? std::optional(errc::io) : std::nullopt;
+  restart_without(8);
+  int reads = 0;
+  disk.set_fault_hook([&](disk_operation what, const std::string& path) {
+    const bool fails = what == disk_operation::read && path == segment_path(dir, offset{6}, ".log") && ++reads == 1;
+    return fails ? std::optional(errc::io) : std::nullopt;
   });
-  restart_without(4);
+  restart_without(8);
   disk.set_fault_hook(nullptr);
+  EXPECT_GT(reads, 0);
   EXPECT_EQ(log->log_end_offset(), offset{11});
 }
 

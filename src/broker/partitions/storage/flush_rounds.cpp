@@ -124,6 +124,7 @@ void flush_rounds::on_flush_ended(partition& p, const flush& f) {
   p.end_flush(f.job, f.outcome);
   if (!f.outcome) return failed(p, f.outcome.error());
   if (p.log().needs_repair()) return recover(p.key());
+  if (f.job.truncations != p.log().truncations()) return want(p);  // its offsets can have other records now
   progress_.recovery_point_moved(p);
   progress_.flushed(p.key(), f.job.end);
   progress_.holds(p, p.awaits_sync() ? f.job.end : p.log().log_end_offset());
@@ -159,14 +160,15 @@ task<> flush_rounds::keep_recovering(partition_key key) {
 
 task<bool> flush_rounds::try_recovery(partition* p) {
   log_lease lease(*p, operation::recovery);
-  auto job = p->begin_recovery();
-  if (!job) co_return true;
-  auto outcome = co_await on_worker(shard_, work_class::sync, [&job, &disk = shard_.disk()] { return job->run(disk); });
+  const auto end = p->log().log_end_offset();
+  auto job = p->begin_recovery();  // can complete the truncation of an earlier attempt
+  result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
+  if (job)
+    outcome = co_await on_worker(shard_, work_class::sync, [&job, &disk = shard_.disk()] { return job->run(disk); });
   if (!lease) co_return false;
   lease.give_back();
-  const auto end = p->log().log_end_offset();
-  const bool is_done = p->end_recovery(*job, outcome);
-  if (!outcome || p->log().log_end_offset() < end)
+  const bool is_done = job && p->end_recovery(*job, outcome);
+  if (!is_done || p->log().log_end_offset() < end)
     progress_.reject_flush_waiters(p->key(), error_code::kafka_storage_error);
   roles_.log_was_recovered(*p, end);
   if (!outcome) roles_.mark_unwritable(*p);

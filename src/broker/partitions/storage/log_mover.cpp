@@ -7,6 +7,7 @@
 #include "context/node_pools.hpp"
 #include "discarding.hpp"
 #include "jackdaw/log/handover.hpp"
+#include "jackdaw/log/tiered.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -23,6 +24,12 @@ constexpr auto retry_pause = std::chrono::seconds(1);
 void end_move_announcement(shard_context& shard, partition_events& events, partition& p) {
   if (std::exchange(p.health().is_move_announced, false) && !p.health().has_unreported_fault())
     events.replica_in(p.key(), shard.storage().directory_id(p.directory()));
+}
+
+// A closed segment can lack its last batches, which only the next read shows.
+bool is_last_piece(const log::partition_log& log, offset from, const log::read_outcome& piece) {
+  if (piece.cold || piece.slice.more || piece.slice.size_bytes > last_piece_bytes_max) return false;
+  return piece.slice.empty() || std::ranges::any_of(log::local_segments(log, from), &log::local_segment::is_active);
 }
 
 }  // namespace
@@ -143,7 +150,7 @@ task<duration> log_mover::copy_piece(log_move* m) {
   const auto max_bytes =
       std::min<std::uint32_t>(piece_bytes_max, static_cast<std::uint32_t>(p.log().config().segment_bytes));
   auto piece = p.read(m->next, max_bytes, p.log().log_end_offset(), true);
-  const bool is_last = piece && !piece->cold && !piece->slice.more && piece->slice.size_bytes <= last_piece_bytes_max;
+  const bool is_last = piece && is_last_piece(p.log(), m->next, *piece);
   // The copy inherits the producer state and the log start offset, so neither may wait for a repair.
   const bool awaits_repair = p.active_operations().contains(operation::partial_replay);
   if (is_last && (!is_announced(p) || awaits_repair)) co_return retry_pause;
