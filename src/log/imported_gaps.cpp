@@ -1,5 +1,5 @@
-// The gaps that Kafka left between the segments of an imported log. Any other gap there is a loss. They are recorded
-// when the log is opened, not by the import, so that logs from earlier releases get the list too.
+// The gaps that compaction left between the segments of an imported or moved log. Any other gap there is a loss.
+// Kafka's are recorded when the log is opened, not by the import, so that logs from earlier releases get the list too.
 #include <algorithm>
 
 #include "batch_scan.hpp"
@@ -37,14 +37,14 @@ result<void> write_gaps(disk& d, const std::string& directory, offset boundary, 
 }  // namespace
 
 result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap) {
-  if (!d.exists(directory + '/' + imported_marker_name)) return {};
-  return write_gaps(d, directory, offset{0}, {&gap, gap.first < gap.end ? 1U : 0U});
+  if (gap.first < gap.end) return write_gaps(d, directory, offset{0}, {&gap, 1});
+  return d.exists(directory + '/' + imported_marker_name) ? write_gaps(d, directory, offset{0}, {}) : result<void>();
 }
 
 // Nothing if the list is missing, corrupt or from an earlier import.
 result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(offset boundary) const {
   std::optional<std::vector<offset_range>> gaps;
-  if (boundary <= content.segments.front() && !content.allows_epoch_decrease)
+  if (boundary <= content.segments.front() && !content.has_imported_gaps)
     return std::optional(std::vector<offset_range>());
   const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
   if (!text && text.error().code != errc::not_found) return text.error();

@@ -219,6 +219,11 @@ error log_opener::incomplete_import(offset end, const std::string& cause) const 
 result<void> log_opener::verify_imported_end(offset end) {
   if (!imported) return {};
   if (imported->is_exact && end < imported->end) return incomplete_import(end, "records are missing");
+  if (content.has_imported_gaps) {  // of an earlier import
+    auto removed = d.remove(log.directory_ + '/' + std::string(imported_gaps_name));
+    if (removed) removed = d.sync_directory(log.directory_);
+    if (!removed) return removed;
+  }
   auto renamed = d.rename(log.directory_ + '/' + imported_end_name, imported_marker_path(log.directory_));
   if (!renamed) return renamed;
   return d.sync_directory(log.directory_);

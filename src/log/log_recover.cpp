@@ -46,7 +46,7 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
 // a gap shows a loss instead. A gap that is no torn write is left to a repair.
 result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) {
   const auto is_complete = is_complete_up_to(to);
-  if (!is_complete) return is_complete;
+  if (!is_complete) return is_complete.error();
   if (before.expects_no_gap() && *is_complete && !imported) return true;
   if (last_indexed >= before.end()) return false;
   const bool is_explained = options.keeps_corrupt_batches && !imported;  // see expect_no_gaps()

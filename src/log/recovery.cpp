@@ -40,6 +40,7 @@ void sort_name(const std::string& name, directory_content& out) {
   if (name == sync_failed_name) out.has_failed_sync = true;
   if (name == tiered_marker_name) out.has_tiered_marker = true;
   if (name == handed_over_name) out.has_moved = true;
+  if (name == imported_gaps_name) out.has_imported_gaps = true;
   if (name == imported_end_name) out.has_imported_end = true;
   if (name == imported_end_name || name == imported_marker_name) out.allows_epoch_decrease = true;
   const auto base = base_of_file(name);

@@ -31,6 +31,7 @@ struct directory_content {
   bool has_tiered_marker = false;
   bool has_removal_checkpoint = false;
   bool has_imported_end = false;
+  bool has_imported_gaps = false;
   bool allows_epoch_decrease = false;  // see imported_epochs.hpp
   bool has_moved = false;              // a file `handed-over` is there
 };
@@ -50,7 +51,7 @@ void note_failed_sync(disk& d, const std::string& directory);
 // A file in a partition's directory, text: the import boundary, then a line with the first and end offset of each gap.
 inline constexpr std::string_view imported_gaps_name = "imported-gaps";
 // The copy of a move has its gaps inside segments, except for `gap` at the end, which can be empty. Its list has the
-// boundary 0, and is valid in any data directory. Does nothing unless the log was imported.
+// boundary 0, and is valid in any data directory. Only an imported log needs an empty list.
 result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap);
 
 // An empty file that is named like a segment: a repair is restoring the missing segments before that offset.

@@ -128,6 +128,8 @@ class RecoveredTransactions(RecoveryCase):
         self.assertEqual((successor.id, successor.epoch), (hanging.id, hanging.epoch + 1))
         self.brokers[3].kill()
         segment.write_bytes(without_marker)
+        for name in 'log-end-offsets', 'recovery-point-offset-checkpoint':   # such a replica has lost nothing itself
+            (self.brokers[3].data / name).unlink(missing_ok=True)
         self.brokers[3].launch()
         successor.write('debits', 1, b'successor')
         self.assertEqual(successor.commit(), 0)

@@ -2,6 +2,7 @@
 // the report of a corrupt replica, or the controller never learns about the corruption.
 #include "damaged_replicas.hpp"
 #include "jackdaw/metadata/replica_directories.hpp"
+#include "log_moves_fixture.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -68,6 +69,29 @@ TEST_P(corrupt_log_moves, completing_a_move_keeps_the_corruption_report) {
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, corrupt_log_moves, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
+
+TEST_F(log_moves, a_missing_segment_before_an_empty_one_is_not_skipped) {
+  test_broker b(1, settings());
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  for (int base = 0; base < 2; ++base) {
+    fill(b, 1, base);
+    auto* p = b.state(0).partitions.find_open({topic_id_of(b, "t"), partition_id{0}});
+    ASSERT_TRUE(p->maintain([&](log::partition_log& log) { return log.roll(b.now().wall); }));
+  }
+  const auto source = where(b, "t").now.directory;
+  b.stop();
+  for (const auto& name : names(b, source + "/t-0", "00000000000000000001."))
+    ASSERT_TRUE(b.disk->remove(source + "/t-0/" + name));
+  b.start();
+  const auto fetch = [&](std::int64_t from) {
+    return b.call<protocol::fetch_response>(fetch_version, fetch_request("t", 0, from));
+  };
+  EXPECT_EQ(values_of(fetch(0)).size(), 1U);
+  ASSERT_EQ(move(b, other(source), "t"), error_code::none);
+  for (int i = 0; i < 5; ++i) b.advance(1000);
+  EXPECT_EQ(where(b, "t").now.directory, source);
+  EXPECT_EQ(fetch(1).responses.at(0).partitions.at(0).error_code, error_code::corrupt_message);
+}
 
 }  // namespace
 }  // namespace jackdaw::testing

@@ -266,29 +266,6 @@ TEST_F(log_moves, nothing_goes_into_a_directory_that_was_replaced) {
   EXPECT_EQ(read_all(b, "t", 0), expected_);
 }
 
-TEST_F(log_moves, a_missing_segment_before_an_empty_one_is_not_skipped) {
-  test_broker b(1, settings());
-  ASSERT_EQ(create_topic(b, "t"), error_code::none);
-  for (int base = 0; base < 2; ++base) {
-    fill(b, 1, base);
-    auto* p = b.state(0).partitions.find_open({topic_id_of(b, "t"), partition_id{0}});
-    ASSERT_TRUE(p->maintain([&](log::partition_log& log) { return log.roll(b.now().wall); }));
-  }
-  const auto source = where(b, "t").now.directory;
-  b.stop();
-  for (const auto& name : names(b, source + "/t-0", "00000000000000000001."))
-    ASSERT_TRUE(b.disk->remove(source + "/t-0/" + name));
-  b.start();
-  const auto fetch = [&](std::int64_t from) {
-    return b.call<protocol::fetch_response>(fetch_version, fetch_request("t", 0, from));
-  };
-  EXPECT_EQ(values_of(fetch(0)).size(), 1U);
-  ASSERT_EQ(move(b, other(source), "t"), error_code::none);
-  for (int i = 0; i < 5; ++i) b.advance(1000);
-  EXPECT_EQ(where(b, "t").now.directory, source);
-  EXPECT_EQ(fetch(1).responses.at(0).partitions.at(0).error_code, error_code::corrupt_message);
-}
-
 TEST_F(log_moves, a_crash_at_any_step_loses_nothing) {
   for (const auto kind : {crash_kind::process, crash_kind::power, crash_kind::worst}) {
     bool finished = false;

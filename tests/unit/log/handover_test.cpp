@@ -5,7 +5,6 @@
 
 #include "compaction_fixture.hpp"
 #include "jackdaw/log/corruption_scan.hpp"
-#include "jackdaw/log/imported_epochs.hpp"
 
 namespace jackdaw::log {
 
@@ -55,7 +54,6 @@ class handover_test : public compaction_fixture {
     }
     const log_handover handover(*log, log->log_end_offset());
     ASSERT_TRUE(handover.put_into(disk, dir));
-    ASSERT_TRUE(copy_imported_marker(disk, log->directory(), dir));
     const auto taken = take_handover(*copy, disk, now);
     ASSERT_TRUE(taken) << to_string(taken.error());
     std::swap(log, copy);
@@ -122,13 +120,12 @@ TEST_F(handover_test, what_was_aborted_stays_so_and_what_is_clean_too) {
   moves_with_all_it_knows();
 }
 
-TEST_F(handover_test, a_gap_at_the_end_of_an_imported_log_is_no_loss) {
+TEST_F(handover_test, a_gap_at_the_end_is_no_loss) {
   is_repairable = ends_in_gap = true;
   write({{"a", "1"}});
   for (const char* value : {"1", "2", "3"}) write({{"b", value}});
   compact();
   ASSERT_TRUE(log->truncate_to(offset{3}));
-  ASSERT_TRUE(replace_file(disk, dir + '/' + imported_marker_name, as_bytes("\n"), true));
   move_log();
   config.cleanup_compact = false;
   write({{"c", "1"}});

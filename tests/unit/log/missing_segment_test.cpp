@@ -1,67 +1,13 @@
 // A log has lost a segment with all its files. No work may take the gap for deleted or compacted records.
 
 #include "jackdaw/log/lost_start.hpp"
-#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/pinned_segment.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
-#include "jackdaw/log/segment_insertion.hpp"
-#include "jackdaw/log/segment_repair.hpp"
 #include "jackdaw/log/verified_read.hpp"
-#include "tiered_fixture.hpp"
+#include "missing_segment_fixture.hpp"
 
 namespace jackdaw::log {
 namespace {
-
-// Segments of two offsets each. The one at 4 has the abort marker of offset 0, and the one at 10 is active.
-class missing_segment : public tiered_fixture {
- protected:
-  missing_segment() {
-    is_repairable = true;
-    config.remote_storage_enable = false;
-    reconfigure();
-    write({{"aborted", "v"}}, from_producer(7, 0, 0, true));
-    for (std::int64_t at = 1; at <= 10; ++at) {
-      if (at % 2 == 0) roll();
-      if (at == 4) end_transaction(7, false);
-      if (at != 4) EXPECT_TRUE(append(batch_of({{std::to_string(at), "v"}}, {}, 1000 * at)).ok());
-    }
-    flush();
-  }
-  void restart_without(std::int64_t base) {
-    const offset start = log->log_start_offset();
-    const offset end = log->log_end_offset();
-    close();
-    for (const auto* suffix : {".log", ".index", ".timeindex", ".txnindex", ".txncrc", ".snapshot"})
-      static_cast<void>(disk.remove(segment_path(dir, offset{base}, suffix)));
-    open(false, true, end, start);
-    log->high_watermark_moved(end);
-  }
-  segment_damage scan(std::int64_t at) {
-    auto job = corruption_scan::prepare(*log, disk, offset{at}).value();
-    EXPECT_TRUE(job.run(UINT64_MAX).value());
-    return job.damage();
-  }
-  void repair(std::int64_t at, const auto& fill) {
-    const auto damage = scan(at);
-    range_copy copy(damage.ranges.at(0), history_of(*log));
-    fill(copy);
-    ASSERT_TRUE(copy.is_safe());
-    segment_repair job(*log, damage, {copy});
-    ASSERT_TRUE(job.run(disk, UINT64_MAX).value() && job.put_into(*log, now) && place_segment());
-  }
-  void insert(std::int64_t base) {
-    segment_insertion job(*log, offset{base});
-    ASSERT_TRUE(job.run(disk) && job.put_into(*log, now));
-  }
-  std::vector<std::byte> segment_bytes(std::int64_t base) {
-    return disk.content(segment_path(dir, offset{base}, ".log"));
-  }
-  static std::size_t first_batch_size(bytes_view batches) {
-    return (*protocol::batch_iterator(batches).next())->size_bytes();
-  }
-  result<std::vector<aborted_transaction>> aborts_at_start() { return log->find_aborted(offset{0}).run(offset{2}); }
-  static bool is_corrupt(const auto& outcome) { return !outcome && outcome.error().code == errc::corrupt; }
-};
 
 TEST_F(missing_segment, blocks_read_committed_until_a_repair_has_restored_its_abort_marker) {
   const auto expected = contents();
@@ -139,66 +85,6 @@ TEST_F(missing_segment, is_still_detected_after_a_truncation_to_its_end) {
   restart_without(6);
   ASSERT_TRUE(log->truncate_to(offset{8}));
   EXPECT_EQ(scan(4).ranges.at(0).offsets, (offset_range{offset{6}, offset{8}}));
-}
-
-TEST_F(missing_segment, counts_as_compacted_only_among_the_segments_that_kafka_wrote) {
-  for (const std::int64_t boundary : {8, 6}) {
-    const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{boundary});
-    ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-    restart_without(6);
-    EXPECT_EQ(scan(4).ranges.empty(), boundary == 8);
-    restart_without(6);
-    EXPECT_EQ(scan(4).ranges.empty(), boundary == 8);
-  }
-}
-
-TEST_F(missing_segment, is_detected_among_imported_segments_that_the_log_has_seen) {
-  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
-  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-  const auto lost = segment_bytes(4);
-  restart_without(8);  // as Kafka's compaction can leave it
-  restart_without(4);
-  EXPECT_TRUE(is_corrupt(aborts_at_start()));
-  EXPECT_TRUE(scan(6).ranges.empty());
-  repair(2, [&](range_copy& copy) { copy.add({lost, offset{5}}); });
-  restart_without(4);
-  EXPECT_EQ(scan(2).ranges.at(0).offsets, (offset_range{offset{5}, offset{6}}));
-  repair(2, [&](range_copy& copy) { copy.add({bytes_view(lost).subspan(first_batch_size(lost)), offset{11}}); });
-  EXPECT_EQ(aborts_at_start().value().size(), 1U);
-}
-
-TEST_F(missing_segment, is_detected_next_to_an_imported_gap) {
-  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
-  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-  restart_without(8);
-  restart_without(6);
-  EXPECT_EQ(scan(4).ranges.at(0).offsets, (offset_range{offset{6}, offset{10}}));
-}
-
-TEST_F(missing_segment, a_read_error_before_an_imported_gap_does_not_fail_the_opening) {
-  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
-  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-  restart_without(8);
-  int reads = 0;
-  disk.set_fault_hook([&](disk_operation what, const std::string& path) {
-    const bool fails = what == disk_operation::read && path == segment_path(dir, offset{6}, ".log") && ++reads == 1;
-    return fails ? std::optional(errc::io) : std::nullopt;
-  });
-  restart_without(8);
-  disk.set_fault_hook(nullptr);
-  EXPECT_GT(reads, 0);
-  EXPECT_EQ(log->log_end_offset(), offset{11});
-}
-
-TEST_F(missing_segment, an_imported_gap_stays_valid_after_the_cleaner_has_merged_its_segment) {
-  set_tiered(false);
-  const auto line = imported_log_line(dir.substr(dir.rfind('/') + 1), log->topic_id(), offset{10});
-  ASSERT_TRUE(replace_file(disk, std::string("/data/") + imported_logs_name, as_bytes(line), true));
-  restart_without(8);
-  ASSERT_TRUE(try_compact());
-  restart_without(8);
-  ASSERT_EQ(log->segment_count(), 2U);
-  EXPECT_TRUE(scan(0).ranges.empty());
 }
 
 TEST_F(missing_segment, later_segments_are_verified_only_once) {

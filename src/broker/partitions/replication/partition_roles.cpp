@@ -231,12 +231,11 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
   if (l != nullptr && l->core.settings_changed(configs_.of_leaders(topic))) progress_.moved(p);
 }
 
-void partition_roles::log_was_recovered(partition& p, offset end_before) {
-  const auto end = p.log().log_end_offset();
-  if (end < end_before) {
+void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
+  if (intact_end < end) {
     shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
-                                     " first_offset=" + std::to_string(end.value()) + " last_offset=" +
-                                     std::to_string(end_before.value() - 1) + "): the disk did not persist them");
+                                     " first_offset=" + std::to_string(intact_end.value()) + " last_offset=" +
+                                     std::to_string(end.value() - 1) + "): the disk did not persist them");
     if (lost_.lost_records(p) && p.as_leading() != nullptr) {
       return resign(p, error_code::not_leader_or_follower,
                     "this replica has lost records that other replicas may have");

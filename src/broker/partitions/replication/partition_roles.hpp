@@ -71,9 +71,9 @@ class partition_roles {
   void appended(partition& p) {
     if (proposer_) wait_for_lag(p);
   }
-  // A recovery has ended; before it the log ended at `end_before`. If it found batches gone, this broker gives up
-  // its role, and another one leads that may have them.
-  void log_was_recovered(partition& p, offset end_before);
+  // A recovery attempt has ended. If the records from `intact_end` to `end` are lost, this broker resigns, so that a
+  // replica that may have them leads.
+  void log_was_recovered(partition& p, offset intact_end, offset end);
   // Empties a leader's log, which then starts at `start`. Only if the partition may start a truncation.
   result<void> restart_log(partition& p, offset start);
   // Once another replica is in sync, this one gives up its role, truncates its log at `from` and fetches the rest.

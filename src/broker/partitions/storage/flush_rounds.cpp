@@ -161,7 +161,7 @@ task<> flush_rounds::keep_recovering(partition_key key) {
 task<bool> flush_rounds::try_recovery(partition* p) {
   log_lease lease(*p, operation::recovery);
   const auto end = p->log().log_end_offset();
-  auto job = p->begin_recovery();  // can complete the truncation of an earlier attempt
+  auto job = p->begin_recovery();  // can complete a failed truncation
   result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
   if (job)
     outcome = co_await on_worker(shard_, work_class::sync, [&job, &disk = shard_.disk()] { return job->run(disk); });
@@ -170,7 +170,9 @@ task<bool> flush_rounds::try_recovery(partition* p) {
   const bool is_done = job && p->end_recovery(*job, outcome);
   if (!is_done || p->log().log_end_offset() < end)
     progress_.reject_flush_waiters(p->key(), error_code::kafka_storage_error);
-  roles_.log_was_recovered(*p, end);
+  // The loss is reported now even if its truncation has failed.
+  const bool has_loss = outcome && !outcome->complete;
+  roles_.log_was_recovered(*p, has_loss ? outcome->valid_end : end, has_loss ? job->end : end);
   if (!outcome) roles_.mark_unwritable(*p);
   if (is_done) recovered(*p);
   co_return !is_done;
