@@ -21,6 +21,14 @@ class syncs : public broker_test {
     for (int p = 0; p < partitions; ++p) all.push_back(send_produce(b, b.connection(), "t", p, batch(b, {"a"}, {}), 1));
     return all;
   }
+  static void await_flush(test_broker& b, broker::partition& p, std::function<void(error_code)> done) {
+    auto job = std::make_unique<broker::append_job>();
+    job->items.emplace_back();
+    job->timeout_ms = 1000;
+    job->done = [done = std::move(done)](const broker::append_job_ptr& ended) { done(ended->items.front().error); };
+    b.state(0).partitions.await_flush(p, std::move(job));
+    b.run();
+  }
   static std::size_t arrived(const answers& all) {
     return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [](const auto& a) { return a->arrived; }));
   }
@@ -137,15 +145,31 @@ TEST_F(syncs, from_before_a_truncation_acknowledge_nothing) {
   ASSERT_EQ(b.waiting_jobs(0), 1U);
   ASSERT_TRUE(as_follower.truncate_to(offset{1}));
   ASSERT_EQ(produce(b, "t", 0, {"second"}).error_code, error_code::none);
-  auto job = std::make_unique<broker::append_job>();
-  job->items.emplace_back();
-  job->timeout_ms = 1000;
   std::optional<offset> synced_end;
-  job->done = [&](const broker::append_job_ptr&) { synced_end = p.log().recovery_point(); };
-  store.await_flush(p, std::move(job));
+  await_flush(b, p, [&](error_code) { synced_end = p.log().recovery_point(); });
   b.release_workers();
   b.run();
   EXPECT_EQ(synced_end, offset{2});
+}
+
+TEST_F(syncs, that_hang_or_keep_failing_reject_their_waiters) {
+  test_broker b(1);
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
+  auto& p = *b.state(0).partitions.find_open({topic_id_of(b, "t"), partition_id{0}});
+  std::vector<error_code> outcomes;
+  const auto note = [&](error_code code) { outcomes.push_back(code); };
+  b.hold_workers(0);
+  await_flush(b, p, note);
+  b.advance(1000);
+  await_flush(b, p, note);
+  b.disk->set_fault_hook([](disk_operation what, const std::string& path) {
+    return what == disk_operation::sync && path.starts_with("/data/t-0/") ? std::optional(errc::io) : std::nullopt;
+  });
+  b.release_workers();
+  b.run();
+  b.disk->set_fault_hook(nullptr);
+  EXPECT_EQ(outcomes, (std::vector{error_code::request_timed_out, error_code::kafka_storage_error}));
 }
 
 TEST_F(syncs, of_each_disk_have_workers_of_their_own) {

@@ -68,30 +68,6 @@ TEST_F(transactions, an_abort_completes_without_disk_space_for_the_leader_epoch_
   EXPECT_THAT(read_committed(1), ElementsAre("0:b0"));
 }
 
-TEST_F(transactions, an_abort_marker_that_cannot_be_synced_delays_no_other_transaction) {
-  const auto p = init();
-  EXPECT_EQ(write(p, 0, "a"), error_code::none);
-  const auto other = init("other");
-  EXPECT_EQ(write(other, 1, "b", produce_version, "other"), error_code::none);
-  b.disk->set_fault_hook([](disk_operation what, const std::string& path) {
-    return what == disk_operation::sync && path.starts_with("/data/t-0/") ? std::optional(errc::io) : std::nullopt;
-  });
-  protocol::end_txn_request request;
-  request.transactional_id = "tx";
-  request.producer_id = p.id;
-  request.producer_epoch = p.epoch;
-  b.send(b.connect(0), 5, request);
-  request.transactional_id = "other";
-  request.producer_id = other.id;
-  request.committed = true;
-  b.send(b.connect(0), 5, request);
-  b.advance(2000);
-  EXPECT_THAT(read_committed(1), ElementsAre("0:b0"));
-  b.disk->set_fault_hook(nullptr);
-  b.advance(5000);
-  EXPECT_THAT(read_committed(0), ElementsAre("0:a0", "aborted " + std::to_string(p.id.value()) + "@0"));
-}
-
 TEST_F(transactions, an_abort_marker_is_written_again_if_the_second_recovery_attempt_truncates_it) {
   const auto p = init();
   EXPECT_EQ(write(p, 0, "a"), error_code::none);
