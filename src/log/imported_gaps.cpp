@@ -76,12 +76,12 @@ void log_opener::store_imported_gaps() {
 }
 
 // Whether the segment ends in one of the gaps, and has its batches up to there. The cleaner keeps the last of them.
-result<bool> log_opener::has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const {
+// An unreadable segment is left to a repair.
+bool log_opener::has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const {
   const auto gap = std::ranges::lower_bound(gaps, s.end(), {}, &offset_range::end);
   if (gap == gaps.end() || gap->first >= s.end()) return false;
   const auto end = end_of_batches(d, log.directory_, s);
-  if (!end) return end.error();
-  return std::max(*end, s.base()) >= gap->first;
+  return end && std::max(*end, s.base()) >= gap->first;
 }
 
 }  // namespace jackdaw::log

@@ -261,8 +261,7 @@ result<void> log_opener::expect_no_gaps() {
   if (!*gaps) unlisted_until = *boundary;
   for (segment& s : closed) {
     if (s.end() <= std::max(unlisted_until, options.may_have_copies ? offset{0} : options.cleaned_to)) continue;
-    const auto is_explained = *gaps ? has_only_imported_gap(s, **gaps) : result<bool>(false);
-    if (!is_explained || !*is_explained) s.expect_no_gap();  // an unreadable segment is left to a repair
+    if (!*gaps || !has_only_imported_gap(s, **gaps)) s.expect_no_gap();
   }
   return {};
 }

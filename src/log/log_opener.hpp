@@ -48,7 +48,7 @@ struct log_opener {
   result<void> load_removals();
   result<std::optional<std::vector<offset_range>>> load_imported_gaps(offset boundary) const;
   void store_imported_gaps();
-  result<bool> has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const;
+  bool has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const;
   result<void> expect_no_gaps();
   result<void> find_segments();
   result<void> open_segments();

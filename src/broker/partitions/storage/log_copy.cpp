@@ -67,6 +67,7 @@ result<void> log_copy::flush(log::disk& d) {
 }
 
 result<void> log_copy::sync_and_rename(log::disk& d, const std::string& source) {
+  // First, because the handover lists the gaps of a copy that has this marker.
   if (auto copied = log::copy_imported_marker(d, source, how_.directory); !copied) return copied;
   if (auto taken = log::take_handover(*log_, d, how_.now); !taken) return taken;
   if (auto flushed = flush(d); !flushed) return flushed;
