@@ -13,7 +13,7 @@ consumer or producer, and each event has that `id`:
     read   topic, partition, offset, timestamp, committed, group   ->  `started`, and any `record`, `position` and `error`
     open   transactional_id                                        ->  `done`, after an `error` if it failed
     write  topic, partition, records, commit                       ->  the same
-    close                                                          ->  `done`, which a consumer also sends if it gives up
+    close                                                          ->  `closed`, which also follows a fatal `error`
 """
 import base64
 import concurrent.futures
@@ -32,6 +32,8 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Literal, NamedTuple, Self
+
+import kafka
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / 'bench/measure'))
 
@@ -59,8 +61,8 @@ class Record(NamedTuple):
 class Read:
     """One partition, from `offset`, from `timestamp` (in milliseconds), or else from the beginning.
 
-    With `group`, the consumer subscribes to the topic, and its records of other partitions are dropped. "The beginning" is then
-    the group's committed offset, if there is one. Concurrent reads need different groups."""
+    With `group`, the consumer subscribes to the topic, and its records of other partitions are dropped. It starts at the group's
+    committed offset, which is first reset if `offset` or `timestamp` is set. Concurrent reads need different groups."""
     topic: str
     partition: int
     end_offset: int   # the high watermark, or the last stable offset for read_committed
@@ -88,6 +90,7 @@ class Client:
     codecs: tuple[str, ...] = CODECS   # that its consumer decompresses
     idempotent: bool = True
     transactional: bool = True
+    delivers_markers: bool = False   # the application receives transaction markers as if they were records
 
 
 class ClientError(Exception):
@@ -117,7 +120,8 @@ def java_driver() -> list[str]:
 
 def go_driver(client: str) -> list[str]:
     directory = installed('go', lambda target: dependencies.run(
-        ['go', 'build', '-buildvcs=false', '-o', 'driver', '.'], target, 'Check the Go version and access to the module proxy.'))
+        ['env', 'CGO_ENABLED=0', 'go', 'build', '-buildvcs=false', '-o', 'driver', '.'], target,
+        'Check that Go 1.26 or later is installed, and access to the module proxy.'))
     return [str(directory / 'driver'), client]
 
 
@@ -142,7 +146,8 @@ CLIENTS = {client.name: client for client in (
     Client('franz-go', lambda: go_driver('franz-go')),
     Client('sarama', lambda: go_driver('sarama')),
     # Its Reader has an IsolationLevel, but delivers aborted records.
-    Client('kafka-go', lambda: go_driver('kafka-go'), isolation_levels=('read_uncommitted',), idempotent=False, transactional=False),
+    Client('kafka-go', lambda: go_driver('kafka-go'), isolation_levels=('read_uncommitted',), idempotent=False, transactional=False,
+           delivers_markers=True),
     Client('kafka-python', lambda: python_driver('kafka_python_driver.py'), has_position=True),
     Client('aiokafka', lambda: python_driver('aiokafka_driver.py'), has_position=True))}
 
@@ -153,6 +158,29 @@ def encode(data: bytes | None) -> str | None:
 
 def decode(text: str | None) -> bytes | None:
     return None if text is None else base64.b64decode(text)
+
+
+def reset_group_offset(servers: str, read: Read) -> None:
+    """Commits the start of `read`, as an operator would: not every client can seek as a member of a group."""
+    def connect(host: str, port: int | str) -> kafka.Client:
+        return kafka.Client(int(port), host)
+    deadline = time.monotonic() + REQUEST_TIMEOUT_S
+    for server in itertools.cycle(servers.split(',')):
+        try:
+            with connect(*server.rsplit(':', 1)) as bootstrap:
+                brokers, topics = bootstrap.metadata([read.topic])
+                coordinator = brokers[bootstrap.coordinator(read.group)]
+            offset = read.offset
+            if read.timestamp is not None:
+                _, leader_id = topics[read.topic][1][read.partition]
+                with connect(*brokers[leader_id]) as leader:
+                    offset = leader.list_offset(read.topic, read.partition, read.timestamp)
+            with connect(*coordinator) as connection:
+                return connection.commit_offset(read.group, read.topic, read.partition, offset)
+        except (OSError, KeyError, kafka.Refused):   # the leader or the coordinator is not ready
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
 
 
 class Process:
@@ -174,7 +202,7 @@ class Process:
                 if channel := self.channels.get(event['id']):
                     channel.put(event)
         status = self.child.wait()
-        self.exit_event = {'error': f'Driver exited with status {status}: {self.stderr()[-3000:]}', 'done': True}
+        self.exit_event = {'error': f'Driver exited with status {status}: {self.stderr()[-3000:]}', 'closed': True}
         for channel in list(self.channels.values()):
             channel.put(self.exit_event)
 
@@ -202,6 +230,7 @@ class Channel:
 
     def __init__(self, process: Process) -> None:
         self.process, self.id = process, next(self.ids)
+        self.has_exited = False   # the driver has no more events for this ID
         self.events = process.channels[self.id] = queue.SimpleQueue()
 
     def send(self, op: str, **fields: Any) -> None:
@@ -212,15 +241,20 @@ class Channel:
 
     def receive(self, deadline: float) -> Message | None:
         remaining = deadline - time.monotonic()
-        with contextlib.suppress(queue.Empty):
-            return self.events.get(timeout=remaining) if remaining > 0 else None
-        return None
+        if remaining <= 0:
+            return None
+        try:
+            event = self.events.get(timeout=remaining)
+        except queue.Empty:
+            return None
+        self.has_exited = self.has_exited or 'closed' in event
+        return event
 
     def close(self) -> None:
         """Waits for the client to close, which limits the number of open clients. How it closes is not under test."""
         self.send('close')
         deadline = time.monotonic() + CLOSE_TIMEOUT_S
-        while (event := self.receive(deadline)) and not event.get('done'):
+        while not self.has_exited and self.receive(deadline):
             pass
         del self.process.channels[self.id]
 
@@ -259,18 +293,20 @@ class Consumer(Channel):
                 self.result.errors.append(event['error'])
                 self.repeats += 1
             self.result.position = event.get('position', self.result.position)
-            self.started = self.started or 'started' in event
-            self.failed = 'done' in event or self.repeats >= MAX_REPEATS
+            self.started = self.started or bool(event.keys() & {'started', 'position'})
+            self.failed = self.has_exited or self.repeats >= MAX_REPEATS
 
 
 class Producer(Channel):
     def request(self, op: str, **fields: Any) -> None:
+        if self.has_exited:
+            raise ClientError(f'{op}: the producer is closed')
         self.send(op, **fields)
         errors, deadline = [], time.monotonic() + REQUEST_TIMEOUT_S
         while event := self.receive(deadline):
             if 'error' in event:
                 errors.append(event['error'])
-            if event.get('done'):
+            if 'done' in event or self.has_exited:
                 break
         else:
             errors.append(f'Timeout after {REQUEST_TIMEOUT_S:.0f} s')
@@ -289,7 +325,7 @@ class Driver:
     """Safe to use from several threads. A crash fails all open consumers and producers; the next one starts a new process."""
 
     def __init__(self, client: Client, servers: str) -> None:
-        self.client, self.command = client, [*client.install(), servers]
+        self.client, self.servers, self.command = client, servers, [*client.install(), servers]
         self.lock = threading.Lock()
         self.process = Process(self.command)
 
@@ -310,6 +346,9 @@ class Driver:
             return self.process
 
     def consumer(self, read: Read) -> Consumer:
+        if read.group and (read.offset is not None or read.timestamp is not None):
+            reset_group_offset(self.servers, read)
+            read = dataclasses.replace(read, offset=None, timestamp=None)
         return Consumer(self.running_process(), self.client, read)
 
     def read(self, read: Read, timeout: float = READ_TIMEOUT_S) -> Result:
