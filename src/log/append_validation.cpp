@@ -150,6 +150,7 @@ std::optional<checked_records> check_records(const batch_view& batch, const prot
   if (const auto plain = plain_records(batch, scratch)) {
     if (const auto largest = scan_plain_records(batch, *plain, rules)) return checked_records{*largest, true, plain};
   }
+  scratch.unpack.close();  // a zstd window can be large
   scratch.reader.limit_unpacked(unpacked_bytes_max);
   auto summary = protocol::inspect_client_batch(batch, rules, scratch.reader);
   if (!summary) {
@@ -175,10 +176,11 @@ protocol::compression compression_for(const log_config& config) {
 }
 
 result<batch_view> pack_again(const batch_view& batch, const protocol::compression& wanted, bool counts_up,
-                              append_scratch& scratch) {
+                              std::size_t limit_bytes, append_scratch& scratch) {
   const scratch_use use{scratch};
-  if (!counts_up) return protocol::renumber(batch, wanted, scratch.reader, scratch.pack, scratch.packed);
-  return protocol::recompress(batch, wanted, recompress_limit_bytes, scratch.unpack, scratch.pack, scratch.packed);
+  if (!counts_up) return protocol::renumber(batch, wanted, scratch.reader, scratch.pack, scratch.packed, limit_bytes);
+  return protocol::recompress(batch, wanted, recompress_limit_bytes, scratch.unpack, scratch.pack, scratch.packed,
+                              limit_bytes);
 }
 
 // compression.type: packs the batch again if it isn't packed as the topic wants it. As in Kafka, records whose offsets
@@ -192,12 +194,13 @@ bool apply_compression(mutable_bytes& bytes, bool counts_up, const log_config& c
   if (config.compression_type != compression_policy::producer) wanted = compression_for(config);
   const bool stays_plain = wanted.type == protocol::codec::none && packed_by == protocol::codec::none;
   if (packed_by == wanted.type && (counts_up || stays_plain)) return true;
-  auto packed = pack_again(batch, wanted, counts_up, scratch);
+  const auto limit_bytes = static_cast<std::size_t>(std::max(config.max_message_bytes, 0));
+  auto packed = pack_again(batch, wanted, counts_up, limit_bytes, scratch);
   if (!packed) {
     refuse(out, as_append_error(packed.error().code), packed.error().detail);
     return false;
   }
-  if (packed->size_bytes() > static_cast<std::size_t>(std::max(config.max_message_bytes, 0))) {
+  if (packed->size_bytes() > limit_bytes) {
     refuse(out, append_error::message_too_large,
            "after recompression with compression.type=" + std::string(protocol::name_of(wanted.type)) +
                " the record batch has " + std::to_string(packed->size_bytes()) + " bytes; max.message.bytes is " +
@@ -210,7 +213,7 @@ bool apply_compression(mutable_bytes& bytes, bool counts_up, const log_config& c
 
 }  // namespace
 
-// Compaction has a batch in memory as a whole. Elsewhere the limit is Kafka's, of a batch that isn't compressed.
+// Compaction cannot pause within a batch. Elsewhere the limit is Kafka's, of a batch that isn't compressed.
 std::uint64_t unpacked_max_bytes(const log_config& config) {
   return config.cleanup_compact ? recompress_limit_bytes : std::uint64_t{INT32_MAX};
 }
@@ -218,6 +221,7 @@ std::uint64_t unpacked_max_bytes(const log_config& config) {
 std::optional<valid_batches> validate_client_batch(mutable_bytes records, const append_options& options,
                                                    const log_config& config, std::uint64_t unpacked_bytes_max,
                                                    append_scratch& scratch, append_outcome& out) {
+  if (scratch.packed.capacity() > unpack_limit_bytes) scratch.packed = std::vector<std::byte>();
   const auto batch = only_batch(records, out);
   if (!batch || !check_header(*batch, options, config, out)) return std::nullopt;
   const bool append_time = config.message_timestamp_log_append_time;

@@ -78,7 +78,7 @@ class gap_search {
     if (!batch) return batch.error();
     if (auto opened = reader_.open(*batch); !opened) return opened.error();
     for (protocol::record_view record;;) {
-      const auto more = reader_.next(record);
+      const auto more = reader_.skim(record);
       if (!more) return more.error();
       if (!*more) return {};
       gap_.from = record.offset + 1;

@@ -56,7 +56,7 @@ result<void> timestamp_search::scan(bytes_view batches) {
     if (!qualifies(batch.max_timestamp(), batch.base_offset())) continue;
     if (auto opened = reader.open(batch); !opened) return opened;
     for (protocol::record_view r;;) {
-      const auto more = reader.next(r);
+      const auto more = reader.skim(r);
       if (!more) return more.error();
       if (!*more) break;
       if (r.offset >= start_ && qualifies(r.timestamp, r.offset)) best_ = {r.timestamp, r.offset, batch.leader_epoch()};

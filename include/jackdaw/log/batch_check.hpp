@@ -17,8 +17,7 @@ class batch_check {
   batch_check(mutable_bytes records, const append_options& options, const log_config& config)
       : records_(records), options_(options), config_(config) {}
 
-  // Called once, on any thread. Keeps only one record in memory at a time, but all of them if compression.type packs
-  // them again.
+  // Called once, on any thread. Streams the records, so its memory does not grow with their decompressed size.
   void run();
   bool is_finished() const noexcept { return is_finished_; }
 

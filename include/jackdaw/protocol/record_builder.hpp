@@ -88,13 +88,15 @@ class batch_builder {
 };
 
 // The same batch with its records packed by `how`: offsets, timestamps and everything else in the header stay.
-// Replaces `out`. errc::too_large when the records take more than `limit_bytes` uncompressed.
+// Replaces `out`. errc::too_large when the records take more than `limit_bytes` uncompressed. Streams the records, and
+// stops with the same error if `out` exceeds `out_limit_bytes` before the end.
 result<batch_view> recompress(const batch_view& batch, const compression& how, std::size_t limit_bytes,
-                              decompressor& unpack, compressor& pack, std::vector<std::byte>& out);
+                              decompressor& unpack, compressor& pack, std::vector<std::byte>& out,
+                              std::size_t out_limit_bytes = INT32_MAX);
 
 // The same with offset deltas 0, 1, 2 and so on in place of the records' own, for a batch that inspect_client_batch has
 // accepted. Errors and limits are those of the reader.
 result<batch_view> renumber(const batch_view& batch, const compression& how, record_reader& reader, compressor& pack,
-                            std::vector<std::byte>& out);
+                            std::vector<std::byte>& out, std::size_t out_limit_bytes = INT32_MAX);
 
 }  // namespace jackdaw::protocol

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/result.hpp"
@@ -84,6 +85,20 @@ struct record_view {
   std::size_t size_bytes = 0;  // as encoded, its length field included
 };
 
+// Receives one record in pieces from record_reader::skim(). A piece is valid only during the call.
+class record_visitor {
+ public:
+  // Called first. `start` has the attributes and both deltas. `tail_bytes` follow them: the key, value and headers.
+  virtual void on_start(const record_view& /*start*/, std::size_t /*tail_bytes*/) {}
+  // Those bytes, as they are encoded.
+  virtual void on_tail(bytes_view /*piece*/) {}
+  // The content of the key.
+  virtual void on_key(bytes_view /*piece*/) {}
+
+ protected:
+  ~record_visitor() = default;
+};
+
 // Reads the records of one batch after the other. Use one for many batches: it owns decompression tables and a window
 // buffer.
 class record_reader {
@@ -100,6 +115,9 @@ class record_reader {
   // where they last until the next call. errc::invalid_argument for records that aren't well formed, that are fewer
   // than the header says, or that bytes follow; errc::corrupt for damaged compression; errc::too_large.
   result<bool> next(record_view& out);
+  // The same checks in constant memory, however large the record is. `out` says whether the key and the value are null,
+  // but may lack their content and the headers.
+  result<bool> skim(record_view& out, record_visitor* visitor = nullptr);
   // The uncompressed bytes of the records read so far.
   std::uint64_t uncompressed_bytes() const noexcept { return uncompressed_bytes_; }
   // The most that the compressed records of one batch may unpack to, from the next open() on; errc::too_large beyond.
@@ -108,8 +126,11 @@ class record_reader {
   void close();
 
  private:
+  class field_stream;
+
   result<void> fill(std::size_t need_bytes);
   result<bool> finish();
+  void complete(record_view& out, std::size_t size_bytes) noexcept;
 
   decompressor decompressor_;
   std::size_t memory_limit_bytes_;
@@ -122,7 +143,7 @@ class record_reader {
   std::uint64_t unpacked_max_ = UINT64_MAX;
   const std::byte* cur_ = nullptr;
   const std::byte* end_ = nullptr;
-  std::vector<std::byte> window_;
+  buffer window_;
 };
 
 // The rules for well-formed records of clients.

@@ -54,7 +54,7 @@ result<batch_summary> inspect_client_batch(const batch_view& batch, const record
   record_view record;
   std::int32_t index = 0;
   for (;; ++index) {
-    auto more = reader.next(record);
+    auto more = reader.skim(record);
     if (!more) return more.error();
     if (!*more) break;
     if (record.offset_delta != index) summary.counts_up = false;
@@ -71,7 +71,7 @@ result<batch_summary> summarize(const batch_view& batch, record_reader& reader) 
   batch_summary summary;
   record_view record;
   for (bool first = true;; first = false) {
-    auto more = reader.next(record);
+    auto more = reader.skim(record);
     if (!more) return more.error();
     if (!*more) break;
     keep_largest(record, first, summary);

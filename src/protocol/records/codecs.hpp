@@ -10,11 +10,17 @@
 
 namespace jackdaw::protocol {
 
+// The position of some bytes in their stream. By default they are all of it.
+struct stream_part {
+  bool is_first = true;
+  bool is_last = true;
+};
+
 class packer {
  public:
   virtual ~packer() = default;
-  // Appends one stream. `level` is in the codec's range.
-  virtual result<void> append(int level, bytes_view in, std::vector<std::byte>& out) = 0;
+  // Appends a part of a stream. `level` is in the codec's range.
+  virtual result<void> append(int level, bytes_view in, stream_part part, std::vector<std::byte>& out) = 0;
 };
 
 class unpacker {
@@ -27,6 +33,11 @@ class unpacker {
   virtual void close() {}
 };
 
+// The level for packer::append(); errc::invalid_argument if it is out of range.
+result<int> checked_level(const compression& how);
+
+// Null for codec::none.
+std::unique_ptr<packer> make_packer(codec c);
 std::unique_ptr<packer> make_gzip_packer();
 std::unique_ptr<packer> make_snappy_packer();
 std::unique_ptr<packer> make_lz4_packer();

@@ -40,8 +40,6 @@ std::optional<level_range> levels_of(codec c) noexcept {
   return std::nullopt;
 }
 
-namespace {
-
 // gzip's -1 is its own name for the usual level.
 result<int> checked_level(const compression& how) {
   const auto range = levels_of(how.type);
@@ -55,10 +53,6 @@ result<int> checked_level(const compression& how) {
   return level;
 }
 
-constexpr std::size_t packers_count = 5;  // by codec
-
-std::size_t index_of(codec c) { return static_cast<std::size_t>(c); }
-
 std::unique_ptr<packer> make_packer(codec c) {
   switch (c) {
     case codec::gzip: return make_gzip_packer();
@@ -69,6 +63,12 @@ std::unique_ptr<packer> make_packer(codec c) {
   }
   return nullptr;
 }
+
+namespace {
+
+constexpr std::size_t packers_count = 5;  // by codec
+
+std::size_t index_of(codec c) { return static_cast<std::size_t>(c); }
 
 class plain_unpacker final : public unpacker {
  public:
@@ -109,7 +109,7 @@ result<void> compressor::append(const compression& how, bytes_view in, std::vect
   if (!state_) state_ = std::make_unique<state>();
   auto& made = state_->packers[index_of(how.type)];
   if (!made) made = make_packer(how.type);
-  return made->append(*level, in, out);
+  return made->append(*level, in, {}, out);
 }
 
 struct decompressor::state {

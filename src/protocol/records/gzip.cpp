@@ -24,18 +24,22 @@ class gzip_packer final : public packer {
     if (started_) deflateEnd(&stream_);
   }
 
-  result<void> append(int level, bytes_view in, std::vector<std::byte>& out) override {
-    start(level);
-    const std::size_t before = out.size();
-    out.resize(before + deflateBound(&stream_, in.size()));
+  result<void> append(int level, bytes_view in, stream_part part, std::vector<std::byte>& out) override {
+    if (part.is_first) start(level);
     JD_ASSERT(bounded(in.size()) == in.size(), in.size());  // else the end of `in` would be left out
     stream_.next_in = input(in);
     stream_.avail_in = bounded(in.size());
-    stream_.next_out = reinterpret_cast<Bytef*>(out.data() + before);
-    stream_.avail_out = bounded(out.size() - before);
-    const int status = deflate(&stream_, Z_FINISH);
-    JD_ASSERT(status == Z_STREAM_END && stream_.avail_in == 0, status, in.size(), stream_.avail_in);
-    out.resize(out.size() - stream_.avail_out);
+    // The bound does not cover output that is pending from earlier parts.
+    for (bool has_more = true; has_more;) {
+      const std::size_t before = out.size();
+      out.resize(before + deflateBound(&stream_, in.size()));
+      stream_.next_out = reinterpret_cast<Bytef*>(out.data() + before);
+      stream_.avail_out = bounded(out.size() - before);
+      const int status = deflate(&stream_, part.is_last ? Z_FINISH : Z_NO_FLUSH);
+      JD_ASSERT(status != Z_STREAM_ERROR, status, in.size(), stream_.avail_in);
+      out.resize(out.size() - stream_.avail_out);
+      has_more = part.is_last ? status != Z_STREAM_END : stream_.avail_in != 0;
+    }
     return {};
   }
 

@@ -45,7 +45,7 @@ class lz4_packer final : public packer {
   lz4_packer(const lz4_packer&) = delete;
   lz4_packer& operator=(const lz4_packer&) = delete;
 
-  result<void> append(int level, bytes_view in, std::vector<std::byte>& out) override {
+  result<void> append(int level, bytes_view in, stream_part part, std::vector<std::byte>& out) override {
     const LZ4F_preferences_t preferences = preferences_for(level);
     std::size_t end = out.size();
     out.resize(end + LZ4F_HEADER_SIZE_MAX + LZ4F_compressBound(in.size(), &preferences));
@@ -54,9 +54,9 @@ class lz4_packer final : public packer {
       end += written;
       JD_ASSERT(end <= out.size(), end, out.size());
     };
-    take(LZ4F_compressBegin(context_, out.data() + end, out.size() - end, &preferences));
+    if (part.is_first) take(LZ4F_compressBegin(context_, out.data() + end, out.size() - end, &preferences));
     take(LZ4F_compressUpdate(context_, out.data() + end, out.size() - end, in.data(), in.size(), nullptr));
-    take(LZ4F_compressEnd(context_, out.data() + end, out.size() - end, nullptr));
+    if (part.is_last) take(LZ4F_compressEnd(context_, out.data() + end, out.size() - end, nullptr));
     out.resize(end);
     return {};
   }

@@ -7,6 +7,7 @@
 #include "codecs.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/protocol/record_writer.hpp"
 #include "jackdaw/protocol/wire.hpp"
 
 namespace jackdaw::protocol {
@@ -79,14 +80,33 @@ void put_record(writer& out, const new_record& record, std::size_t body, std::in
   }
 }
 
-void append_record(const new_record& record, std::int64_t timestamp_delta, std::int32_t offset_delta,
-                   std::vector<std::byte>& to) {
-  const std::size_t body = body_size(record, timestamp_delta, offset_delta);
-  const std::size_t before = to.size();
-  to.resize(before + varint_size(static_cast<std::int64_t>(body)) + body);
-  writer out(mutable_bytes(to).subspan(before));
-  put_record(out, record, body, timestamp_delta, offset_delta);
-  JD_ASSERT(before + out.written() == to.size(), before, out.written(), to.size());
+// Gives the records consecutive offset deltas.
+class renumbering_copier final : public record_visitor {
+ public:
+  explicit renumbering_copier(record_writer& out) noexcept : out_(out) {}
+
+  void on_start(const record_view& start, std::size_t tail_bytes) override {
+    out_.start_record(start.attributes, start.timestamp_delta, next_delta_++, tail_bytes);
+  }
+  void on_tail(bytes_view piece) override { out_.write(piece); }
+
+ private:
+  record_writer& out_;
+  std::int32_t next_delta_ = 0;
+};
+
+result<void> write_decompressed(decompressor& from, std::size_t limit_bytes, record_writer& to) {
+  buffer piece(large_allocation_bytes);
+  for (std::size_t total = 0; !to.has_failed();) {
+    const auto got = from.read(piece.span());
+    if (!got) return got.error();
+    if (*got == 0) break;
+    total += *got;
+    if (total > limit_bytes)
+      return fail(errc::too_large, "decompressed data exceeds the limit of " + std::to_string(limit_bytes) + " bytes");
+    to.write(piece.view().first(*got));
+  }
+  return {};
 }
 
 }  // namespace
@@ -170,44 +190,37 @@ result<batch_view> batch_builder::finish() {
 }
 
 result<batch_view> recompress(const batch_view& batch, const compression& how, std::size_t limit_bytes,
-                              decompressor& unpack, compressor& pack, std::vector<std::byte>& out) {
+                              decompressor& unpack, compressor& pack, std::vector<std::byte>& out,
+                              std::size_t out_limit_bytes) {
   JD_ASSERT(batch.magic() == batch_magic, int{batch.magic()});
   const auto packed_by = batch.compressed_by();
   if (!packed_by) return fail(errc::unsupported, "unknown codec " + std::to_string(batch.codec_id()));
-  const codec to = batch.record_count() == 0 ? codec::none : how.type;
   const bytes_view header = batch.bytes().first(batch_header_bytes);
   out.assign(header.begin(), header.end());
-  if (batch.record_count() != 0 && to == codec::none) {
-    if (auto done = decompress(unpack, *packed_by, batch.payload(), limit_bytes, out); !done) return done.error();
-  } else if (batch.record_count() != 0) {
-    std::vector<std::byte> plain;
-    bytes_view records = batch.payload();
-    if (*packed_by != codec::none) {
-      if (auto done = decompress(unpack, *packed_by, records, limit_bytes, plain); !done) return done.error();
-      records = plain;
-    }
-    if (auto done = pack.append(how, records, out); !done) return done.error();
+  if (batch.record_count() == 0) return seal_as(batch, codec::none, out);
+  record_writer records(how, pack, out, out_limit_bytes);
+  if (*packed_by != codec::none) {
+    if (auto opened = unpack.open(*packed_by, batch.payload()); !opened) return opened.error();
+    if (auto written = write_decompressed(unpack, limit_bytes, records); !written) return written.error();
   }
-  return seal_as(batch, to, out);
+  if (auto done = records.finish(*packed_by == codec::none ? batch.payload() : bytes_view()); !done)
+    return done.error();
+  return seal_as(batch, how.type, out);
 }
 
 result<batch_view> renumber(const batch_view& batch, const compression& how, record_reader& reader, compressor& pack,
-                            std::vector<std::byte>& out) {
+                            std::vector<std::byte>& out, std::size_t out_limit_bytes) {
   if (auto opened = reader.open(batch); !opened) return opened.error();
-  std::vector<std::byte> plain;
-  record_view record;
-  std::int32_t delta = 0;
-  for (;; ++delta) {
-    auto more = reader.next(record);
-    if (!more) return more.error();
-    if (!*more) break;
-    const std::vector<record_header> headers(record.headers.begin(), record.headers.end());
-    append_record({{}, record.key, record.value, headers, record.attributes}, record.timestamp_delta, delta, plain);
-  }
-  JD_ASSERT(delta == batch.record_count(), delta, batch.record_count());
   const bytes_view header = batch.bytes().first(batch_header_bytes);
   out.assign(header.begin(), header.end());
-  if (auto done = pack.append(how, plain, out); !done) return done.error();
+  record_writer records(how, pack, out, out_limit_bytes);
+  renumbering_copier copier(records);
+  for (record_view record; !records.has_failed();) {
+    const auto more = reader.skim(record, &copier);
+    if (!more) return more.error();
+    if (!*more) break;
+  }
+  if (auto done = records.finish(); !done) return done.error();
   return seal_as(batch, how.type, out);
 }
 

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <optional>
 
 #include "codecs.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "snappy_stream.hpp"
 
 namespace jackdaw::protocol {
 
@@ -30,14 +32,16 @@ const char* chars(const std::byte* at) { return reinterpret_cast<const char*>(at
 
 class snappy_packer final : public packer {
  public:
-  result<void> append(int, bytes_view in, std::vector<std::byte>& out) override {
+  result<void> append(int, bytes_view in, stream_part part, std::vector<std::byte>& out) override {
     std::size_t end = out.size();
     const std::size_t blocks = in.size() / frame_block_bytes + 1;
     out.resize(end + snappy_header_bytes + blocks * (4 + snappy::MaxCompressedLength(frame_block_bytes)));
-    std::memcpy(out.data() + end, frame_magic.data(), frame_magic.size());
-    store_be<std::int32_t>(out.data() + end + 8, 1);
-    store_be<std::int32_t>(out.data() + end + 12, 1);
-    end += snappy_header_bytes;
+    if (part.is_first) {
+      std::memcpy(out.data() + end, frame_magic.data(), frame_magic.size());
+      store_be<std::int32_t>(out.data() + end + 8, 1);
+      store_be<std::int32_t>(out.data() + end + 12, 1);
+      end += snappy_header_bytes;
+    }
     while (!in.empty()) {
       const std::size_t size = std::min(in.size(), frame_block_bytes);
       std::size_t packed = 0;
@@ -60,19 +64,22 @@ class snappy_unpacker final : public unpacker {
     if (in.empty()) return fail(errc::corrupt, "snappy data is empty");
     framed_ = starts_frame(in);
     in_ = in;
-    block_left_ = {};
+    close();
     return framed_ ? skip_frame_header() : result<void>{};
   }
 
   void close() override {
     block_left_ = {};
-    if (block_capacity_ <= block_kept_bytes) return;
-    block_.reset();
-    block_capacity_ = 0;
+    large_block_.reset();
   }
 
   result<std::size_t> read(mutable_bytes out) override {
     while (block_left_.empty()) {
+      if (large_block_) {
+        block_left_ = large_block_->next();
+        if (block_left_.empty()) large_block_.reset();
+        continue;
+      }
       if (in_.empty()) return std::size_t{0};
       if (framed_ && starts_frame(in_)) {  // streams may follow each other
         if (auto skipped = skip_frame_header(); !skipped) return skipped.error();
@@ -89,9 +96,9 @@ class snappy_unpacker final : public unpacker {
   }
 
  private:
-  static constexpr std::size_t block_kept_bytes = 1024 * 1024;
+  static constexpr std::size_t whole_block_bytes_max = 2 * 1024 * 1024;
 
-  // The next block goes into `out` if it fits (returns its size), else into block_ (returns 0).
+  // The next block goes into `out` if it fits (returns its size), else into block_ or large_block_ (returns 0).
   result<std::size_t> next_block(mutable_bytes out) {
     auto cut = cut_block();
     if (!cut) return cut.error();
@@ -108,6 +115,10 @@ class snappy_unpacker final : public unpacker {
                                        std::to_string(block_limit_bytes_) + " bytes");
     }
     const bool direct = size <= out.size();
+    if (!direct && size > whole_block_bytes_max) {
+      large_block_ = snappy_stream::open(packed, size);
+      return large_block_ ? result<std::size_t>(std::size_t{0}) : fail(errc::corrupt, "snappy block is corrupt");
+    }
     if (!direct && size > block_capacity_) {
       block_ = std::make_unique_for_overwrite<std::byte[]>(size);
       block_capacity_ = size;
@@ -147,6 +158,7 @@ class snappy_unpacker final : public unpacker {
   bool framed_ = false;
   std::unique_ptr<std::byte[]> block_;
   std::size_t block_capacity_ = 0;
+  std::optional<snappy_stream> large_block_;
   bytes_view block_left_;
 };
 

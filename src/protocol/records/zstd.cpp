@@ -18,17 +18,46 @@ class zstd_packer final : public packer {
   zstd_packer(const zstd_packer&) = delete;
   zstd_packer& operator=(const zstd_packer&) = delete;
 
-  result<void> append(int level, bytes_view in, std::vector<std::byte>& out) override {
+  result<void> append(int level, bytes_view in, stream_part part, std::vector<std::byte>& out) override {
+    if (part.is_first && part.is_last) return append_whole(level, in, out);
+    if (part.is_first) start_stream(level);
+    for (ZSTD_inBuffer from{in.data(), in.size(), 0};;) {
+      const std::size_t before = out.size();
+      out.resize(before + ZSTD_CStreamOutSize());
+      ZSTD_outBuffer to{out.data(), out.size(), before};
+      const std::size_t left = ZSTD_compressStream2(context_, &to, &from, part.is_last ? ZSTD_e_end : ZSTD_e_continue);
+      out.resize(to.pos);
+      if (ZSTD_isError(left)) return compression_failure(left);
+      if (part.is_last ? left == 0 : from.pos == from.size) return {};
+    }
+  }
+
+ private:
+  static error compression_failure(std::size_t status) {
+    return fail(errc::busy, std::string("zstd: ") + ZSTD_getErrorName(status));
+  }
+
+  // Without a known size, the highest levels would allocate tables of several hundred MiB.
+  void start_stream(int level) {
+    constexpr int table_log_max = 21;
+    constexpr int small_tables_level_max = 8;
+    ZSTD_CCtx_reset(context_, ZSTD_reset_session_and_parameters);
+    ZSTD_CCtx_setParameter(context_, ZSTD_c_compressionLevel, level);
+    if (level <= small_tables_level_max) return;
+    for (const auto table : {ZSTD_c_windowLog, ZSTD_c_hashLog, ZSTD_c_chainLog})
+      ZSTD_CCtx_setParameter(context_, table, table_log_max);
+  }
+
+  result<void> append_whole(int level, bytes_view in, std::vector<std::byte>& out) {
     const std::size_t before = out.size();
     out.resize(before + ZSTD_compressBound(in.size()));
     const std::size_t size =
         ZSTD_compressCCtx(context_, out.data() + before, out.size() - before, in.data(), in.size(), level);
-    if (ZSTD_isError(size)) return fail(errc::busy, std::string("zstd: ") + ZSTD_getErrorName(size));
+    if (ZSTD_isError(size)) return compression_failure(size);
     out.resize(before + size);
     return {};
   }
 
- private:
   ZSTD_CCtx* context_;
 };
 

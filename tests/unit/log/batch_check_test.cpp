@@ -48,7 +48,7 @@ TEST_F(batch_checks, nobody_unpacks_more_than_the_limit) {
   EXPECT_TRUE(out.unpacks_to_much);
   EXPECT_GT(unpacked_max_bytes(config), std::uint64_t{1} << 30);
   config.cleanup_compact = true;
-  EXPECT_LT(unpacked_max_bytes(config), std::uint64_t{1} << 30) << "compaction has all of it in memory";
+  EXPECT_LT(unpacked_max_bytes(config), std::uint64_t{1} << 30) << "compaction cannot pause within a batch";
 }
 
 }  // namespace jackdaw::log
