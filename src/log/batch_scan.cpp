@@ -2,14 +2,18 @@
 
 #include <algorithm>
 #include <cstring>
+#include <string>
+#include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/crc32c.hpp"
 
 namespace jackdaw::log {
 
 namespace {
 
 constexpr std::size_t stream_step_bytes = 1024 * 1024;
+constexpr std::size_t large_batch_bytes = 2 * stream_step_bytes;  // above the default of max.message.bytes
 
 // The size of the batch whose header starts here; nothing if it can't be one of magic 2.
 std::optional<std::uint64_t> size_of_batch(bytes_view start) noexcept {
@@ -67,39 +71,89 @@ result<protocol::batch_view> whole_batch(file& f, const header_scanner& headers,
   return protocol::batch_view(buffer);
 }
 
-// Makes `need_bytes` (that the file has) from next_ on readable.
-result<void> batch_stream::fill(std::uint64_t need_bytes) {
-  if (next_ >= buffer_position_ && next_ + need_bytes <= buffer_position_ + buffer_size_) return {};
-  const std::uint64_t want =
-      std::min<std::uint64_t>(std::max<std::uint64_t>(need_bytes, stream_step_bytes), end_ - next_);
-  std::size_t kept = 0;
-  if (next_ >= buffer_position_ && next_ < buffer_position_ + buffer_size_) {
-    kept = static_cast<std::size_t>(buffer_position_ + buffer_size_ - next_);
-    std::memmove(buffer_.data(), buffer_.data() + (next_ - buffer_position_), kept);
+// The `need_bytes` at `position`, or fewer if the file ends there.
+result<bytes_view> batch_stream::fill(std::uint64_t position, std::uint64_t need_bytes) {
+  const std::uint64_t buffer_end = buffer_position_ + buffer_size_;
+  const bool is_inside = position >= buffer_position_ && position < buffer_end;
+  if (!is_inside || position + need_bytes > buffer_end) {
+    const auto want = std::min<std::uint64_t>(std::max<std::uint64_t>(need_bytes, stream_step_bytes), end_ - position);
+    const std::size_t kept = is_inside ? buffer_end - position : 0;
+    if (kept != 0) std::memmove(buffer_.data(), buffer_.data() + (position - buffer_position_), kept);
+    JD_ASSERT(kept < want, kept, want, need_bytes);  // or there was no need
+    if (buffer_.size() < want) {
+      buffer_.reserve(want);
+      buffer_.resize(want);
+    }
+    buffer_position_ = position;
+    buffer_size_ = kept;
+    const auto got = file_.read_at(mutable_bytes(buffer_).subspan(kept, want - kept), position + kept);
+    if (!got) return got.error();
+    buffer_size_ += *got;
   }
-  JD_ASSERT(kept < want, kept, want, need_bytes);  // or there was no need
-  if (buffer_.size() < want) buffer_.resize(want);
-  auto got = file_.read_at(mutable_bytes(buffer_).subspan(kept, static_cast<std::size_t>(want) - kept), next_ + kept);
-  if (!got) return got.error();
-  buffer_position_ = next_;
-  buffer_size_ = kept + *got;
+  const bytes_view rest = bytes_view(buffer_).first(buffer_size_).subspan(position - buffer_position_);
+  return rest.first(std::min<std::uint64_t>(rest.size(), need_bytes));
+}
+
+result<scan_step> batch_stream::skim() {
+  if (next_ >= end_) return scan_step::end;
+  if (end_ - next_ < protocol::batch_header_bytes) return scan_step::incomplete;
+  const auto header = fill(next_, protocol::batch_header_bytes);
+  if (!header) return header.error();
+  if (header->size() < protocol::batch_header_bytes) return scan_step::incomplete;
+  const auto size = size_of_batch(*header);
+  if (!size) return scan_step::damaged;
+  if (*size > end_ - next_) return scan_step::incomplete;
+  if (*size > large_batch_bytes) {
+    std::ranges::copy(*header, header_.begin());
+    return skim_large(*size);
+  }
+  const auto bytes = fill(next_, *size);
+  if (!bytes) return bytes.error();
+  if (bytes->size() < *size) return scan_step::incomplete;
+  batch_ = protocol::batch_view(*bytes);
+  computed_crc_.reset();
+  position_ = std::exchange(next_, next_ + *size);
+  return scan_step::found;
+}
+
+result<scan_step> batch_stream::skim_large(std::uint64_t size_bytes) {
+  const std::uint64_t end = next_ + size_bytes;
+  std::uint32_t crc = 0;
+  for (std::uint64_t at = next_ + protocol::batch_field::attributes; at < end;) {
+    const auto piece = fill(at, std::min<std::uint64_t>(end - at, stream_step_bytes));
+    if (!piece) return piece.error();
+    if (piece->empty()) return scan_step::incomplete;
+    crc = crc32c(*piece, crc);
+    at += piece->size();
+  }
+  batch_ = protocol::batch_view(header_);
+  computed_crc_ = crc;
+  position_ = std::exchange(next_, end);
+  return scan_step::found;
+}
+
+result<void> batch_stream::validate() const {
+  if (!computed_crc_) return protocol::validate(batch_);
+  if (*computed_crc_ == batch_.crc()) return {};
+  return fail(errc::corrupt,
+              "record batch at offset " + std::to_string(batch_.base_offset().value()) + " has an invalid checksum");
+}
+
+result<void> batch_stream::load() {
+  if (batch_.size_bytes() == size_bytes()) return {};
+  const auto bytes = fill(position_, size_bytes());
+  if (!bytes) return bytes.error();
+  if (bytes->size() < size_bytes()) return fail(errc::corrupt, "a segment was truncated unexpectedly");
+  batch_ = protocol::batch_view(*bytes);
+  computed_crc_.reset();  // the second read may have returned other bytes
   return {};
 }
 
 result<scan_step> batch_stream::next() {
-  if (next_ >= end_) return scan_step::end;
-  if (end_ - next_ < protocol::batch_header_bytes) return scan_step::incomplete;
-  if (auto filled = fill(protocol::batch_header_bytes); !filled) return filled.error();
-  if (buffer_size_ - (next_ - buffer_position_) < protocol::batch_header_bytes) return scan_step::incomplete;
-  const auto size = size_of_batch(bytes_view(buffer_).subspan(next_ - buffer_position_));
-  if (!size) return scan_step::damaged;
-  if (*size > end_ - next_) return scan_step::incomplete;
-  if (auto filled = fill(*size); !filled) return filled.error();
-  const bytes_view rest = bytes_view(buffer_).first(buffer_size_).subspan(next_ - buffer_position_);
-  if (rest.size() < *size) return scan_step::incomplete;
-  batch_ = protocol::batch_view(rest.first(static_cast<std::size_t>(*size)));
-  next_ += *size;
-  return scan_step::found;
+  auto step = skim();
+  if (!step || *step != scan_step::found || !computed_crc_ || !validate()) return step;
+  if (auto loaded = load(); !loaded) return loaded.error();
+  return step;
 }
 
 }  // namespace jackdaw::log

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "jackdaw/log/disk.hpp"
@@ -53,25 +54,37 @@ class header_scanner {
 // The batch whose header the scanner stands at. Lasts as long as `buffer`. Waits for the disk.
 result<protocol::batch_view> whole_batch(file& f, const header_scanner& headers, std::vector<std::byte>& buffer);
 
-// Whole batches, in large reads. For workers and recovery: it waits for the disk. Checks sizes, no checksums.
+// Whole batches, in large reads. For workers and recovery: it waits for the disk.
 class batch_stream {
  public:
   batch_stream(file& f, std::uint64_t position, std::uint64_t end) noexcept : file_(f), next_(position), end_(end) {}
 
-  // Never would_block.
+  // Never would_block. Checks only the size: call validate(). A large batch is loaded only if its checksum is correct,
+  // so that a corrupt length costs no memory.
   result<scan_step> next();
+  // The same in constant memory: batch() may have only the header, until load().
+  result<scan_step> skim();
+  result<void> load();
+  // Checks the checksum, even if batch() has only the header.
+  result<void> validate() const;
+
   // Lasts until the next call.
   const protocol::batch_view& batch() const noexcept { return batch_; }
-  std::uint64_t position() const noexcept { return next_ - batch_.size_bytes(); }
+  std::uint64_t position() const noexcept { return position_; }
+  std::uint32_t size_bytes() const noexcept { return static_cast<std::uint32_t>(next_ - position_); }
   std::uint64_t next_position() const noexcept { return next_; }
 
  private:
-  result<void> fill(std::uint64_t need_bytes);
+  result<bytes_view> fill(std::uint64_t position, std::uint64_t need_bytes);
+  result<scan_step> skim_large(std::uint64_t size_bytes);
 
   file& file_;
+  std::uint64_t position_ = 0;
   std::uint64_t next_;
   std::uint64_t end_;
   protocol::batch_view batch_;
+  std::array<std::byte, protocol::batch_header_bytes> header_{};  // of a large batch
+  std::optional<std::uint32_t> computed_crc_;                     // of a large batch
   std::vector<std::byte> buffer_;
   std::uint64_t buffer_position_ = 0;
   std::size_t buffer_size_ = 0;

@@ -15,9 +15,9 @@ result<bool> has_intact_batch(const result<segment_view>& v, offset at) {
   const auto place = v ? find_batch(*v, at, wait_mode::may_wait) : v.error();
   if (!place) return place.error().code == errc::corrupt ? result<bool>(false) : place.error();
   batch_stream batches(*v->log_file, (*place)->position, (*place)->position + (*place)->size_bytes);
-  const auto step = batches.next();
+  const auto step = batches.skim();
   if (!step) return step.error();
-  return *step == scan_step::found && protocol::validate(batches.batch());
+  return *step == scan_step::found && batches.validate();
 }
 
 bool has_corrupt_txn_index(const partition_log& log, const segment& one, offset end) {

@@ -15,12 +15,12 @@ result<offset> end_before(const segment_view& v, std::uint64_t position) {
   const auto start = boundary_at_or_before(v, position - 1, wait_mode::may_wait);
   if (!start) return start.error();
   for (batch_stream batches(*v.log_file, **start, position);;) {
-    const auto step = batches.next();
+    const auto step = batches.skim();
     if (!step) return step.error();
     if (*step != scan_step::found) return no_offset;
     if (batches.next_position() != position) continue;
     const auto& last = batches.batch();
-    if (!protocol::validate(last) || last.base_offset() < v.base) return no_offset;
+    if (!batches.validate() || last.base_offset() < v.base) return no_offset;
     // A base offset that is too low leads to an earlier batch.
     const auto found = find_batch(v, last.base_offset(), wait_mode::may_wait);
     if (!found) return found.error().code == errc::corrupt ? result<offset>(no_offset) : found.error();

@@ -191,7 +191,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   batch_stream batches(**f, s.size_bytes(), file_size);
   bool has_space = true;  // otherwise the index entries stay in memory, as after an append
   for (bool first = true;;) {
-    auto step = batches.next();
+    auto step = batches.skim();
     if (!step) return step.error();
     const std::uint64_t at = s.size_bytes();
     if (*step == scan_step::end) return segment_check{at, {}};
@@ -201,12 +201,11 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
     if (first) epochs.truncate_from_end(std::max(batch.base_offset(), s.end()));
     first = false;
-    if (auto valid = protocol::validate(batch); !valid) return segment_check{at, valid.error().detail};
+    if (auto valid = batches.validate(); !valid) return segment_check{at, valid.error().detail};
     std::string why = why_not_next(batch, s.end(), bounds, allows_epoch_decrease ? std::nullopt : epochs.latest());
     if (!why.empty()) return segment_check{at, std::move(why), true};
     if (at != from) take_epochs_between(s.end(), batch, noted, epochs);
-    s.note_batch({batch.base_offset(), batch.last_offset(), static_cast<std::uint32_t>(batch.size_bytes()),
-                  batch.max_timestamp()},
+    s.note_batch({batch.base_offset(), batch.last_offset(), batches.size_bytes(), batch.max_timestamp()},
                  index_interval_bytes);
     JD_ASSERT(s.size_bytes() == batches.next_position(), s.size_bytes(), batches.next_position(), directory);
     if (epochs.latest() != batch.leader_epoch()) epochs.assign(batch.leader_epoch(), batch.base_offset());
@@ -254,11 +253,10 @@ result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t posit
       const protocol::batch_view found(bytes_view(window).subspan(i, header));
       if (end != no_offset && (found.base_offset() >= end || found.next_offset() != end)) continue;
       batch_stream candidate(f, start + i, file_size);
-      auto step = candidate.next();
+      auto step = candidate.skim();
       if (!step) return step.error();
-      if (*step == scan_step::found && protocol::validate(candidate.batch()))
-        return std::optional(
-            batch_place{start + i, static_cast<std::uint32_t>(candidate.batch().size_bytes()), found.base_offset()});
+      if (*step == scan_step::found && candidate.validate())
+        return std::optional(batch_place{start + i, candidate.size_bytes(), found.base_offset()});
     }
   }
   return std::optional<batch_place>{};

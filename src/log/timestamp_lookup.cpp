@@ -57,7 +57,7 @@ result<bool> look_into(const protocol::batch_view& batch, const candidates& all,
   if (auto opened = reader.open(batch); !opened) return opened.error();
   protocol::record_view record;
   while (true) {
-    auto more = reader.next(record);
+    auto more = reader.skim(record);
     if (!more || !*more) return more;
     if (record.offset < all.from || record.offset >= all.upper_bound) continue;
     if (stop(timestamp_and_offset{record.timestamp, record.offset, batch.leader_epoch()})) return true;
@@ -72,14 +72,15 @@ result<found_record> first_since(const segment_view& s, candidates& all, timesta
   batch_stream batches(*s.log_file, **start, s.size_bytes);
   while (true) {
     const std::uint64_t position = batches.next_position();
-    auto step = batches.next();
+    auto step = batches.skim();
     if (!step) return step.error();
     if (*step == scan_step::end) return found_record{};
-    if (*step != scan_step::found || !protocol::validate(batches.batch())) return damaged_segment(s, position, all);
+    if (*step != scan_step::found || !batches.validate()) return damaged_segment(s, position, all);
     const auto& batch = batches.batch();
     all.reached = std::min(batch.next_offset(), s.end - 1);
     if (batch.base_offset() >= all.upper_bound) return found_record{};
     if (batch.max_timestamp() < target || batch.last_offset() < all.from) continue;
+    if (auto loaded = batches.load(); !loaded) return loaded.error();
     found_record found;
     const auto stopped = look_into(batch, all, reader, [&](const timestamp_and_offset& record) {
       if (record.timestamp >= target) found = record;

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "epoch_check.hpp"
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/range_copy.hpp"
 #include "log_upkeep.hpp"
@@ -45,6 +46,8 @@ class segment_walk {
   std::function<offset()> find_later_gap;                                                      // the same
 
  private:
+  static constexpr std::uint64_t scanned_piece_bytes = 2 << 20;
+
   // A header whose length and offsets are possible in this segment.
   struct frame {
     offset_range offsets;
@@ -54,6 +57,7 @@ class segment_walk {
   using maybe_frame = std::optional<frame>;
 
   result<maybe_frame> frame_at(std::uint64_t position);
+  result<bool> has_valid_checksum(const frame& at);
   result<std::optional<protocol::batch_view>> intact_batch(const frame& at);
   result<void> step();
   void accept(const frame& intact, const protocol::batch_view& batch);
@@ -89,11 +93,33 @@ auto segment_walk::frame_at(std::uint64_t position) -> result<maybe_frame> {
   return maybe_frame{{{header.base_offset(), header.next_offset()}, size, header.leader_epoch()}};
 }
 
+result<bool> segment_walk::has_valid_checksum(const frame& at) {
+  const auto head = bytes_.read(position_, protocol::batch_header_bytes);
+  if (!head) return head.error();
+  const std::uint32_t expected = protocol::batch_view(*head).crc();
+  std::uint32_t crc = 0;
+  for (std::uint64_t done = protocol::batch_field::attributes; done < at.size_bytes; done += scanned_piece_bytes) {
+    const auto piece = bytes_.read(position_ + done, std::min(at.size_bytes - done, scanned_piece_bytes));
+    if (!piece) return piece.error();
+    crc = crc32c(*piece, crc);
+  }
+  return crc == expected;
+}
+
 result<std::optional<protocol::batch_view>> segment_walk::intact_batch(const frame& at) {
+  using found = std::optional<protocol::batch_view>;
+  if (at.size_bytes > scanned_piece_bytes) {  // also if a corrupt length spans most of the segment
+    const auto is_valid = has_valid_checksum(at);
+    if (!is_valid) return is_valid.error();
+    if (!*is_valid) return found();
+    const auto head = bytes_.read(position_, protocol::batch_header_bytes);
+    if (!head) return head.error();
+    if (const protocol::batch_view header(*head); !header.is_control()) return found(header);
+  }
   const auto whole = bytes_.read(position_, at.size_bytes);
   if (!whole) return whole.error();
   const protocol::batch_view batch(*whole);
-  return protocol::validate(batch) ? std::optional(batch) : std::nullopt;
+  return protocol::validate(batch) ? found(batch) : std::nullopt;
 }
 
 result<void> segment_walk::step() {

@@ -9,7 +9,7 @@
 
 namespace jackdaw::log {
 
-// Gets an intact batch, and the corrupt ranges before it.
+// Gets an intact batch, and the corrupt ranges before it. Of a large data batch, the view has only the header.
 using batch_visitor = std::function<void(const protocol::batch_view&, std::span<const corrupt_range>)>;
 
 // Verifies the batches from `position` on, and returns the corrupt ranges. Fails as corruption_scan::run() does.
