@@ -5,7 +5,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/crc32c.hpp"
-#include "jackdaw/protocol/wire.hpp"
+#include "streamed_records.hpp"
 
 namespace jackdaw::log {
 
@@ -25,6 +25,12 @@ struct looked_at {
 void append(std::vector<std::byte>& to, bytes_view bytes) { to.insert(to.end(), bytes.begin(), bytes.end()); }
 
 }  // namespace
+
+void batch_filter::survivors::add(const plain_record& record) noexcept {
+  ++count;
+  largest_delta = std::max(largest_delta, record.timestamp_delta);
+  has_tombstone = has_tombstone || !record.has_value;
+}
 
 bool batch_filter::stays(const batch_view& batch, const plain_record& record, const key_hash& key) noexcept {
   if (!record.has_key) return false;
@@ -57,9 +63,7 @@ result<batch_filter::survivors> batch_filter::sift(const batch_view& batch, byte
         out.is_all = false;
         continue;
       }
-      ++out.count;
-      out.largest_delta = std::max(out.largest_delta, record.timestamp_delta);
-      out.has_tombstone = out.has_tombstone || !record.has_value;
+      out.add(record);
     }
     left -= static_cast<std::int32_t>(count);
   }
@@ -69,11 +73,24 @@ result<batch_filter::survivors> batch_filter::sift(const batch_view& batch, byte
   return out;
 }
 
+result<batch_filter::survivors> batch_filter::sift_streamed(const batch_view& batch) {
+  survivors out;
+  kept_indexes_.clear();
+  const auto streamed = stream_records(batch, secret_, [&](const plain_record& record, const key_hash& key) {
+    kept_indexes_.push_back(stays(batch, record, key));
+    if (kept_indexes_.back()) out.add(record);
+    return true;
+  });
+  if (!streamed) return streamed.error();
+  out.is_all = out.count == batch.record_count();
+  return out;
+}
+
 result<batch_fate> batch_filter::clean(const batch_view& batch, bool must_stay) {
   if (batch.record_count() == 0) return empty(batch, must_stay);
   const auto records = unpacker_.open(batch);
   if (!records) return records.error();
-  const auto left = sift(batch, *records);
+  const auto left = *records ? sift(batch, **records) : sift_streamed(batch);
   if (!left) return left.error();
   if (left->count == 0) return empty(batch, must_stay);
   const bool sets_horizon = left->has_tombstone && !batch.has_delete_horizon();
@@ -90,6 +107,7 @@ result<batch_fate> batch_filter::retire(const batch_view& marker, bool must_stay
   }
   const auto records = unpacker_.open(marker);
   if (!records) return records.error();
+  if (!*records) return damaged_batch(marker, "the transaction marker is too large");
   const std::int64_t delta = batch_view::wrapping_subtract(marker.max_timestamp().value, marker.base_timestamp().value);
   return rewrite(marker, {*records, marker.record_count(), delta, false, true}, true);
 }
@@ -109,10 +127,10 @@ result<batch_fate> batch_filter::rewrite(const batch_view& batch, const survivor
   const bytes_view header = batch.bytes().first(protocol::batch_header_bytes);
   changed_.assign(header.begin(), header.end());
   auto attributes = batch.attributes();
-  bytes_view records = left.records;
+  std::int64_t added_ms = 0;
   if (sets_horizon) {
     JD_ASSERT(!batch.has_delete_horizon(), batch.base_offset().value());
-    records = count_from(batch_view::wrapping_subtract(batch.base_timestamp().value, horizon_.value), records);
+    added_ms = batch_view::wrapping_subtract(batch.base_timestamp().value, horizon_.value);
     store_be(changed_.data() + field::base_timestamp, horizon_.value);
     attributes = static_cast<std::uint16_t>(attributes | bits::delete_horizon);
   }
@@ -121,33 +139,27 @@ result<batch_fate> batch_filter::rewrite(const batch_view& batch, const survivor
     store_be(changed_.data() + field::max_timestamp, largest);
   }
   store_be(changed_.data() + field::record_count, left.count);
-  if (*batch.compressed_by() == protocol::codec::none) {
-    append(changed_, records);
-  } else if (auto packed = pack_.append({*batch.compressed_by(), {}}, records, changed_); !packed) {
-    return packed.error();
-  }
+  if (!left.records) changed_.reserve(batch.size_bytes() + batch.size_bytes() / 8);  // growing would hold it twice
+  if (auto written = write_records(batch, left, added_ms); !written) return written.error();
   seal(attributes);
   return batch_fate::changes;
 }
 
-// The same records with their timestamps relative to another base timestamp.
-bytes_view batch_filter::count_from(std::int64_t earlier_by_ms, bytes_view records) {
-  counted_anew_.clear();
-  plain_record record;
-  for (record_walk all(records); all.next(record);) {
-    const std::int64_t delta = batch_view::wrapping_add(record.timestamp_delta, earlier_by_ms);
-    const auto size = 1 + protocol::uvarint_size(protocol::zigzag(delta)) + record.rest.size();
-    const std::size_t before = counted_anew_.size();
-    const auto length = static_cast<std::int32_t>(size);
-    counted_anew_.resize(before + protocol::uvarint_size(protocol::zigzag(length)) + size);
-    protocol::writer out(mutable_bytes(counted_anew_).subspan(before));
-    out.varint(length);
-    out.fixed(record.attributes);
-    out.varlong(delta);
-    out.raw(record.rest);
-    JD_ASSERT(before + out.written() == counted_anew_.size(), before, out.written(), counted_anew_.size());
+// `added_ms` makes the timestamp deltas relative to another base timestamp.
+result<void> batch_filter::write_records(const batch_view& batch, const survivors& left, std::int64_t added_ms) {
+  protocol::record_writer out({*batch.compressed_by(), {}}, pack_, changed_);
+  if (!left.records) {
+    const auto copied = copy_kept_records(batch, kept_indexes_, added_ms, out);
+    return copied ? out.finish() : copied;
   }
-  return counted_anew_;
+  if (added_ms == 0) return out.finish(*left.records);
+  plain_record record;
+  for (record_walk all(*left.records); all.next(record);) {
+    const std::int64_t delta = batch_view::wrapping_add(record.timestamp_delta, added_ms);
+    out.start_record(record.attributes, delta, record.offset_delta, record.tail.size());
+    out.write(record.tail);
+  }
+  return out.finish();
 }
 
 void batch_filter::seal(std::uint16_t attributes) {

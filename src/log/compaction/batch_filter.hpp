@@ -52,11 +52,13 @@ class batch_filter {
  private:
   // The records that stay, and what the header says of them.
   struct survivors {
-    bytes_view records;
+    std::optional<bytes_view> records;  // nothing if they are streamed: kept_indexes_ selects them
     std::int32_t count = 0;
     std::int64_t largest_delta = INT64_MIN;  // of their timestamps
     bool has_tombstone = false;
     bool is_all = true;
+
+    void add(const plain_record& record) noexcept;
   };
 
   bool is_over(const batch_view& batch) const noexcept {
@@ -64,8 +66,9 @@ class batch_filter {
   }
   bool stays(const batch_view& batch, const plain_record& record, const key_hash& key) noexcept;
   result<survivors> sift(const batch_view& batch, bytes_view records);
+  result<survivors> sift_streamed(const batch_view& batch);
   result<batch_fate> rewrite(const batch_view& batch, const survivors& left, bool sets_horizon);
-  bytes_view count_from(std::int64_t earlier_by_ms, bytes_view records);
+  result<void> write_records(const batch_view& batch, const survivors& left, std::int64_t added_ms);
   void seal(std::uint16_t attributes);
 
   const offset_map& newest_;
@@ -77,7 +80,7 @@ class batch_filter {
   batch_unpacker unpacker_;
   protocol::compressor pack_;
   std::vector<std::byte> kept_;
-  std::vector<std::byte> counted_anew_;
+  std::vector<bool> kept_indexes_;
   std::vector<std::byte> changed_;
 };
 

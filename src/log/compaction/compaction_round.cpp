@@ -45,6 +45,7 @@ result<void> compaction_job::round::read_aborted(disk& d) {
 }
 
 void compaction_job::round::begin_rewriting() {
+  keys.end_reading();
   done.keys = keys.map().size();
   filter = std::make_unique<batch_filter>(keys.map(), keys.secret(), now, config->delete_retention_ms, removal_limit);
   judge = std::make_unique<retention_filter>(*filter, transactions, last_of_producers, keys.end());

@@ -1,6 +1,7 @@
 #include "newest_keys.hpp"
 
 #include "jackdaw/base/assert.hpp"
+#include "streamed_records.hpp"
 
 namespace jackdaw::log {
 
@@ -12,7 +13,7 @@ constexpr std::size_t keys_at_once = 32;
 }  // namespace
 
 newest_keys::newest_keys(offset from, offset to, const compaction_limits& limits)
-    : from_(from), to_(to), end_(from), limits_(limits), secret_{limits.secret[0], limits.secret[1]} {
+    : from_(from), end_(from), limits_(limits), secret_{limits.secret[0], limits.secret[1]} {
   JD_ASSERT(from < to, from.value(), to.value());
 }
 
@@ -31,9 +32,7 @@ result<void> newest_keys::open_next(disk& d, const std::string& directory, segme
 result<bool> newest_keys::run_slice(disk& d, const std::string& directory, std::vector<segment>& sources,
                                     const cleaned_transactions& transactions, std::uint64_t bytes_max,
                                     std::uint64_t& read_bytes) {
-  if (map_.memory_bytes() == 0) {
-    map_ = offset_map(from_, limits_.map_bytes, limits_.load_factor, static_cast<std::uint64_t>(to_ - from_));
-  }
+  if (map_.memory_bytes() == 0) map_ = offset_map(from_, limits_.map_bytes, limits_.load_factor);
   for (const std::uint64_t stop = read_bytes + bytes_max; read_bytes < stop;) {
     if (!reader_.is_open()) {
       while (next_ < sources.size() && sources[next_].end() <= from_) ++next_;
@@ -67,7 +66,8 @@ result<bool> newest_keys::run_slice(disk& d, const std::string& directory, std::
 result<bool> newest_keys::add_keys(const protocol::batch_view& batch) {
   const auto records = unpacker_.open(batch);
   if (!records) return records.error();
-  record_walk all(*records);
+  if (!*records) return add_streamed_keys(batch);
+  record_walk all(**records);
   plain_record record;
   for (std::int32_t left = batch.record_count(); left > 0;) {
     looked_up_.clear();
@@ -78,11 +78,24 @@ result<bool> newest_keys::add_keys(const protocol::batch_view& batch) {
       map_.prefetch(looked_up_.back().first);
     }
     for (const auto& [key, at] : looked_up_) {
-      if (at < from_) return damaged_batch(batch, "a record's offset is below the range being compacted");
-      if (!map_.put(key, at)) return false;
+      if (auto fits = add_key(batch, key, at); !fits || !*fits) return fits;
     }
   }
   return true;
+}
+
+result<bool> newest_keys::add_streamed_keys(const protocol::batch_view& batch) {
+  result<bool> fits = true;
+  const auto streamed = stream_records(batch, secret_, [&](const plain_record& record, const key_hash& key) {
+    if (record.has_key) fits = add_key(batch, key, batch.at_delta(record.offset_delta));
+    return fits && *fits;
+  });
+  return streamed ? fits : streamed;
+}
+
+result<bool> newest_keys::add_key(const protocol::batch_view& batch, const key_hash& key, offset at) {
+  if (at < from_) return damaged_batch(batch, "a record's offset is below the range being compacted");
+  return map_.put(key, at);
 }
 
 }  // namespace jackdaw::log

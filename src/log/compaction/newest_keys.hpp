@@ -25,6 +25,12 @@ class newest_keys {
   // owns this object.
   void release() noexcept { map_ = offset_map(); }
 
+  // Frees the buffers for reading, once the map is complete.
+  void end_reading() {
+    reader_.close();
+    unpacker_ = batch_unpacker();
+  }
+
   // The map is complete for offsets below this: whole segments, if the keys of one fit.
   offset end() const noexcept { return end_; }
   offset corrupt_at() const noexcept { return reader_.corrupt_at(); }
@@ -34,9 +40,10 @@ class newest_keys {
  private:
   result<void> open_next(disk& d, const std::string& directory, segment& s);
   result<bool> add_keys(const protocol::batch_view& batch);
+  result<bool> add_streamed_keys(const protocol::batch_view& batch);
+  result<bool> add_key(const protocol::batch_view& batch, const key_hash& key, offset at);
 
   offset from_;
-  offset to_;
   offset end_;
   compaction_limits limits_;
   key_hash secret_;

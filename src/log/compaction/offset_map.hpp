@@ -1,10 +1,8 @@
-// The last offset of each key, in memory whose size is chosen beforehand: 12.8 bytes for a key.
+// The last offset of each key, in a hash table that grows with the keys up to a limit: 16 bytes for each slot.
 //
-// A key is known by 64 bits of its hash, and by their place in the map, which the other 64 bits choose. With ten
-// million keys, less than one of a hundred billion maps takes two keys for the same.
+// A key is identified by 96 bits of its hash. With ten million keys, fewer than one in 10^15 maps confuses two keys.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -20,41 +18,49 @@ class offset_map {
   static constexpr std::int64_t reach = UINT32_MAX - 1;
 
   offset_map() noexcept = default;
-  // Takes at most `memory_bytes` (at least one bucket), and no more than `keys_expected` keys need. `load_factor`: the
-  // share of its places that may be filled, 0.05 to 0.95.
-  offset_map(offset first, std::uint64_t memory_bytes, double load_factor, std::uint64_t keys_expected);
+  // Takes at most `memory_bytes`, but has room for one key. `load_factor`: the share of its slots that may be filled,
+  // 0.05 to 0.95.
+  offset_map(offset first, std::uint64_t memory_bytes, double load_factor);
 
-  // Called some time before put or find: it loads the key's place into the processor's cache.
-  void prefetch(const key_hash& key) const noexcept { __builtin_prefetch(&buckets_[home_of(key)]); }
+  // Called some time before put or find: it loads the key's slot into the processor's cache.
+  void prefetch(const key_hash& key) const noexcept { __builtin_prefetch(&slot_at(home_of(key.high))); }
   // False if the key is new and there is no room, or `at` lies beyond the reach: nothing has changed then. Offsets of a
   // key rise.
-  bool put(const key_hash& key, offset at) noexcept;
+  bool put(const key_hash& key, offset at);
   std::optional<offset> find(const key_hash& key) const noexcept;
 
   std::uint64_t size() const noexcept { return size_; }
-  std::uint64_t size_max() const noexcept { return size_max_; }
-  std::uint64_t memory_bytes() const noexcept { return buckets_.size() * sizeof(bucket); }
+  std::uint64_t memory_bytes() const noexcept { return slots_ * sizeof(slot); }
 
  private:
-  static constexpr std::size_t places = 5;
-  // One line of the processor's cache. Places are filled from the first on; nothing is ever taken out.
-  struct alignas(64) bucket {
-    std::array<std::uint64_t, places> keys;
-    std::array<std::uint32_t, places> offsets;  // distance from the first offset, plus one; 0: free
-    std::uint32_t has_overflowed;               // keys without room here are in the next buckets
+  struct slot {
+    std::uint64_t high = 0;
+    std::uint32_t low = 0;
+    std::uint32_t distance = 0;  // from the first offset, plus one; 0: free
   };
-  static_assert(sizeof(bucket) == 64);
+  static_assert(sizeof(slot) == 16);
+  // The table is divided into pages, so that it can grow without holding the old and the new table at once.
+  using page = std::vector<slot>;
+  static constexpr std::size_t page_slots = 8192;
 
-  std::size_t home_of(const key_hash& key) const noexcept {
-    return static_cast<std::size_t>((static_cast<unsigned __int128>(key.high) * buckets_.size()) >> 64);
+  std::size_t home_of(std::uint64_t high) const noexcept {
+    return static_cast<std::size_t>((static_cast<unsigned __int128>(high) * slots_) >> 64);
   }
-  std::size_t next_to(std::size_t i) const noexcept { return i + 1 == buckets_.size() ? 0 : i + 1; }
-  const std::uint32_t* place_of(const key_hash& key) const noexcept;
+  std::size_t next_to(std::size_t i) const noexcept { return i + 1 == slots_ ? 0 : i + 1; }
+  const slot& slot_at(std::size_t i) const noexcept { return pages_[i / page_slots][i % page_slots]; }
+  slot& allocated_slot(std::size_t i);
+  // The key's slot, or the free one that it would get.
+  std::size_t index_of(const key_hash& key) const noexcept;
+  void resize();
 
   offset first_;
-  std::vector<bucket> buckets_;
+  double load_factor_ = 0;
+  std::uint64_t slots_max_ = 0;
+  unsigned doublings_left_ = 0;
+  std::vector<page> pages_;
+  std::uint64_t slots_ = 0;
   std::uint64_t size_ = 0;
-  std::uint64_t size_max_ = 0;
+  std::uint64_t size_max_ = 0;  // at the current number of slots
 };
 
 }  // namespace jackdaw::log

@@ -8,9 +8,7 @@ namespace jackdaw::log {
 
 namespace {
 
-// More than any client's batch may take (append_validation.cpp).
-constexpr std::size_t unpacked_batch_bytes_max = 256 * 1024 * 1024;
-constexpr std::size_t unpacked_bytes_kept = 4 * 1024 * 1024;
+constexpr std::size_t unpacked_at_once_bytes = std::size_t{2} << 20;
 
 }  // namespace
 
@@ -29,9 +27,9 @@ bool record_walk::next(plain_record& out) noexcept {
   out.attributes = static_cast<std::int8_t>(*at++);
   if (!plain::take_varint(at, end, raw)) return false;
   out.timestamp_delta = plain::zigzag_decoded(raw);
-  out.rest = view(at, end);
   if (!plain::take_varint(at, end, raw)) return false;
   out.offset_delta = static_cast<std::int32_t>(plain::zigzag_decoded(raw));
+  out.tail = view(at, end);
   std::int64_t field = 0;
   if (!plain::skip_nullable(at, end, field)) return false;
   out.has_key = field >= 0;
@@ -43,16 +41,18 @@ bool record_walk::next(plain_record& out) noexcept {
   return true;
 }
 
-result<bytes_view> batch_unpacker::open(const protocol::batch_view& batch) {
+result<std::optional<bytes_view>> batch_unpacker::open(const protocol::batch_view& batch) {
   const auto codec = batch.compressed_by();
-  if (codec == protocol::codec::none || batch.record_count() == 0) return batch.payload();
+  if (batch.payload().size() > unpacked_at_once_bytes) return std::optional<bytes_view>();
+  if (codec == protocol::codec::none || batch.record_count() == 0) return std::optional(batch.payload());
   if (!codec) return damaged_batch(batch, "unknown codec " + std::to_string(batch.codec_id()));
-  if (plain_.capacity() > unpacked_bytes_kept) plain_ = {};
   plain_.clear();
-  auto done = protocol::decompress(unpack_, *codec, batch.payload(), unpacked_batch_bytes_max, plain_);
+  plain_.reserve(2 * unpacked_at_once_bytes);  // costs only the pages that are used, and growing would copy them
+  auto done = protocol::decompress(unpack_, *codec, batch.payload(), unpacked_at_once_bytes, plain_);
   unpack_.close();
-  if (!done) return damaged_batch(batch, done.error().detail);
-  return bytes_view(plain_);
+  if (done) return std::optional(bytes_view(plain_));
+  if (done.error().code == errc::too_large) return std::optional<bytes_view>();
+  return damaged_batch(batch, done.error().detail);
 }
 
 error damaged_batch(const protocol::batch_view& batch, const std::string& what) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "jackdaw/base/bytes.hpp"
@@ -11,9 +12,12 @@
 
 namespace jackdaw::log {
 
+// More than any client's batch may take (append_validation.cpp).
+inline constexpr std::size_t unpacked_batch_bytes_max = std::size_t{256} << 20;
+
 struct plain_record {
   bytes_view bytes;  // all of it, its length included
-  bytes_view rest;   // what follows the timestamp
+  bytes_view tail;   // the encoded key, value and headers
   std::int8_t attributes = 0;
   std::int64_t timestamp_delta = 0;
   std::int32_t offset_delta = 0;
@@ -37,11 +41,12 @@ class record_walk {
 // Unpacks batches. Use one for many batches: it owns tables and a buffer.
 class batch_unpacker {
  public:
-  // The batch's own bytes, or this object's, until the next call. errc::corrupt, errc::too_large.
-  result<bytes_view> open(const protocol::batch_view& batch);
+  // The batch's own bytes, or this object's, until the next call. Nothing if the records are so large that
+  // they must be streamed (streamed_records.hpp). errc::corrupt.
+  result<std::optional<bytes_view>> open(const protocol::batch_view& batch);
 
  private:
-  protocol::decompressor unpack_;
+  protocol::decompressor unpack_{unpacked_batch_bytes_max};
   std::vector<std::byte> plain_;
 };
 

@@ -62,7 +62,7 @@ result<void> segment_rewrite::take_batch(disk& d, const batch_view& batch, batch
   if (fate == batch_fate::stays) return {};
   if (auto begun = begin_writing(d); !begun) return begun;
   stayed_to_ = reader_.position();
-  if (fate == batch_fate::changes) waiting_.assign(changed.begin(), changed.end());
+  if (fate == batch_fate::changes) waiting_ = changed;
   return stayed_.open(d, directory_, sources_[next_]);
 }
 
@@ -76,8 +76,7 @@ result<void> segment_rewrite::copy_what_stayed(disk& d, std::uint64_t& read_byte
   }
   stayed_.close();
   if (waiting_.empty()) return {};
-  const std::vector<std::byte> changed = std::exchange(waiting_, {});
-  return writer_->add(d, batch_view(changed));
+  return writer_->add(d, batch_view(std::exchange(waiting_, {})));
 }
 
 result<void> segment_rewrite::finish_segment(disk& d, retention_filter& judge, compaction_job::totals& totals) {

@@ -45,7 +45,7 @@ class segment_rewrite {
   // The batches before the first changed one weren't written yet: they are copied, while the changed one waits.
   segment_reader stayed_;
   std::uint64_t stayed_to_ = 0;
-  std::vector<std::byte> waiting_;
+  bytes_view waiting_;  // in the filter, which gets no other batch meanwhile
 };
 
 }  // namespace jackdaw::log

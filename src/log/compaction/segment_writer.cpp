@@ -26,17 +26,19 @@ result<void> segment_writer::add(disk& d, const protocol::batch_view& batch) {
   out_.note_batch(
       {batch.base_offset(), batch.last_offset(), static_cast<std::uint32_t>(batch.size_bytes()), batch.max_timestamp()},
       index_interval_bytes_);
+  if (unwritten_.size() + batch.size_bytes() >= bytes_at_once) return flush(d, batch.bytes());
   unwritten_.insert(unwritten_.end(), batch.bytes().begin(), batch.bytes().end());
-  return unwritten_.size() < bytes_at_once ? result<void>{} : flush(d);
+  return {};
 }
 
-result<void> segment_writer::flush(disk& d) {
-  JD_ASSERT(out_.size_bytes() >= unwritten_.size(), out_.size_bytes(), unwritten_.size());
-  const bytes_view parts[] = {unwritten_};
+// Writes `last` after the buffered bytes. It can be a large batch, which must not be copied.
+result<void> segment_writer::flush(disk& d, bytes_view last) {
+  const std::uint64_t size = unwritten_.size() + last.size();
+  JD_ASSERT(out_.size_bytes() >= size, out_.size_bytes(), size);
+  const bytes_view parts[] = {unwritten_, last};
   auto& log = *out_.open_log_file();
-  if (auto written = log.write_at(parts, out_.size_bytes() - unwritten_.size()); !written) return written;
-  unsynced_bytes_ += unwritten_.size();
-  if (unwritten_.capacity() > 4 * bytes_at_once) unwritten_ = {};
+  if (auto written = log.write_at(parts, out_.size_bytes() - size); !written) return written;
+  unsynced_bytes_ += size;
   unwritten_.clear();
   if (out_.wants_index_write()) {
     if (auto written = out_.write_index(d, directory_); !written) return written;
@@ -48,7 +50,7 @@ result<void> segment_writer::flush(disk& d) {
 
 result<void> segment_writer::finish_segment(disk& d, offset end, std::vector<aborted_transaction> aborted,
                                             bool has_txn_index) {
-  if (auto flushed = flush(d); !flushed) return flushed;
+  if (auto flushed = flush(d, {}); !flushed) return flushed;
   if (auto finished = out_.finish_index(d, directory_); !finished) return finished;
   if (has_txn_index) {
     if (auto written = txn_index(d, directory_, out_.base(), cleaned_suffix).write(aborted); !written) return written;

@@ -25,7 +25,7 @@ class segment_writer {
   std::uint64_t size_bytes() const noexcept { return out_.size_bytes(); }
 
  private:
-  result<void> flush(disk& d);
+  result<void> flush(disk& d, bytes_view last);
 
   std::string directory_;
   std::uint32_t index_interval_bytes_;

@@ -75,7 +75,7 @@ class changing_log : compacted_log {
     log_survey survey(*log_, log_->log_end_offset(), now());
     if (!survey.run(disk_) || !survey.range().is_due(config_, now()) || has_unplaced_segment(*log_)) return;
     compaction_limits limits;
-    limits.map_bytes = 64 * (1 + random_.below(4));
+    limits.map_bytes = 80 * (1 + random_.below(4));
     limits.secret[0] = random_.next();
     job_ = std::make_unique<compaction_job>(compaction_job::prepare(*log_, survey.range(), limits, now()));
     committed_ = std::max(committed_, end());

@@ -140,7 +140,7 @@ TEST_F(compaction_test, keys_that_do_not_fit_into_memory_take_several_cleanings)
     for (int i = 0; i < keys; ++i) write({{"k" + std::to_string(i), std::to_string(round)}});
     roll();
   }
-  limits.map_bytes = 5 * 64;  // 22 keys
+  limits.map_bytes = 25 * 16;  // 22 keys
   compact();
   EXPECT_EQ(cleaned_to(*log), offset{22}) << "a part of a segment, since not all of its keys fit";
   std::int64_t cleaned = 0;
