@@ -169,6 +169,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.login_policies = std::move(policies);
   o.login_secret = random_secret() + random_secret();  // see security::derive_session_key
   o.open_files_max = open_files_max() - descriptors_for_connections();
+  o.task_memory_bytes = task_memory_bytes(memory_limit_bytes());
   o.loggers = std::move(loggers);
   o.remote_store = std::move(remote_store);
   o.link_schemas = schema_copies;
@@ -267,9 +268,9 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
   if (!chosen) return chosen.error();
   const std::size_t shards = *chosen;
-  fit_memory_budgets(config, shards);
+  fit_memory_budgets(config, shards, memory_limit_bytes());
   tell_of_socket_buffers(config);
-  tune_allocator(std::min<std::size_t>(shards, 2 * usable_cores()) + 1);
+  tune_allocator(std::min<std::size_t>(shards, 2 * usable_cores()) + 1, 2 * task_memory_bytes(memory_limit_bytes()));
   const char* const java_options = std::getenv("KAFKA_OPTS");
   auto secured = open_secure_listeners(config, java_options == nullptr ? "" : java_options);
   if (!secured) return secured.error();

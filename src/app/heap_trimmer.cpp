@@ -67,12 +67,12 @@ void trim_heap() {
 
 }  // namespace
 
-void tune_allocator(std::size_t threads) {
+void tune_allocator(std::size_t threads, std::size_t spare_bytes) {
   // Mapping a 1 MiB request anew each time costs 250 page faults, more than receiving it.
   // The threshold also covers a follower's 10 MiB fetch responses.
   ::mallopt(M_MMAP_THRESHOLD, 12 * mebibyte);
   // Under load, each arena keeps space for a few such requests.
-  trimmer.trim_threshold = std::clamp(128 * mebibyte / static_cast<int>(threads), 4 * mebibyte, 32 * mebibyte);
+  trimmer.trim_threshold = std::clamp(static_cast<int>(spare_bytes / threads), 4 * mebibyte, 32 * mebibyte);
   keep_spare_memory();
   ::mallopt(M_ARENA_MAX, static_cast<int>(threads));
   large_allocation_observer = on_large_allocation;

@@ -11,6 +11,7 @@
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/log.hpp"
 #include "process.hpp"
@@ -73,21 +74,21 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
   return shards;
 }
 
-void fit_memory_budgets(broker_config& config, std::size_t shards) {
+void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional<std::uint64_t> limit_bytes) {
   constexpr std::int64_t mib = 1024 * 1024;
   const bool is_set_per_shard = config.settings.contains("jackdaw.memory.shard.bytes");
   if (is_set_per_shard && !config.settings.contains("jackdaw.memory.requests.bytes")) {
     const auto count = static_cast<std::int64_t>(shards);
     config.memory_requests_bytes = std::min(config.memory_shard_bytes, INT64_MAX / count) * count;
   }
-  const auto limit = memory_limit_bytes();
-  if (!limit) return;
-  const auto all = static_cast<std::int64_t>(*limit);
+  if (!limit_bytes) return;
+  const auto all = static_cast<std::int64_t>(*limit_bytes);
   std::vector<std::string> lowered;
   const auto fit = [&](std::string_view key, std::int64_t& budget, std::int64_t share) {
-    if (config.settings.contains(key) || budget <= share) return;
+    if (config.settings.contains(key) || budget <= share) return false;
     budget = share;
     lowered.push_back(fmt::format("{}={}", key, share));
+    return true;
   };
   // The budget of groups stays: their stored state may be above a lower one, and no consumer could join a group.
   const auto of_requests = std::max(all / 4, 16 * mib);
@@ -98,8 +99,17 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
   fit("jackdaw.memory.replica.fetch.bytes", config.memory_replica_fetch_bytes, std::max(all / 8, 16 * mib));
   if (!config.console_listeners.empty())
     fit("jackdaw.memory.console.bytes", config.memory_console_bytes, std::max(all / 4, 32 * mib));
+  // Each change of a dynamic setting computes this one again from the layers, so the static layer must have it.
+  const std::string key_map = "log.cleaner.dedupe.buffer.size";
+  if (fit(key_map, config.dynamic.cleaner.dedupe_buffer_bytes, std::max(all / 8, 8 * mib)))
+    config.settings.emplace(key_map, std::to_string(config.dynamic.cleaner.dedupe_buffer_bytes));
   if (!lowered.empty())
     net::server_log().info("Memory defaults reduced to fit a limit of {} MiB: {}", all / mib, fmt::join(lowered, ", "));
+}
+
+std::size_t task_memory_bytes(std::optional<std::uint64_t> limit_bytes) {
+  constexpr std::size_t usual = broker::task_memory_bytes_default;
+  return std::clamp<std::uint64_t>(limit_bytes.value_or(UINT64_MAX) / 16, usual / 8, usual);
 }
 
 int socket_buffer_bytes(std::int32_t configured) { return configured == example_buffer_bytes ? -1 : configured; }

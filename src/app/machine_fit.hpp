@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
@@ -14,7 +15,9 @@ namespace jackdaw::app {
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads);
 
 // Lowers the memory budgets that aren't set, if they are too large for the memory that the process may use.
-void fit_memory_budgets(broker_config& config, std::size_t shards);
+void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional<std::uint64_t> limit_bytes);
+// The value of server_info::task_memory_bytes.
+std::size_t task_memory_bytes(std::optional<std::uint64_t> limit_bytes);
 
 // The size to give a socket's buffer; -1 leaves it to the system.
 int socket_buffer_bytes(std::int32_t configured);

@@ -22,6 +22,8 @@ struct verified_chunks {
     while (!into.empty()) {
       const auto& part = *std::prev(std::ranges::upper_bound(chunks, position, {}, &chunk::position));
       if (&part != loaded) {
+        loaded = nullptr;
+        content = std::vector<std::byte>();  // one chunk at a time
         auto bytes = get_bytes(store, key, skipped_bytes + part.position, part.size_bytes);
         if (!bytes) return bytes.error();
         if (crc32c(*bytes) != part.crc) return corrupt_object(key, "CRC mismatch");

@@ -14,7 +14,10 @@ result<void> put_bytes(object_store& store, const std::string& key, bytes_view c
 
 result<std::vector<std::byte>> get_bytes(object_store& store, const std::string& key, std::uint64_t position,
                                          std::uint64_t size_bytes) {
+  // Growing would double the memory of a chunk. A larger size may be corrupt, so it is not reserved.
+  constexpr std::uint64_t reserved_bytes_max = std::uint64_t{8} << 20;
   std::vector<std::byte> content;
+  content.reserve(std::min(size_bytes, reserved_bytes_max));
   const auto done = store.get(key, position, size_bytes, [&content](bytes_view part) -> result<void> {
     content.insert(content.end(), part.begin(), part.end());
     return {};

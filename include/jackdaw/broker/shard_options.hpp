@@ -42,6 +42,8 @@ struct shown_certificate {
   timestamp_ms until;  // it is good until then
 };
 
+inline constexpr std::size_t task_memory_bytes_default = 64 << 20;
+
 // Immutable once the shards run; shared by all of them.
 struct server_info {
   broker_config config;
@@ -71,6 +73,8 @@ struct server_info {
   std::shared_ptr<schema_mirror> link_schemas;      // null if links cannot copy schemas
   std::shared_ptr<const import_mode> kafka_import;  // null except in import mode
   std::shared_ptr<audit::sink> audit;               // null if the audit log is disabled
+  // The memory of each cache or background job that has no setting for it. Lower in a small container.
+  std::size_t task_memory_bytes = task_memory_bytes_default;
 };
 
 // What client quotas are measured over, and changes to topics: quota.window.*, controller.quota.window.*.

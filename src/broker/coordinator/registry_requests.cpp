@@ -99,6 +99,7 @@ void registry_requests::begin() {
   if (!interface_) {
     registry::interface_options how;
     how.cluster_id = state_.committed()->cluster_id();
+    how.parsed_bytes_max = shard_.server().task_memory_bytes;
     interface_ = std::make_shared<registry::rest_interface>(std::move(how));
   }
   // The worker has the calls to itself until it is done.

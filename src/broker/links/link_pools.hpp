@@ -21,7 +21,8 @@ struct link_limits {
   shared_budget backlog_bytes;
   shared_budget fetch_connections;
 
-  void apply(const link::settings& settings, time_point now);
+  // `task_memory_bytes` is that of server_info.
+  void apply(const link::settings& settings, std::size_t task_memory_bytes, time_point now);
 };
 
 class link_pools final : public feature_pools {

@@ -32,7 +32,7 @@ bool overlaps(const std::map<std::int16_t, version_range>& versions, protocol::a
 source_client::source_client(shard_context& shard, link::settings settings, std::string cluster_id,
                              std::shared_ptr<link_limits> limits)
     : shard_(shard), settings_(std::move(settings)), cluster_id_(std::move(cluster_id)), limits_(std::move(limits)) {
-  limits_->apply(settings_, shard.now.steady);
+  limits_->apply(settings_, shard.server().task_memory_bytes, shard.now.steady);
 }
 
 result<std::int16_t> source_client::channel::version_of(protocol::api_key key, version_range wanted) const {

@@ -33,6 +33,8 @@ node_pools::node_pools(const server_info& server, post_function post)
   const auto movers = server.config.num_replica_alter_log_dirs_threads;
   moves.set_limit(movers ? static_cast<std::size_t>(std::max(*movers, 1))
                          : std::max(syncs.size(), default_disk_jobs(server)));
+  gap_repairs.set_limit(
+      std::max<std::size_t>(gap_repairs.limit() * server.task_memory_bytes / task_memory_bytes_default, 1));
   log_creations.set_limit(std::max(log_creations.limit(), default_disk_jobs(server)));
   log_openings.set_limit(log_opening_limit(server, {.static_broker = &server.config.settings}));
   // A log in use has a segment and two indexes open, which leaves a quarter of the descriptors for other files.

@@ -9,6 +9,8 @@
 #include "jackdaw/tier/location.hpp"
 #include "jackdaw/tier/upload_plan.hpp"
 #include "store_jobs.hpp"
+#include "store_slots.hpp"
+#include "tiering_pools.hpp"
 #include "upload_slots.hpp"
 
 namespace jackdaw::broker {
@@ -60,6 +62,7 @@ task<result<void>> copy_archived_segment(const archive_copier* copier) {
   upload_demand demand;
   demand.size_bytes = source.size_bytes;
   const std::atomic<bool> is_cancelled = false;
+  const auto memory = co_await acquire_store_slot(copier->shard, &tiering_pools_of(copier->shard).archive_copies);
   auto slot = co_await acquire_upload_slot(copier->shard, demand, &is_cancelled);
   copy.pace = slot.pacer();
   metadata::append_range append;

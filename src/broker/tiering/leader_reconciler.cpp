@@ -328,8 +328,7 @@ task<result<void>> leader_reconciler::commit_uploads(metadata::remote_update upd
 
 namespace {
 
-// Leaves slots for replicas that only need their state. Each other slot holds one chunk in memory.
-constexpr std::size_t tail_slot_headroom = 8;
+constexpr std::size_t tail_slot_headroom = tiering_pools::restore_headroom;
 constexpr duration tail_progress_interval = std::chrono::seconds(30);
 constexpr duration tail_flush_poll_interval = std::chrono::milliseconds(5);
 

@@ -17,9 +17,12 @@ class remote_downloads;
 class remote_cache {
  public:
   explicit remote_cache(const server_info& server)
-      : objects(tier::read_cache({.disk_bytes = static_cast<std::uint64_t>(server.config.remote.cache_bytes),
-                                  .files = std::clamp<std::size_t>(server.open_files_max / 16, 4, 16384),
-                                  .directories = server.storage->directory_count()})),
+      : objects(tier::read_cache(
+            {.disk_bytes = static_cast<std::uint64_t>(server.config.remote.cache_bytes),
+             .files = std::clamp<std::size_t>(server.open_files_max / 16, 4, 16384),
+             .directories = server.storage->directory_count(),
+             .memory_bytes = std::max<std::size_t>(server.task_memory_bytes, 4 * tier::chunk_target_bytes),
+             .index_bytes = server.task_memory_bytes / 4})),
         shards(server.shard_count) {}
 
   // A data directory is filling up: evicts the chunks that are cached there, and caches no more there for a while.

@@ -6,6 +6,9 @@ namespace jackdaw::broker {
 
 tiering_pools::tiering_pools(const server_info& server, node_pools& node)
     : backup_pins(node.logs_with_files.limit() / 4) {
+  const std::size_t chunks = server.task_memory_bytes / tier::chunk_target_bytes;
+  remote_restarts.set_limit(restore_headroom + chunks);
+  archive_copies.set_limit(chunks);
   if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
 }
 
@@ -18,7 +21,7 @@ void tiering_pools::set_limits(const dynamic_config& settings, time_point now) {
 
 void tiering_pools::revoke_grants() {
   for (auto* pool : {&remote_priority_uploads, &remote_uploads, &remote_indexes, &remote_restarts, &remote_cleanups,
-                     &remote_deletions, &remote_log_openings, &remote_verifications})
+                     &remote_deletions, &remote_log_openings, &remote_verifications, &archive_copies})
     pool->revoke_grants();
 }
 

@@ -40,7 +40,10 @@ struct tiering_pools final : feature_pools {
 
   std::atomic<marker_state> remote_marker{marker_state::unknown};
   guarded<broker::bad_objects> bad_objects;
-  shared_budget remote_restarts{24};  // downloads of replica state
+  // Downloads of replica state. A restore holds a chunk in memory for each slot, and leaves some slots to the others.
+  static constexpr std::size_t restore_headroom = 8;
+  shared_budget remote_restarts;
+  shared_budget archive_copies;  // each holds a chunk in memory
   std::atomic<owner_state> remote_owner{owner_state::unverified};
   guarded<root_status> remote_root;
   shared_budget backup_pins;  // segments that are held open until their upload; they also count as logs with files

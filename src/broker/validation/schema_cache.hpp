@@ -14,6 +14,8 @@ namespace jackdaw::broker {
 // Thread-safe.
 class schema_cache final : public feature_pools {
  public:
+  explicit schema_cache(std::size_t bytes_max) noexcept : bytes_max_(bytes_max) {}
+
   // Null while the cache is empty. Holding a snapshot keeps evicted schemas in memory.
   std::shared_ptr<const read_schemas> snapshot() const { return state_.lock()->schemas; }
 
@@ -24,7 +26,7 @@ class schema_cache final : public feature_pools {
     for (const auto& [id, schema] : added) bytes += schema->bytes;
     state old;  // freed after the lock is released
     const auto s = state_.lock();
-    if (s->schemas != nullptr && s->bytes + bytes <= bytes_max) {
+    if (s->schemas != nullptr && s->bytes + bytes <= bytes_max_) {
       added.insert(s->schemas->begin(), s->schemas->end());
       bytes += s->bytes;
     }
@@ -32,12 +34,11 @@ class schema_cache final : public feature_pools {
   }
 
  private:
-  static constexpr std::size_t bytes_max = 64 << 20;
-
   struct state {
     std::shared_ptr<const read_schemas> schemas;
     std::size_t bytes = 0;
   };
+  std::size_t bytes_max_;
   guarded<state> state_;
 };
 

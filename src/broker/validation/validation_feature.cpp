@@ -135,7 +135,8 @@ class schema_lookups final : public schema_sources {
 
 constinit const feature_definition validation_feature::definition{
     .attach = [](shard_state& shard) { shard.features.add<validation_feature>(shard); },
-    .add_pools = [](const server_info&, node_pools& pools) { pools.features.add<schema_cache>(); }};
+    .add_pools = [](const server_info& server,
+                    node_pools& pools) { pools.features.add<schema_cache>(server.task_memory_bytes); }};
 
 validation_feature::validation_feature(shard_state& shard)
     : checks_(shard, shard.partitions.configs(), std::make_unique<schema_lookups>(shard)) {

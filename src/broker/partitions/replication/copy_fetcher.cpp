@@ -187,7 +187,9 @@ task<fetched_copy> copy_fetcher::fetch_from(const log_lease* lease, log::corrupt
                                             std::vector<broker_id> sources, bool is_exhaustive) {
   const std::int64_t stride = is_exhaustive ? 1 : 1 + (range.offsets.end - range.offsets.first) / sampled_offsets;
   fetched_copy out{log::range_copy(range, log::history_of((*lease)->log()))};
-  while (!out.copy.is_done() && !sources.empty() && lease->is_uncut() && out.copy.size_bytes() < repair_bytes_max) {
+  // Missing segments can be restored in parts of any size. Corrupt bytes may need a complete copy to be safe.
+  const std::size_t bytes_max = range.size_bytes == 0 ? shard_.server().task_memory_bytes : repair_bytes_max;
+  while (!out.copy.is_done() && !sources.empty() && lease->is_uncut() && out.copy.size_bytes() < bytes_max) {
     co_await advance(lease, &sources, stride, &out);
     if (!is_exhaustive && !out.copy.is_safe() && out.copy.size_bytes() > range.size_bytes) break;
   }
