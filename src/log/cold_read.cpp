@@ -1,5 +1,10 @@
 // Reads that wait for the disk (read.hpp).
+#include <algorithm>
+
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/empty_batches.hpp"
+#include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/read.hpp"
 #include "segment_view.hpp"
@@ -27,20 +32,56 @@ bool is_overlapped(const segment_view& s, boundary at) {
   return step && *step == scan_step::found && headers.header().base_offset() < at.next;
 }
 
+// Whether the current batch, which ends above `from`, has a record at or above it.
+result<bool> has_record_from(batch_stream& batches, offset from) {
+  if (batches.batch().record_count() == 0) return false;
+  if (from <= batches.batch().base_offset() || !is_sparse(batches.batch())) return true;
+  if (auto loaded = batches.load(); !loaded) return loaded.error();
+  return from < end_of_records(batches.batch());
+}
+
+// Finds the slice_content of a slice from its verified batches.
+class content_finder {
+ public:
+  explicit content_finder(bool separates) noexcept : separates_(separates) {}
+
+  // False if the slice must end before this batch.
+  bool add(bool has_record, offset next) noexcept {
+    const auto own = has_record ? slice_content::records : slice_content::no_records;
+    if (content_.value_or(own) != own && separates_) return false;
+    content_ = content_.value_or(own) == own ? own : slice_content::mixed;
+    end_ = next;
+    return true;
+  }
+
+  void apply(read_slice& slice) const noexcept {
+    slice.content = content_ && !slice.empty() ? *content_ : slice_content::records;
+    if (slice.content != slice_content::no_records) return;
+    if (!separates_) slice.content = slice_content::mixed;
+    // Not the segment's end: the next read must find out whether its last batches are lost.
+    if (separates_) slice.end = std::min(slice.end, end_);
+  }
+
+ private:
+  bool separates_;
+  std::optional<slice_content> content_;
+  offset end_;  // of the last batch
+};
+
 // Reads the slice once, so that it is in the page cache, and ends it before the first corrupt batch. `from` is the
 // requested offset. No checksum covers a base offset: a raised one shows as a gap that is followed by an overlap.
-result<void> check(const segment_view& s, read_slice& slice, offset from) {
+result<void> check(const segment_view& s, read_slice& slice, offset from, content_finder& content) {
   slice.file->prefetch(slice.position, slice.size_bytes);
   batch_stream batches(*slice.file, slice.position, slice.position + slice.size_bytes);
   std::optional<boundary> gap;  // before the previous batch
   for (boundary at{slice.position, from};;) {
-    const auto step = batches.next();
+    const auto step = batches.skim();
     if (!step) return step.error();
     if (*step == scan_step::end) {
       if (gap && is_overlapped(s, at)) end_slice_at(slice, *gap, true);
       return {};
     }
-    if (*step != scan_step::found || !protocol::validate(batches.batch())) {
+    if (*step != scan_step::found || !batches.validate()) {
       const auto is_legacy = is_legacy_message(*slice.file, at.position);  // then the next read fails in find_batch()
       if (!is_legacy) return is_legacy.error();
       end_slice_at(slice, at, !*is_legacy);
@@ -52,6 +93,12 @@ result<void> check(const segment_view& s, read_slice& slice, offset from) {
       end_slice_at(slice, overlaps ? gap.value_or(at) : at, true);
       return {};
     }
+    const auto has_record = has_record_from(batches, from);
+    if (!has_record) return has_record.error();
+    if (!content.add(*has_record, batch.next_offset())) {
+      end_slice_at(slice, at, false);
+      return {};
+    }
     gap = batch.base_offset() > at.next ? std::optional(at) : std::nullopt;
     at = {batches.next_position(), batch.next_offset()};
   }
@@ -60,13 +107,14 @@ result<void> check(const segment_view& s, read_slice& slice, offset from) {
 }  // namespace
 
 cold_read::cold_read(std::vector<std::unique_ptr<segment_view>> segments, offset from, std::uint32_t max_bytes,
-                     offset upper_bound, bool min_one_batch, std::uint32_t truncations)
+                     offset upper_bound, bool min_one_batch, const partition_log& log)
     : segments_(std::move(segments)),
       from_(from),
       max_bytes_(max_bytes),
       upper_bound_(upper_bound),
       min_one_batch_(min_one_batch),
-      truncations_(truncations) {
+      truncations_(log.truncations()),
+      compactions_(compactions(log)) {
   JD_ASSERT(!segments_.empty(), from.value(), upper_bound.value());
 }
 cold_read::cold_read(cold_read&&) noexcept = default;
@@ -79,12 +127,16 @@ result<read_slice> cold_read::run() {
     auto found = make_slice(*segment, from_, max_bytes_, upper_bound_, min_one_batch_, wait_mode::may_wait);
     if (!found) return found.error();
     slice = std::move(found->slice);
-    if (auto checked = slice.empty() ? result<void>() : check(*segment, slice, std::max(from_, segment->base));
-        !checked)
-      return checked.error();
+    if (!slice.empty()) {
+      content_finder content(separates_empty_batches_);
+      if (auto checked = check(*segment, slice, std::max(from_, segment->base), content); !checked)
+        return checked.error();
+      content.apply(slice);
+    }
     if (!found->past_end || upper_bound_ <= segment->end) break;
   }
   slice.truncations = truncations_;
+  slice.compactions = compactions_;
   return slice;
 }
 

@@ -3,6 +3,7 @@
 
 #include "append_validation.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "log_state.hpp"
 #include "log_upkeep.hpp"
 #include "marker.hpp"
@@ -204,6 +205,11 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
     note_epoch(batch.leader_epoch(), batch.base_offset());
     if (batch.has_producer_id()) note_producer(batch, options.now, scratch.reader);
     log_end_ = batch.next_offset();
+    if (is_sparse(batch)) {
+      // Neither shortcut looks at a batch's header, which a consumer's read of this one needs.
+      state_->trusted.forget_before(log_end_);
+      state_->tail.restart(log_end_ - s.base());
+    }
   });
   state_->tail.newest.release();
   if (!keeps_offsets(options.origin)) state_->tail.newest.appended(bytes, size_before);

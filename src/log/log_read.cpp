@@ -75,7 +75,7 @@ result<read_outcome> partition_log::read_segments(std::size_t index, offset from
     if (found->would_block) {
       auto views = owned_views(index);
       if (!views) return views.error();
-      out.cold.emplace(std::move(*views), from, max_bytes, upper_bound, min_one_batch, truncations_);
+      out.cold.emplace(std::move(*views), from, max_bytes, upper_bound, min_one_batch, *this);
       return out;
     }
     if (found->past_end && upper_bound > v->end) continue;
@@ -98,7 +98,7 @@ result<read_outcome> partition_log::read_checked(offset from, std::uint32_t max_
   auto views = owned_views(index);
   if (!views) return views.error();
   read_outcome out;
-  out.cold.emplace(std::move(*views), from, max_bytes, upper_bound, min_one_batch, truncations_);
+  out.cold.emplace(std::move(*views), from, max_bytes, upper_bound, min_one_batch, *this);
   return out;
 }
 

@@ -50,11 +50,15 @@ class batch_copy final : public file {
 
 }  // namespace
 
+std::shared_ptr<file> copy_to_memory(bytes_view batch, std::uint64_t position) {
+  return std::make_shared<batch_copy>(batch, position);
+}
+
 void newest_batch::appended(bytes_view batch, std::uint64_t position) {
   copy_.reset();
   is_unreplicated_ = true;
   if (std::exchange(was_fetched_, false) && batch.size() <= batch_copy_bytes_max && batch_copies < batch_copies_max)
-    copy_ = std::make_shared<batch_copy>(batch, position);
+    copy_ = copy_to_memory(batch, position);
 }
 
 std::shared_ptr<file> newest_batch::source(std::shared_ptr<file> segment) noexcept {

@@ -8,6 +8,9 @@
 
 namespace jackdaw::log {
 
+// A read-only file that has these bytes at `position`.
+std::shared_ptr<file> copy_to_memory(bytes_view batch, std::uint64_t position);
+
 class newest_batch {
  public:
   // Copies only a small batch, and only if its predecessor was read before its release. A log without

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 
 namespace jackdaw::log {
@@ -235,7 +236,7 @@ result<std::optional<batch_place>> find_batch_or_end(const segment_view& s, offs
     const bool skips_indexed = entry.position != 0 && next <= indexed && indexed < base;
     if (base < next || skips_indexed) return corrupt_at(s, headers.position());
     if (headers.header().last_offset() >= target)
-      return std::optional<batch_place>{{headers.position(), headers.size_bytes(), base}};
+      return std::optional<batch_place>{{headers.position(), headers.size_bytes(), base, is_sparse(headers.header())}};
   }
 }
 
@@ -299,6 +300,7 @@ result<slice_search> make_slice(const segment_view& s, offset from, std::uint32_
   JD_ASSERT(end - start <= max_bytes || min_one_batch, start, end, max_bytes);
   found.slice.file = s.log_file;
   found.slice.position = start;
+  if ((*first)->is_sparse && (*first)->base < from) found.slice.content = slice_content::mixed;
   found.slice.size_bytes = static_cast<std::uint32_t>(end - start);
   if (wait == wait_mode::no_wait && !slice_is_cached(s, found.slice)) return blocked();
   return found;

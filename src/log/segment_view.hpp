@@ -41,6 +41,7 @@ struct batch_place {
   std::uint64_t position = 0;
   std::uint32_t size_bytes = 0;
   offset base;
+  bool is_sparse = false;
 };
 
 // All of these return nothing if the answer isn't in memory (wait_mode::no_wait only).

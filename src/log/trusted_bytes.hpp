@@ -3,6 +3,8 @@
 // Trust expires, because the kernel can evict a page and read it back for another program at any time, and does not
 // report that. Time is divided into periods, so that no batch needs a timestamp: appended bytes are trusted until the
 // end of the next period, and verified bytes until the end of the current one.
+//
+// Trusted bytes contain no empty batch, so consumers get them without a look at their headers (empty_batches.hpp).
 #pragma once
 
 #include <algorithm>
@@ -41,6 +43,12 @@ class trusted_bytes {
     period_start_ = std::min(period_start_, at);
   }
   void forget_appends(offset log_end) noexcept { written_from_ = period_start_ = log_end; }
+  // The log has new batches below `end` that may lack records.
+  void forget_before(offset end) noexcept {
+    written_from_ = std::max(written_from_, end);
+    period_start_ = std::max(period_start_, end);
+    verified_.reset();
+  }
   bool was_written(offset from) const noexcept { return from >= written_from_; }
 
   // Merges adjacent ranges, and drops the least recently extended one at the limit.
@@ -64,7 +72,7 @@ class trusted_bytes {
   std::int64_t period_ = INT64_MIN;
   offset written_from_{INT64_MAX};
   offset period_start_{INT64_MAX};  // the log end offset when this period began
-  // Null unless old data was read. A truncation or a compaction needn't clear it: their new bytes are more recent.
+  // Null unless old data was read. A truncation needn't clear it: the new bytes are more recent.
   std::unique_ptr<std::vector<range>> verified_;
 };
 

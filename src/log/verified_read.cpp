@@ -11,6 +11,10 @@ trusted_bytes::range range_of_slice(const log_upkeep::state& s, const read_slice
   return {s.segments[s.segment_of(slice.end - 1)].base(), slice.position, slice.position + slice.size_bytes};
 }
 
+bool is_verified(const log_upkeep::state& s, const read_slice& slice) {
+  return slice.content == slice_content::records && s.trusted.was_verified(range_of_slice(s, slice));
+}
+
 }  // namespace
 
 result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset from, std::uint32_t max_bytes,
@@ -22,7 +26,7 @@ result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset 
   if (s->trusted.was_written(from)) {
     // The kernel has evicted recent appends, and its read-ahead would hide the next cache misses.
     if (found->cold) s->trusted.forget_appends(log.log_end_offset());
-  } else if (!found->cold && !found->slice.empty() && !s->trusted.was_verified(range_of_slice(*s, found->slice))) {
+  } else if (!found->cold && !found->slice.empty() && !is_verified(*s, found->slice)) {
     auto checked = log.read_checked(from, max_bytes, upper_bound, min_one_batch);
     if (checked) checked->slice = std::move(found->slice);
     found = std::move(checked);
@@ -33,6 +37,7 @@ result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset 
 void note_verified(const partition_log& log, const read_slice& slice) {
   auto* s = log_upkeep::state_of(log);
   if (s == nullptr || slice.empty() || !log.is_current(slice)) return;
+  if (slice.content != slice_content::records || slice.compactions != s->compactions) return;
   if (slice.end <= s->segments.front().base()) return;  // retention has deleted the segment
   s->trusted.note_verified(range_of_slice(*s, slice));
 }

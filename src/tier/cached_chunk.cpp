@@ -6,6 +6,7 @@
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/guarded.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::tier {
@@ -13,22 +14,78 @@ namespace {
 
 constexpr std::uint32_t chunk_index_interval = 8192;
 
+// Finds the record gaps during the download, so that a fetch reads no batch for that.
+class record_gap_finder {
+ public:
+  void add(const protocol::batch_view& header, std::uint64_t position, std::size_t size_bytes) {
+    const bool is_legacy = header.magic() != protocol::batch_magic;
+    if (!is_legacy && header.record_count() == 0) {
+      if (!is_in_gap_) begin_gap(header.base_offset());
+      gaps_.back().end = header.next_offset();
+      return;
+    }
+    is_in_gap_ = false;
+    records_end_ = is_legacy ? header.base_offset() + 1 : header.next_offset();
+    last_sparse_.reset();
+    if (!is_legacy && log::is_sparse(header) && size_bytes <= sparse_bytes_max)
+      last_sparse_ = sparse_batch{position, size_bytes, gaps_.size()};
+  }
+
+  // `chunk` has the verified batches.
+  result<std::vector<cached_chunk::record_gap>> finish(log::file& chunk) {
+    if (!is_in_gap_ && last_sparse_) begin_gap(records_end_);
+    std::vector<std::byte> bytes;
+    for (const auto& sparse : before_gaps_) {
+      bytes.resize(sparse.size_bytes);
+      const auto count = chunk.read_at(bytes, sparse.position);
+      if (!count) return count.error();
+      if (*count != bytes.size()) return fail(errc::io, "the cached chunk was truncated");
+      gaps_[sparse.gap].first = log::end_of_records(protocol::batch_view(bytes));
+    }
+    return std::move(gaps_);
+  }
+
+ private:
+  static constexpr std::size_t sparse_bytes_max = 2 << 20;  // a larger batch is assumed to end with a record
+  struct sparse_batch {
+    std::uint64_t position;
+    std::size_t size_bytes;
+    std::size_t gap;
+  };
+
+  void begin_gap(offset first_empty) {
+    gaps_.push_back({records_end_, first_empty, first_empty});
+    if (last_sparse_) before_gaps_.push_back(*last_sparse_);
+    is_in_gap_ = true;
+  }
+
+  std::vector<cached_chunk::record_gap> gaps_;
+  std::vector<sparse_batch> before_gaps_;    // a gap can start inside these
+  std::optional<sparse_batch> last_sparse_;  // the last batch with records, if it is sparse
+  offset records_end_{0};                    // of that batch
+  bool is_in_gap_ = false;
+};
+
 // Finds the batch boundaries in bytes that arrive in arbitrary pieces.
 class chunk_indexer {
  public:
-  result<void> add(bytes_view piece, std::uint64_t position) {
+  result<void> add(bytes_view piece, std::uint64_t position, record_gap_finder& gaps) {
     while (next_ + filled_ < position + piece.size()) {
       const auto rest = piece.subspan(next_ + filled_ - position);
-      const auto count = std::min(rest.size(), prefix_.size() - filled_);
+      const auto count = std::min(rest.size(), wanted_ - filled_);
       std::copy_n(rest.data(), count, prefix_.data() + filled_);
       filled_ += count;
-      if (filled_ < prefix_.size()) break;
+      if (filled_ < wanted_) break;
       const auto size = protocol::peek_batch_size(prefix_);
       if (!size) return size.error();
+      wanted_ = std::min(*size, prefix_.size());  // a message of format v0 or v1 can be shorter than a batch header
+      if (filled_ < wanted_) continue;
+      gaps.add(protocol::batch_view(prefix_), next_, *size);
       if (index_.empty() || next_ - index_.back().position >= chunk_index_interval)
         index_.push_back({offset{load_be<std::int64_t>(prefix_.data())}, static_cast<std::uint32_t>(next_)});
       next_ += *size;
       filled_ = 0;
+      wanted_ = protocol::batch_peek_bytes;
     }
     return {};
   }
@@ -37,7 +94,8 @@ class chunk_indexer {
 
  private:
   std::vector<cached_chunk::boundary> index_;
-  std::array<std::byte, protocol::batch_peek_bytes> prefix_{};
+  std::array<std::byte, protocol::batch_header_bytes> prefix_{};
+  std::size_t wanted_ = protocol::batch_peek_bytes;
   std::size_t filled_ = 0;
   std::uint64_t next_ = 0;
 };
@@ -91,11 +149,12 @@ std::shared_ptr<log::file> make_memory_file(std::size_t size_bytes) {
 result<cached_chunk> cached_chunk::download(object_store& store, const std::string& key, const chunk& part,
                                             std::shared_ptr<log::file> into, bool& is_local_error) {
   chunk_indexer indexer;
+  record_gap_finder gap_finder;
   std::uint32_t crc = 0;
   std::uint64_t position = 0;
   const auto received = store.get(key, part.position, part.size_bytes, [&](bytes_view piece) -> result<void> {
     crc = crc32c(piece, crc);
-    if (auto indexed = indexer.add(piece, position); !indexed) return indexed;
+    if (auto indexed = indexer.add(piece, position, gap_finder); !indexed) return indexed;
     auto written = into->write_at({&piece, 1}, position);
     is_local_error = !written;
     position += piece.size();
@@ -104,7 +163,23 @@ result<cached_chunk> cached_chunk::download(object_store& store, const std::stri
   if (!received) return received.error();
   if (crc != part.crc || position != part.size_bytes || !indexer.ends_at(position))
     return fail(errc::corrupt, "CRC mismatch in the chunk at position " + std::to_string(part.position));
-  return cached_chunk(part, std::move(into), indexer.take());
+  auto gaps = gap_finder.finish(*into);
+  is_local_error = !gaps;
+  if (!gaps) return gaps.error();
+  return cached_chunk(part, std::move(into), indexer.take(), std::move(*gaps));
+}
+
+std::pair<slice_limits, log::slice_content> cached_chunk::narrow(slice_limits limits) const {
+  const auto gap = std::ranges::upper_bound(gaps_, limits.from, {}, &record_gap::end);
+  if (gap == gaps_.end()) return {limits, log::slice_content::records};
+  if (!limits.separates_empty_batches) return {limits, log::slice_content::mixed};
+  if (limits.from < gap->first) {
+    limits.upper_bound = std::min(limits.upper_bound, gap->first_empty);
+    return {limits, log::slice_content::records};
+  }
+  limits.upper_bound = std::min(limits.upper_bound, gap->end);
+  limits.from = limits.upper_bound - 1;
+  return {limits, log::slice_content::no_records};
 }
 
 std::uint32_t cached_chunk::scan_start(offset at, std::uint64_t position) const {
@@ -139,21 +214,23 @@ result<cached_chunk::boundary> cached_chunk::find_batch(offset at, std::uint64_t
 }
 
 bool cached_chunk::is_in_memory(const slice_limits& limits) const {
-  const auto start = scan_start(limits.from, UINT64_MAX);
+  const auto start = scan_start(narrow(limits).first.from, UINT64_MAX);
   const auto length = std::uint64_t{limits.max_bytes} + chunk_index_interval;
   return file_->is_cached(start, std::min<std::uint64_t>(length, part_.size_bytes - start));
 }
 
 result<log::read_slice> cached_chunk::slice(const slice_limits& limits) const {
-  const auto first = find_batch(limits.from, UINT64_MAX);
+  const auto [narrowed, content] = narrow(limits);
+  const auto first = find_batch(narrowed.from, UINT64_MAX);
   if (!first) return first.error();
-  const auto end = find_batch(limits.upper_bound, std::uint64_t{first->position} + limits.max_bytes,
+  const auto end = find_batch(narrowed.upper_bound, std::uint64_t{first->position} + limits.max_bytes,
                               limits.min_one_batch ? first->position + 1 : 0);
   if (!end) return end.error();
   log::read_slice out;
   out.end = end->base;
   out.more = end->base < limits.upper_bound;
   if (end->position <= first->position) return out;
+  out.content = content;
   out.file = file_;
   out.position = first->position;
   out.size_bytes = end->position - first->position;

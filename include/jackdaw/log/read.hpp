@@ -19,6 +19,13 @@ namespace jackdaw::log {
 
 class partition_log;
 
+// Which batches of a slice have a record at or above the requested offset (empty_batches.hpp).
+enum class slice_content : std::uint8_t {
+  records,     // all
+  mixed,       // possibly not all
+  no_records,  // none, so the reader continues at the slice's end
+};
+
 // Whole batches in one segment file. Empty (no file, size 0) when there is nothing below the upper bound, or when
 // the first batch is larger than allowed.
 struct read_slice {
@@ -30,8 +37,11 @@ struct read_slice {
   offset end = no_offset;
   // The log's count of truncations when the slice was made: see partition_log::is_current.
   std::uint32_t truncations = 0;
-  // True if the slice stopped at max_bytes, or at the end of a segment, with more to read below the upper bound.
+  std::uint32_t compactions = 0;  // the same for replaced segments; only set by a cold read
+  // True if the slice stopped at max_bytes, an empty batch or the end of a segment, with more to read below the upper
+  // bound.
   bool more = false;
+  slice_content content = slice_content::records;  // reliable after read_verified() or a cold read
   // The offset of a damaged batch behind the slice; -1: none is known.
   offset damaged_at = no_offset;
 
@@ -46,11 +56,13 @@ struct segment_view;
 class cold_read {
  public:
   cold_read(std::vector<std::unique_ptr<segment_view>> segments, offset from, std::uint32_t max_bytes,
-            offset upper_bound, bool min_one_batch, std::uint32_t truncations);
+            offset upper_bound, bool min_one_batch, const partition_log& log);
   cold_read(cold_read&&) noexcept;
   cold_read& operator=(cold_read&&) noexcept;
   ~cold_read();
 
+  // For a consumer: the slice is never slice_content::mixed.
+  void separate_empty_batches() noexcept { separates_empty_batches_ = true; }
   result<read_slice> run();
 
  private:
@@ -59,7 +71,9 @@ class cold_read {
   std::uint32_t max_bytes_;
   offset upper_bound_;
   bool min_one_batch_;
+  bool separates_empty_batches_ = false;
   std::uint32_t truncations_;
+  std::uint32_t compactions_;
 };
 
 // A slice or a job. Beside a job, a slice that isn't empty only tells how much the job will find.

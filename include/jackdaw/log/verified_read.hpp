@@ -8,7 +8,8 @@
 
 namespace jackdaw::log {
 
-// As partition_log::read, but also `cold` unless this process has recently written or verified the bytes.
+// As partition_log::read, but also `cold` unless this process has recently written or verified the bytes. A slice
+// that is not cold is therefore slice_content::records.
 result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset from, std::uint32_t max_bytes,
                                    offset upper_bound, bool min_one_batch);
 // `slice` is the result of a cold read of this log. Other readers of its bytes then need no verification.

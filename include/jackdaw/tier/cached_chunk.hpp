@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/log/read.hpp"
@@ -17,6 +18,7 @@ struct slice_limits {
   offset upper_bound;
   std::uint32_t max_bytes = 0;
   bool min_one_batch = false;
+  bool separates_empty_batches = false;  // as log::cold_read::separate_empty_batches()
 };
 
 // Immutable and thread-safe.
@@ -25,6 +27,13 @@ class cached_chunk {
   struct boundary {
     offset base;
     std::uint32_t position = 0;
+  };
+
+  // Offsets without records, which include an empty batch or end the chunk.
+  struct record_gap {
+    offset first;
+    offset first_empty;  // the base offset of the first empty batch, or `end`
+    offset end;          // of the last batch
   };
 
   // Blocks on the store. Fails with errc::corrupt if the bytes differ from the uploaded ones. Sets `is_local_error` if
@@ -44,15 +53,19 @@ class cached_chunk {
   std::weak_ptr<log::file> file() const noexcept { return file_; }
 
  private:
-  cached_chunk(const chunk& part, std::shared_ptr<log::file> content, std::vector<boundary> index)
-      : part_(part), file_(std::move(content)), index_(std::move(index)) {}
+  cached_chunk(const chunk& part, std::shared_ptr<log::file> content, std::vector<boundary> index,
+               std::vector<record_gap> gaps)
+      : part_(part), file_(std::move(content)), index_(std::move(index)), gaps_(std::move(gaps)) {}
 
+  // The limits without the empty batches, and what a slice within them contains.
+  std::pair<slice_limits, log::slice_content> narrow(slice_limits limits) const;
   std::uint32_t scan_start(offset at, std::uint64_t position) const;
   result<boundary> find_batch(offset at, std::uint64_t position, std::uint32_t min_position = 0) const;
 
   chunk part_;
   std::shared_ptr<log::file> file_;
   std::vector<boundary> index_;  // sparse; starts with the first batch
+  std::vector<record_gap> gaps_;
 };
 
 // Holds a chunk while no disk has space for it.

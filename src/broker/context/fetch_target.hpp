@@ -51,12 +51,21 @@ enum class read_pattern : std::uint8_t {
   sample,   // the console, which rarely continues
 };
 
+// Which batches without records a reader gets (log/empty_batches.hpp).
+enum class empty_batches : std::uint8_t {
+  all,             // replicas and cluster links take producer states and leader epochs from them
+  at_end,          // one, which takes the consumer to the end offset if no record is left before it
+  at_end_delayed,  // the same, but it does not count for min.bytes
+  none,
+};
+
 // What all partitions of a reader have in common.
 struct read_terms {
   fetch_key watcher;
   reader_identity reader;
   bool read_committed = false;
   read_pattern pattern = read_pattern::whole;
+  empty_batches empty = empty_batches::all;
   bool only_from_leader = true;  // replicas, and clients that cannot read from followers
   bool is_session = false;       // each partition that is read to its end keeps a cursor
   std::int64_t min_bytes = 1;    // a cursor reports new records until it has counted so many bytes
@@ -65,6 +74,7 @@ struct read_terms {
 
   // Whether cursors hand over new records instead of reporting them.
   bool pushes() const noexcept { return is_session && min_bytes <= 1; }
+  bool skips_empty_batches() const noexcept { return empty != empty_batches::all; }
   bool operator==(const read_terms&) const = default;
 };
 

@@ -65,7 +65,8 @@ remote_records remote_reads::serve(partition_readers& readers, const tier::locat
   if (query.max_bytes == 0 && !query.min_one_batch) return out;
   const partition_key key{found.ref.topic, found.ref.partition};
   const auto& content = std::get<tier::cached_chunk>(*found.content);
-  const tier::slice_limits limits{query.from, query.upper_bound, query.max_bytes, query.min_one_batch};
+  const tier::slice_limits limits{query.from, query.upper_bound, query.max_bytes, query.min_one_batch,
+                                  terms.skips_empty_batches()};
   // The probe is only a hint, so the read that follows a reload proceeds in any case.
   if (readers.reloaded.lock() == found.content) {
     readers.reloaded.reset();

@@ -4,6 +4,7 @@
 #include "fetch_operation.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/partition_answers.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 
 namespace jackdaw::broker {
 
@@ -67,10 +68,24 @@ reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t ver
   return {asked.replica_state.replica_id, asked.replica_state.replica_epoch};
 }
 
+// Java and librdkafka reach the end offset only through an empty batch. KafkaJS, rskafka and older sarama ignore it and
+// repeat their fetch, so it must not end their wait. kafka-go would continue at offset 1.
+empty_batches empty_batches_for(const protocol::fetch_request& request, std::int16_t version) {
+  const bool may_be_kafka_go = version == 10 && request.session_epoch == fetch_session::epoch_final;
+  if (may_be_kafka_go) return empty_batches::none;
+  return version >= 12 ? empty_batches::at_end : empty_batches::at_end_delayed;
+}
+
 }  // namespace
 
 bool fetch_operation::is_consumer() const { return !reader_of(request_, r_->version()).sees_all(); }
 bool fetch_operation::is_replica() const { return reader_of(request_, r_->version()).is_replica(); }
+
+// A cluster link or the CLI.
+bool fetch_operation::is_own_client() const {
+  const auto* from = r_->client();
+  return from != nullptr && from->software_name == protocol::own_software_name;
+}
 
 // Asked for each read, so that a session stops reading a topic when its client loses the right. An unknown topic id has
 // no name to ask the ACLs about: every client hears that it is unknown.
@@ -112,6 +127,7 @@ read_terms fetch_operation::terms() const {
   t.reader = reader_of(request_, r_->version());
   t.read_committed = request_.isolation_level == 1;
   if (r_->is_delegated()) t.pattern = read_pattern::sample;
+  if (!t.reader.sees_all() && !is_own_client()) t.empty = empty_batches_for(request_, r_->version());
   t.only_from_leader = t.reader.is_replica() || (!t.reader.sees_all() && r_->version() < 11);
   if (!t.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
     t.client_rack = request_.rack_id;

@@ -6,11 +6,20 @@
 #include "handlers/handlers.hpp"
 #include "handlers/leader_hints.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/protocol/software_name.hpp"
+#include "jackdaw/log/aborted_order.hpp"
 
 namespace jackdaw::broker {
 
 using protocol::error_code;
+
+namespace {
+
+// KafkaJS reports no software name. It sends ApiVersions v2, and only on its first connection.
+bool may_be_kafkajs_consumer(const request& r) {
+  return r.version() == 11 && r.client() != nullptr && r.client()->api_versions_version.value_or(2) == 2;
+}
+
+}  // namespace
 
 void fetch_operation::answer_error(error_code code) {
   answer_.error_code = code;
@@ -31,8 +40,7 @@ bool fetch_operation::sends_removal_mark(const read_item& item) const {
   const bool confirms = item.removals.id != 0 && item.records.size != 0;
   if (is_replica()) return is_below || (confirms && item.target.fetch_offset < item.high_watermark);
   if (!is_consumer()) return is_below || confirms;  // for the repair of another replica
-  const auto* from = r_->client();
-  if (from == nullptr || from->software_name != protocol::own_software_name) return false;
+  if (!is_own_client()) return false;
   // A mirror's mark omits the removals of its own source.
   return is_below || (confirms && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
 }
@@ -74,6 +82,8 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
     protocol::entry_values::append(positions_, item.target.fetch_offset.value(), streams(item));
   if (item.error != error_code::none) row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
+    if (item.records.size != 0 && may_be_kafkajs_consumer(*r_))
+      log::order_by_first_batch(item.aborted, *item.records.file, item.records.position, item.records.size);
     auto& aborted = row.aborted_transactions.emplace();
     for (const auto& a : item.aborted) aborted.push_back({a.id, a.first_offset, {}});
   }

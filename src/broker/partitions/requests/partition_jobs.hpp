@@ -120,6 +120,7 @@ struct read_item {
   std::uint32_t terms_version = 0;  // of a pushed row
   // The response may have no space for this partition: it is read only from memory, within read_job::speculative_bytes.
   bool is_speculative = false;
+  offset skipped_to{-1};  // for the owner: the batches from the fetch offset to here have no records
 
   protocol::error_code error = protocol::error_code::none;
   offset high_watermark{-1};

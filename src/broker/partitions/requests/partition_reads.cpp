@@ -6,6 +6,7 @@
 
 #include "context/waits.hpp"
 #include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "jackdaw/log/verified_read.hpp"
@@ -17,9 +18,16 @@ using protocol::error_code;
 
 namespace {
 
-// Above the fetch offset if compaction left no records between that and the local log.
+offset read_offset(const read_item& item) { return std::max(item.target.fetch_offset, item.skipped_to); }
+
+// Above read_offset() if compaction left no batches between that and the local log.
 offset local_read_offset(const partition& p, const read_item& item) {
-  return std::max(item.target.fetch_offset, p.log().local_log_start_offset());
+  return std::max(read_offset(item), p.log().local_log_start_offset());
+}
+
+// Whether the read continues at the end of the slice, instead of returning it.
+bool must_skip(const read_item& item, const log::read_slice& slice) {
+  return slice.content == log::slice_content::no_records && read_offset(item) < slice.end;
 }
 
 // Clients do not retry CORRUPT_MESSAGE, so they get it only if a repair is unlikely.
@@ -51,6 +59,7 @@ struct partition_reads::slow_item {
   offset from;
   result<log::read_slice> slice = log::read_slice{};
   result<std::vector<log::aborted_transaction>> aborted = std::vector<log::aborted_transaction>{};
+  bool is_skipped = false;
 
   // On a worker.
   void run() {
@@ -76,11 +85,17 @@ void partition_reads::read_logs(read_job_ptr job) {
     // A placeholder has no counters, because most requests that create one count nothing.
     auto& traffic = p->is_placeholder() ? *table_.activity().topics.of(p->topic_id()) : p->traffic();
     traffic.add<metrics::metric::fetch_requests>();
-    if (auto part = read_one(*p, item, *job, r))
-      slow.push_back({i, std::move(*part), p->log().truncations(), local_read_offset(*p, item)});
+    start_read(*p, *job, i, r, slow);
   }
   if (slow.empty()) return finish_read(std::move(job));
   read_on_worker(std::move(job), std::move(slow));
+}
+
+void partition_reads::start_read(partition& p, read_job& job, std::size_t index, room& r,
+                                 std::vector<slow_item>& slow) {
+  auto& item = job.items[index];
+  if (auto part = read_one(p, item, job, r))
+    slow.push_back({index, std::move(*part), p.log().truncations(), local_read_offset(p, item)});
 }
 
 void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> slow) {
@@ -96,15 +111,22 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
       [w] {
         for (auto& s : w->slow) s.run();
       },
-      [this, w]() {
-        for (auto& s : w->slow) {
-          const bool is_current = apply_slow_read(w->job->items[s.item], *w->job, s);
-          s.read.quota = {};
-          if (!is_current && w->job->watch_below_bytes > 0) cursors_.wake(w->job->watcher, w->job->items[s.item].slot);
-        }
-        auto done = std::move(w->job->done);
-        done(std::move(w->job));
-      });
+      [this, w] { finish_slow_reads(std::move(w->job), std::move(w->slow)); });
+}
+
+void partition_reads::finish_slow_reads(read_job_ptr job, std::vector<slow_item> slow) {
+  std::vector<slow_item> continued;
+  for (auto& s : slow) {
+    auto& item = job->items[s.item];
+    const bool is_current = apply_slow_read(item, *job, s);
+    s.read.quota = {};
+    if (!is_current && job->watch_below_bytes > 0) cursors_.wake(job->watcher, item.slot);
+    if (s.is_skipped)
+      start_read(*table_.find({item.target.topic_id, item.target.partition}), *job, s.item, s.read.granted, continued);
+  }
+  if (!continued.empty()) return read_on_worker(std::move(job), std::move(continued));
+  auto done = std::move(job->done);
+  done(std::move(job));
 }
 
 // Begins the read anew when all its logs are open, or known to be unusable.
@@ -121,6 +143,7 @@ void partition_reads::read_when_open(read_job_ptr job) {
   for (auto& item : w->job->items) {
     item.records = {};
     item.available_bytes = 0;
+    item.skipped_to = no_offset;
     item.error = error_code::none;
     const partition_key key{item.target.topic_id, item.target.partition};
     if (opener_.is_unallocated(key)) continue;
@@ -187,19 +210,17 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   item.removals = log::removals(p.log()).mark;
   item.error = admit(p, item.target, job);
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
-  const offset from = local_read_offset(p, item);
   const offset bound = bound_of(p, job);
-  if (item.target.fetch_offset < from && log::has_lost_start(p.log())) {
-    p.report_corrupt(item.target.fetch_offset);
-    item.error = error_until_repaired(shard_, p);
-    return std::nullopt;
+  if (read_offset(item) < p.log().local_log_start_offset()) {
+    if (log::has_lost_start(p.log())) {
+      p.report_corrupt(read_offset(item));
+      item.error = error_until_repaired(shard_, p);
+      return std::nullopt;
+    }
+    if (read_remote(p, item, job, bound, r)) return std::nullopt;
   }
-  if (item.target.fetch_offset < std::min(from, bound) && read_remote(p, item, job, bound, r)) return std::nullopt;
-  if (from >= bound) {
-    item.is_watched = job.is_session;
-    if (item.is_watched) cursors_.listen(item, job, from);
-    return std::nullopt;
-  }
+  const offset from = local_read_offset(p, item);
+  if (from >= bound) return read_at_end(p, item, job, bound, r);
   const auto corrupt = p.health().next_corrupt(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
@@ -209,6 +230,23 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   item.is_watched = is_at_end && job.pushes();
   if (item.is_watched) cursors_.listen(item, job, bound);
   return slow;
+}
+
+// There is no record between the fetch offset and `bound`.
+std::nullopt_t partition_reads::read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound,
+                                            room& r) {
+  const bool gets_batch = job.empty == empty_batches::at_end || job.empty == empty_batches::at_end_delayed;
+  if (item.target.fetch_offset >= bound || !gets_batch) {
+    item.is_watched = job.is_session;
+    if (item.is_watched) cursors_.listen(item, job, local_read_offset(p, item));
+    return std::nullopt;
+  }
+  auto slice = log::empty_batch_slice(bound, p.log().epochs().epoch_at(bound - 1).value_or(leader_epoch{}));
+  if (!r.is_first && r.grant(item) < slice.size_bytes) return defer_read(item);
+  take_slice(item, std::move(slice), 0);
+  r.use(item, item.records.size);
+  if (job.empty == empty_batches::at_end_delayed) item.available_bytes = 0;
+  return std::nullopt;
 }
 
 std::optional<partition_reads::slow_part> partition_reads::read_records(partition& p, read_item& item,
@@ -229,11 +267,13 @@ std::optional<partition_reads::slow_part> partition_reads::read_records(partitio
   if (outcome->cold) {
     // Unless the log knows how much the worker will read, the limit counts.
     const auto& foreseen = outcome->slice;
+    const room granted{.left = max_bytes, .is_first = r.is_first};
     item.available_bytes = max_bytes;
     r.use(item, foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes);
     if (item.is_speculative) return defer_read(item);
     r.is_first = false;
-    slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota)};
+    if (job.skips_empty_batches()) outcome->cold->separate_empty_batches();
+    slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota), .granted = granted};
     if (job.read_committed) slow.aborted = p.log().find_aborted(from);
     return slow;
   }
@@ -311,6 +351,10 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     return false;
   } else if (!read.slice) {
     refuse(*p, item, read.slice.error());
+  } else if (must_skip(item, *read.slice)) {
+    // If a corrupt batch follows, the next read reports it.
+    item.skipped_to = read.slice->end;
+    read.is_skipped = true;
   } else {
     if (read.slice->damaged_at != no_offset) found_damage(*p, item, read.slice->damaged_at);
     if (read.read.records) {
@@ -406,10 +450,14 @@ bool partition_reads::read_remote(const partition& p, read_item& item, const rea
   if (item.is_speculative) r.is_first = false;
   // A speculative read could be dropped after the cache has released its chunk.
   const auto max_bytes = static_cast<std::uint32_t>(item.is_speculative ? 0 : r.grant(item));
-  const remote_query query{item.target.fetch_offset, bound, p.log().local_log_start_offset(), max_bytes, r.is_first,
-                           r.remote_misses};
-  auto found =
-      sources_.remote != nullptr ? sources_.remote->read(p, query, job) : remote_records{remote_status::failed};
+  const offset local_start = p.log().local_log_start_offset();
+  remote_records found;
+  for (;; item.skipped_to = found.slice.end) {
+    if (read_offset(item) >= std::min(local_start, bound)) return false;
+    const remote_query query{read_offset(item), bound, local_start, max_bytes, r.is_first, r.remote_misses};
+    found = sources_.remote != nullptr ? sources_.remote->read(p, query, job) : remote_records{remote_status::failed};
+    if (!must_skip(item, found.slice)) break;
+  }
   if (found.continues_locally) return false;
   item.remote = found.status;
   if (item.remote != remote_status::none) {

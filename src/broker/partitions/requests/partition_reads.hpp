@@ -70,6 +70,7 @@ class partition_reads {
     std::optional<log::aborted_lookup> aborted{};
     offset end{};  // of the records, once they are known
     shared_rate::reservation quota{};
+    room granted{};  // for `records`, and for the next read if they are only empty batches
   };
   struct slow_item;
 
@@ -80,13 +81,16 @@ class partition_reads {
   shared_rate::reservation allowed(const partition& p, const read_item& item, const read_terms& job, const room& r);
   void count(const partition& p, read_item& item, const read_terms& job);
   std::optional<slow_part> read_one(partition& p, read_item& item, const read_terms& job, room& r);
+  std::nullopt_t read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound, room& r);
   std::optional<slow_part> read_records(partition& p, read_item& item, const read_terms& job, offset bound, room& r);
   std::optional<slow_part> take_at_once(partition& p, read_item& item, const read_terms& job, log::read_slice slice,
                                         std::uint32_t max_bytes, room& r);
   void push(partition& p, const read_terms& terms, read_item item);
   void watch(const read_job& job);
   void read_when_open(read_job_ptr job);
+  void start_read(partition& p, read_job& job, std::size_t index, room& r, std::vector<slow_item>& slow);
   void read_on_worker(read_job_ptr job, std::vector<slow_item> slow);
+  void finish_slow_reads(read_job_ptr job, std::vector<slow_item> slow);
   bool apply_slow_read(read_item& item, const read_job& job, slow_item& read);
   void name_aborted(partition& p, read_item& item, result<std::vector<log::aborted_transaction>> found);
   void refuse(partition& p, read_item& item, const error& why);
