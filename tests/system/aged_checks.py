@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 import aged_batches
 import aged_import
 import inventory
-from aged_cluster import AgedCluster
+from aged_cluster import EMPTY_TAILS, AgedCluster
 from aged_topic import Topic, describe_producers
 from inventory import Batch
 from tiered import EARLIEST_LOCAL
@@ -49,7 +49,7 @@ def check_aging(cluster: AgedCluster) -> None:
         assert cluster.nodes.bounds(name) == (topic.model.start, topic.model.end), f'{name} has other offsets than its model'
     for name, node in itertools.product(('compacted', 'tiered', 'mirrored', 'restored', aged_import.TOPIC), cluster.nodes.ports):
         assert longest_empty_run(topics[name].stored_batches(node)) >= 3, f'{name} has no run of empty batches on node {node}'
-    for name, node in itertools.product(('empty-tail', 'open-transaction'), cluster.nodes.ports):
+    for name, node in itertools.product(EMPTY_TAILS, cluster.nodes.ports):
         stable = [batch for batch in topics[name].stored_batches(node) if batch.base < topics[name].model.end_offset(True)]
         assert longest_empty_run(stable[-10:]) == 10, f'{name} does not end in empty batches on node {node}'
     for name in 'uncompacted', 'tiered':

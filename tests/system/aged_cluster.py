@@ -12,6 +12,7 @@ cleaner has work, so the logs no longer change. Each topic has one partition:
     empty-tail         only empty batches before the high watermark
     open-transaction   only empty batches before the last stable offset
     tiered             compacted, then tiered, with a log start offset inside a remote batch
+    tiered-empty-tail  only empty remote batches before the high watermark
     mirrored           copied from the link's source after compaction
     restored           from the backup of `compacted`
     latest.state       compacted by Kafka, and imported
@@ -26,7 +27,6 @@ import subprocess
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple, Self
 
-import aged_batches
 import aged_history
 import aged_import
 import inventory
@@ -34,7 +34,7 @@ import kafka
 import links
 import three_nodes
 import tiered
-from aged_history import COMPACTED, COUNTER, SMALL_SEGMENTS
+from aged_history import COMPACTED, COUNTER, SMALL_SEGMENTS, STABLE
 from aged_topic import DAY_MS, Producer, Topic, describe_producers
 from broker import Broker
 from migration import KafkaCluster
@@ -55,6 +55,7 @@ TIMERS = ('log.cleaner.backoff.ms=50', 'log.retention.check.interval.ms=50', 'lo
           'log.flush.offset.checkpoint.interval.ms=100', f'transaction.max.timeout.ms={DAY_MS}')
 SETTINGS = (*links.SETTINGS, *tiered.SETTINGS, *TIMERS, 'jackdaw.log.remote.backup=none', 'group.initial.rebalance.delay.ms=100',
             'jackdaw.remote.storage.snapshot.interval.ms=200')
+EMPTY_TAILS = 'empty-tail', 'open-transaction', 'tiered-empty-tail'
 FIXTURE_PRODUCER_IDS = 4000   # Kafka has issued the IDs below this
 
 
@@ -155,9 +156,11 @@ class AgedCluster(contextlib.ExitStack):
                 self.nodes.expire_producers([compacted.name, uncompacted.name, to_tier.name])
             if self.size.restarts_nodes:
                 self.restart_a_node()
-        in_parallel([self.finish_and_restore, self.finish_and_tier, self.finish_and_mirror, self.add_empty_tail,
-                     self.add_open_transaction, lambda: aged_history.start_inside_a_batch(uncompacted),
+        in_parallel([self.finish_and_restore, self.finish_and_tier, self.finish_and_mirror, self.finish_uncompacted,
+                     self.add_open_transaction, lambda: self.add_empty_tail('empty-tail'),
+                     lambda: self.add_empty_tail('tiered-empty-tail').move_to_remote_storage(),
                      lambda: self.nodes.commit_expired_offsets([('expired', compacted.name, 1)])])
+        self.topics = dict(sorted(self.topics.items()))
         for topic in self.topics.values():
             wait_for(topic.differences, {})
 
@@ -168,6 +171,8 @@ class AgedCluster(contextlib.ExitStack):
         topic.change_leader()
 
     def restart_a_node(self) -> None:
+        for node in self.fixture.nodes:   # start() would hide a crash
+            assert node.process.poll() is None, f'node {node.id} exited with status {node.process.returncode}:\n{node.output()[-3000:]}'
         node = self.random.choice(self.fixture.nodes)
         if self.random.random() < 0.5:
             node.kill()
@@ -177,16 +182,16 @@ class AgedCluster(contextlib.ExitStack):
         self.nodes.wait_for_all()
 
     def finish_compaction(self, topic: Topic) -> None:
-        """The last round keeps its tombstones. No dirty ratio exceeds 1, so later records are never compacted."""
+        """The last round keeps its tombstones."""
         topic.configure(delete_retention_ms=DAY_MS)
         aged_history.write_round(topic, self.size.random_batches)
         aged_history.write_superseded_run(topic)
         topic.write([(COUNTER, b'last')])
         topic.compact()
-        topic.configure(min_cleanable_dirty_ratio=1.0, segment_ms=DAY_MS, segment_index_bytes=1 << 20)
+        topic.configure(**STABLE)
 
     def write_head(self, topic: Topic) -> None:
-        aged_history.write_deletion(topic, topic.producer(f'{topic.name}-head'))
+        aged_history.write_transactions(topic, self.size.random_batches)
 
     def finish_and_restore(self) -> None:
         """The backup starts after the last pass. An earlier one would keep the records that compaction has removed."""
@@ -207,24 +212,22 @@ class AgedCluster(contextlib.ExitStack):
         restore('--execute')
         self.topics['restored'] = Topic(self.nodes, 'restored', self.seed, copy.deepcopy(topic.model))
 
+    def finish_uncompacted(self) -> None:
+        topic = self.topics['uncompacted']
+        topic.configure(**STABLE)
+        self.write_head(topic)
+        aged_history.start_inside_a_batch(topic)
+
     def finish_and_tier(self) -> None:
-        """Compacted topics cannot be tiered, but a topic keeps its empty batches when its cleanup.policy changes."""
         topic = self.topics['tiered']
         self.finish_compaction(topic)
         partition = topic.partition()
         [new_replica] = set(NODES) - set(partition['replica_nodes'])
         topic.reassign([*sorted(partition['replica_nodes'], key=lambda node: node != partition['leader_id']), new_replica])
         self.copied_batches = topic.stored_batches(), topic.stored_batches(new_replica)
-        topic.configure(cleanup_policy='delete')
-        topic.configure(remote_storage_enable='true', local_retention_ms=1)
-        self.wait_until_only_remote(topic)
-        topic.tiered_batches = self.copied_batches[0]
-        topic.configure(local_retention_ms=DAY_MS)
+        topic.move_to_remote_storage()
         self.write_head(topic)
         aged_history.start_inside_a_batch(topic)
-
-    def wait_until_only_remote(self, topic: Topic) -> None:
-        wait_for(lambda: [node for node in NODES if any(aged_batches.segments(topic.directory(node)).values())], [])
 
     def finish_and_mirror(self) -> None:
         topic = self.source_topic
@@ -235,13 +238,19 @@ class AgedCluster(contextlib.ExitStack):
         wait_for(lambda: self.nodes.offset(topic.name), topic.model.end)
         self.topics[topic.name] = Topic(self.nodes, topic.name, self.seed, topic.model)
 
-    def add_empty_tail(self) -> None:
-        aged_history.write_empty_tail(self.create('empty-tail'))
-        self.topics['empty-tail'].configure(min_cleanable_dirty_ratio=1.0)
+    def add_empty_tail(self, name: str) -> Topic:
+        topic = self.create(name)
+        aged_history.write_empty_tail(topic)
+        return topic
 
     def add_open_transaction(self) -> None:
-        topic = self.create('open-transaction')
-        aged_history.write_empty_tail(topic)
-        topic.configure(min_cleanable_dirty_ratio=1.0)
+        topic = self.add_empty_tail('open-transaction')
         self.open_producer = topic.producer(topic.name)
         topic.write([aged_history.permanent_entry(topic)], self.open_producer)
+
+    def write_after_empty_tails(self) -> None:
+        for topic in (self.topics[name] for name in EMPTY_TAILS):
+            if topic.name == 'open-transaction':
+                topic.end_transaction(self.open_producer, is_committed=True)
+            else:
+                topic.write([aged_history.permanent_entry(topic)])

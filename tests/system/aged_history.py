@@ -1,11 +1,13 @@
 """The seeded writes of an aged topic. Each kind of batch occurs with every seed; the seed determines the rest."""
 import inventory
 from aged_batches import CODECS
-from aged_topic import Entry, Producer, Topic
+from aged_topic import DAY_MS, Entry, Producer, Topic
 
 COUNTER = b'counter'   # a key whose updates are all superseded, except the last
 # With an index entry per batch, a segment has at most five batches, and the cleaner cannot merge it into a larger one.
 SMALL_SEGMENTS = {'segment_ms': 100, 'index_interval_bytes': 0, 'segment_index_bytes': 48, 'file_delete_delay_ms': 0}
+# No dirty ratio exceeds 1, so the cleaner ignores later records. One response can hold many of them.
+STABLE = {'min_cleanable_dirty_ratio': 1.0, 'segment_ms': DAY_MS, 'segment_index_bytes': 1 << 20}
 COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.0, 'delete_retention_ms': 1}
 
 
@@ -50,18 +52,31 @@ def write_deletion(topic: Topic, producer: Producer) -> None:
     topic.write([(key, None)])
 
 
+def write_nested_aborts(topic: Topic, outer: Producer, inner: Producer) -> None:
+    """The markers have the opposite order of the first offsets. The transaction index lists transactions by their markers."""
+    for producer in outer, inner, None, outer:
+        topic.write([permanent_entry(topic)], producer)
+    for producer in inner, outer:
+        topic.end_transaction(producer, is_committed=False)
+
+
+def write_transactions(topic: Topic, random_batches: int) -> None:
+    transactional = [topic.producer(f'{topic.name}-{number}') for number in range(2)]
+    write_interleaved(topic, [None, topic.producer(), *transactional], random_batches)
+    write_deletion(topic, transactional[0])
+    write_nested_aborts(topic, *transactional)
+
+
 def write_every_codec(topic: Topic) -> None:
     """Compaction removes the middle and the last record of each batch, so the batch's last offset has no record."""
     for codec in topic.random.sample(CODECS, len(CODECS)):
         topic.write([entry for _ in range(2) for entry in (permanent_entry(topic), (COUNTER, value(topic)))], codec=codec)
 
 
-def write_round(topic: Topic, batches: int) -> None:
+def write_round(topic: Topic, random_batches: int) -> None:
     """Starts with superseded batches, so that a leader epoch that starts here rests on an empty batch."""
     write_superseded_run(topic)
-    transactional = [topic.producer(f'{topic.name}-{number}') for number in range(2)]
-    write_interleaved(topic, [None, topic.producer(), *transactional], batches)
-    write_deletion(topic, transactional[0])
+    write_transactions(topic, random_batches)
     write_every_codec(topic)
 
 
@@ -71,6 +86,7 @@ def write_empty_tail(topic: Topic) -> None:
     write_superseded_run(topic, key=None)
     topic.configure(**COMPACTED)
     topic.compact()
+    topic.configure(**STABLE)
 
 
 def start_inside_a_batch(topic: Topic) -> None:

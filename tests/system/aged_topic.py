@@ -156,3 +156,12 @@ class Topic:
                 return
             assert time.monotonic() < deadline, f'{self.name} differs from its model after compaction: {differences}'
             self.write([(key, b'another pass')])
+
+    def move_to_remote_storage(self) -> None:
+        """Later records stay local. A compacted topic cannot be tiered, but it keeps its empty batches with another cleanup.policy."""
+        batches, directories = self.stored_batches(), [self.directory(node) for node in self.partition()['replica_nodes']]
+        self.configure(cleanup_policy='delete')
+        self.configure(remote_storage_enable='true', local_retention_ms=1)
+        wait_for(lambda: [path for path in directories if any(aged_batches.segments(path).values())], [])
+        self.configure(local_retention_ms=DAY_MS)
+        self.tiered_batches = batches
