@@ -10,37 +10,30 @@ class empty_batch_reads : public broker_test {
   static constexpr std::int32_t wait_ms = 500;
 
   empty_batch_reads() {
-    EXPECT_EQ(create_topic(b, "t", 1,
-                           {{"cleanup.policy", "compact"},
-                            {"segment.ms", "1000"},
-                            {"delete.retention.ms", "1"},
-                            {"max.compaction.lag.ms", "1000"},
-                            {"min.cleanable.dirty.ratio", "0"}}),
-              error_code::none);
+    EXPECT_EQ(create_topic(b, "t", 1, {{"segment.ms", "1000"}, {"min.cleanable.dirty.ratio", "0"}}), error_code::none);
   }
 
   // Each batch has its own producer, so compaction keeps its header.
-  void write(std::string_view key, bool is_tombstone = false) {
+  void write(std::string_view key) {
     protocol::batch_options options;
     options.producer_id = producer_id{++producers};
     options.producer_epoch = producer_epoch{0};
     options.base_sequence = 0;
     protocol::batch_builder builder(options);
-    builder.add({b.now().wall, as_bytes(key), is_tombstone ? std::nullopt : std::optional(as_bytes(key)), {}});
+    builder.add({b.now().wall, key.empty() ? std::nullopt : std::optional(as_bytes(key)), as_bytes(key), {}});
     const auto made = builder.finish().value();
     const auto sent = send_produce(b, b.connection(), "t", 0, {made.bytes().begin(), made.bytes().end()});
     const auto response = b.decode<protocol::produce_response>(sent, produce_version);
     ASSERT_EQ(response.responses.at(0).partition_responses.at(0).error_code, error_code::none);
   }
   void compact() {
-    for (int pass = 0; pass < 3; ++pass) b.advance(315'000);
+    ASSERT_EQ(alter(b, topic_type, "t", "cleanup.policy", "compact"), error_code::none);
+    b.advance(300'000);  // log.retention.check.interval.ms, which rolls the segment
+    b.advance(15'000);   // log.cleaner.backoff.ms
   }
   // Leaves a record at offset 0, and empty batches up to the log end offset 4.
   void write_empty_end() {
-    write("a");
-    write("b");
-    write("b");
-    write("b", true);
+    for (const auto* key : {"a", "", "", ""}) write(key);  // compaction removes records without a key
     compact();
   }
 
