@@ -20,6 +20,7 @@ cleaner has work, so the logs no longer change. Each topic has one partition:
 import concurrent.futures
 import contextlib
 import copy
+import functools
 import json
 import random
 import struct
@@ -68,7 +69,7 @@ def in_parallel(tasks: Iterable[Callable[[], object]]) -> None:
 
 class Nodes(Imported, three_nodes.Cluster):
     def expire_producers(self, topics: Sequence[str]) -> None:
-        """Expires the state of all producers without an open transaction, and waits for it in these topics."""
+        """Expires the state of all producers without an open transaction, and waits for it on the leaders of these topics."""
         def set_expiration(milliseconds: int) -> None:
             name = 'producer.id.expiration.ms'
             self.request('incremental_alter_configs', 1, resources=[{'resource_type': inventory.BROKER, 'resource_name': '', 'configs': [
@@ -96,7 +97,7 @@ class AgedCluster(contextlib.ExitStack):
         super().__init__()
         self.seed, self.size, self.commands, self.random = seed, size, commands, random.Random(seed)
         self.topics: dict[str, Topic] = {}
-        self.expired_producer_ids: set[int] = set()   # of `compacted`
+        self.expired_producer_ids: set[int] = set()   # that the leader of `compacted` had, and then no longer listed
         self.copied_batches: tuple[list[inventory.Batch], list[inventory.Batch]] = ([], [])   # of a leader, and of a new follower
         self.open_producer: Producer | None = None
 
@@ -150,12 +151,14 @@ class AgedCluster(contextlib.ExitStack):
         self.source_topic = Topic(self.source, 'mirrored', self.seed)
         self.source_topic.create(NODES, **SMALL_SEGMENTS, **COMPACTED)
         for number in range(self.size.rounds - 1):
-            in_parallel(lambda topic=topic: self.age_one_round(topic) for topic in (compacted, uncompacted, to_tier, self.source_topic))
-            if number == 0:
-                self.expired_producer_ids = {producer.id for producer in describe_producers(self.nodes, compacted.name)}
-                self.nodes.expire_producers([compacted.name, uncompacted.name, to_tier.name])
+            # One round is enough for `uncompacted`. It keeps every record, and kafka-go commits an offset for each.
+            topics = [compacted, to_tier, self.source_topic] + [uncompacted] * (number == 0)
+            in_parallel(functools.partial(self.age_one_round, topic) for topic in topics)
             if self.size.restarts_nodes:
                 self.restart_a_node()
+            if number == 0:   # after the restart, which could load the expired producers from a snapshot
+                self.expired_producer_ids = {producer.id for producer in describe_producers(self.nodes, compacted.name)}
+                self.nodes.expire_producers([compacted.name, uncompacted.name, to_tier.name])
         in_parallel([self.finish_and_restore, self.finish_and_tier, self.finish_and_mirror, self.finish_uncompacted,
                      self.add_open_transaction, lambda: self.add_empty_tail('empty-tail'),
                      lambda: self.add_empty_tail('tiered-empty-tail').move_to_remote_storage(),
