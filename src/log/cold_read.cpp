@@ -40,37 +40,30 @@ result<bool> has_record_from(batch_stream& batches, offset from) {
   return from < end_of_records(batches.batch());
 }
 
-// Finds the slice_content of a slice from its verified batches.
-class content_finder {
+// Collects the verified batches of a slice that have no record for the reader.
+class empty_batch_list {
  public:
-  explicit content_finder(bool separates) noexcept : separates_(separates) {}
-
-  // False if the slice must end before this batch.
-  bool add(bool has_record, offset next) noexcept {
-    const auto own = has_record ? slice_content::records : slice_content::no_records;
-    if (content_.value_or(own) != own && separates_) return false;
-    content_ = content_.value_or(own) == own ? own : slice_content::mixed;
-    end_ = next;
-    return true;
+  void add(const batch_stream& batches) {
+    if (ranges_.empty() || ranges_.back().end != batches.position()) ranges_.push_back({batches.position()});
+    ranges_.back().end = batches.next_position();
+    end_ = batches.batch().next_offset();
   }
 
-  void apply(read_slice& slice) const noexcept {
-    slice.content = content_ && !slice.empty() ? *content_ : slice_content::records;
-    if (slice.content != slice_content::no_records) return;
-    if (!separates_) slice.content = slice_content::mixed;
+  void apply(read_slice& slice, bool omits) const {
+    slice.content = ranges_.empty() ? slice_content::records : slice_content::mixed;
+    if (omits) omit_batches(slice, ranges_);
     // Not the segment's end: the next read must find out whether its last batches are lost.
-    if (separates_) slice.end = std::min(slice.end, end_);
+    if (slice.content == slice_content::no_records) slice.end = std::min(slice.end, end_);
   }
 
  private:
-  bool separates_;
-  std::optional<slice_content> content_;
-  offset end_;  // of the last batch
+  std::vector<byte_range> ranges_;
+  offset end_;  // of the last one
 };
 
 // Reads the slice once, so that it is in the page cache, and ends it before the first corrupt batch. `from` is the
 // requested offset. No checksum covers a base offset: a raised one shows as a gap that is followed by an overlap.
-result<void> check(const segment_view& s, read_slice& slice, offset from, content_finder& content) {
+result<void> check(const segment_view& s, read_slice& slice, offset from, empty_batch_list& empty) {
   slice.file->prefetch(slice.position, slice.size_bytes);
   batch_stream batches(*slice.file, slice.position, slice.position + slice.size_bytes);
   std::optional<boundary> gap;  // before the previous batch
@@ -95,10 +88,7 @@ result<void> check(const segment_view& s, read_slice& slice, offset from, conten
     }
     const auto has_record = has_record_from(batches, from);
     if (!has_record) return has_record.error();
-    if (!content.add(*has_record, batch.next_offset())) {
-      end_slice_at(slice, at, false);
-      return {};
-    }
+    if (!*has_record) empty.add(batches);
     gap = batch.base_offset() > at.next ? std::optional(at) : std::nullopt;
     at = {batches.next_position(), batch.next_offset()};
   }
@@ -128,10 +118,10 @@ result<read_slice> cold_read::run() {
     if (!found) return found.error();
     slice = std::move(found->slice);
     if (!slice.empty()) {
-      content_finder content(separates_empty_batches_);
-      if (auto checked = check(*segment, slice, std::max(from_, segment->base), content); !checked)
+      empty_batch_list empty;
+      if (auto checked = check(*segment, slice, std::max(from_, segment->base), empty); !checked)
         return checked.error();
-      content.apply(slice);
+      empty.apply(slice, omits_empty_batches_);
     }
     if (!found->past_end || upper_bound_ <= segment->end) break;
   }

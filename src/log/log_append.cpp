@@ -207,7 +207,7 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
     log_end_ = batch.next_offset();
     if (is_sparse(batch)) {
       // Neither shortcut looks at a batch's header, which a consumer's read of this one needs.
-      state_->trusted.forget_before(log_end_);
+      state_->trusted.restart_at(log_end_);
       state_->tail.restart(log_end_ - s.base());
     }
   });

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "read_only_file.hpp"
+
 namespace jackdaw::log {
 namespace {
 
@@ -14,7 +16,7 @@ constexpr std::size_t batch_copies_max = 1024;
 std::atomic<std::size_t> batch_copies = 0;
 
 // A read-only range of a segment file.
-class batch_copy final : public file {
+class batch_copy final : public read_only_file {
  public:
   batch_copy(bytes_view batch, std::uint64_t position) : bytes_(batch.begin(), batch.end()), start_(position) {
     ++batch_copies;
@@ -30,20 +32,9 @@ class batch_copy final : public file {
     std::copy_n(rest.begin(), count, into.begin());
     return count;
   }
-  std::optional<result<std::size_t>> try_read_at(mutable_bytes into, std::uint64_t position) override {
-    return read_at(into, position);
-  }
-  result<void> write_at(std::span<const bytes_view>, std::uint64_t) override { return unsupported(); }
-  result<void> truncate(std::uint64_t) override { return unsupported(); }
   result<std::uint64_t> size() override { return start_ + bytes_.size(); }
-  result<void> sync() override { return unsupported(); }
-  bool is_cached(std::uint64_t, std::uint64_t) override { return true; }
-  void prefetch(std::uint64_t, std::uint64_t) override {}
-  int native_handle() const noexcept override { return -1; }
 
  private:
-  static error unsupported() { return fail(errc::io, "a cached batch supports only reads of its own range"); }
-
   std::vector<std::byte> bytes_;
   std::uint64_t start_;
 };

@@ -43,8 +43,8 @@ class trusted_bytes {
     period_start_ = std::min(period_start_, at);
   }
   void forget_appends(offset log_end) noexcept { written_from_ = period_start_ = log_end; }
-  // The log has new batches below `end` that may lack records.
-  void forget_before(offset end) noexcept {
+  // The log has new batches below `end` that may lack records. Only appends from there on stay trusted.
+  void restart_at(offset end) noexcept {
     written_from_ = std::max(written_from_, end);
     period_start_ = std::max(period_start_, end);
     verified_.reset();

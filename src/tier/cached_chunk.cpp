@@ -6,7 +6,6 @@
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/guarded.hpp"
-#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::tier {
@@ -19,51 +18,39 @@ class record_gap_finder {
  public:
   void add(const protocol::batch_view& header, std::uint64_t position, std::size_t size_bytes) {
     const bool is_legacy = header.magic() != protocol::batch_magic;
+    const offset end = is_legacy ? header.base_offset() + 1 : header.next_offset();
     if (!is_legacy && header.record_count() == 0) {
-      if (!is_in_gap_) begin_gap(header.base_offset());
-      gaps_.back().end = header.next_offset();
-      return;
+      if (gaps_.empty_bytes.empty() || gaps_.empty_bytes.back().end != position) {
+        gaps_.empty_runs.push_back({end_, end});
+        gaps_.empty_bytes.push_back({position});
+      }
+      gaps_.empty_runs.back().end = end;
+      gaps_.empty_bytes.back().end = position + size_bytes;
+    } else if (!is_legacy && log::is_sparse(header)) {
+      sparse_.push_back({position, size_bytes});
     }
-    is_in_gap_ = false;
-    records_end_ = is_legacy ? header.base_offset() + 1 : header.next_offset();
-    last_sparse_.reset();
-    if (!is_legacy && log::is_sparse(header) && size_bytes <= sparse_bytes_max)
-      last_sparse_ = sparse_batch{position, size_bytes, gaps_.size()};
+    end_ = end;
   }
 
   // `chunk` has the verified batches.
-  result<std::vector<cached_chunk::record_gap>> finish(log::file& chunk) {
-    if (!is_in_gap_ && last_sparse_) begin_gap(records_end_);
+  result<cached_chunk::record_gaps> finish(log::file& chunk) {
     std::vector<std::byte> bytes;
-    for (const auto& sparse : before_gaps_) {
-      bytes.resize(sparse.size_bytes);
-      const auto count = chunk.read_at(bytes, sparse.position);
+    for (const auto& [position, size_bytes] : sparse_) {
+      bytes.resize(size_bytes);
+      const auto count = chunk.read_at(bytes, position);
       if (!count) return count.error();
-      if (*count != bytes.size()) return fail(errc::io, "the cached chunk was truncated");
-      gaps_[sparse.gap].first = log::end_of_records(protocol::batch_view(bytes));
+      if (*count != size_bytes) return fail(errc::io, "the cached chunk was truncated");
+      const protocol::batch_view batch(bytes);
+      if (const offset end = log::end_of_records(batch); end < batch.next_offset())
+        gaps_.batch_ends.push_back({end, batch.next_offset()});
     }
     return std::move(gaps_);
   }
 
  private:
-  static constexpr std::size_t sparse_bytes_max = 2 << 20;  // a larger batch is assumed to end with a record
-  struct sparse_batch {
-    std::uint64_t position;
-    std::size_t size_bytes;
-    std::size_t gap;
-  };
-
-  void begin_gap(offset first_empty) {
-    gaps_.push_back({records_end_, first_empty, first_empty});
-    if (last_sparse_) before_gaps_.push_back(*last_sparse_);
-    is_in_gap_ = true;
-  }
-
-  std::vector<cached_chunk::record_gap> gaps_;
-  std::vector<sparse_batch> before_gaps_;    // a gap can start inside these
-  std::optional<sparse_batch> last_sparse_;  // the last batch with records, if it is sparse
-  offset records_end_{0};                    // of that batch
-  bool is_in_gap_ = false;
+  cached_chunk::record_gaps gaps_;
+  std::vector<std::pair<std::uint64_t, std::size_t>> sparse_;  // positions and sizes
+  offset end_{0};                                              // of the last batch
 };
 
 // Finds the batch boundaries in bytes that arrive in arbitrary pieces.
@@ -169,17 +156,16 @@ result<cached_chunk> cached_chunk::download(object_store& store, const std::stri
   return cached_chunk(part, std::move(into), indexer.take(), std::move(*gaps));
 }
 
-std::pair<slice_limits, log::slice_content> cached_chunk::narrow(slice_limits limits) const {
-  const auto gap = std::ranges::upper_bound(gaps_, limits.from, {}, &record_gap::end);
-  if (gap == gaps_.end()) return {limits, log::slice_content::records};
-  if (!limits.separates_empty_batches) return {limits, log::slice_content::mixed};
-  if (limits.from < gap->first) {
-    limits.upper_bound = std::min(limits.upper_bound, gap->first_empty);
-    return {limits, log::slice_content::records};
+std::optional<slice_limits> cached_chunk::find_skip(slice_limits limits) const {
+  if (!limits.skips_empty_batches) return std::nullopt;
+  for (const auto* gaps : {&gaps_.empty_runs, &gaps_.batch_ends}) {
+    const auto next = std::ranges::upper_bound(*gaps, limits.from, {}, &gap::end);
+    if (next == gaps->end() || limits.from < next->first) continue;
+    limits.upper_bound = std::min(limits.upper_bound, next->end);
+    limits.from = limits.upper_bound - 1;
+    return limits;
   }
-  limits.upper_bound = std::min(limits.upper_bound, gap->end);
-  limits.from = limits.upper_bound - 1;
-  return {limits, log::slice_content::no_records};
+  return std::nullopt;
 }
 
 std::uint32_t cached_chunk::scan_start(offset at, std::uint64_t position) const {
@@ -214,13 +200,14 @@ result<cached_chunk::boundary> cached_chunk::find_batch(offset at, std::uint64_t
 }
 
 bool cached_chunk::is_in_memory(const slice_limits& limits) const {
-  const auto start = scan_start(narrow(limits).first.from, UINT64_MAX);
+  const auto start = scan_start(find_skip(limits).value_or(limits).from, UINT64_MAX);
   const auto length = std::uint64_t{limits.max_bytes} + chunk_index_interval;
   return file_->is_cached(start, std::min<std::uint64_t>(length, part_.size_bytes - start));
 }
 
 result<log::read_slice> cached_chunk::slice(const slice_limits& limits) const {
-  const auto [narrowed, content] = narrow(limits);
+  const auto skip = find_skip(limits);
+  const auto narrowed = skip.value_or(limits);
   const auto first = find_batch(narrowed.from, UINT64_MAX);
   if (!first) return first.error();
   const auto end = find_batch(narrowed.upper_bound, std::uint64_t{first->position} + limits.max_bytes,
@@ -230,7 +217,7 @@ result<log::read_slice> cached_chunk::slice(const slice_limits& limits) const {
   out.end = end->base;
   out.more = end->base < limits.upper_bound;
   if (end->position <= first->position) return out;
-  out.content = content;
+  out.content = skip ? log::slice_content::no_records : log::slice_content::mixed;
   out.file = file_;
   out.position = first->position;
   out.size_bytes = end->position - first->position;

@@ -19,11 +19,11 @@ namespace jackdaw::log {
 
 class partition_log;
 
-// Which batches of a slice have a record at or above the requested offset (empty_batches.hpp).
+// Which stored batches from the requested offset to a slice's end have a record at or above that offset.
 enum class slice_content : std::uint8_t {
   records,     // all
-  mixed,       // possibly not all
-  no_records,  // none, so the reader continues at the slice's end
+  mixed,       // possibly not all. A consumer's slice omits the others (empty_batches.hpp)
+  no_records,  // none, so a consumer's read continues at the slice's end
 };
 
 // Whole batches in one segment file. Empty (no file, size 0) when there is nothing below the upper bound, or when
@@ -38,8 +38,7 @@ struct read_slice {
   // The log's count of truncations when the slice was made: see partition_log::is_current.
   std::uint32_t truncations = 0;
   std::uint32_t compactions = 0;  // the same for replaced segments; only set by a cold read
-  // True if the slice stopped at max_bytes, an empty batch or the end of a segment, with more to read below the upper
-  // bound.
+  // True if the slice stopped at max_bytes, or at the end of a segment, with more to read below the upper bound.
   bool more = false;
   slice_content content = slice_content::records;  // reliable after read_verified() or a cold read
   // The offset of a damaged batch behind the slice; -1: none is known.
@@ -61,8 +60,8 @@ class cold_read {
   cold_read& operator=(cold_read&&) noexcept;
   ~cold_read();
 
-  // For a consumer: the slice is never slice_content::mixed.
-  void separate_empty_batches() noexcept { separates_empty_batches_ = true; }
+  // For a consumer: the slice has only batches with a record at or above the requested offset.
+  void omit_empty_batches() noexcept { omits_empty_batches_ = true; }
   result<read_slice> run();
 
  private:
@@ -71,7 +70,7 @@ class cold_read {
   std::uint32_t max_bytes_;
   offset upper_bound_;
   bool min_one_batch_;
-  bool separates_empty_batches_ = false;
+  bool omits_empty_batches_ = false;
   std::uint32_t truncations_;
   std::uint32_t compactions_;
 };

@@ -4,10 +4,11 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/read.hpp"
 #include "jackdaw/tier/objects.hpp"
 
@@ -18,7 +19,8 @@ struct slice_limits {
   offset upper_bound;
   std::uint32_t max_bytes = 0;
   bool min_one_batch = false;
-  bool separates_empty_batches = false;  // as log::cold_read::separate_empty_batches()
+  // If the first batches have no record at or above `from`, the slice is the last of them: slice_content::no_records.
+  bool skips_empty_batches = false;
 };
 
 // Immutable and thread-safe.
@@ -29,11 +31,15 @@ class cached_chunk {
     std::uint32_t position = 0;
   };
 
-  // Offsets without records, which include an empty batch or end the chunk.
-  struct record_gap {
+  struct gap {
     offset first;
-    offset first_empty;  // the base offset of the first empty batch, or `end`
-    offset end;          // of the last batch
+    offset end;
+  };
+  // Offsets without records, in order.
+  struct record_gaps {
+    std::vector<gap> empty_runs;  // from the end of a batch with records to the end of the empty batches after it
+    std::vector<log::byte_range> empty_bytes;  // of the same runs
+    std::vector<gap> batch_ends;               // after the last record of a batch
   };
 
   // Blocks on the store. Fails with errc::corrupt if the bytes differ from the uploaded ones. Sets `is_local_error` if
@@ -45,6 +51,8 @@ class cached_chunk {
   bool is_in_memory(const slice_limits& limits) const;
   // As partition_log::read(). `limits.from` must be below the end of the chunk.
   result<log::read_slice> slice(const slice_limits& limits) const;
+  // For a consumer's slice of this chunk.
+  void omit_empty_batches(log::read_slice& slice) const { log::omit_batches(slice, gaps_.empty_bytes); }
   // Reads the whole file and verifies it again. Blocks on the disk.
   result<std::vector<std::byte>> read_all() const;
   std::uint32_t size_bytes() const noexcept { return part_.size_bytes; }
@@ -53,19 +61,18 @@ class cached_chunk {
   std::weak_ptr<log::file> file() const noexcept { return file_; }
 
  private:
-  cached_chunk(const chunk& part, std::shared_ptr<log::file> content, std::vector<boundary> index,
-               std::vector<record_gap> gaps)
+  cached_chunk(const chunk& part, std::shared_ptr<log::file> content, std::vector<boundary> index, record_gaps gaps)
       : part_(part), file_(std::move(content)), index_(std::move(index)), gaps_(std::move(gaps)) {}
 
-  // The limits without the empty batches, and what a slice within them contains.
-  std::pair<slice_limits, log::slice_content> narrow(slice_limits limits) const;
+  // The limits of the last batch to skip, if the read starts in a gap.
+  std::optional<slice_limits> find_skip(slice_limits limits) const;
   std::uint32_t scan_start(offset at, std::uint64_t position) const;
   result<boundary> find_batch(offset at, std::uint64_t position, std::uint32_t min_position = 0) const;
 
   chunk part_;
   std::shared_ptr<log::file> file_;
   std::vector<boundary> index_;  // sparse; starts with the first batch
-  std::vector<record_gap> gaps_;
+  record_gaps gaps_;
 };
 
 // Holds a chunk while no disk has space for it.

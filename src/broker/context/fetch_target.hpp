@@ -52,11 +52,11 @@ enum class read_pattern : std::uint8_t {
 };
 
 // Which batches without records a reader gets (log/empty_batches.hpp).
-enum class empty_batches : std::uint8_t {
+enum class empty_batch_policy : std::uint8_t {
   all,             // replicas and cluster links take producer states and leader epochs from them
-  at_end,          // one, which takes the consumer to the end offset if no record is left before it
+  at_end,          // a generated one, which takes the consumer to the end offset if no record is left before it
   at_end_delayed,  // the same, but it does not count for min.bytes
-  none,
+  none,            // the consumer stays before the empty batches until a record follows them
 };
 
 // What all partitions of a reader have in common.
@@ -65,7 +65,7 @@ struct read_terms {
   reader_identity reader;
   bool read_committed = false;
   read_pattern pattern = read_pattern::whole;
-  empty_batches empty = empty_batches::all;
+  empty_batch_policy empty_batches = empty_batch_policy::all;
   bool only_from_leader = true;  // replicas, and clients that cannot read from followers
   bool is_session = false;       // each partition that is read to its end keeps a cursor
   std::int64_t min_bytes = 1;    // a cursor reports new records until it has counted so many bytes
@@ -74,7 +74,7 @@ struct read_terms {
 
   // Whether cursors hand over new records instead of reporting them.
   bool pushes() const noexcept { return is_session && min_bytes <= 1; }
-  bool skips_empty_batches() const noexcept { return empty != empty_batches::all; }
+  bool skips_empty_batches() const noexcept { return empty_batches != empty_batch_policy::all; }
   bool operator==(const read_terms&) const = default;
 };
 

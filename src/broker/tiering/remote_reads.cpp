@@ -44,6 +44,9 @@ remote_records remote_reads::read(const partition& p, const remote_query& query,
   if (remote != nullptr && query.from < remote->start) return miss(key, remote_status::pending);
   auto& readers = readers_.try_emplace(key, partition_readers{{key.topic_id, key.partition}}).first->second;
   readers.used_at = shard_.now.steady;
+  readers.skipped.set_generation(p.log().config().remote_generation);
+  if (const auto end = readers.skipped.end_of_run(query.from); end && terms.skips_empty_batches())
+    return {.slice = {.file = nullptr, .end = *end, .content = log::slice_content::no_records}};
   tier::located_chunk found;
   if (remote != nullptr) {
     const auto cache = cache_.lock();
@@ -83,6 +86,11 @@ remote_records remote_reads::serve(partition_readers& readers, const tier::locat
   if (out.slice.empty()) return out;
   if (terms.read_committed) out.aborted = found.aborted(query.from, out.slice.end);
   readers.reader.served(found.ref, out.slice);
+  if (out.slice.content == log::slice_content::no_records) {
+    if (out.slice.end >= found.ref.end()) readers.skipped.add(query.from, out.slice.end);
+  } else if (terms.skips_empty_batches()) {
+    content.omit_empty_batches(out.slice);
+  }
   const bool is_last = out.slice.end >= std::min(found.ref.end(), query.local_start);
   if (terms.pattern == read_pattern::sample || (terms.pattern == read_pattern::whole && is_last))
     cache_.lock()->deactivate(found.ref);

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "jackdaw/tier/remote_reader.hpp"
+#include "jackdaw/tier/skipped_chunks.hpp"
 #include "jackdaw/tier/timestamp_search.hpp"
 #include "partitions/read_sources.hpp"
 #include "remote_downloads.hpp"
@@ -23,6 +24,7 @@ class remote_reads {
  private:
   struct partition_readers {
     tier::remote_reader reader;
+    tier::skipped_chunks skipped{};
     time_point used_at{};
     bool is_reloading = false;
     std::weak_ptr<const tier::cached_object> reloaded{};

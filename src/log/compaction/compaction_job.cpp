@@ -84,7 +84,7 @@ bool replace_segments(partition_log& log, segment made, std::span<const segment>
   });
   if (s->old_in_use < all.size()) all[s->old_in_use].release_files();
   s->old_in_use = SIZE_MAX;
-  s->trusted.forget_before(made.end());
+  s->trusted.restart_at(made.end());
   *first = std::move(made);
   all.erase(first + 1, first + static_cast<std::ptrdiff_t>(replaced.size()));
   s->swap = std::move(swap);

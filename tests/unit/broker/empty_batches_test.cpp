@@ -61,7 +61,7 @@ class empty_batch_reads : public broker_test {
 TEST_F(empty_batch_reads, a_consumer_gets_only_batches_with_records) {
   for (const auto* key : {"x", "x", "a", "b", "x", "x", "x", "c"}) write(key);
   compact();
-  EXPECT_EQ(batches_of(send_fetch(0)), "2:1 3:1");
+  EXPECT_EQ(batches_of(send_fetch(0)), "2:1 3:1 6:1 7:1");
   EXPECT_EQ(batches_of(send_fetch(4)), "6:1 7:1");
   auto one_byte = fetch_request("t", 0, 0);
   one_byte.max_bytes = 1;
@@ -106,6 +106,20 @@ TEST_F(empty_batch_reads, a_new_record_ends_the_wait_before_empty_batches) {
     waiting.emplace_back(version, b.send(b.connect(1), version, fetch_request("t", 0, 1, wait_ms)));
   write("c");
   for (const auto& [version, sent] : waiting) EXPECT_EQ(batches_of(sent, version), "4:1") << version;
+}
+
+TEST_F(empty_batch_reads, empty_batches_take_no_space_from_a_later_partition) {
+  write_empty_end();
+  // Some of these topics have the same owner as the first.
+  for (const auto* topic : {"u", "v", "w", "x", "y", "z"}) {
+    ASSERT_EQ(create_topic(b, topic), error_code::none);
+    auto request = fetch_request("t", 0, 1, wait_ms);
+    request.max_bytes = 100;
+    request.topics.push_back(fetch_request(topic, 0, 0).topics.front());
+    const std::string value(200, 'v');
+    ASSERT_EQ(produce(b, topic, 0, {value}).error_code, error_code::none);
+    EXPECT_EQ(values_of(b.call<protocol::fetch_response>(11, request)), std::vector{"0:" + value}) << topic;
+  }
 }
 
 }  // namespace

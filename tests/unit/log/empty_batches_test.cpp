@@ -21,7 +21,7 @@ class empty_batches_test : public compaction_fixture {
     auto out = begin_fetch(from);
     was_cold = out.cold.has_value();
     if (!out.cold) return out.slice;
-    if (is_consumer) out.cold->separate_empty_batches();
+    if (is_consumer) out.cold->omit_empty_batches();
     auto slice = out.cold->run().value();
     note_verified(*log, slice);
     return slice;
@@ -35,19 +35,38 @@ class empty_batches_test : public compaction_fixture {
   }
 };
 
-TEST_F(empty_batches_test, a_consumer_slice_ends_before_an_empty_batch_but_a_follower_gets_all) {
-  for (const int records : {1, 1, 0, 0, 0, 1}) copy(1, records);
+TEST_F(empty_batches_test, a_consumer_gets_no_empty_batch_but_a_follower_gets_all) {
+  for (const int records : {1, 1, 0, 0, 0, 1, 0, 0}) copy(1, records);
   for (int round = 0; round < 2; ++round) {
-    EXPECT_EQ(bases_in(fetch(0, false)), (offsets{0, 1, 2, 3, 4, 5}));
-    const auto first = fetch(0);
-    EXPECT_EQ(bases_in(first), (offsets{0, 1}));
-    EXPECT_TRUE(first.more);
-    const auto skipped = fetch(2);
+    EXPECT_EQ(bases_in(fetch(0, false)), (offsets{0, 1, 2, 3, 4, 5, 6, 7}));
+    EXPECT_EQ(bases_in(fetch(0)), (offsets{0, 1, 5}));
+    EXPECT_EQ(bases_in(fetch(2)), offsets{5});
+    const auto skipped = fetch(6);
     EXPECT_EQ(skipped.content, slice_content::no_records);
-    EXPECT_EQ(skipped.end, offset{5});
+    EXPECT_EQ(skipped.end, offset{8});
   }
-  EXPECT_EQ(bases_in(fetch(5)), offsets{5});
+  copy(1, 1);
+  EXPECT_EQ(bases_in(fetch(8)), offsets{8});
   EXPECT_FALSE(was_cold);
+}
+
+TEST_F(empty_batches_test, every_range_of_a_slice_with_omissions_can_be_read) {
+  std::vector<std::byte> expected;
+  for (const int records : {0, 1, 0, 2, 0, 0, 1, 1, 0, 3, 0}) {
+    const auto batch = testing::sparse_batch(log->log_end_offset().value(), 3, records);
+    if (records != 0) expected.insert(expected.end(), batch.begin(), batch.end());
+    copy(3, records);
+  }
+  const auto slice = fetch(0);
+  ASSERT_EQ(slice.size_bytes, expected.size());
+  for (std::size_t at = 0; at <= expected.size(); at += 3) {
+    for (const std::size_t size : {1U, 60U, 100U, 200U, 1000U}) {
+      std::vector<std::byte> bytes(size);
+      bytes.resize(slice.file->read_at(bytes, slice.position + at).value());
+      const auto rest = std::span(expected).subspan(at);
+      ASSERT_TRUE(std::ranges::equal(bytes, rest.first(std::min(size, rest.size())))) << at << ' ' << size;
+    }
+  }
 }
 
 TEST_F(empty_batches_test, a_batch_whose_records_are_before_the_fetch_offset_is_empty) {
@@ -72,7 +91,7 @@ TEST_F(empty_batches_test, compaction_ends_the_trust_in_appended_and_verified_by
     }
     EXPECT_EQ(bases_in(fetch(first)).size(), 3U);
     compact();
-    EXPECT_EQ(bases_in(fetch(first)), offsets{first});
+    EXPECT_EQ(bases_in(fetch(first)), (offsets{first, first + 2}));
   }
 }
 
@@ -86,7 +105,7 @@ TEST_F(empty_batches_test, a_read_that_compaction_overtakes_verifies_nothing) {
   ASSERT_TRUE(early.cold);
   compact();
   note_verified(*log, early.cold->run().value());
-  EXPECT_EQ(bases_in(fetch(0)), offsets{0});
+  EXPECT_EQ(bases_in(fetch(0)), (offsets{0, 2}));
 }
 
 TEST_F(empty_batches_test, a_batch_that_is_empty_through_corruption_is_not_skipped) {
@@ -108,7 +127,7 @@ TEST_F(empty_batches_test, a_raised_base_offset_does_not_skip_records) {
   disk.flip_bit(first_log_path(), protocol::batch_field::base_offset + 7, 4);
   const auto slice = fetch(0);
   EXPECT_TRUE(slice.empty());
-  EXPECT_EQ(slice.content, slice_content::records);
+  EXPECT_NE(slice.content, slice_content::no_records);
   EXPECT_EQ(slice.damaged_at, offset{0});
 }
 

@@ -70,10 +70,10 @@ reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t ver
 
 // Java and librdkafka reach the end offset only through an empty batch. KafkaJS, rskafka and older sarama ignore it and
 // repeat their fetch, so it must not end their wait. kafka-go would continue at offset 1.
-empty_batches empty_batches_for(const protocol::fetch_request& request, std::int16_t version) {
+empty_batch_policy empty_batches_for(const protocol::fetch_request& request, std::int16_t version) {
   const bool may_be_kafka_go = version == 10 && request.session_epoch == fetch_session::epoch_final;
-  if (may_be_kafka_go) return empty_batches::none;
-  return version >= 12 ? empty_batches::at_end : empty_batches::at_end_delayed;
+  if (may_be_kafka_go) return empty_batch_policy::none;
+  return version >= 12 ? empty_batch_policy::at_end : empty_batch_policy::at_end_delayed;
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ bool fetch_operation::is_consumer() const { return !reader_of(request_, r_->vers
 bool fetch_operation::is_replica() const { return reader_of(request_, r_->version()).is_replica(); }
 
 // A cluster link or the CLI.
-bool fetch_operation::is_own_client() const {
+bool fetch_operation::is_jackdaw_client() const {
   const auto* from = r_->client();
   return from != nullptr && from->software_name == protocol::own_software_name;
 }
@@ -127,7 +127,8 @@ read_terms fetch_operation::terms() const {
   t.reader = reader_of(request_, r_->version());
   t.read_committed = request_.isolation_level == 1;
   if (r_->is_delegated()) t.pattern = read_pattern::sample;
-  if (!t.reader.sees_all() && !is_own_client()) t.empty = empty_batches_for(request_, r_->version());
+  if (!t.reader.sees_all() && !is_jackdaw_client() && !r_->is_delegated())
+    t.empty_batches = empty_batches_for(request_, r_->version());
   t.only_from_leader = t.reader.is_replica() || (!t.reader.sees_all() && r_->version() < 11);
   if (!t.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
     t.client_rack = request_.rack_id;

@@ -1,5 +1,6 @@
 // The end of a fetch: cuts what was read to the allowed size, charges the client's quota and answers.
 #include <algorithm>
+#include <utility>
 
 #include "context/node_pools.hpp"
 #include "fetch_operation.hpp"
@@ -7,6 +8,7 @@
 #include "handlers/leader_hints.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/aborted_order.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 
 namespace jackdaw::broker {
 
@@ -40,7 +42,7 @@ bool fetch_operation::sends_removal_mark(const read_item& item) const {
   const bool confirms = item.removals.id != 0 && item.records.size != 0;
   if (is_replica()) return is_below || (confirms && item.target.fetch_offset < item.high_watermark);
   if (!is_consumer()) return is_below || confirms;  // for the repair of another replica
-  if (!is_own_client()) return false;
+  if (!is_jackdaw_client()) return false;
   // A mirror's mark omits the removals of its own source.
   return is_below || (confirms && r_->home().image->find_mirror(item.target.topic_id) == nullptr);
 }
@@ -137,6 +139,17 @@ void fetch_operation::trim() {
     }
     left -= item.records.size;
     first = false;
+  }
+  add_empty_batches(first ? std::max<std::int64_t>(left, protocol::batch_header_bytes) : left);
+}
+
+// They get only the space that is left: a client that ignores them would otherwise starve its other partitions.
+void fetch_operation::add_empty_batches(std::int64_t left) {
+  for (auto& item : items_) {
+    if (!item.empty_batch_epoch || std::cmp_less(left, protocol::batch_header_bytes)) continue;
+    auto slice = log::empty_batch_slice(item.records_end, *item.empty_batch_epoch);
+    item.records = {std::move(slice.file), slice.position, slice.size_bytes};
+    left -= slice.size_bytes;
   }
 }
 

@@ -71,7 +71,7 @@ class fetch_operation {
   read_terms terms() const;
   bool wants_to_wait() const { return request_.max_wait_ms > 0 && request_.min_bytes > 0; }
   bool is_replica() const;
-  bool is_own_client() const;
+  bool is_jackdaw_client() const;
   bool is_consumer() const;  // neither a follower nor a replica comparison
   bool may_read(std::string_view topic) const;
   protocol::error_code why_not_read(fetch_session::entry& e);
@@ -100,6 +100,7 @@ class fetch_operation {
   void end_wait();
   void limit_by_quota();
   void trim();
+  void add_empty_batches(std::int64_t left);
   bool is_over_quota();
   void answer_throttled();
   void charge_answer();

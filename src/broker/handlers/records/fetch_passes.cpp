@@ -117,6 +117,8 @@ void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
     JD_ASSERT(at < items_.size() && items_[at].target.partition == item.target.partition, at, items_.size());
     item.target.max_bytes = items_[at].target.max_bytes;
     if (item.error == protocol::error_code::offset_out_of_range && is_consumer()) adjust_out_of_range(item);
+    // The owner had reserved space for this partition, which another pass can give to the later ones.
+    if (item.skipped_to != no_offset && item.records.size == 0) has_sole_owner_ = false;
     note(item);
     items_[at] = std::move(item);
   }

@@ -120,7 +120,6 @@ struct read_item {
   std::uint32_t terms_version = 0;  // of a pushed row
   // The response may have no space for this partition: it is read only from memory, within read_job::speculative_bytes.
   bool is_speculative = false;
-  offset skipped_to{-1};  // for the owner: the batches from the fetch offset to here have no records
 
   protocol::error_code error = protocol::error_code::none;
   offset high_watermark{-1};
@@ -129,9 +128,12 @@ struct read_item {
   // Where the reader's log and this one part (KIP-595); -1: they don't.
   leader_epoch diverging_epoch{};
   offset diverging_end_offset{-1};
-  protocol::removal_mark removals{};                // of the log that `records` were read from
-  file_slice records{};                             // size 0: nothing to read
-  offset records_end{-1};                           // as log::read_slice::end
+  protocol::removal_mark removals{};  // of the log that `records` were read from
+  file_slice records{};               // size 0: nothing to read
+  offset records_end{-1};             // as log::read_slice::end
+  offset skipped_to{-1};              // the batches from the fetch offset to here have no records
+  // If set, the response should have a generated empty batch of this epoch, which ends at `records_end`.
+  std::optional<leader_epoch> empty_batch_epoch{};
   std::vector<log::aborted_transaction> aborted{};  // that a reader of committed records must leave out of them
   // The bytes that the limits would let through, if batches could be cut: counts for min.bytes, as in Kafka. At least
   // what `records` has; more when a limit keeps the next batch out.

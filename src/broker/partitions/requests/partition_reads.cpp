@@ -6,10 +6,10 @@
 
 #include "context/waits.hpp"
 #include "jackdaw/log/compaction.hpp"
-#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
 #include "jackdaw/log/verified_read.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 #include "partitions/replication/stale_replicas.hpp"
 
 namespace jackdaw::broker {
@@ -206,6 +206,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   item.throttled_for = {};
   item.remote = remote_status::none;
   item.aborted.clear();
+  item.empty_batch_epoch.reset();
   item.preferred_replica = broker_id{-1};
   item.removals = log::removals(p.log()).mark;
   item.error = admit(p, item.target, job);
@@ -220,7 +221,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
     if (read_remote(p, item, job, bound, r)) return std::nullopt;
   }
   const offset from = local_read_offset(p, item);
-  if (from >= bound) return read_at_end(p, item, job, bound, r);
+  if (from >= bound) return read_at_end(p, item, job, bound);
   const auto corrupt = p.health().next_corrupt(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
@@ -233,19 +234,16 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
 }
 
 // There is no record between the fetch offset and `bound`.
-std::nullopt_t partition_reads::read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound,
-                                            room& r) {
-  const bool gets_batch = job.empty == empty_batches::at_end || job.empty == empty_batches::at_end_delayed;
-  if (item.target.fetch_offset >= bound || !gets_batch) {
-    item.is_watched = job.is_session;
-    if (item.is_watched) cursors_.listen(item, job, local_read_offset(p, item));
+std::nullopt_t partition_reads::read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound) {
+  const bool is_prompt = job.empty_batches == empty_batch_policy::at_end;
+  if (item.target.fetch_offset < bound && (is_prompt || job.empty_batches == empty_batch_policy::at_end_delayed)) {
+    item.empty_batch_epoch = p.log().epochs().epoch_at(bound - 1).value_or(leader_epoch{});
+    item.records_end = bound;
+    item.available_bytes = is_prompt ? protocol::batch_header_bytes : 0;
     return std::nullopt;
   }
-  auto slice = log::empty_batch_slice(bound, p.log().epochs().epoch_at(bound - 1).value_or(leader_epoch{}));
-  if (!r.is_first && r.grant(item) < slice.size_bytes) return defer_read(item);
-  take_slice(item, std::move(slice), 0);
-  r.use(item, item.records.size);
-  if (job.empty == empty_batches::at_end_delayed) item.available_bytes = 0;
+  item.is_watched = job.is_session;
+  if (item.is_watched) cursors_.listen(item, job, local_read_offset(p, item));
   return std::nullopt;
 }
 
@@ -272,7 +270,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_records(partitio
     r.use(item, foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes);
     if (item.is_speculative) return defer_read(item);
     r.is_first = false;
-    if (job.skips_empty_batches()) outcome->cold->separate_empty_batches();
+    if (job.skips_empty_batches()) outcome->cold->omit_empty_batches();
     slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota), .granted = granted};
     if (job.read_committed) slow.aborted = p.log().find_aborted(from);
     return slow;

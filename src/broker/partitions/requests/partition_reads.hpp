@@ -81,7 +81,7 @@ class partition_reads {
   shared_rate::reservation allowed(const partition& p, const read_item& item, const read_terms& job, const room& r);
   void count(const partition& p, read_item& item, const read_terms& job);
   std::optional<slow_part> read_one(partition& p, read_item& item, const read_terms& job, room& r);
-  std::nullopt_t read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound, room& r);
+  std::nullopt_t read_at_end(const partition& p, read_item& item, const read_terms& job, offset bound);
   std::optional<slow_part> read_records(partition& p, read_item& item, const read_terms& job, offset bound, room& r);
   std::optional<slow_part> take_at_once(partition& p, read_item& item, const read_terms& job, log::read_slice slice,
                                         std::uint32_t max_bytes, room& r);
