@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Fetch responses from the logs of aged_cluster.py have a shape that every client can read. aged_clients runs the real clients.
 
-A consumer's response has the first record at or after the fetch offset, and ends before the next empty batch. If no record is
+A consumer's response has only batches with a record at or after the fetch offset, and skips none of them. If no such batch is
 left, one empty batch takes the consumer to the end offset."""
 import itertools
 import os
 import time
 import unittest
 
+import aged_batches
 import aged_checks
 import inventory
 from aged_cluster import EMPTY_TAILS, SMALL, AgedCluster
@@ -47,6 +48,8 @@ class Replica:
         self.end = topic.model.end_offset(read_committed)
         self.batches = [batch for batch in topic.stored_batches(node) if batch.base < self.end]
         self.last_records = {batch.base: batch.records[-1].offset for batch in topic.model.batches if batch.records}
+        segments = aged_batches.segments(topic.directory(node))
+        self.local_segments = {batch.base: base for base, batches in segments.items() for batch in batches}
         self.topic_id = topic.site.request('metadata', 12, topics=[{'name': topic.name}])['topics'][0]['topic_id']
         self.versions = [KAFKAJS, JAVA] + [KAFKA_GO] * (node == topic.partition()['leader_id'])
         # A follower learns the high watermark after the leader.
@@ -63,11 +66,8 @@ class Replica:
         edges = {self.topic.model.start, *(offset for batch in self.batches for offset in (batch.base, batch.last, batch.last + 1))}
         return sorted(offset for offset in edges if self.topic.model.start <= offset < self.end)
 
-    def readable_run(self, offset):
-        def is_skipped(batch):
-            return not batch.records_in_it or self.last_records.get(batch.base, batch.last) < offset
-        remaining = itertools.dropwhile(is_skipped, self.batches)
-        return list(itertools.takewhile(lambda batch: batch.records_in_it, remaining))
+    def readable_batches(self, offset):
+        return [batch for batch in self.batches if batch.records_in_it and self.last_records.get(batch.base, batch.last) >= offset]
 
 
 class AgedResponses(unittest.TestCase):
@@ -85,27 +85,28 @@ class AgedResponses(unittest.TestCase):
 
     def check_records(self, replica):
         """Each offset is fetched once, with one of the versions and limits. A limit of one byte still returns the first batch."""
-        offsets = [offset for offset in replica.offsets() if replica.readable_run(offset)]
+        offsets = [offset for offset in replica.offsets() if replica.readable_batches(offset)]
         replica.topic.random.shuffle(offsets)
         variants = list(itertools.product(replica.versions, (MAX_BYTES, 1)))
         aborted = {batch.base for batch in replica.topic.model.batches if batch.is_aborted()}
         for number, (version, max_bytes) in enumerate(variants):
             chosen = offsets[number::len(variants)]
             for offset, response in zip(chosen, replica.fetch(version, chosen, max_bytes, max_wait_ms=NO_TIMEOUT_MS), strict=True):
-                batches, run = list(inventory.batches(response['records'] or b'')), replica.readable_run(offset)
+                batches, readable = list(inventory.batches(response['records'] or b'')), replica.readable_batches(offset)
                 context = f'Fetch v{version} of {max_bytes} bytes at offset {offset}'
-                # A batch whose records are all below the offset is harmless, unless it is the only one: kafka-go would loop.
-                if len(batches) > 1 and batches[0].records_in_it and batches[0].base < offset <= batches[0].last < run[0].base:
-                    run.insert(0, batches[0])
-                self.assertTrue(batches and batches == run[:len(batches)],
-                                f'{context} returned {describe(batches)} instead of a prefix of {describe(run)}')
+                self.assertTrue(batches and batches == readable[:len(batches)],
+                                f'{context} returned {describe(batches)} instead of a prefix of {describe(readable[:10])}')
+                segment = replica.local_segments.get(batches[-1].base)
+                if max_bytes == MAX_BYTES and segment is not None:   # each early end would cost the consumer a round trip
+                    left = [batch for batch in readable[len(batches):] if replica.local_segments.get(batch.base) == segment]
+                    self.assertFalse(describe(left), f'{context} ended before the end of its segment')
                 if replica.read_committed:
                     dropped = aborted_bases(response['aborted_transactions'] or [], batches, version)
                     self.assertEqual(dropped, aborted & {batch.base for batch in batches}, context)
 
     def check_tail(self, replica):
         """Several clients reject an empty batch with a codec or the control flag. Any empty batch rewinds kafka-go to offset 1."""
-        offsets = [offset for offset in replica.offsets() if not replica.readable_run(offset)]
+        offsets = [offset for offset in replica.offsets() if not replica.readable_batches(offset)]
         self.assertEqual(bool(offsets), replica.read_committed or replica.topic.name != 'open-transaction')
         for version in replica.versions:
             responses = replica.fetch(version, offsets, max_wait_ms=NO_TIMEOUT_MS if version == JAVA else 0)
