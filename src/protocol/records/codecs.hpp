@@ -19,7 +19,7 @@ struct stream_part {
 class packer {
  public:
   virtual ~packer() = default;
-  // Appends a part of a stream. `level` is in the codec's range.
+  // Appends a part of a stream to its earlier parts. `level` is in the codec's range.
   virtual result<void> append(int level, bytes_view in, stream_part part, std::vector<std::byte>& out) = 0;
 };
 
@@ -46,7 +46,7 @@ std::unique_ptr<packer> make_zstd_packer();
 std::unique_ptr<unpacker> make_gzip_unpacker();
 std::unique_ptr<unpacker> make_snappy_unpacker(std::size_t block_limit_bytes);
 std::unique_ptr<unpacker> make_lz4_unpacker(bool ignore_header_checksum);
-std::unique_ptr<unpacker> make_zstd_unpacker();
+std::unique_ptr<unpacker> make_zstd_unpacker(std::size_t block_limit_bytes);
 
 // All of an opened stream, appended to `out`; errc::too_large beyond `limit_bytes`.
 result<void> read_all(decompressor& from, std::size_t limit_bytes, std::vector<std::byte>& out);

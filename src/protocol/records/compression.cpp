@@ -130,7 +130,7 @@ std::unique_ptr<unpacker> make_unpacker(codec c, std::size_t block_limit_bytes) 
     case codec::gzip: return make_gzip_unpacker();
     case codec::snappy: return make_snappy_unpacker(block_limit_bytes);
     case codec::lz4: return make_lz4_unpacker(false);
-    case codec::zstd: return make_zstd_unpacker();
+    case codec::zstd: return make_zstd_unpacker(block_limit_bytes);
     case codec::none: break;
   }
   return std::make_unique<plain_unpacker>();

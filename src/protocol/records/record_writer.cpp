@@ -58,7 +58,7 @@ result<void> record_writer::compress_pending(bool is_last) {
   auto appended = stream_ ? stream_->append(*level, pending_, part, out_) : small_streams_.append(how_, pending_, out_);
   pending_.clear();
   if (!appended || is_last || out_.size() <= limit_bytes_) return appended;
-  return fail(errc::too_large, "after recompression with compression.type=" + std::string(name_of(how_.type)) +
+  return fail(errc::too_large, "after compression with " + std::string(name_of(how_.type)) +
                                    " the record batch has more than " + std::to_string(limit_bytes_) + " bytes");
 }
 

@@ -46,7 +46,7 @@ std::optional<snappy_stream::element> snappy_stream::take_element(bytes_view& in
 }
 
 std::optional<snappy_stream> snappy_stream::open(bytes_view block, std::size_t size_bytes) {
-  // Consumers use the library, so it decides what is valid.
+  // Consumers use the library, so it must accept the block too.
   if (!snappy::IsValidCompressedBuffer(reinterpret_cast<const char*>(block.data()), block.size())) return std::nullopt;
   while (take_little_endian(block, 1) >= 0x80) continue;  // the length is a varint
   std::size_t total = 0;
@@ -76,15 +76,20 @@ void snappy_stream::copy_earlier(std::size_t size_bytes) noexcept {
 
 bytes_view snappy_stream::next() {
   if (current_.size_bytes == 0 && in_.empty()) return {};
-  const std::size_t kept = std::min(filled_, history_bytes_);
-  std::memmove(window_.data(), window_.data() + filled_ - kept, kept);
-  for (filled_ = kept; filled_ < window_.size() && (current_.size_bytes != 0 || !in_.empty());) {
+  if (filled_ == window_.size()) {
+    std::memmove(window_.data(), window_.data() + filled_ - history_bytes_, history_bytes_);
+    filled_ = history_bytes_;
+  }
+  // A large window takes memory only as it fills, so a reader with a size limit can stop early.
+  const std::size_t start = filled_;
+  const std::size_t end = std::min(window_.size(), start + snappy_piece_bytes);
+  while (filled_ < end && (current_.size_bytes != 0 || !in_.empty())) {
     if (current_.size_bytes == 0) {
       const auto found = take_element(in_);
       JD_ASSERT(found.has_value(), in_.size());  // open() has checked all elements
       current_ = *found;
     }
-    const std::size_t size = std::min(current_.size_bytes, window_.size() - filled_);
+    const std::size_t size = std::min(current_.size_bytes, end - filled_);
     if (current_.distance == 0) {
       std::memcpy(window_.data() + filled_, in_.data(), size);
       in_ = in_.subspan(size);
@@ -94,7 +99,7 @@ bytes_view snappy_stream::next() {
     filled_ += size;
     current_.size_bytes -= size;
   }
-  return window_.view().subspan(kept, filled_ - kept);
+  return window_.view().subspan(start, filled_ - start);
 }
 
 }  // namespace jackdaw::protocol

@@ -1,5 +1,6 @@
 // Records that pass through a window: record_reader::skim(), record_writer and large snappy blocks.
 #include <gtest/gtest.h>
+#include <zstd.h>
 
 #include "jackdaw/protocol/record_writer.hpp"
 #include "jackdaw/protocol/wire.hpp"
@@ -101,6 +102,38 @@ TEST(record_streaming, large_batches_are_recompressed_and_renumbered_with_every_
   }
 }
 
+TEST(record_streaming, a_streamed_zstd_frame_declares_its_size) {
+  const buffer plain = build(records_of_all_sizes());
+  decompressor unpack;
+  compressor pack;
+  buffer out;
+  const auto frame = recompress(batch_view(plain), {codec::zstd}, 64 * one_mib, unpack, pack, out).value().payload();
+  const auto expected = batch_view(plain).payload();
+  ASSERT_EQ(ZSTD_getFrameContentSize(frame.data(), frame.size()), expected.size());
+  buffer content(expected.size());
+  EXPECT_EQ(ZSTD_decompress(content.data(), content.size(), frame.data(), frame.size()), content.size());
+  EXPECT_TRUE(std::ranges::equal(content, expected));
+}
+
+TEST(record_streaming, a_lowered_limit_applies_to_the_used_part_of_a_zstd_window) {
+  const auto is_accepted = [](int window_log, std::size_t size_bytes) {
+    const buffer content(size_bytes);
+    buffer frame(ZSTD_compressBound(size_bytes));
+    const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(), &ZSTD_freeCCtx);
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, window_log);
+    ZSTD_inBuffer in{content.data(), content.size(), 0};
+    ZSTD_outBuffer out{frame.data(), frame.size(), 0};
+    for (const auto step : {ZSTD_e_continue, ZSTD_e_end}) ZSTD_compressStream2(context.get(), &out, &in, step);
+    frame.resize(out.pos);
+    decompressor unpack(16 * one_mib);
+    buffer result;
+    return decompress(unpack, codec::zstd, frame, size_bytes, result).has_value() && result == content;
+  };
+  EXPECT_TRUE(is_accepted(20, 20 * one_mib));
+  EXPECT_TRUE(is_accepted(25, 3 * one_mib));
+  EXPECT_FALSE(is_accepted(25, 20 * one_mib));
+}
+
 // A raw snappy block, and what it must decompress to.
 struct snappy_block {
   void add_size(std::size_t value, std::size_t bytes) {
@@ -149,6 +182,18 @@ TEST(record_streaming, a_large_snappy_block_is_decompressed_whatever_its_copies_
     packed.pop_back();
     EXPECT_EQ(decompress(unpack, codec::snappy, packed, 8 * one_mib, out).error().code, errc::corrupt);
   }
+}
+
+TEST(record_streaming, a_distant_snappy_copy_takes_no_memory_before_it_is_reached) {
+  snappy_block block;
+  block.add_literal("x");
+  while (block.plain.size() < 16 * one_mib) block.add_copy(64, 1);
+  block.add_copy(64, 15 * one_mib);
+  const buffer packed = block.bytes();
+  decompressor unpack;
+  ASSERT_TRUE(unpack.open(codec::snappy, packed));
+  buffer out(4 * one_mib);
+  EXPECT_LT(unpack.read(out).value(), one_mib);
 }
 
 TEST(record_streaming, a_large_snappy_block_is_validated_in_little_memory) {
