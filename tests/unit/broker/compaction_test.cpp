@@ -127,6 +127,19 @@ TEST_F(compaction, deleted_keys_are_told_of_for_a_while) {
   EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"1:1", "3:1"}));
 }
 
+TEST_F(compaction, fewer_threads_make_a_batch_with_many_keys_cleanable) {
+  test_broker b(1, {"log.cleaner.threads=8", "log.cleaner.dedupe.buffer.size=8388608"});
+  create(b, {{"max.message.bytes", "4000000"}});
+  std::vector<key_and_value> records;
+  for (int i = 0; i <= 70'000; ++i) records.emplace_back(std::to_string(i % 70'000), "");
+  write(b, records);
+  wait(b);
+  EXPECT_NE(explain(b).uncleanable_because.find("too small"), std::string::npos);
+  ASSERT_EQ(alter(b, broker_type, "", "log.cleaner.threads", "4"), error_code::none);
+  wait(b);
+  EXPECT_EQ(read_all(b, "t", 0).front(), "1:");
+}
+
 TEST_F(compaction, both_policies_at_once) {
   test_broker b;
   create(b, {{"cleanup.policy", "compact,delete"}, {"retention.ms", "3600000"}});

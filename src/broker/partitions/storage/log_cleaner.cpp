@@ -52,6 +52,11 @@ bool is_being_copied(const partition& p, const metadata::image& image, time_poin
   });
 }
 
+std::int64_t map_bytes_per_thread(const shard_context& shard) {
+  const auto& settings = shard.dynamic.cleaner;
+  return std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0) / std::max(cleaner_threads(settings), 1);
+}
+
 }  // namespace
 
 // ---- which
@@ -68,8 +73,7 @@ std::string log_cleaner::why_not(const partition& p) const {
   const auto found = uncleanable_.find(p.key());
   if (found == uncleanable_.end()) return {};
   const auto& o = found->second;
-  const bool holds =
-      o.truncations == p.log().truncations() && o.buffer_bytes == shard_.dynamic.cleaner.dedupe_buffer_bytes;
+  const bool holds = o.truncations == p.log().truncations() && o.buffer_bytes == map_bytes_per_thread(shard_);
   return holds ? o.why : std::string();
 }
 
@@ -124,8 +128,7 @@ offset log_cleaner::removal_limit(const partition& p) const {
 log::compaction_limits log_cleaner::limits(const partition& p) {
   const auto& settings = shard_.dynamic.cleaner;
   log::compaction_limits made;
-  made.map_bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0)) /
-                   static_cast<std::uint64_t>(std::max(cleaner_threads(settings), 1));
+  made.map_bytes = static_cast<std::uint64_t>(map_bytes_per_thread(shard_));
   made.load_factor = settings.io_buffer_load_factor;
   for (auto& word : made.secret) word = shard_.random.next();
   made.removal_limit = removal_limit(p);
@@ -249,7 +252,7 @@ void log_cleaner::record_failure(partition& p, const error& why) {
   }
   shard_.log(log_level::error, fmt::format("Log compaction failed; the partition is uncleanable (partition={}): {}",
                                            name, to_string(why)));
-  uncleanable_[p.key()] = {why.detail, p.log().truncations(), shard_.dynamic.cleaner.dedupe_buffer_bytes};
+  uncleanable_[p.key()] = {why.detail, p.log().truncations(), map_bytes_per_thread(shard_)};
 }
 
 }  // namespace jackdaw::broker
