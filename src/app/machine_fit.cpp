@@ -57,8 +57,20 @@ void find_directories_in_latin_1(broker_config& config) {
   take_latin_1_spelling(config.metadata_log_dir);
 }
 
+// Each shard keeps buffers and codec tables, and a container without a CPU quota sees all cores of its host.
+std::size_t default_shard_count(std::size_t cores, std::optional<std::uint64_t> limit_bytes) {
+  constexpr std::uint64_t bytes_per_shard = 32 << 20;
+  const std::size_t shards = std::clamp<std::uint64_t>(limit_bytes.value_or(UINT64_MAX) / bytes_per_shard, 1, cores);
+  if (shards < cores) {
+    net::server_log().info("Memory limit is low for {}: running {}. Set jackdaw.shards to override this",
+                           counted(cores, "core"), counted(shards, "shard"));
+  }
+  return shards;
+}
+
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
-  const auto wanted = fit_to_open_files(config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores());
+  const auto wanted = fit_to_open_files(config.shards > 0 ? static_cast<std::size_t>(config.shards)
+                                                          : default_shard_count(usable_cores(), memory_limit_bytes()));
   constexpr std::size_t shared_loop_and_monitor = 2;
   const auto needed = other_threads + wanted + (wanted > 1 ? shared_loop_and_monitor : 0);
   const auto available = disk::available_threads(needed);

@@ -14,6 +14,9 @@ namespace jackdaw::app {
 // or that of threads beside `other_threads`. errc::busy if there is no thread for any.
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads);
 
+// One shard per core, unless the memory limit is too low for that.
+std::size_t default_shard_count(std::size_t cores, std::optional<std::uint64_t> limit_bytes);
+
 // Lowers the memory budgets that aren't set, if they are too large for the memory that the process may use.
 void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional<std::uint64_t> limit_bytes);
 // The value of server_info::task_memory_bytes.

@@ -7,9 +7,15 @@
 
 namespace jackdaw::log {
 
+void batch_check::limit_memory(std::size_t bytes) {
+  has_lowered_limit_ = bytes < protocol::record_reader::memory_limit_bytes_default;
+  if (has_lowered_limit_) scratch_.reader = protocol::record_reader(bytes);
+}
+
 void batch_check::run() {
   valid_ = validate_client_batch(records_, options_, config_, unpacked_max_bytes(config_), scratch_, outcome_);
-  outcome_.unpacks_to_much = false;
+  if (std::exchange(outcome_.unpacks_to_much, false) && has_lowered_limit_)
+    outcome_.message += ". Send smaller records, or raise the memory limit of the broker's container";
   is_finished_ = true;
 }
 

@@ -75,6 +75,9 @@ struct server_info {
   std::shared_ptr<audit::sink> audit;               // null if the audit log is disabled
   // The memory of each cache or background job that has no setting for it. Lower in a small container.
   std::size_t task_memory_bytes = task_memory_bytes_default;
+
+  // For decompressing one record, which schema validation holds whole: 3/8 of a small container.
+  std::size_t record_memory_bytes() const noexcept { return 6 * task_memory_bytes; }
 };
 
 // What client quotas are measured over, and changes to topics: quota.window.*, controller.quota.window.*.

@@ -17,6 +17,8 @@ class batch_check {
   batch_check(mutable_bytes records, const append_options& options, const log_config& config)
       : records_(records), options_(options), config_(config) {}
 
+  // Before run(): rejects a batch whose decompression needs more memory for one record or for its codec.
+  void limit_memory(std::size_t bytes);
   // Called once, on any thread. Streams the records, so its memory does not grow with their decompressed size.
   void run();
   bool is_finished() const noexcept { return is_finished_; }
@@ -38,6 +40,7 @@ class batch_check {
   std::optional<valid_batches> valid_;
   std::vector<std::byte> shortened_;
   bool is_finished_ = false;
+  bool has_lowered_limit_ = false;
 };
 
 }  // namespace jackdaw::log

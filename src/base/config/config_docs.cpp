@@ -74,7 +74,7 @@ At startup, the node reads its process and cgroup limits (v1 or v2, as set by a 
 | Limit | Effect |
 |---|---|
 | CPU | One shard per core of the quota, rounded up, unless `jackdaw.shards` is set. |
-| Memory | Unset memory limits are lowered. Requests and responses get a quarter of the memory (`jackdaw.memory.requests.bytes`) and fetch sessions and replica fetch responses an eighth each (`jackdaw.memory.fetch.sessions.bytes`, `jackdaw.memory.replica.fetch.bytes`); no such setting drops below 16 MiB. `jackdaw.memory.connection.bytes` is at most a quarter of the request limit. The log cleaner's key maps get an eighth, at least 8 MiB (`log.cleaner.dedupe.buffer.size`). [Caches and background jobs](node-limits.md#memory-for-stored-data) shrink too. |
+| Memory | At most one shard per 32 MiB, unless `jackdaw.shards` is set. Unset memory limits are lowered. Requests and responses get a quarter of the memory (`jackdaw.memory.requests.bytes`) and fetch sessions and replica fetch responses an eighth each (`jackdaw.memory.fetch.sessions.bytes`, `jackdaw.memory.replica.fetch.bytes`); no such setting drops below 16 MiB. `jackdaw.memory.connection.bytes` is at most a quarter of the request limit. The log cleaner's key maps get an eighth, at least 8 MiB (`log.cleaner.dedupe.buffer.size`). [Caches and background jobs](node-limits.md#memory-for-stored-data) shrink too. |
 | File descriptors (`ulimit -Hn`) | At most one shard per 64 file descriptors, even if `jackdaw.shards` is higher. |
 | Threads (`TasksMax`, `ulimit -u`) | A node needs 15 threads. Under a low limit, it runs with fewer shards and workers. |
 

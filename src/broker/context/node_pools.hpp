@@ -64,7 +64,7 @@ struct node_pools {
   // Concurrent disk jobs.
   std::vector<shared_budget> syncs;  // by data directory
   shared_budget moves;
-  shared_budget gap_repairs{4};    // each keeps up to repair_bytes_max in memory
+  shared_budget gap_repairs{4};    // each holds a part of task_memory_bytes
   shared_budget log_creations{4};  // few, so that other bulk jobs run in between
   // An opening takes two units of an odd limit. A headroom of one then lowers its priority but not the concurrency.
   static constexpr std::size_t opening_units = 2;

@@ -125,6 +125,9 @@ result<void> schema_check::divide(const protocol::batch_view& batch, protocol::r
   protocol::record_view record;
   for (std::int32_t i = 0; i < batch.record_count(); ++i) {
     if (const auto more = reader.next(record); !more) return more.error();
+    // In a small container, the copies must fit beside the record that is being read.
+    if (letters.bytes() + rest.uncompressed_size_bytes() + record.size_bytes > record_memory_bytes_ / 3)
+      return fail(errc::too_large, "the batch is too large to split within the container's memory limit");
     if (next_refused != refused_.end() && next_refused->batch_index == i) {
       letters.add(record, next_refused->message);
       ++next_refused;

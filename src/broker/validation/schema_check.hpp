@@ -33,6 +33,11 @@ class schema_check {
                std::shared_ptr<const record_validation_config> rules)
       : batch_(records, options, config), where_(std::move(where)), rules_(std::move(rules)) {}
 
+  // Before run(). `record_bytes` is server_info::record_memory_bytes().
+  void limit_memory(std::size_t record_bytes) {
+    batch_.limit_memory(record_bytes);
+    record_memory_bytes_ = record_bytes;
+  }
   void bypass_queue() noexcept { bypasses_queue_ = true; }
 
   // On any thread, again with newer schemas if is_unsure(). `is_newest`: there are no newer schemas.
@@ -60,6 +65,7 @@ class schema_check {
   std::shared_ptr<const record_validation_config> rules_;
   std::vector<log::record_error> refused_;
   read_schemas newly_read_;
+  std::size_t record_memory_bytes_ = SIZE_MAX;
   bool is_unsure_ = false;
   bool bypasses_queue_ = false;
   letter_batches letters_;

@@ -63,6 +63,7 @@ batch_work schema_checks::remaining_work(const partition& p, const append_item& 
   }
   auto check = std::make_shared<schema_check>(item.records, options, p.log().config(),
                                               schema_check::place{topic_, p.name().partition}, rules_);
+  check->limit_memory(shard_.server().record_memory_bytes());
   if (item.bypasses_dead_letter_queue) check->bypass_queue();
   return [this, check = std::move(check)](append_item* deferred) { return validate(check, deferred); };
 }

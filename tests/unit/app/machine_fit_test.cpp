@@ -34,5 +34,12 @@ TEST(machine_fit, the_memory_of_caches_and_background_jobs_adapts_to_the_memory_
   EXPECT_EQ(task_memory_bytes(64 << 20), 8U << 20);
 }
 
+TEST(machine_fit, a_small_container_on_a_large_host_runs_few_shards) {
+  EXPECT_EQ(default_shard_count(64, std::nullopt), 64U);
+  EXPECT_EQ(default_shard_count(64, 2U << 30), 64U);
+  EXPECT_EQ(default_shard_count(64, 128 << 20), 4U);
+  EXPECT_EQ(default_shard_count(2, 16 << 20), 1U);
+}
+
 }  // namespace
 }  // namespace jackdaw::app

@@ -46,6 +46,7 @@ class schema_checking : public ::testing::Test {
     options.now = then;
     check_.emplace(bytes_, options, config_, schema_check::place{"t", partition_id{3}},
                    std::make_shared<const record_validation_config>(rules_));
+    check_->limit_memory(record_memory_bytes_);
     check_->run({std::make_shared<const registry::registry_table>(), nullptr}, is_newest);
     return *check_;
   }
@@ -75,6 +76,7 @@ class schema_checking : public ::testing::Test {
   record_validation_config rules_{
       .keys = {}, .values = {.is_on = true}, .reads_payload = false, .dead_letter_topic = "dlq.t"};
   std::vector<std::byte> bytes_;
+  std::size_t record_memory_bytes_ = SIZE_MAX;
   std::optional<schema_check> check_;
 };
 
@@ -106,6 +108,15 @@ TEST_F(schema_checking, divides_a_batch_and_keeps_offsets_and_sequence_numbers) 
     EXPECT_EQ(left[1].timestamp, 1002);
     EXPECT_THAT(left[1].headers, ElementsAre("origin=test"));
   }
+}
+
+TEST_F(schema_checking, rejects_a_batch_that_is_too_large_to_split_in_a_small_container) {
+  record_memory_bytes_ = 3 << 20;
+  make({std::nullopt, std::string(2 << 20, 'x')}, protocol::codec::lz4);
+  auto& check = run();
+  ASSERT_TRUE(check.refused_for());
+  EXPECT_THAT(check.refused_for()->why, ::testing::HasSubstr("memory limit"));
+  EXPECT_TRUE(check.letters().empty());
 }
 
 TEST_F(schema_checking, leaves_an_empty_batch_of_which_all_is_refused) {

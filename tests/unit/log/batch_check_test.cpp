@@ -28,6 +28,18 @@ TEST_F(batch_checks, a_small_batch_that_unpacks_to_much_is_checked_apart_from_it
   EXPECT_EQ(read_all().size(), 18u);
 }
 
+TEST_F(batch_checks, a_record_above_the_memory_limit_is_rejected_with_the_fix) {
+  protocol::batch_options options;
+  options.compression.type = protocol::codec::lz4;
+  auto packed = make_batch({{std::string(9 << 20, 'z')}}, options);
+  batch_check check(packed, {}, config);
+  check.limit_memory(8 << 20);
+  check.run();
+  const auto out = log->append(check, {}, scratch);
+  EXPECT_EQ(out.error, append_error::message_too_large);
+  EXPECT_NE(out.message.find("raise the memory limit"), std::string::npos) << out.message;
+}
+
 TEST_F(batch_checks, a_check_refuses_what_an_append_would) {
   config.cleanup_compact = true;
   auto without_key = make_batch(1);

@@ -229,6 +229,7 @@ void partition_appends::write(partition& p, append_item& item, const append_job&
   // The validator sees such a batch in the next attempt, and only if the log would accept it as a new one.
   if (outcome.unpacks_to_much) {
     item.check = std::make_shared<log::batch_check>(item.records, how, p.log().config());
+    item.check->limit_memory(shard_.server().record_memory_bytes());
     return defer(p, item, [this, large = item.check](append_item*) { return run_check(shard_, large); });
   }
   if (!outcome.ok()) return record_failure(p, item, std::move(outcome));
