@@ -15,7 +15,9 @@ void batch_check::limit_memory(std::size_t bytes) {
 void batch_check::run() {
   valid_ = validate_client_batch(records_, options_, config_, unpacked_max_bytes(config_), scratch_, outcome_);
   if (std::exchange(outcome_.unpacks_to_much, false) && has_lowered_limit_)
-    outcome_.message += ". Send smaller records, or raise the memory limit of the broker's container";
+    outcome_.message +=
+        ". Send smaller batches. To allow larger records or compression windows, raise the memory limit "
+        "of the broker's container";
   is_finished_ = true;
 }
 

@@ -73,12 +73,20 @@ struct partition_log::state {
     offset segment;  // its base
     std::uint64_t sequence = 0;
   };
+  // The latest offsets that a consumer's read found without records. Outdated when either count changes.
+  struct skipped_run {
+    offset first;
+    offset end;
+    std::uint32_t truncations = 0;
+    std::uint32_t compactions = 0;
+  };
   using doomed_file = removal_job::file;
 
   std::vector<segment> segments;  // at least one; appends go to the last
   std::uint64_t reserved_to = 0;  // the last segment's file goes on with zeros from its end to here (preallocate)
   batch_tail tail;
   trusted_bytes trusted;
+  std::unique_ptr<skipped_run> skipped;
   producer_table producers;
   std::unique_ptr<replay_gap> gap;  // null unless `producers` lacks corrupt batches
   std::vector<offset> snapshots;    // offsets of the producer snapshots on the disk, rising

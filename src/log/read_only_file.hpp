@@ -9,7 +9,7 @@
 
 namespace jackdaw::log {
 
-// Its bytes are assumed to be in memory.
+// Its bytes are in memory, or were just read into the page cache.
 class read_only_file : public file {
  public:
   std::optional<result<std::size_t>> try_read_at(mutable_bytes into, std::uint64_t position) final {

@@ -1,5 +1,6 @@
 #include "jackdaw/log/verified_read.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "log_upkeep.hpp"
@@ -13,6 +14,13 @@ trusted_bytes::range range_of_slice(const log_upkeep::state& s, const read_slice
 
 bool is_verified(const log_upkeep::state& s, const read_slice& slice) {
   return slice.content == slice_content::records && s.trusted.was_verified(range_of_slice(s, slice));
+}
+
+const log_upkeep::state::skipped_run* current_skipped_run(const partition_log& log) noexcept {
+  const auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || !s->skipped) return nullptr;
+  const bool is_current = s->skipped->truncations == log.truncations() && s->skipped->compactions == s->compactions;
+  return is_current ? s->skipped.get() : nullptr;
 }
 
 }  // namespace
@@ -40,6 +48,23 @@ void note_verified(const partition_log& log, const read_slice& slice) {
   if (slice.content != slice_content::records || slice.compactions != s->compactions) return;
   if (slice.end <= s->segments.front().base()) return;  // retention has deleted the segment
   s->trusted.note_verified(range_of_slice(*s, slice));
+}
+
+void note_skipped(const partition_log& log, offset from, const read_slice& slice) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || !log.is_current(slice) || slice.compactions != s->compactions) return;
+  log_upkeep::state::skipped_run run{from, slice.end, slice.truncations, slice.compactions};
+  if (const auto* known = current_skipped_run(log); known != nullptr && known->end >= run.first) {
+    if (known->first > run.end) return;
+    run.first = std::min(run.first, known->first);
+    run.end = std::max(run.end, known->end);
+  }
+  s->skipped = std::make_unique<log_upkeep::state::skipped_run>(run);
+}
+
+offset end_of_skipped(const partition_log& log, offset from) noexcept {
+  const auto* run = current_skipped_run(log);
+  return run != nullptr && run->first <= from && from < run->end ? run->end : no_offset;
 }
 
 void note_verified(const partition_log& log, const aborted_lookup& lookup) {

@@ -14,7 +14,12 @@ result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset 
                                    offset upper_bound, bool min_one_batch);
 // `slice` is the result of a cold read of this log. Other readers of its bytes then need no verification.
 void note_verified(const partition_log& log, const read_slice& slice);
-// The same for the segment ends that the lookup has checked.
+// `slice` is the slice_content::no_records of a cold read from `from`. Some consumers never advance over the empty
+// batches at the end of a log, and each of their fetches would read them again.
+void note_skipped(const partition_log& log, offset from, const read_slice& slice);
+// The end of the noted batches if they contain `from`, or else no_offset.
+offset end_of_skipped(const partition_log& log, offset from) noexcept;
+// As note_verified(), for the segment ends that the lookup has checked.
 void note_verified(const partition_log& log, const aborted_lookup& lookup);
 // Frees the copy of the newest batch, which readers share until this call.
 void release_newest_batch(const partition_log& log) noexcept;

@@ -1,5 +1,6 @@
 // What each kind of reader gets of the empty batches that compaction leaves.
 #include "broker_fixture.hpp"
+#include "handlers/records/fetch_plan.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 
 namespace jackdaw::testing {
@@ -92,6 +93,14 @@ TEST_F(empty_batch_reads, the_empty_batch_does_not_end_the_wait_of_an_older_clie
   EXPECT_EQ(batches_of(sent, 11), "3:0");
 }
 
+TEST_F(empty_batch_reads, a_consumer_that_stays_before_empty_batches_does_not_read_them_again) {
+  write_empty_end();
+  EXPECT_EQ(batches_of(send_fetch(1)), "3:0");
+  b.hold_reads();
+  EXPECT_EQ(batches_of(send_fetch(1)), "3:0");
+  b.release_workers();
+}
+
 TEST_F(empty_batch_reads, kafka_go_gets_no_empty_batch) {
   write_empty_end();
   const auto sent = send_fetch(1, 10);
@@ -120,6 +129,16 @@ TEST_F(empty_batch_reads, empty_batches_take_no_space_from_a_later_partition) {
     ASSERT_EQ(produce(b, topic, 0, {value}).error_code, error_code::none);
     EXPECT_EQ(values_of(b.call<protocol::fetch_response>(11, request)), std::vector{"0:" + value}) << topic;
   }
+}
+
+TEST(empty_batch_passes, a_fetch_that_keeps_finding_no_records_stops_reading_speculatively) {
+  std::vector<broker::read_item> items(100);
+  for (auto& item : items) {
+    item.target.max_bytes = 10;
+    item.is_deferred = true;
+  }
+  EXPECT_EQ(broker::plan_reads(items, 20, 0).size(), 100U);
+  EXPECT_EQ(broker::plan_reads(items, 20, 10).size(), 2U);
 }
 
 }  // namespace

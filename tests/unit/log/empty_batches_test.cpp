@@ -50,6 +50,19 @@ TEST_F(empty_batches_test, a_consumer_gets_no_empty_batch_but_a_follower_gets_al
   EXPECT_FALSE(was_cold);
 }
 
+TEST_F(empty_batches_test, skipped_offsets_are_remembered_until_a_truncation) {
+  for (const int records : {1, 0, 0}) copy(1, records);
+  note_skipped(*log, offset{1}, fetch(1));
+  copy(1, 0);
+  note_skipped(*log, offset{3}, fetch(3));
+  EXPECT_EQ(end_of_skipped(*log, offset{0}), no_offset);
+  EXPECT_EQ(end_of_skipped(*log, offset{1}), offset{4});
+  EXPECT_EQ(end_of_skipped(*log, offset{4}), no_offset);
+  ASSERT_TRUE(log->truncate_to(offset{2}));
+  copy(1, 1);
+  EXPECT_EQ(end_of_skipped(*log, offset{1}), no_offset);
+}
+
 TEST_F(empty_batches_test, every_range_of_a_slice_with_omissions_can_be_read) {
   std::vector<std::byte> expected;
   for (const int records : {0, 1, 0, 2, 0, 0, 1, 1, 0, 3, 0}) {

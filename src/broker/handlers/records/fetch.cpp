@@ -69,7 +69,7 @@ reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t ver
 }
 
 // Java and librdkafka reach the end offset only through an empty batch. KafkaJS, rskafka and older sarama ignore it and
-// repeat their fetch, so it must not end their wait. kafka-go would continue at offset 1.
+// repeat their fetch, so it must not end their wait. kafka-go restarts at offset 1 after it.
 empty_batch_policy empty_batches_for(const protocol::fetch_request& request, std::int16_t version) {
   const bool may_be_kafka_go = version == 10 && request.session_epoch == fetch_session::epoch_final;
   if (may_be_kafka_go) return empty_batch_policy::none;

@@ -24,6 +24,8 @@ std::vector<planned_read> plan_reads(std::span<const read_item> items, std::int6
     const auto limit =
         std::max<std::int64_t>(std::min<std::int64_t>(item.target.max_bytes, is_head ? left : max_bytes), 0);
     const bool is_speculative = !is_head && (limit > left || plan.back().is_speculative);
+    // So far, all reads have found only empty batches. Trying every partition in each pass would take quadratic time.
+    if (is_speculative && passes_done >= passes_max) break;
     if (is_head) plan.reserve(items.size() - i);
     plan.push_back({i, static_cast<std::int32_t>(limit), is_speculative, is_head && !has_records});
     left -= limit;

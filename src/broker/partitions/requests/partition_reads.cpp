@@ -144,6 +144,7 @@ void partition_reads::read_when_open(read_job_ptr job) {
     item.records = {};
     item.available_bytes = 0;
     item.skipped_to = no_offset;
+    item.empty_batch_epoch.reset();
     item.error = error_code::none;
     const partition_key key{item.target.topic_id, item.target.partition};
     if (opener_.is_unallocated(key)) continue;
@@ -220,6 +221,8 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
     }
     if (read_remote(p, item, job, bound, r)) return std::nullopt;
   }
+  if (job.skips_empty_batches())
+    item.skipped_to = std::max(item.skipped_to, log::end_of_skipped(p.log(), local_read_offset(p, item)));
   const offset from = local_read_offset(p, item);
   if (from >= bound) return read_at_end(p, item, job, bound);
   const auto corrupt = p.health().next_corrupt(from);
@@ -351,6 +354,7 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     refuse(*p, item, read.slice.error());
   } else if (must_skip(item, *read.slice)) {
     // If a corrupt batch follows, the next read reports it.
+    log::note_skipped(p->log(), read.from, *read.slice);
     item.skipped_to = read.slice->end;
     read.is_skipped = true;
   } else {
