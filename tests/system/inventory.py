@@ -197,6 +197,8 @@ def describe_group(client: api.Connection, name: str, kind: str) -> dict[str, An
 
 def everything(client: api.Connection) -> dict[str, Any]:
     """Of a broker that runs alone, as node 1."""
+    # Other consumers do not get the empty batches, which must survive an upgrade too.
+    client.ask('api_versions', 3, client_software_name='jackdaw', client_software_version='1')
     return {'cluster': client.ask('metadata', 12, topics=[])['cluster_id'],
             'topics': {name: describe_topic(client, name, row) for name, row in sorted(topics(client).items())},
             'groups': {name: describe_group(client, name, kind) for name, kind in sorted(groups(client).items())},
