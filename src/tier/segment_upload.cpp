@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
@@ -76,7 +77,7 @@ class chunk_builder {
     }
     if (batch.next_offset() <= verified_to_ || batch.next_offset() > end_) return false;
     if (batch.is_transactional() || batch.is_control()) transactions_end_ = batch.next_offset();
-    if (batch.base_offset() > verified_to_ || batch.record_count() <= batch.last_offset_delta()) has_gaps_ = true;
+    if (batch.base_offset() > verified_to_ || log::is_sparse(batch)) has_gaps_ = true;
     previous_from_ = std::exchange(verified_to_, batch.next_offset());
     open_.end = verified_to_;
     open_.max_timestamp = std::max(open_.max_timestamp, batch.max_timestamp());

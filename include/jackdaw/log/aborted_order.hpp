@@ -1,5 +1,6 @@
 // KafkaJS filters aborted records with one pass over the response's list, and advances by at most one entry for each
-// record. If transactions interleave or have lost their records, it delivers aborted records or drops committed ones.
+// record. If transactions interleave, or compaction has removed their records, KafkaJS delivers aborted records or
+// drops committed records.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +11,8 @@
 
 namespace jackdaw::log {
 
-// Keeps the transactions that have records in this range of whole batches, in the order of their first ones. Reads the
-// batch headers, which should be in the page cache. Changes nothing if that fails.
+// Keeps the transactions that have records in this range of whole batches, ordered by their first batch. Reads the
+// batch headers, which should be in the page cache. Leaves the list unchanged if a header is unreadable.
 void order_by_first_batch(std::vector<aborted_transaction>& aborted, file& batches, std::uint64_t position,
                           std::uint32_t size_bytes);
 

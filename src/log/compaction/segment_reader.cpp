@@ -26,7 +26,7 @@ result<const protocol::batch_view*> segment_reader::next() {
   };
   if (*step != scan_step::found) return damaged("incomplete or invalid batch");
   const auto& batch = batches_->batch();
-  if (auto sound = protocol::validate(batch); !sound) return damaged(sound.error().detail);
+  if (auto sound = batches_->validate(); !sound) return damaged(sound.error().detail);
   if (batch.base_offset() < next_ || batch.last_offset_delta() < 0) return damaged("offsets are not increasing");
   next_ = batch.next_offset();
   return &batch;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/removals.hpp"
 
@@ -102,7 +103,7 @@ bool range_copy::is_doubtful(const protocol::batch_view& batch, const source_bat
   // This log's cleaner will not look at the range again, so a record that it had removed would stay forever.
   if (batch.record_count() > 0 && batch.base_offset() < std::min(range_.offsets.end, history_.cleaned_to)) return true;
   // The source may have removed a tombstone or a marker here, while this log still has the records before it.
-  const bool lacks_records = follows_gap || batch.record_count() <= batch.last_offset_delta();
+  const bool lacks_records = follows_gap || is_sparse(batch);
   const bool has_removed = source.removals_end.value_or(offset{INT64_MAX}) > range_.offsets.first;
   if (lacks_records && has_removed && history_.cleaned_to < range_.offsets.end) return true;
   // It may have a record whose later tombstone this log has removed.

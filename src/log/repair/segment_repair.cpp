@@ -71,7 +71,7 @@ result<void> segment_repair::rewrite::copy_intact_batch(disk& d) {
     intact.emplace(*in, position, next_copy < copies.size() ? copies[next_copy].range().position : source.size_bytes());
   const auto step = intact->next();
   if (!step) return step.error();
-  if (*step != scan_step::found || !protocol::validate(intact->batch()))
+  if (*step != scan_step::found || !intact->validate())
     return fail(errc::corrupt, "another batch is corrupt at offset " + std::to_string(next.value()));
   position = intact->next_position();
   const auto correction = epoch_corrections.find(intact->batch().base_offset());

@@ -9,19 +9,11 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/aborted_order.hpp"
 #include "jackdaw/log/empty_batches.hpp"
+#include "kafkajs.hpp"
 
 namespace jackdaw::broker {
 
 using protocol::error_code;
-
-namespace {
-
-// KafkaJS reports no software name. It sends ApiVersions v2, and only on its first connection.
-bool may_be_kafkajs_consumer(const request& r) {
-  return r.version() == 11 && r.client() != nullptr && r.client()->api_versions_version.value_or(2) == 2;
-}
-
-}  // namespace
 
 void fetch_operation::answer_error(error_code code) {
   answer_.error_code = code;
@@ -84,7 +76,7 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
     protocol::entry_values::append(positions_, item.target.fetch_offset.value(), streams(item));
   if (item.error != error_code::none) row.aborted_transactions.reset();
   if (request_.isolation_level == 1 && item.error == error_code::none) {
-    if (item.records.size != 0 && may_be_kafkajs_consumer(*r_))
+    if (item.records.size != 0 && r_->version() == 11 && has_kafkajs_handshake(*r_))
       log::order_by_first_batch(item.aborted, *item.records.file, item.records.position, item.records.size);
     auto& aborted = row.aborted_transactions.emplace();
     for (const auto& a : item.aborted) aborted.push_back({a.id, a.first_offset, {}});

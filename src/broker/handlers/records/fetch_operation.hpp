@@ -18,6 +18,7 @@
 
 #include "clients/fetch_session.hpp"
 #include "entry/request.hpp"
+#include "entry/shard_state.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/protocol/fetch_window.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"

@@ -11,6 +11,7 @@
 #include "handlers/transactions/transaction_verification.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/software_name.hpp"
+#include "kafkajs.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 #include "produce_batches.hpp"
 #include "produce_relay.hpp"
@@ -32,13 +33,11 @@ using answer_row = produce_response::partition_produce_response;
 
 constexpr std::size_t min_released_bytes = 8192;  // releasing a smaller payload early is not worth a message
 
-// KafkaJS reports no software name, so only its API versions identify it: it sends ApiVersions v2, and only on its
-// first connection. librdkafka starts each connection with v0 or v3. A relay hides the client.
+// A relay hides the client.
 bool may_be_kafkajs(const request& r) {
   const auto* from = r.client();
   return r.version() == 7 && from != nullptr &&
-         (from->api_versions_version.value_or(2) == 2 ||
-          protocol::is_node_software(from->software_name, from->software_version));
+         (has_kafkajs_handshake(r) || protocol::is_node_software(from->software_name, from->software_version));
 }
 
 class produce_operation {
