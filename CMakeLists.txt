@@ -28,6 +28,7 @@ jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 Pkg
 jackdaw_protocol_messages()
 jackdaw_module(events      LINKS jackdaw_protocol)
 jackdaw_module(log         LINKS jackdaw_protocol)
+jackdaw_module(writeback   LINKS jackdaw_log)
 jackdaw_module(raft        LINKS jackdaw_base protobuf::libprotobuf PROTO raft.proto)
 jackdaw_module(replica     LINKS jackdaw_base)
 jackdaw_module(placement   LINKS jackdaw_base)
@@ -44,7 +45,7 @@ jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgC
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_LIBRARY})
 jackdaw_module(migration   LINKS jackdaw_log jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
 jackdaw_migration_messages()
-jackdaw_folder(broker context    LINKS jackdaw_audit jackdaw_link jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
+jackdaw_folder(broker context    LINKS jackdaw_writeback jackdaw_audit jackdaw_link jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf
   PROTO telemetry/otlp.proto)

@@ -15,6 +15,7 @@
 #include "http_listeners.hpp"
 #include "http_service.hpp"
 #include "image_start.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
@@ -26,6 +27,7 @@
 #include "jackdaw/disk/worker_pool.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/server.hpp"
+#include "jackdaw/writeback/paced_disk.hpp"
 #include "key_fetcher.hpp"
 #include "link_schemas.hpp"
 #include "listener_addresses.hpp"
@@ -37,6 +39,7 @@
 #include "remote_store.hpp"
 #include "secure_listeners.hpp"
 #include "shard_handler.hpp"
+#include "system_writeback.hpp"
 #include "worker_threads.hpp"
 
 namespace jackdaw::app {
@@ -67,6 +70,8 @@ struct broker_process::parts final : broker::node_host {
         console_listeners(std::move(secured.console)),
         keys(config, std::move(secured.keys)),
         workers(worker_threads(config)),
+        pacing(workers.of(static_cast<std::size_t>(broker::work_class::sync))),
+        disk(files, pacing, setting<bool>(config, "jackdaw.writeback.pacing.enable")),
         metrics_callers(std::move(secured.metrics_rules), *this),
         registry_callers(std::move(secured.registry_rules), *this),
         console_rules(std::move(secured.console_rules)),
@@ -93,8 +98,10 @@ struct broker_process::parts final : broker::node_host {
   std::vector<http::listener_options> registry_listeners;
   std::vector<http::listener_options> console_listeners;
   key_watch keys;
-  disk::posix_disk disk;
+  disk::posix_disk files;
   disk::worker_pools workers;
+  system_writeback pacing;
+  writeback::paced_disk disk;
   http_admission metrics_callers;
   http_admission registry_callers;
   const http_rules console_rules;
@@ -304,6 +311,7 @@ void broker_process::stop() {
   if (parts_->http) parts_->http->stop();
   parts_->server.stop();
   parts_->server.join();
+  parts_->disk.stop();
   parts_->workers.stop();
   if (parts_->node) parts_->close_node();
   const bool has_stuck_audit_log = parts_->audit_log && !parts_->audit_log->stop();

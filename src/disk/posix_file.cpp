@@ -131,6 +131,24 @@ result<void> posix_file::sync() {
   return {};
 }
 
+result<void> posix_file::sync_range(std::uint64_t position, std::uint64_t length, unsigned flags) {
+  while (::sync_file_range(descriptor_, as_off(position), as_off(length), flags) != 0) {
+    // Sandboxes and seccomp filters return any of these.
+    if (errno == ENOSYS || errno == EOPNOTSUPP || errno == EPERM || errno == EINVAL || errno == ESPIPE)
+      return fail(errc::unsupported, "sync_file_range is not supported for " + path_);
+    if (errno != EINTR) return system_error(errno, "write back", path_);
+  }
+  return {};
+}
+
+result<void> posix_file::start_writeback(std::uint64_t position, std::uint64_t length) {
+  return sync_range(position, length, SYNC_FILE_RANGE_WRITE);
+}
+
+result<void> posix_file::await_writeback(std::uint64_t position, std::uint64_t length) {
+  return sync_range(position, length, SYNC_FILE_RANGE_WAIT_BEFORE);
+}
+
 bool posix_file::is_cached(std::uint64_t position, std::uint64_t length) {
   if (length == 0) return true;
   const std::uint64_t last = position + length - 1;

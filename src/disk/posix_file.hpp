@@ -22,6 +22,8 @@ class posix_file : public log::file {
   result<void> allocate(std::uint64_t size) override;
   result<std::uint64_t> size() override;
   result<void> sync() override;
+  result<void> start_writeback(std::uint64_t position, std::uint64_t length) override;
+  result<void> await_writeback(std::uint64_t position, std::uint64_t length) override;
   bool is_cached(std::uint64_t position, std::uint64_t length) override;
   void prefetch(std::uint64_t position, std::uint64_t length) override;
   int native_handle() const noexcept override { return descriptor_; }
@@ -31,6 +33,7 @@ class posix_file : public log::file {
 
  private:
   bool goes_on_at(std::uint64_t position);
+  result<void> sync_range(std::uint64_t position, std::uint64_t length, unsigned flags);
 
   const int descriptor_;
   const std::string path_;  // at the time of opening: for error texts

@@ -98,7 +98,8 @@ void sim_node::start() {
   if (!made) return world_.violated("configuration", to_string(made.error()));
   for (std::uint32_t i = 0; i < made->shard_count; ++i)
     environments_.push_back(std::make_unique<sim_environment>(*this, shard_id{i}));
-  auto opened = broker::node::open(std::move(*made), seen_disk_ ? *seen_disk_ : disk_, *this);
+  writeback_ = std::make_unique<sim_writeback>(*this, seen_disk_ ? *seen_disk_ : disk_, made->random_seed);
+  auto opened = broker::node::open(std::move(*made), writeback_->paced(), *this);
   if (!opened) {
     fail("cannot open: " + to_string(opened.error()));
     environments_.clear();

@@ -19,6 +19,7 @@
 #include "node_disks.hpp"
 #include "sim_clock.hpp"
 #include "sim_environment.hpp"
+#include "sim_writeback.hpp"
 #include "support/sim_disk.hpp"
 #include "timeline.hpp"
 #include "trace.hpp"
@@ -103,6 +104,7 @@ class sim_node final : broker::node_host, link_server {
   sim_clock& clock() noexcept { return clock_; }
   // What a worker takes longer, by this factor.
   void set_disk_slowness(std::uint64_t factor) noexcept { slowness_ = factor; }
+  std::uint64_t disk_slowness() const noexcept { return slowness_; }
   // From now on it may say that it can't go on.
   void may_fail() noexcept { may_fail_ = true; }
 
@@ -157,6 +159,7 @@ class sim_node final : broker::node_host, link_server {
   testing::sim_disk disk_;
   node_disks disks_;
   std::unique_ptr<log::disk> seen_disk_;  // what a mistake makes of it; null: the disk itself
+  std::unique_ptr<sim_writeback> writeback_;
   sim_clock clock_;
   std::shared_ptr<const net::peer_options> peer_options_;
   std::map<broker::connection_id, link_ptr> connections_;  // accepted by this process

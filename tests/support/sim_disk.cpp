@@ -10,8 +10,6 @@ namespace jackdaw::testing {
 
 namespace {
 
-constexpr std::size_t sector_bytes = 512;
-
 std::vector<std::string> split(const std::string& path) {
   std::vector<std::string> parts;
   std::size_t at = 0;
@@ -84,8 +82,18 @@ class sim_disk::open_file final : public log::file {
     node_->sync();
     return {};
   }
+  // Nothing becomes durable. Whatever fails syncs fails the wait, and as on Linux, the next sync does not report it.
+  result<void> start_writeback(std::uint64_t, std::uint64_t) override { return {}; }
+  result<void> await_writeback(std::uint64_t, std::uint64_t) override {
+    const auto failed = check(disk_operation::sync);
+    if (!failed) return {};
+    if (!dead()) node_->unsynced.clear();
+    return *failed;
+  }
   bool is_cached(std::uint64_t, std::uint64_t) override { return disk_.cached_; }
-  void prefetch(std::uint64_t, std::uint64_t) override {}
+  void prefetch(std::uint64_t position, std::uint64_t length) override {
+    if (disk_.prefetch_watch_) disk_.prefetch_watch_(path_, position, length);
+  }
   int native_handle() const noexcept override { return -1; }
 
  private:
@@ -193,7 +201,8 @@ result<std::shared_ptr<log::file>> sim_disk::open(const std::string& path, log::
     n->unsynced.push_back({true, 0, {}});
   }
   const bool writable = mode != log::open_mode::read_existing;
-  return std::shared_ptr<log::file>(std::make_shared<open_file>(*this, n, path, writable));
+  std::shared_ptr<log::file> opened = std::make_shared<open_file>(*this, n, path, writable);
+  return open_hook_ ? open_hook_(std::move(opened)) : opened;
 }
 
 result<std::vector<log::directory_entry>> sim_disk::list(const std::string& directory) {
@@ -292,75 +301,6 @@ result<std::unique_ptr<log::file_lock>> sim_disk::lock(const std::string& path) 
   if (auto made = open(path, log::open_mode::create); !made) return made.error();
   if (!locks_.insert(path).second) return fail(errc::busy, path + " is locked by another process");
   return std::unique_ptr<log::file_lock>(std::make_unique<held_lock>(*this, path));
-}
-
-void sim_disk::crash(crash_kind kind) {
-  ++generation_;
-  locks_.clear();
-  if (kind == crash_kind::process) return;
-  ++power_cuts_;
-  crash_node(*root_, kind);
-}
-
-void sim_disk::mount_again(const std::string& directory, crash_kind kept) {
-  const node_ptr n = find(directory);
-  JD_ASSERT(n && n->is_directory, directory);
-  ++mounts_[directory];
-  crash_node(*n, kept);
-}
-
-void sim_disk::copy_from(const sim_disk& original) {
-  node::copies made;
-  root_ = node::copy(original.root_, made);
-  power_cuts_ = original.power_cuts_;
-  file_copies_ = original.file_copies_;
-  mounts_ = original.mounts_;
-}
-
-void sim_disk::mount_as_copy(bool is_file_copy) {
-  ++power_cuts_;
-  if (is_file_copy) ++file_copies_;
-}
-
-std::string sim_disk::birth_id(const std::string& path) { return exists(path) ? std::to_string(file_copies_) : ""; }
-
-std::string sim_disk::mount_id(const std::string& path) {
-  std::string id = std::to_string(power_cuts_);
-  for (const auto& [directory, times] : mounts_) {
-    if ((path + '/').starts_with(directory + '/')) id += ' ' + directory + ' ' + std::to_string(times);
-  }
-  return id;
-}
-
-void sim_disk::crash_node(node& n, crash_kind kind) {
-  if (!n.is_directory) return crash_file(n, kind);
-  // Names change on the disk in the order in which they were changed; the crash comes somewhere between.
-  const std::size_t kept = kind == crash_kind::worst ? 0 : random_.below(n.unsynced_names.size() + 1);
-  for (std::size_t i = 0; i < kept; ++i) node::apply(n.durable_names, n.unsynced_names[i]);
-  n.unsynced_names.clear();
-  n.names = n.durable_names;
-  for (const auto& [name, child] : n.names) crash_node(*child, kind);
-}
-
-void sim_disk::crash_file(node& n, crash_kind kind) {
-  for (const auto& change : n.unsynced) {
-    if (kind == crash_kind::worst || random_.one_in(3)) continue;
-    if (change.is_truncate || random_.one_in(2)) {
-      node::apply(n.durable, change);
-      continue;
-    }
-    // Torn: some of its sectors reach the disk.
-    const bytes_view bytes(change.bytes);
-    std::size_t at = 0;
-    while (at < bytes.size()) {
-      const std::size_t to_sector_end = sector_bytes - (change.position + at) % sector_bytes;
-      const std::size_t size = std::min(to_sector_end, bytes.size() - at);
-      if (random_.one_in(2)) node::put(n.durable, change.position + at, bytes.subspan(at, size));
-      at += size;
-    }
-  }
-  n.unsynced.clear();
-  n.now = n.durable;
 }
 
 }  // namespace jackdaw::testing

@@ -36,6 +36,11 @@ class sim_disk final : public log::disk {
   // Told of each name that is about to change; `to` is empty when it is removed with all that is there.
   using rename_watch = std::function<void(const std::string& from, const std::string& to)>;
   void set_rename_watch(rename_watch watch) { rename_watch_ = std::move(watch); }
+  using prefetch_watch = std::function<void(const std::string& path, std::uint64_t position, std::uint64_t length)>;
+  void set_prefetch_watch(prefetch_watch watch) { prefetch_watch_ = std::move(watch); }
+  // open() returns what the hook makes of the file.
+  using open_hook = std::function<std::shared_ptr<log::file>(std::shared_ptr<log::file>)>;
+  void set_open_hook(open_hook hook) { open_hook_ = std::move(hook); }
   // Bytes in all files together; writes beyond end after what fits, with errc::no_space.
   void set_capacity_bytes(std::uint64_t bytes) { capacity_bytes_ = bytes; }
   // From now on every sync fails and, as Linux does, forgets what it should have written.
@@ -102,6 +107,8 @@ class sim_disk final : public log::disk {
   bool cached_ = true;
   fault_hook hook_;
   rename_watch rename_watch_;
+  open_hook open_hook_;
+  prefetch_watch prefetch_watch_;
   std::uint64_t counts_[9] = {};
   std::size_t open_files_ = 0;
   std::set<std::string> locks_;

@@ -1,4 +1,4 @@
-// What the simulated disk keeps of each file and directory. For sim_disk.cpp alone.
+// What the simulated disk keeps of each file and directory. For its own sources alone.
 #pragma once
 
 #include <cstring>

@@ -107,6 +107,7 @@ class node {
  private:
   node(node_host& host, std::shared_ptr<const server_info> info);
 
+  void pace_disks(log::disk& d);
   void stop_others(std::shared_ptr<unique_function<void()>> done);
 
   node_host& host_;

@@ -13,6 +13,10 @@
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/result.hpp"
 
+namespace jackdaw::writeback {
+class device;
+}
+
 namespace jackdaw::log {
 
 // An open file. It stays readable until the last reference goes, even when it has been renamed or removed by name.
@@ -43,6 +47,13 @@ class file {
   // Waits until the bytes and the size are on the disk (fdatasync). After an error nothing since the last successful
   // sync can be trusted to be there, whatever a later sync says, until it is written again.
   virtual result<void> sync() = 0;
+  // Sends the range to the disk (sync_file_range), without any promise of durability. It can block while the disk's
+  // queue is full. errc::unsupported: the system lacks the call.
+  virtual result<void> start_writeback(std::uint64_t /*position*/, std::uint64_t /*length*/) {
+    return fail(errc::unsupported, "cannot start writeback");
+  }
+  // Waits for a started range. An error can concern any part of the file, and no later sync() reports it again.
+  virtual result<void> await_writeback(std::uint64_t /*position*/, std::uint64_t /*length*/) { return {}; }
   // True if reading the range probably needs no disk. A hint: it may be wrong a moment later.
   virtual bool is_cached(std::uint64_t position, std::uint64_t length) = 0;
   // Starts reading the range into memory, without waiting.
@@ -133,6 +144,13 @@ class disk {
   // that do little but wait for the disk, which takes many of them in the time of a few.
   virtual void do_together(std::size_t count, const std::function<void(std::size_t)>& step) {
     for (std::size_t i = 0; i < count; ++i) step(i);
+  }
+  // Paces the writeback of the files that are opened below `directory` from now on. Call it before other threads use
+  // the disk. After a writeback error, the file's next sync() fails, and `on_error` runs on any thread. Directories on
+  // one disk share a device. Null: this disk does not pace.
+  virtual std::shared_ptr<writeback::device> pace(const std::string& /*directory*/,
+                                                  const std::function<void()>& /*on_error*/) {
+    return nullptr;
   }
   // Makes the file if needed; errc::busy if another process (or another holder in this one) has it.
   virtual result<std::unique_ptr<file_lock>> lock(const std::string& path) = 0;

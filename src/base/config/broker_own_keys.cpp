@@ -193,6 +193,9 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.shutdown.isr.timeout.ms", int32, "0", at_least(0), read_only, medium, honoured, "",
      "Maximum time that a graceful shutdown waits while it would take a partition below `min.insync.replicas`. 0 "
      "disables the wait."},
+    {"jackdaw.writeback.pacing.enable", boolean, "true", any, read_only, low, honoured, "",
+     "Whether the node starts disk writeback as files grow, and throttles writers while a disk is behind. If `false`, "
+     "the kernel does both, and offset commits can wait behind its bursts."},
 };
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
+#include "jackdaw/writeback/device.hpp"
 #include "request_stamp.hpp"
 #include "session_pools.hpp"
 
@@ -62,13 +63,17 @@ struct node_pools {
   shared_rate cleaning{duration::zero(), duration::zero()};
 
   // Concurrent disk jobs.
-  std::vector<shared_budget> syncs;  // by data directory
+  std::vector<shared_budget> syncs;             // by data directory
+  std::vector<shared_budget> background_syncs;  // the same, for the syncs that no request waits for
   shared_budget moves;
   shared_budget gap_repairs{4};    // each holds a part of task_memory_bytes
   shared_budget log_creations{4};  // few, so that other bulk jobs run in between
   // An opening takes two units of an odd limit. A headroom of one then lowers its priority but not the concurrency.
   static constexpr std::size_t opening_units = 2;
   shared_budget log_openings;
+
+  // By data directory, followed by that of the metadata log. Never null.
+  std::vector<std::shared_ptr<writeback::device>> devices;
 
   shared_budget logs_with_files;
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget

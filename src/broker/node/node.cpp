@@ -49,6 +49,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });
   host.node_pools_ = info->pools;
   std::unique_ptr<node> made(new node(host, std::move(info)));
+  made->pace_disks(d);
   for (std::uint32_t i = 0; i < made->info_->shard_count; ++i) {
     shard_options o{shard_id{i}, made->info_, random.next(), {}, {}, &host.environment_of(control_shard_id)};
     if (i == 0) {
@@ -61,6 +62,20 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
 }
 
 node::node(node_host& host, std::shared_ptr<const server_info> info) : host_(host), info_(std::move(info)) {}
+
+void node::pace_disks(log::disk& d) {
+  const auto& storage = *info_->storage;
+  auto& devices = info_->pools->devices;
+  for (std::size_t i = 0; i < storage.directory_count(); ++i) {
+    // The log must be rewritten while the page cache still has its bytes, and its next sync may be days away.
+    const auto on_error = [this, i] {
+      for (std::uint32_t s = 0; s < info_->shard_count; ++s)
+        host_.run_at(shard_id{s}, [this, i, s] { shards_[s]->state().partitions.flush_all(i); });
+    };
+    if (auto device = d.pace(storage.directory_path(i), on_error)) devices[i] = std::move(device);
+  }
+  if (auto device = d.pace(storage.metadata_directory(), [] {})) devices.back() = std::move(device);
+}
 
 // No task goes on while the shards are taken apart, whichever callback a destructor drops or calls.
 node::~node() {

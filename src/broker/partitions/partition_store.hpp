@@ -100,6 +100,8 @@ class partition_store final : private partition_host {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
   void flush(partition& p) { flushes_.want(p); }
+  // After a writeback error in a data directory. The sync of the affected log fails, which starts its recovery.
+  void flush_all(std::size_t directory) { flushes_.want_all(directory); }
   // Flushes the leading partition `p`. See partition_progress::await_flush().
   void await_flush(partition& p, append_job_ptr job) {
     progress_.await_flush(p, std::move(job));

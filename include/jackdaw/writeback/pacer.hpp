@@ -1,0 +1,52 @@
+// The writeback policy of one disk. It does no I/O: its shell starts the ranges that it returns, and waits for them in
+// the same order. It promises no durability.
+#pragma once
+
+#include <array>
+#include <optional>
+
+#include "jackdaw/writeback/device.hpp"
+#include "jackdaw/writeback/dirty_files.hpp"
+#include "jackdaw/writeback/throttle.hpp"
+#include "jackdaw/writeback/write_window.hpp"
+
+namespace jackdaw::writeback {
+
+class pacer {
+ public:
+  explicit pacer(write_sizes sizes) : sizes_(sizes), files_(sizes), window_(sizes) {}
+
+  void set_limits(dirty_limits limits);
+  dirty_files& files() noexcept { return files_; }
+
+  // The range to start now. Nothing: wait for the oldest one, if any is in flight.
+  std::optional<file_range> start_next(time_point now);
+  void oldest_completed(time_point now);
+  bool has_work() const noexcept { return due_bytes() != 0; }
+  // Whether an fsync of the file's bytes below `position` would fill the disk's queue.
+  bool must_sync_wait(const dirty_file& f, std::uint64_t position) const noexcept;
+
+  // As in device.
+  duration charge(writer kind, std::uint64_t bytes);
+  bool must_copies_wait() const noexcept;
+  bool throttles_any() const noexcept;
+  // Without the durations of calls.
+  device_status status() const noexcept;
+
+ private:
+  std::uint64_t due_bytes() const noexcept { return files_.due_bytes() + window_.bytes_in_flight(); }
+  std::uint64_t unwritten_bytes() const noexcept { return files_.total_bytes() + window_.bytes_in_flight(); }
+  std::uint64_t backlog_of(writer kind) const noexcept {
+    return kind == writer::copy ? due_bytes() : unwritten_bytes();
+  }
+  throttle& throttle_of(writer kind) noexcept { return throttles_[static_cast<std::size_t>(kind)]; }
+  const throttle& throttle_of(writer kind) const noexcept { return throttles_[static_cast<std::size_t>(kind)]; }
+
+  write_sizes sizes_;
+  dirty_files files_;
+  write_window window_;
+  std::array<throttle, 3> throttles_;
+  device_status totals_;
+};
+
+}  // namespace jackdaw::writeback

@@ -1,0 +1,37 @@
+// The workers, the clock and the kernel's limits for writeback::paced_disk.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "jackdaw/disk/worker_pool.hpp"
+#include "jackdaw/writeback/paced_disk.hpp"
+
+namespace jackdaw::app {
+
+struct machine_memory {
+  std::uint64_t page_bytes = 0;
+  std::uint64_t total_bytes = 0;
+  std::optional<std::uint64_t> container_bytes;
+};
+
+// From the text of /proc/vmstat; without it, the kernel's defaults. Like the kernel, this scales them to a container.
+writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_memory& memory);
+
+class system_writeback final : public writeback::host {
+ public:
+  // `workers` must have a thread to spare for each disk.
+  explicit system_writeback(disk::worker_pool& workers);
+
+  void run(unique_function<bool()> step) override;
+  time_point now() override;
+  writeback::write_sizes sizes() override;
+  writeback::dirty_limits limits() override;
+
+ private:
+  disk::worker_pool& workers_;
+  const machine_memory memory_;
+};
+
+}  // namespace jackdaw::app

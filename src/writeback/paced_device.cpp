@@ -1,0 +1,189 @@
+#include "paced_device.hpp"
+
+#include <utility>
+
+#include "jackdaw/log/failed_writeback.hpp"
+
+namespace jackdaw::writeback {
+
+using namespace std::chrono_literals;
+
+paced_device::paced_device(log::disk& inner, writeback::host& host, bool is_enabled)
+    : inner_(inner), host_(host), unit_bytes_(host.sizes().unit_bytes), is_enabled_(is_enabled), pacer_(host.sizes()) {}
+
+void paced_device::set_device_count(std::size_t count) {
+  device_count_ = count;
+  lock_type lock(mutex_);
+  read_limits(lock);
+}
+
+// They follow the memory that other processes leave.
+void paced_device::read_limits(lock_type& lock) {
+  lock.unlock();
+  const auto all = host_.limits();
+  lock.lock();
+  pacer_.set_limits({all.background_bytes / device_count_, all.ceiling_bytes / device_count_});
+  limits_expire_ = host_.now() + 10s;
+}
+
+// ---- writers
+
+void paced_device::written(tracked_file& f, std::uint64_t position, std::uint64_t end) {
+  const auto from = position - position % unit_bytes_;
+  const auto to = end - end % unit_bytes_;
+  if (from == to || !is_enabled_.load(std::memory_order_relaxed)) return;
+  lock_type lock(mutex_);
+  pacer_.files().written(f, from, to);
+  throttles_any_ = pacer_.throttles_any();
+  schedule(lock);
+}
+
+void paced_device::truncated(tracked_file& f, std::uint64_t size) {
+  const lock_type lock(mutex_);
+  pacer_.files().truncated(f, size);
+}
+
+void paced_device::closed(tracked_file& f) {
+  const lock_type lock(mutex_);
+  pacer_.files().forget(f);
+}
+
+template <class Call>
+result<void> paced_device::timed(lock_type& lock, Call call) {
+  const auto began = running_calls_.insert(host_.now());
+  lock.unlock();
+  auto outcome = call();
+  const auto now = host_.now();
+  lock.lock();
+  if (const auto took = now - *began; took >= device_status::slow_call) {
+    while (!slow_calls_.empty() && slow_calls_.back().second <= took) slow_calls_.pop_back();
+    slow_calls_.emplace_back(now, took);
+  }
+  running_calls_.erase(began);
+  return outcome;
+}
+
+result<void> paced_device::sync(tracked_file& f) {
+  lock_type lock(mutex_);
+  const auto end = f.end();
+  if (pacer_.must_sync_wait(f, end)) {
+    pacer_.files().expedite(f, end);
+    while (pacer_.must_sync_wait(f, end)) is_stepping_ ? stepped_.wait(lock) : step(lock);
+  }
+  pacer_.files().synced(f, end);
+  schedule(lock);  // for the writes that this thread has started
+  auto synced = timed(lock, [&] { return f.inner->sync(); });
+  // A wait that is running may have taken the error that the sync would have reported.
+  if (awaited_ != nullptr && awaited_->path == f.path)
+    stepped_.wait(lock, [&, seen = steps_] { return steps_ != seen; });
+  const auto of_path = failed_paths_.extract(f.path);
+  if (const auto failure = std::move(f.failure)) return *failure;
+  if (of_path) return of_path.mapped();
+  return synced;
+}
+
+result<void> paced_device::sync_directory(const std::string& path) {
+  lock_type lock(mutex_);
+  return timed(lock, [&] { return inner_.sync_directory(path); });
+}
+
+// ---- writeback
+
+void paced_device::stop() {
+  const lock_type lock(mutex_);
+  is_stopped_ = true;
+}
+
+void paced_device::schedule(lock_type& lock) {
+  if (!has_work() || std::exchange(is_scheduled_, true)) return;
+  lock.unlock();
+  host_.run([self = shared_from_this()] { return self->step_in_background(); });
+  lock.lock();
+}
+
+bool paced_device::step_in_background() {
+  lock_type lock(mutex_);
+  if (host_.now() >= limits_expire_) read_limits(lock);
+  stepped_.wait(lock, [this] { return !is_stepping_; });
+  if (has_work()) step(lock);
+  is_scheduled_ = has_work();
+  return is_scheduled_;
+}
+
+void paced_device::step(lock_type& lock) {
+  is_stepping_ = true;
+  const auto now = host_.now();
+  if (const auto range = pacer_.start_next(now)) {
+    start(lock, *range);
+  } else if (!in_flight_.empty()) {
+    await_oldest(lock);
+  }
+  throttles_any_ = pacer_.throttles_any();
+  is_stepping_ = false;
+  ++steps_;
+  stepped_.notify_all();
+}
+
+void paced_device::start(lock_type& lock, const file_range& range) {
+  auto& f = static_cast<tracked_file&>(*range.file);
+  in_flight_.push_back({f.shared_from_this(), range.position, range.length});
+  const auto started = timed(lock, [&] { return f.inner->start_writeback(range.position, range.length); });
+  if (started) return;
+  if (started.error().code != errc::unsupported) return fail_file(lock, f, started.error());
+  // The remaining ranges complete immediately, so no backlog stays that could throttle writers.
+  is_enabled_ = false;
+  in_flight_.back().length = 0;
+}
+
+void paced_device::await_oldest(lock_type& lock) {
+  auto oldest = std::move(in_flight_.front());
+  in_flight_.pop_front();
+  awaited_ = oldest.file.get();
+  const auto wait = [&] { return oldest.file->inner->await_writeback(oldest.position, oldest.length); };
+  const auto written = oldest.length != 0 ? timed(lock, wait) : result<void>();
+  pacer_.oldest_completed(host_.now());
+  if (!written) fail_file(lock, *oldest.file, written.error());
+  awaited_ = nullptr;
+  // Closing a deleted file can take long.
+  lock.unlock();
+  oldest.file.reset();
+  lock.lock();
+}
+
+void paced_device::fail_file(lock_type& lock, tracked_file& f, const error& why) {
+  failed_paths_.insert_or_assign(f.path, why);
+  if (std::exchange(f.failure, std::make_unique<error>(why))) return;
+  const bool is_running = !is_stopped_;
+  lock.unlock();
+  log::note_failed_writeback(inner_, f.path);
+  if (is_running) {
+    for (const auto& handler : error_handlers_) handler();
+  }
+  lock.lock();
+}
+
+// ---- for the broker
+
+duration paced_device::charge(writer kind, std::uint64_t bytes) {
+  if (!throttles_any_.load(std::memory_order_relaxed)) return {};
+  const lock_type lock(mutex_);
+  return pacer_.charge(kind, bytes);
+}
+
+bool paced_device::must_copies_wait() {
+  const lock_type lock(mutex_);
+  return pacer_.must_copies_wait();
+}
+
+device_status paced_device::status() {
+  const lock_type lock(mutex_);
+  const auto now = host_.now();
+  auto status = pacer_.status();
+  if (!is_enabled_) status.throttle_bytes = 0;
+  if (!running_calls_.empty()) status.oldest_call = now - *running_calls_.begin();
+  while (!slow_calls_.empty() && now - slow_calls_.front().first > 1min) slow_calls_.pop_front();
+  if (!slow_calls_.empty()) status.recent_slow_call = slow_calls_.front().second;
+  return status;
+}
+
+}  // namespace jackdaw::writeback
