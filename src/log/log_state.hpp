@@ -110,6 +110,7 @@ struct partition_log::state {
   bool is_marker_outdated = false;     // the disk was full
   offset restoring_until = no_offset;  // see restoring_suffix
   offset found_until = no_offset;  // snapshots up to here are from an earlier process, which may not have synced them
+  offset tail_probed_at = no_offset;  // the log end offset at the last probe of find_evicted_tail()
 
   // Flushing. A change takes the next sequence; a job covers all up to its own.
   std::uint64_t sequence = 0;

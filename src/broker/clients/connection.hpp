@@ -55,6 +55,7 @@ struct connection {
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   std::list<const request*> waiting_produces{};  // in arrival order; the first waits for a leader or for admission
   relay_order relays{};
+  time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here
   time_point opened{};
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "context/node_pools.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "link_pools.hpp"
@@ -40,6 +41,15 @@ struct owner_job {
     return outcomes;
   }
 };
+
+// Only the owner shards know which disks took the records, so the one that is furthest behind decides.
+duration disk_delay(const shard_context& shard, std::size_t bytes) {
+  const auto count = shard.storage().directory_count();
+  duration longest{};
+  for (std::size_t i = 0; i < count; ++i)
+    longest = std::max(longest, shard.pools().devices[i]->charge(writeback::writer::copy, bytes / count));
+  return longest;
+}
 
 }  // namespace
 
@@ -140,6 +150,8 @@ task<> mirror_fetcher::fetch_from(broker_id broker) {
     if (is_full && max_bytes == quota_bytes) quota_bytes += quota_bytes / 4;
     if (received) {
       retries.reset();
+      if (const auto delay = disk_delay(shard_, received->record_bytes); delay > duration::zero())
+        co_await pause(shard_, delay);
       continue;
     }
     state_.on_failure(broker, received.error().detail, shard_.now.steady);

@@ -30,6 +30,7 @@ struct following {
   std::uint64_t number = 0;      // unique among the roles of this shard's partitions
   replica::follower_step out{};  // the last step that was begun
   timer_queue::handle pause{};
+  std::optional<time_point> disk_throttled_until{};
   shard_id fetch_host{0};
   std::optional<partition_fetch> fetch{};  // as last sent to `fetch_host`; its ID is 0 once a response has ended it
   std::uint64_t continued_fetch = 0;       // the ID for the next fetch, if the leader is already reading from there

@@ -11,6 +11,7 @@
 #include "handlers/transactions/transaction_verification.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/software_name.hpp"
+#include "jackdaw/writeback/device.hpp"
 #include "kafkajs.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 #include "produce_batches.hpp"
@@ -277,6 +278,7 @@ class produce_operation {
     // A newer leader may have the missing batches, and a sequence error is fatal for producers.
     if (item.error == error_code::out_of_order_sequence_number && may_be_replaced(r_->home(), item))
       item.error = error_code::not_leader_or_follower;
+    disk_delay_ += item.disk_delay;
     row.error_code = item.error;
     row.base_offset = item.base_offset;
     row.log_append_time_ms = item.log_append_time_ms;
@@ -298,10 +300,22 @@ class produce_operation {
     name_leader(answer_, row, *image_, item.topic_id, item.partition, from->info.listener);
   }
 
+  // As for a quota, the connection is muted after the response. A waiting request would hold memory that heartbeats
+  // and commits need.
+  void throttle_for_disks() {
+    auto* from = disk_delay_ > duration::zero() ? r_->quota_client() : nullptr;
+    if (from == nullptr) return;
+    const auto now = r_->home().now.steady;
+    auto& until = from->disk_throttled_until;
+    until = std::min(std::max(until, now) + disk_delay_, now + writeback::device::delay_max);
+    r_->throttle(static_cast<std::int32_t>(std::chrono::floor<std::chrono::milliseconds>(until - now).count()));
+  }
+
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
     end_relay_order();
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
+    throttle_for_disks();
     if (request_.acks != 0) return r_->respond(answer_);
     if (auto* notes = r_->notes()) note_response(*r_, *notes, std::as_const(answer_));
     for (const auto* row : rows_) {
@@ -321,6 +335,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
+  duration disk_delay_{};
   bool is_in_relay_order_ = false;
   bool is_relayable_ = false;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "context/waits.hpp"
 #include "copy_fetcher.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -12,6 +13,7 @@
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
+#include "partitions/storage/tail_loading.hpp"
 #include "unverified_batch.hpp"
 
 namespace jackdaw::broker {
@@ -75,6 +77,15 @@ bool follower_steps::must_wait(partition& p) {
   return true;
 }
 
+// The records are fetched again afterwards.
+bool follower_steps::must_load_tail(partition& p) {
+  auto tail = find_evicted_tail(shard_, p);
+  if (!tail) return false;
+  tasks_.spawn(then_call(load_tail(shard_, std::move(*tail)), [lease = log_lease(p, operation::batch_check)] {}));
+  resume_later(p);
+  return true;
+}
+
 void follower_steps::resume_later(partition& p) {
   if (p.is_waiting(operation::replicate)) return;
   p.wait(operation::replicate, [this](partition* still) {
@@ -98,12 +109,39 @@ fetch_quotas follower_steps::quotas_of(const partition& p, const following& f, b
     return throttle_.concerns(side, p) && (!has_caught_up || throttle_.wait(side) > duration::zero());
   };
   const fetch_quotas quotas{applies(replication_side::follower), applies(replication_side::balancing)};
-  if (!quotas.any()) return {};
+  return quotas.any() && !is_in_sync(p) ? quotas : fetch_quotas{};
+}
+
+bool follower_steps::is_in_sync(const partition& p) const {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  return state == nullptr || state->isr.contains(shard_.node_id()) ? fetch_quotas{} : quotas;
+  return state == nullptr || state->isr.contains(shard_.node_id());
+}
+
+// A replica that has caught up counts as in sync, because it could not join the ISR while it waits.
+void follower_steps::charge_disk(partition& p, following& f, std::size_t bytes) {
+  constexpr duration worth_waiting = std::chrono::milliseconds(2);
+  const auto kind = f.core.lag() == 0 || is_in_sync(p) ? writeback::writer::follower : writeback::writer::copy;
+  const auto delay = shard_.pools().devices[p.directory()]->charge(kind, bytes);
+  if (delay >= worth_waiting) f.disk_throttled_until = shard_.now.steady + delay;
+}
+
+bool follower_steps::must_wait_for_disk(partition& p, following& f) {
+  auto& until = f.disk_throttled_until;
+  if (!until) return false;
+  const auto now = shard_.now.steady;
+  if (*until > now) return true;
+  until.reset();
+  if (f.core.lag() == 0 || is_in_sync(p) || !shard_.pools().devices[p.directory()]->must_copies_wait()) return false;
+  // With jitter, or all partitions would fetch together.
+  until = now + std::chrono::milliseconds(1 + shard_.random.below(500));
+  return true;
 }
 
 void follower_steps::fetch(partition& p, following& f) {
+  if (must_wait_for_disk(p, f)) {
+    stop_fetching(p, f);
+    return resume_at(p, f, *f.disk_throttled_until);
+  }
   // A 0.3.0 leader would count the offset of a fetch that is in flight after those of the new connection.
   const bool stays = f.fetch && f.fetch->at.fetch_id != 0 && fetchers_.may_host(f.fetch_host, f.leader);
   const auto host = stays ? f.fetch_host : fetchers_.host_of(f.leader);
@@ -329,6 +367,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     stop_fetching(*p, *f);
     return resume_steps(*p);
   }
+  if (!records_of(answer).empty() && must_load_tail(*p)) return stop_fetching(*p, *f);
   f->core.log_start_moved(p->log().log_start_offset());
   auto result = to_result(*p, answer);
   if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) report_invalid_records(shard_, *p);
@@ -374,6 +413,7 @@ void follower_steps::append(partition& p, following& f, mutable_bytes records) {
   if (!decrease->empty()) p.maintain([&](log::partition_log& log) { log::apply_epoch_decrease(log, *decrease); });
   f.has_appended = true;
   f.core.done(log_of(p));
+  charge_disk(p, f, records.size());
 }
 
 bool append_replicated(const shard_context& shard, partition& p, mutable_bytes records, log::append_origin origin) {

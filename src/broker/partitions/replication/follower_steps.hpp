@@ -51,8 +51,12 @@ class follower_steps {
 
   static replica::follower_log log_of(const partition& p);
   bool must_wait(partition& p);
+  bool must_load_tail(partition& p);
   void resume_steps(partition& p);
   fetch_quotas quotas_of(const partition& p, const following& f, bool is_new_fetch);
+  bool is_in_sync(const partition& p) const;
+  void charge_disk(partition& p, following& f, std::size_t bytes);
+  bool must_wait_for_disk(partition& p, following& f);
   void fetch(partition& p, following& f);
   void stop_fetching(const partition& p, following& f);
   void follow_moved_fetchers();

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "partitions/replication/stale_replicas.hpp"
+#include "partitions/storage/tail_loading.hpp"
 
 namespace jackdaw::broker {
 
@@ -215,6 +217,8 @@ void partition_appends::append_one(partition& p, append_item& item, const append
 }
 
 void partition_appends::write(partition& p, append_item& item, const append_job& job) {
+  if (auto tail = find_evicted_tail(shard_, p))
+    return defer(p, item, [this, tail = std::move(*tail)](append_item*) { return load_tail(shard_, tail); });
   auto how = p.options_for(item.is_marker() ? log::append_origin::coordinator : log::append_origin::client);
   how.zstd_allowed = job.zstd_allowed;
   how.marker_epoch_rises = item.transaction == transaction_part::last_marker;
@@ -238,6 +242,8 @@ void partition_appends::write(partition& p, append_item& item, const append_job&
   } else {
     p.as_leading()->gaps.note_accepted(protocol::batch_view(item.records).producer_id());
   }
+  if (job.is_produce)
+    item.disk_delay = shard_.pools().devices[p.directory()]->charge(writeback::writer::producer, item.records.size());
   record_outcome(p, item, job, outcome);
 }
 

@@ -65,6 +65,7 @@ struct append_item {
   offset base_offset{-1};
   std::int64_t log_append_time_ms = -1;  // -1 unless the topic stamps records itself
   offset log_start_offset{-1};
+  duration disk_delay{};  // how long the producer must wait, because the disk is behind
   // Rejects invalid records even if the topic has a dead-letter queue, so that a console user sees the error.
   bool bypasses_dead_letter_queue = false;
 
