@@ -162,8 +162,6 @@ class BulkWrites(Stream):
 
 
 class SmallWrites(Stream):
-    rate = 100.0
-
     def prepare(self) -> None:
         self.frame = produce_frame(self.topic, {0: kafka.record_batch([SMALL_VALUE], timestamp_ms=now_ms())})
         self.send(0)
