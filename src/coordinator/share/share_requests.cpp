@@ -68,10 +68,8 @@ void share_requests::heartbeat(const std::string& group, share_heartbeat request
   group_effects effects;
   auto response = std::get<share_group>(*kind).heartbeat(request, runtime_.around(), now, effects);
   if (response.assignment) initialize_partitions(group, *response.assignment, effects);
-  const bool is_new_state = !effects.records.empty();
-  if (is_new_state) effects.when_stored.emplace_back(w, std::move(response));
+  effects.when_stored.emplace_back(w, std::move(response));
   runtime_.settle(group, effects, out);
-  if (!is_new_state) runtime_.answer_when_stored(w, std::move(response), out);
 }
 
 // As in Kafka, a group has a partition from its first assignment on, without a start: administrators see it and can
