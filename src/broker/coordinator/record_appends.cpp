@@ -1,6 +1,7 @@
 #include "record_appends.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 
 #include "context/node_pools.hpp"
@@ -14,6 +15,7 @@ namespace {
 
 // Batches share an entry up to this size. A larger batch has an entry of its own.
 constexpr std::size_t entry_bytes = 4 << 20;
+constexpr duration sync_wait_max = std::chrono::seconds(1);
 
 // A transaction must be able to end, which takes a record for each of its groups.
 std::size_t bytes_to_end_transactions(const std::vector<metadata::record>& records) {
@@ -111,8 +113,17 @@ std::size_t record_appends::waiting() const noexcept {
 bool record_appends::must_wait() {
   // This node was removed from the voters, and leads only until the log has what is decided.
   if (quorum_.raft() != nullptr && quorum_.raft()->is_leaving()) return false;
-  if (quorum_.is_syncing()) return true;
   const auto now = shard_.now.steady;
+  if (quorum_.is_syncing()) {
+    // The other voters can commit without this disk. Only that shows it to be hung, and transfers the leadership.
+    if (!gathering_end_.is_set() && quorum_.takes_proposals() && quorum_.raft()->voters().size() > 1) {
+      gathering_end_.set(now + sync_wait_max, [this] {
+        if (quorum_.takes_proposals()) propose_waiting();
+        quorum_.pump();
+      });
+    }
+    return true;
+  }
   // Transactions and rebalances take several entries in a row, so they are never paced.
   const bool is_paced = has_only_commits_ && waiting_.size() == 1 && quorum_.is_open() && now < pacing_.not_before();
   if (!is_paced && !group_commit_delay_.is_on(quorum_.is_open() ? waiting() : SIZE_MAX, now)) return false;
