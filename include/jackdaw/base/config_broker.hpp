@@ -116,6 +116,7 @@ struct broker_config {
   std::int32_t max_incremental_fetch_session_cache_slots = 1000;
   std::int32_t max_request_partition_size_limit = 2000;
   std::int32_t telemetry_max_bytes = 1048576;
+  std::int32_t offsets_commit_timeout_ms = 5000;
   std::optional<std::int32_t> num_replica_alter_log_dirs_threads;  // nothing: as many as data directories
 
   // Over how many samples of which length client quotas are measured, and the quotas for changes of topics.

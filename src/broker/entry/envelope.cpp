@@ -251,7 +251,7 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
     const bool is_outdated = r->fencing().verdict == fence_verdict::outdated;
     refuse_envelope(**outer, is_outdated ? outdated_request_error : error_code::not_controller);
   });
-  entry->handle(std::move(inner));
+  shard.forwarding->handle_forwarded(std::move(inner), *entry);
 }
 
 // ---- delegated requests

@@ -110,6 +110,7 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   }
   const auto give_up = shard_.now.steady + longest_wait(*r, entry.key, controller_wait_max);
   const auto stamp = stamp_of(n, *r, entry);
+  start_timeout(n, *r);
   passed p{std::move(r), &entry, give_up, stamp};
   if (auto* c = p.r->client(); c != nullptr && stamp.sequence != 0 && awaits_recheck(*c)) {
     c->forwarded.push_back(n);
@@ -130,7 +131,7 @@ void forwarding::enqueue(number n, passed p) {
 }
 
 void forwarding::route(number n, passed p) {
-  if (take_full_heartbeat_requirement(p)) return refuse(n, std::move(p));
+  if (p.r->timeout().has_expired || take_full_heartbeat_requirement(p)) return refuse(n, std::move(p));
   if (shard_.controller.is_here) return handle_here(n, std::move(p));
   send(n, std::move(p));
 }
@@ -147,7 +148,7 @@ void forwarding::handle_here(number n, passed p) {
     retry(n, std::move(back));
   });
   if (auto* c = p.r->client()) c->last_forwarded = std::max(c->last_forwarded, n);
-  entry->handle(std::move(p.r));
+  execute(std::move(p.r), *entry);
 }
 
 void forwarding::send(number n, passed p) {

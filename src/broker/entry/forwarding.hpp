@@ -10,6 +10,8 @@
 //             '--> waiting --a controller is active--> handled here, or away
 //                     '--too long--> refused: its handler answers with the error that says so
 //
+// An offset commit also fails, in any of these states, after offsets.commit.timeout.ms.
+//
 // A request is executed at most once, unless it is repeatable or idempotent, and never after a later one of its client.
 #pragma once
 
@@ -21,6 +23,7 @@
 #include <unordered_set>
 
 #include "api_entry.hpp"
+#include "commit_timeouts.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "lost_leaders.hpp"
@@ -40,6 +43,8 @@ class forwarding {
 
   // Has the request answered by the active controller, on this node or another, at once or as soon as there is one.
   void pass_on(request_ptr r, const api_entry& entry);
+  // On the active controller: executes a request that another broker has forwarded.
+  void handle_forwarded(request_ptr r, const api_entry& entry);
   // `shard.controller` has changed.
   void controller_moved();
   // Forgets the connection's requests. Those that were sent are executed all the same.
@@ -103,6 +108,10 @@ class forwarding {
   void try_later();
   void route_waiting();
   void give_up(number n);
+  // forwarding_commits.cpp
+  void start_timeout(number n, request& r);
+  void execute(request_ptr r, const api_entry& entry);
+  void time_out_commit(number n, request& r);
   // forwarding_fence.cpp
   request_stamp stamp_of(number n, const request& r, const api_entry& entry) const;
   bool awaits_recheck(const connection& c) const;
@@ -118,6 +127,7 @@ class forwarding {
   lost_leaders leaders_;
   quorum_outage outage_{shard_};
   peak_latency group_latency_;
+  commit_timeouts commits_{shard_, [this](number n, request& r) { time_out_commit(n, r); }};
   std::unordered_set<connection_id> needs_full_heartbeat_;
   number last_ = 0;
   std::map<number, passed> waiting_;

@@ -33,6 +33,22 @@ void request::release_frame() {
   sink_(reply::frame_released(frame_bytes_));
 }
 
+// Changes nothing that ask_coordinator() reads on shard 0.
+std::unique_ptr<request> request::split_off_response() {
+  auto copy = std::make_unique<request>(*shard_, connection_, from_, *api_, header_, frame_, body_at_,
+                                        std::exchange(sink_, nullptr));
+  copy->notes_ = std::move(notes_);
+  copy->spoken_for_ = std::move(spoken_for_);
+  copy->throttle_ms_ = throttle_ms_;
+  copy->arrived_ = arrived_;
+  copy->begun_ = begun_;
+  copy->is_exempt_ = std::exchange(is_exempt_, true);
+  copy->skips_activity_ = std::exchange(skips_activity_, true);
+  requeue_ = nullptr;
+  is_split_off_ = true;
+  return copy;
+}
+
 broker::connection* request::client() const noexcept {
   return spoken_for_ ? spoken_for_.get() : shard_->find_connection(connection_);
 }
@@ -70,6 +86,8 @@ void request::encode_reply(std::int16_t v, const protocol::message_ref& message,
 }
 
 void request::deliver(reply r) {
+  timeout_.unlink();
+  if (is_split_off_) return;
   r.mute_for = std::chrono::milliseconds(throttle_ms_);
   r.admits = has_logged_in_;
   auto sink = std::exchange(sink_, nullptr);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <boost/intrusive/list_hook.hpp>
 #include <forward_list>
 #include <memory>
 #include <string>
@@ -27,6 +28,16 @@
 #include "rights.hpp"
 
 namespace jackdaw::broker {
+
+class request;
+
+// A request's entry in commit_timeouts. It removes itself when the request is destroyed.
+struct commit_timeout : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+  request* owner = nullptr;
+  std::uint64_t number = 0;
+  time_point deadline{};
+  bool has_expired = false;  // the handler must fail the request instead of submitting it
+};
 
 // Lives on the shard that took it, or travels inside a message that comes back there; answered and destroyed at home.
 class request {
@@ -180,6 +191,9 @@ class request {
   }
   bool is_refused() const noexcept { return is_refused_; }
   fenced_request& fencing() noexcept { return fencing_; }
+  commit_timeout& timeout() noexcept { return timeout_; }
+  // Returns a copy that responds to the client. This request may be in use on shard 0; its own response is discarded.
+  std::unique_ptr<request> split_off_response();
 
   // Keeps text alive until the answer is written; messages only hold views.
   std::string_view keep(std::string text) { return kept_.emplace_front(std::move(text)); }
@@ -246,10 +260,12 @@ class request {
   std::unique_ptr<broker::connection> spoken_for_;
   unique_function<void(std::unique_ptr<request>)> requeue_;
   fenced_request fencing_;
+  commit_timeout timeout_;
   bool is_exempt_ = false;
   bool skips_activity_ = false;
   bool is_of_follower_ = false;
   bool is_refused_ = false;
+  bool is_split_off_ = false;
   bool has_logged_in_ = false;
   bool is_traced_ = false;
 };

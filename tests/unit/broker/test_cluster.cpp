@@ -177,6 +177,20 @@ void test_cluster::answer_knock() {
       [done = std::move(k.done), state = k.state](broker::shard&) mutable { done(state); });
 }
 
+void test_cluster::sim_environment::run_on_worker(broker::work_class what, unique_function<void()> work,
+                                                  unique_function<void()> done) {
+  const bool hangs = owner.is_disk_hung && what == broker::work_class::quorum;
+  (hangs ? hung_jobs : jobs).emplace_back(std::move(work), std::move(done));
+}
+
+void test_cluster::hang_metadata_disk(broker_id id, bool is_hung) {
+  node_of(id).is_disk_hung = is_hung;
+  if (is_hung) return;
+  for (auto& env : node_of(id).environments) {
+    for (auto& job : std::exchange(env->hung_jobs, {})) env->jobs.push_back(std::move(job));
+  }
+}
+
 bool test_cluster::step() {
   while (!knocks_.empty() && knocks_.begin()->first <= now_) answer_knock();
   struct choice {

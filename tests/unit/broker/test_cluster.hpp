@@ -58,6 +58,7 @@ class test_cluster {
   // As SIGSTOP and SIGCONT: the process does nothing meanwhile, and finds all that was sent to it afterwards.
   void pause(broker_id id) { node_of(id).is_paused = true; }
   void go_on(broker_id id);
+  void hang_metadata_disk(broker_id id, bool is_hung = true);  // no fsync of the metadata log returns
 
   // What this node sends to the other by the connections that it has now is lost, and nobody notices.
   void deafen(broker_id from, broker_id to) {
@@ -143,9 +144,7 @@ class test_cluster {
     void post(shard_id to, unique_function<void(broker::shard&)> message) override {
       owner.environments[to.value()]->inbox.push_back(std::move(message));
     }
-    void run_on_worker(broker::work_class, unique_function<void()> work, unique_function<void()> done) override {
-      jobs.emplace_back(std::move(work), std::move(done));
-    }
+    void run_on_worker(broker::work_class what, unique_function<void()> work, unique_function<void()> done) override;
     void send_to_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame) override {
       owner.cluster.send_request({owner.id, id}, to, lane, std::move(frame), 0);
     }
@@ -203,7 +202,7 @@ class test_cluster {
     shard_id id;
     std::map<std::uint64_t, call> calls;  // unanswered
     std::deque<unique_function<void(broker::shard&)>> inbox;
-    std::deque<std::pair<unique_function<void()>, unique_function<void()>>> jobs;
+    std::deque<std::pair<unique_function<void()>, unique_function<void()>>> jobs, hung_jobs;
     time_point wake = time_point::max();
   };
 
@@ -284,6 +283,7 @@ class test_cluster {
     bool has_stopped = false;
     bool is_cut_off = false;
     bool is_paused = false;
+    bool is_disk_hung = false;
     bool is_known_down = false;  // its peers have noticed
     bool is_later_version = false;
     bool is_old_release = false;

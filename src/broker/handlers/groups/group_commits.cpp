@@ -2,6 +2,7 @@
 
 #include "entry/forwarding.hpp"
 #include "handlers/ask_coordinator.hpp"
+#include "handlers/commit_errors.hpp"
 #include "handlers/known_partitions.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
@@ -77,6 +78,7 @@ void handle_offset_commit(request_ptr r) {
   if (core.offsets.empty()) return answer_commit(*r, work, {});
   if (r->is_refused() && should_retry_commit_here(r->home(), !core.member_id.empty()))
     return answer_commit(*r, work, {error_code::coordinator_load_in_progress, {}});
+  if (r->timeout().has_expired) return answer_commit(*r, work, {commit_timeout_error(*r), {}});
   fence_commit(*r, core);
   const auto submitted = r->home().now.steady;
   ask_coordinator<rows_answer>(

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "handlers/ask_coordinator.hpp"
+#include "handlers/commit_errors.hpp"
 #include "handlers/cluster_view.hpp"
 #include "handlers/known_partitions.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -273,6 +274,7 @@ void handle_txn_offset_commit(request_ptr r) {
   auto core = to_core(*r, work);
   if (core.offsets.empty()) return answer_offsets(*r, work, {});
   if (core.group.empty()) return answer_offsets(*r, work, {error_code::invalid_group_id, {}});
+  if (r->timeout().has_expired) return answer_offsets(*r, work, {commit_timeout_error(*r), {}});
   // Producers send this request to the group's coordinator, on another connection than the rest of the transaction.
   fence_by(*r, fence_rule::transaction, mix_hash(key_of_producer(*r, "offsets", core.claim), core.group));
   r->fencing().superseded_by = key_of_producer(*r, "end", core.claim);
