@@ -262,6 +262,31 @@ tests:
               description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
               command: jackdaw cluster explain
 
+  - name: slow and saturated disks, first briefly
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_log_directory_slow{instance="a", directory="/data"}', values: '0 1 1 0x6 1x10'}
+      - {series: 'jackdaw_log_directory_saturated{instance="a", directory="/data"}', values: '0 1 1 0x6 1x10'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: JackdawDiskSlow, exp_alerts: []}
+      - eval_time: 12m
+        alertname: JackdawDiskSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, directory: /data}
+            exp_annotations:
+              summary: "Disk is slow: /data on a"
+              description: An fsync or write hangs or takes seconds. Check the device, its limits and its other users.
+              command: jackdaw cluster explain
+      - {eval_time: 14m, alertname: JackdawDiskSaturated, exp_alerts: []}
+      - eval_time: 15m
+        alertname: JackdawDiskSaturated
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, directory: /data}
+            exp_annotations:
+              summary: "Disk is saturated: /data on a"
+              description: Writers are throttled to the disk's rate. Add disk throughput or reduce the load.
+              command: jackdaw cluster explain
+
   - name: a node that is slow or short of something
     interval: 1m
     input_series:

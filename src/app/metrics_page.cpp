@@ -56,7 +56,8 @@ void metrics_page::walk(broker::node& node) {
           auto page = written(std::move(finish), served.front().wanted, chosen);
           hand_out(node, std::move(page), std::move(served));
         };
-        host_.environment_of(shard_id{0}).run_on_worker(broker::work_class::upkeep, std::move(write), [] {});
+        // These workers never sync, so the metrics stay available while a disk hangs.
+        host_.environment_of(shard_id{0}).run_on_worker(broker::work_class::schemas, std::move(write), [] {});
       });
 }
 

@@ -10,6 +10,7 @@
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/requests.hpp"
 #include "jackdaw/base/corrupt_replica.hpp"
+#include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/store_problems.hpp"
 
 namespace jackdaw::admin {
@@ -46,6 +47,7 @@ struct broker_activity {
   std::vector<corrupt_replica> corrupt;
   std::int32_t pauses = 0;  // of at least a second, in the last 5 minutes
   std::int64_t longest_pause_ms = 0;
+  std::vector<disk_problem> disks;
 };
 
 // One look. Times are milliseconds of any steady clock.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "jackdaw/admin/finding.hpp"
+#include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
 
@@ -32,6 +33,7 @@ node_problem broker_metadata_stale(broker_id broker);
 // `pauses`: in the last 5 minutes. Nothing for one or two, which a VM migration or snapshot can cause.
 std::optional<node_problem> broker_pausing(broker_id broker, std::int32_t pauses, std::int64_t longest_ms);
 node_problem directory_failed(broker_id broker, const std::string& directory);
+node_problem disk_slow_or_saturated(broker_id node, const disk_problem& disk, std::string_view role = "broker");
 node_problem remote_store_unverified(broker_id broker);
 node_problem uploads_failing(broker_id broker, std::int32_t partitions, const std::string& example);
 node_problem remote_objects_corrupt(broker_id broker, std::int32_t count, const std::string& example);

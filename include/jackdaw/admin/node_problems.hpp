@@ -21,7 +21,7 @@ void check_serving(net::client& client, std::string_view name);
 std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
                                                omissions& omitted);
 
-// Failed and nearly full disks, and expiring certificates. Requires DESCRIBE on the cluster.
+// Failed, nearly full and slow disks, and expiring certificates. Requires DESCRIBE on the cluster.
 std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
                                                         omissions& omitted);
 

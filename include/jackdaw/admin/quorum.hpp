@@ -3,6 +3,7 @@
 
 #include "jackdaw/admin/requests.hpp"
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
 
 namespace jackdaw::admin {
@@ -23,6 +24,7 @@ struct quorum_status {
   leader_epoch epoch;
   offset high_watermark;
   std::vector<quorum_member> members;  // voters first
+  std::vector<disk_problem> leader_disks = {};
 };
 quorum_status read_quorum(net::client& client);
 

@@ -47,7 +47,7 @@ enum class work_class : std::uint8_t {
   checks,   // of batches that unpack to gigabytes: one at a time, which bounds their memory
   removal,  // of files that nobody uses: slow on a hard disk, and nothing waits for it
   logins,   // TLS handshakes, and what is derived from passwords: milliseconds each, and any stranger can ask for them
-  schemas,  // requests to the schema registry that bring a schema: seconds for some
+  schemas,  // requests to the schema registry that bring a schema, statistics and metrics: seconds for some
   dns,      // lookups, which block for many seconds while a name server is down
   // Calls to the remote store, which can block for minutes. Only a broker with a store can use these classes.
   remote_write,    // uploads

@@ -110,6 +110,12 @@ enum class metric : std::uint16_t {
   offline_log_directories,
   log_directory_size,
   log_directory_free,
+  log_directory_slow,
+  log_directory_saturated,
+  log_directory_pending_time,
+  log_directory_unwritten,
+  log_directory_written,
+  log_directory_throttle_time,
   scrubbed_bytes,
   scrub_completion_time,
   // Tiered storage

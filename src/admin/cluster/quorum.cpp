@@ -1,7 +1,9 @@
 #include "jackdaw/admin/quorum.hpp"
 #include <fmt/format.h>
 #include <algorithm>
+#include "jackdaw/protocol/controller_disks.hpp"
 #include "jackdaw/protocol/messages/add_raft_voter.hpp"
+#include "jackdaw/protocol/messages/broker_activity.hpp"
 #include "jackdaw/protocol/messages/remove_raft_voter.hpp"
 #include "jackdaw/protocol/metadata_quorum.hpp"
 #include "jackdaw/protocol/stale_metadata.hpp"
@@ -84,6 +86,10 @@ quorum_status read_quorum(net::client& client) {
   };
   for (const auto& v : p.current_voters) add(v, "voter");
   for (const auto& v : p.observers) add(v, "observer");
+  if (const auto* tag = response.body.unknown_tags.find(protocol::controller_disks_tag)) {
+    if (const auto activity = protocol::decode_message<protocol::broker_activity>(tag->value, 0))
+      for (const auto& d : activity->disks) copy_disk_problem(d, out.leader_disks.emplace_back());
+  }
   return out;
 }
 

@@ -130,7 +130,7 @@ health_finding finding_from(const node_problem& problem) {
     }
     return {name, finding_severity::critical, std::move(found), affected_type::quorum, {}};
   }
-  const bool is_disk = name == "directory_failed" || name == "disk_nearly_full";
+  const bool is_disk = name == "directory_failed" || name.starts_with("disk_");
   return {name,
           name == "remote_deletions_postponed" ? finding_severity::info : finding_severity::warning,
           problem.found,

@@ -89,6 +89,14 @@ node_problem directory_failed(broker_id broker, const std::string& directory) {
        "repair or replace the disk and restart the broker; until then, only replicas on other brokers are available"}};
 }
 
+node_problem disk_slow_or_saturated(broker_id node, const disk_problem& disk, std::string_view role) {
+  return {disk.is_slow ? "disk_slow" : "disk_saturated",
+          {fmt::format("Disk is {}: {} on {} {}", disk.condition(), disk.directory, role, node.value()),
+           disk.symptoms(), disk.remedy()},
+          false,
+          node};
+}
+
 node_problem remote_store_unverified(broker_id broker) {
   return {"remote_store_unverified",
           {fmt::format("Broker {} cannot verify its tiered storage and uploads nothing", broker.value()),

@@ -25,11 +25,9 @@ namespace jackdaw::admin {
 
 namespace {
 
-std::set<broker_id> find_stale_brokers(net::client& client) {
+std::set<broker_id> stale_brokers_in(const quorum_status& quorum) {
   std::set<broker_id> stale;
-  const auto quorum = attempt([&client] { return read_quorum(client); });
-  if (!quorum) return stale;
-  for (const auto& member : quorum->members) {
+  for (const auto& member : quorum.members) {
     if (member.has_stale_metadata) stale.insert(member.id);
   }
   return stale;
@@ -132,6 +130,93 @@ void compare_settings(net::client& client, const std::vector<broker_id>& brokers
   }
 }
 
+using controller_statuses = std::map<broker_id, protocol::controller_status>;
+
+controller_statuses read_controller_statuses(net::client& client, const std::vector<broker_id>& brokers,
+                                             omissions& omitted) {
+  controller_statuses out;
+  const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
+  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
+    if (const auto status = protocol::controller_status_of(response.body)) out.emplace(id, *status);
+  }
+  return out;
+}
+
+std::optional<node_problem> controller_problem_in(const controller_statuses& statuses) {
+  std::set<broker_id> without_controller;
+  for (const auto& [id, status] : statuses) {
+    if (status != protocol::controller_status::known) without_controller.insert(id);
+  }
+  if (without_controller.empty()) return std::nullopt;
+  return no_active_controller(without_controller, without_controller.size() < statuses.size());
+}
+
+std::vector<broker_id> brokers_past_startup(const controller_statuses& statuses) {
+  std::vector<broker_id> out;
+  for (const auto& [id, status] : statuses) {
+    if (status != protocol::controller_status::absent_since_startup) out.push_back(id);
+  }
+  return out;
+}
+
+using broker_activities = std::map<broker_id, broker_activity>;
+
+void add_slow_disks(const broker_activities& activities, std::vector<node_problem>& out) {
+  for (const auto& [id, activity] : activities) {
+    for (const auto& disk : activity.disks) out.push_back(disk_slow_or_saturated(id, disk));
+  }
+}
+
+// DescribeLogDirs would time out on the others, because it needs the workers that wait for the disk.
+std::vector<broker_id> without_hung_disks(std::vector<broker_id> brokers, const broker_activities& activities) {
+  for (const auto& [id, activity] : activities) {
+    if (std::ranges::any_of(activity.disks, &disk_problem::is_hung)) std::erase(brokers, id);
+  }
+  return brokers;
+}
+
+std::vector<node_problem> directory_problems(net::client& client, const std::vector<broker_id>& brokers,
+                                             omissions& omitted) {
+  std::vector<node_problem> out;
+  protocol::describe_log_dirs_request request;
+  request.topics.emplace();  // none: only the directories
+  const auto make = [&request](broker_id, std::int16_t) { return request; };
+  for (const auto& [id, response] : fan_out<protocol::describe_log_dirs_response>(client, brokers, make, omitted)) {
+    if (response.body.error_code != protocol::error_code::none)
+      omitted.push_back({id, std::string(refused("log directories", response.body.error_code).reason())});
+    for (const auto& d : response.body.results) {
+      const std::string path(d.log_dir);
+      const bool has_failed = d.error_code != protocol::error_code::none;
+      auto problem =
+          has_failed ? directory_failed(id, path) : disk_nearly_full(id, path, d.total_bytes, d.usable_bytes);
+      if (problem) out.emplace_back(std::move(*problem)).broker = id;
+    }
+  }
+  return out;
+}
+
+bool has_hung_metadata_disk(const broker_activities::value_type& broker) {
+  return std::ranges::any_of(broker.second.disks, [](const auto& d) { return d.is_hung && d.has_metadata_log; });
+}
+
+// Empty if the request fails or is denied.
+quorum_status try_read_quorum(net::client& client) {
+  const auto quorum = attempt([&client] { return read_quorum(client); });
+  return quorum ? *quorum : quorum_status{};
+}
+
+void check_cluster_wide(net::client& client, const std::vector<broker_id>& up, const broker_activities& activities,
+                        std::vector<node_problem>& out) {
+  compare_settings(client, up, out);
+  check_node_passwords(client, up, out);
+  check_placement(client, up, out);
+  check_self_healing(client, up, out);
+  if (without_hung_disks(up, activities) == up) check_disk_balance(client, up, out);
+  omissions ignored;
+  for (auto& problem : check_links(client, ignored))
+    out.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
+}
+
 }  // namespace
 
 // Apache Kafka has no Jackdaw features, and every later release reports the controller status.
@@ -156,43 +241,20 @@ void check_serving(net::client& client, std::string_view name) {
 
 std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
                                                omissions& omitted) {
-  std::set<broker_id> without_controller;
-  bool has_controller = false;
-  const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
-  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
-    const auto status = protocol::controller_status_of(response.body);
-    if (status == protocol::controller_status::known) {
-      has_controller = true;
-    } else if (status) {
-      without_controller.insert(id);
-    }
-  }
-  if (without_controller.empty()) return std::nullopt;
-  return no_active_controller(without_controller, has_controller);
+  return controller_problem_in(read_controller_statuses(client, brokers, omitted));
 }
 
 std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
                                                         omissions& omitted) {
-  std::vector<node_problem> out;
+  const auto activities = read_activity(client, brokers, omitted);
+  auto out = directory_problems(client, without_hung_disks(brokers, activities), omitted);
   const auto add = [&out](broker_id broker, std::optional<node_problem> problem) {
     if (problem) out.emplace_back(std::move(*problem)).broker = broker;
   };
-  protocol::describe_log_dirs_request request;
-  request.topics.emplace();  // none: only the directories
-  const auto make = [&request](broker_id, std::int16_t) { return request; };
-  for (const auto& [id, response] : fan_out<protocol::describe_log_dirs_response>(client, brokers, make, omitted)) {
-    if (response.body.error_code != protocol::error_code::none)
-      omitted.push_back({id, std::string(refused("log directories", response.body.error_code).reason())});
-    for (const auto& d : response.body.results) {
-      const std::string path(d.log_dir);
-      const bool has_failed = d.error_code != protocol::error_code::none;
-      add(id, has_failed ? directory_failed(id, path) : disk_nearly_full(id, path, d.total_bytes, d.usable_bytes));
-    }
-  }
+  add_slow_disks(activities, out);
   bool has_root_problem = false;
   bool has_dispute = false;
   bool has_restart_grace = false;
-  const auto activities = read_activity(client, brokers, omitted);
   std::ranges::move(corruption_problems(activities), std::back_inserter(out));
   for (const auto& [id, activity] : activities) {
     for (const auto& [listener, until_ms] : activity.certificates)
@@ -220,30 +282,30 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
   omissions ignored;
   need(client.refresh_metadata(std::vector<std::string>()));
   const auto serving = brokers_up(client);
-  const auto no_controller = controller_problem(client, {serving.begin(), serving.end()}, ignored);
-  // Only the active controller can list reassignments.
-  const auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
+  const auto statuses = read_controller_statuses(client, {serving.begin(), serving.end()}, ignored);
+  const auto no_controller = controller_problem_in(statuses);
+  const auto activities = read_activity(client, brokers_past_startup(statuses), ignored);
+  // Requests to the active controller can queue behind the writes that a hung disk blocks.
+  const bool can_query_controller = !no_controller && std::ranges::none_of(activities, has_hung_metadata_disk);
+  const auto moves = can_query_controller ? list_moves(client) : std::vector<ongoing_move>();
   auto partitions = partition_states(client, selection, moves);
-  const auto is_under_replicated = [](const partition_state& p) { return p.in_sync.size() < p.replicas.size(); };
-  if (!no_controller && std::ranges::any_of(partitions, is_under_replicated))
-    note_corrupt_leaders(read_activity(client, {serving.begin(), serving.end()}, ignored), partitions);
-  const auto stale = no_controller ? std::set<broker_id>() : find_stale_brokers(client);
+  if (!no_controller) note_corrupt_leaders(activities, partitions);
+  const auto quorum = can_query_controller ? try_read_quorum(client) : quorum_status{};
+  const auto stale = stale_brokers_in(quorum);
   auto running = brokers_up(client);
   running.insert(stale.begin(), stale.end());
   cluster_explanation out{!no_controller, partitions.size(), explain(partitions, running), {}};
   if (no_controller) {
     // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
     out.nodes.push_back(*no_controller);
+    add_slow_disks(activities, out.nodes);
   } else if (selection.empty()) {
     const auto up = find_brokers_down(client, stale, out.nodes);
     for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
-    compare_settings(client, up, out.nodes);
-    check_node_passwords(client, up, out.nodes);
-    check_placement(client, up, out.nodes);
-    check_self_healing(client, up, out.nodes);
-    check_disk_balance(client, up, out.nodes);
-    for (auto& problem : check_links(client, ignored))
-      out.nodes.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
+    for (const auto& disk : quorum.leader_disks) {
+      if (!contains(up, quorum.leader)) out.nodes.push_back(disk_slow_or_saturated(quorum.leader, disk, "controller"));
+    }
+    if (can_query_controller) check_cluster_wide(client, up, activities, out.nodes);
   }
   return out;
 }

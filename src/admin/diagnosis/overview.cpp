@@ -58,6 +58,12 @@ void add_voter_findings(net::client& client, const cluster_summary& cluster, hea
   constexpr std::int64_t behind_after_ms = 5'000;
   const auto quorum = attempt([&client] { return read_quorum(client); });
   if (!quorum) return omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
+  if (!cluster.up.contains(quorum->leader)) {
+    for (const auto& disk : quorum->leader_disks) {
+      const auto problem = disk_slow_or_saturated(quorum->leader, disk, "controller");
+      out.push_back({problem.name, finding_severity::warning, problem.found, affected_type::quorum, {}});
+    }
+  }
   for (const auto& member : quorum->members) {
     if (member.has_stale_metadata) {
       const std::vector affected{std::to_string(member.id.value())};

@@ -54,6 +54,7 @@ void activity_report::add(activity_report other) {
   received_bytes += other.received_bytes;
   sent_bytes += other.sent_bytes;
   corrupt.insert(corrupt.end(), other.corrupt.begin(), other.corrupt.end());
+  disks.insert(disks.end(), other.disks.begin(), other.disks.end());
   store.failing_uploads += other.store.failing_uploads;
   if (store.upload_error.empty()) store.upload_error = std::move(other.store.upload_error);
   if (store.stale_checkpoint_cause.empty())

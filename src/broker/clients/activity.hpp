@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "jackdaw/base/corrupt_replica.hpp"
+#include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/memory_use.hpp"
 #include "jackdaw/base/store_problems.hpp"
 #include "jackdaw/base/time.hpp"
@@ -120,6 +121,7 @@ struct activity_report {
   store_problems store;
   std::vector<corrupt_replica> corrupt;
   std::vector<duration> pauses;
+  std::vector<disk_problem> disks;
 
   void add(activity_report other);
 };

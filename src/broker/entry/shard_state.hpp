@@ -39,6 +39,7 @@ class active_coordinator;
 class checkpoint_source;
 class cluster_member;
 class directory_watch;
+class disk_monitor;
 class end_gaps;
 class fetch_operation;
 class forwarding;
@@ -128,6 +129,7 @@ class shard_state final : public shard_context, private partition_events {
   bool closed_cleanly = true;                     // while stopping: every log so far could be closed
   recovery_progress recovery;                     // on shard 0
   std::unique_ptr<directory_watch> directories;   // on shard 0
+  std::unique_ptr<disk_monitor> disks;            // on shard 0
   std::set<std::int32_t> cleaner_turns;           // on shard 0: those of log.cleaner.threads that are under way
   std::map<std::size_t, scrub_status> scrubs;     // on shard 0, by data directory
   std::unique_ptr<transaction_markers> markers;   // on shard 0

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "context/disk_monitor.hpp"
 #include "context/node_pools.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "jackdaw/protocol/apis.hpp"
@@ -250,6 +251,21 @@ void add_brokers(const metadata::image& image, std::string_view listener, chosen
   out.add(metric::brokers, serving);
 }
 
+void add_disks(const disk_monitor& disks, chosen_samples& out) {
+  const auto seconds = [](duration d) { return std::chrono::duration<double>(d).count(); };
+  for (const auto& d : disks.directories()) {
+    const auto status = disks.status_of(d);
+    const auto labels = out.keep({d.path});
+    out.add(metric::log_directory_slow, d.health.is_slow(), labels);
+    out.add(metric::log_directory_saturated, d.health.is_saturated(), labels);
+    out.add(metric::log_directory_pending_time, seconds(status.oldest_call), labels);
+    out.add(metric::log_directory_unwritten, status.unwritten_bytes, labels);
+    out.add(metric::log_directory_written, status.written_bytes, labels);
+    out.add(metric::log_directory_throttle_time, seconds(status.producer_throttle), out.keep({d.path, "producer"}));
+    out.add(metric::log_directory_throttle_time, seconds(status.follower_throttle), out.keep({d.path, "follower"}));
+  }
+}
+
 }  // namespace
 
 void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) {
@@ -264,6 +280,7 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
     add_quorum(*control_shard.metadata->raft(), out);
   if (control_shard.metadata) add_quorum_activity(control_shard.metadata->activity(), control_shard.now.steady, out);
   out.add(metric::offline_log_directories, control_shard.storage().failed_count());
+  add_disks(*control_shard.disks, out);
   for (const auto& [directory, scrub] : control_shard.scrubs) {
     const auto labels = out.keep({control_shard.storage().directory_path(directory)});
     out.add(metric::scrubbed_bytes, scrub.bytes, labels);

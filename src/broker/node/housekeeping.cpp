@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "cleaner_turns.hpp"
+#include "context/disk_monitor.hpp"
 #include "context/waits.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "directory_scrub.hpp"
@@ -156,6 +157,7 @@ void start_housekeeping(shard_state& s) {
   // then on would be gone after a restart. This look notices it even if no file is opened there.
   repeat(s, directories_watched_every, directories_watched_every, [](shard_state& control_shard) {
     control_shard.directories->look();
+    control_shard.disks->sample();
     retry_log_starts(control_shard);
   });
   repeat(s, greeted_every, greeted_every, greet_others);

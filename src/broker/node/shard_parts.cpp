@@ -4,6 +4,7 @@
 
 #include <functional>
 #include "context/calls.hpp"
+#include "context/disk_monitor.hpp"
 #include "context/node_pools.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "directory_watch.hpp"
@@ -100,6 +101,7 @@ shard_state::shard_state(shard_options given, environment& environment)
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
   publisher = std::make_unique<metadata_publisher>(*this, features);
+  disks = std::make_unique<disk_monitor>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {
       s.partitions.directory_failed(failed);

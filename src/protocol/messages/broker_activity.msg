@@ -49,3 +49,12 @@ fields
     lacks_copy: boolean
   pauses: int32 tag 13
   longest_pause_ms: int64 tag 14
+  disks: [disk] tag 15
+    directory: string
+    has_metadata_log: boolean
+    is_slow: boolean
+    is_hung: boolean
+    is_saturated: boolean
+    longest_call_ms: int64
+    bytes_per_second: int64
+    unwritten_bytes: int64

@@ -104,8 +104,11 @@ TEST(node_health, alerts_say_what_cluster_explain_says) {
   using problem = partition_finding::kind;
   const timestamp_ms now{1'000 * day_ms};
   std::vector<std::string> told{
-      broker_down(broker_id{3}).found.what, directory_failed(broker_id{3}, "/data").found.what,
+      broker_down(broker_id{3}).found.what,
+      directory_failed(broker_id{3}, "/data").found.what,
       disk_nearly_full(broker_id{3}, "/data", 100, 5)->found.what,
+      disk_slow_or_saturated(broker_id{3}, {.directory = "/data", .is_slow = true}).found.what,
+      disk_slow_or_saturated(broker_id{3}, {.directory = "/data", .is_saturated = true}).found.what,
       certificate_ends(broker_id{3}, "TLS", timestamp_ms{now.value + day_ms}, now)->found.what};
   for (const auto kind : {problem::offline, problem::below_min_in_sync, problem::at_min_in_sync,
                           problem::under_replicated, problem::not_preferred}) {

@@ -104,6 +104,25 @@ groups:
           description: The affected logs reject writes until the broker has verified them.
           command: jackdaw cluster explain
 
+      - alert: JackdawDiskSlow
+        # One slow fsync sets the metric for only a minute.
+        expr: jackdaw_log_directory_slow > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Disk is slow: {{ $labels.directory }} on {{ $labels.instance }}"
+          description: An fsync or write hangs or takes seconds. Check the device, its limits and its other users.
+          command: jackdaw cluster explain
+
+      - alert: JackdawDiskSaturated
+        expr: jackdaw_log_directory_saturated > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Disk is saturated: {{ $labels.directory }} on {{ $labels.instance }}"
+          description: Writers are throttled to the disk's rate. Add disk throughput or reduce the load.
+          command: jackdaw cluster explain
+
       - alert: JackdawDiskNearlyFull
         expr: 1 - jackdaw_log_directory_free_bytes / jackdaw_log_directory_size_bytes > 0.8
         for: 5m

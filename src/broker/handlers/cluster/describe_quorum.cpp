@@ -4,9 +4,12 @@
 #include <chrono>
 #include <optional>
 
+#include "context/disk_monitor.hpp"
 #include "entry/request_checks.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers/handlers.hpp"
+#include "jackdaw/protocol/controller_disks.hpp"
+#include "jackdaw/protocol/messages/broker_activity.hpp"
 #include "jackdaw/protocol/stale_metadata.hpp"
 #include "member/cluster_member.hpp"
 
@@ -35,6 +38,7 @@ struct quorum_state {
     bool has_stale_metadata = false;
   };
   std::vector<member> members;
+  std::vector<disk_problem> disks;
 };
 
 // The name of the listener that the voters' endpoints belong to.
@@ -57,6 +61,7 @@ quorum_state read_quorum(const shard_state& control_shard) {
   if (raft == nullptr) return q;
   q.is_leader = raft->is_leader();
   q.leader = raft->leader();
+  q.disks = control_shard.disks->problems();
   q.term = raft->term().value();
   // Kafka counts from offset 0, raft's index from 1: "the end" is the same number.
   q.high_watermark = raft->commit_index().value();
@@ -129,6 +134,15 @@ void refuse(request& r, const describe_quorum_request& asked) {
   r.respond(message);
 }
 
+std::vector<std::byte> encode_disks(const std::vector<disk_problem>& disks) {
+  protocol::broker_activity message;
+  for (const auto& d : disks) copy_disk_problem(d, message.disks.emplace_back());
+  std::vector<std::byte> bytes(message.encoded_size(0));
+  protocol::writer out(bytes);
+  message.encode(out, 0);
+  return bytes;
+}
+
 void answer(request& r, const quorum_state& q) {
   describe_quorum_response message;
   message.error_message.reset();
@@ -145,6 +159,9 @@ void answer(request& r, const quorum_state& q) {
     listener.host = m.node.host;
     listener.port = m.node.port;
   }
+  const auto disks = encode_disks(q.disks);
+  if (q.is_leader && !r.is_refused() && !q.disks.empty())
+    message.unknown_tags.add({protocol::controller_disks_tag, disks});
   r.respond(message);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "context/disk_monitor.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers/handlers.hpp"
@@ -24,6 +25,7 @@ activity_report report_of(shard_state& s) {
   if (const auto* c = s.groups()) r.memory.emplace_back("groups", c->groups().use());
   r.slowest = s.activity.slowest.list(s.now.steady);
   r.pauses = s.activity.pauses.list(s.now.steady);
+  if (s.disks) r.disks = s.disks->problems();
   s.partitions.repairer().for_each_range([&r](const partition& p, const replica::corrupt_records& range) {
     if (r.corrupt.size() == corrupt_ranges_per_shard) return;
     r.corrupt.push_back({p.name().topic, p.name().partition, range.first, range.end - 1, p.as_leading() != nullptr,
@@ -73,6 +75,7 @@ protocol::broker_activity to_message(const activity_report& report) {
   for (const auto& c : report.certificates) m.certificates.push_back({c.listener, c.until.value, {}});
   for (const auto& c : report.corrupt)
     m.corrupt.push_back({c.topic, c.partition, c.first_offset, c.last_offset, c.is_leader, c.lacks_copy, {}});
+  for (const auto& d : report.disks) copy_disk_problem(d, m.disks.emplace_back());
   m.pauses = static_cast<std::int32_t>(report.pauses.size());
   if (!report.pauses.empty()) m.longest_pause_ms = to_ms(std::ranges::max(report.pauses));
   copy_store_problems(report.store, m);
