@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <thread>
 
 #include "jackdaw/disk/whole_file.hpp"
+#include "machine_fit.hpp"
 #include "process.hpp"
 
 namespace jackdaw::app {
@@ -40,7 +42,8 @@ writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_m
   return {bytes_of(background), bytes_of((background + hard) / 2)};
 }
 
-system_writeback::system_writeback(disk::worker_pool& workers) : workers_(workers), memory_(this_machine()) {}
+system_writeback::system_writeback(std::size_t disks_max)
+    : memory_(this_machine()), workers_({disks_max, 0, tell_of_thread_limit}) {}
 
 void system_writeback::run(unique_function<bool()> step) {
   workers_.run([step = std::move(step)]() mutable {
@@ -49,6 +52,8 @@ void system_writeback::run(unique_function<bool()> step) {
 }
 
 time_point system_writeback::now() { return time_point(std::chrono::steady_clock::now().time_since_epoch()); }
+
+void system_writeback::wait_until(time_point when) { std::this_thread::sleep_for(when - now()); }
 
 writeback::write_sizes system_writeback::sizes() {
   return {std::max(writeback::write_sizes{}.unit_bytes, memory_.page_bytes)};

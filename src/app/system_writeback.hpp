@@ -21,17 +21,19 @@ writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_m
 
 class system_writeback final : public writeback::host {
  public:
-  // `workers` must have a thread to spare for each disk.
-  explicit system_writeback(disk::worker_pool& workers);
+  explicit system_writeback(std::size_t disks_max);
+  // Waits for the steps, after paced_disk::stop().
+  void stop() { workers_.stop(); }
 
   void run(unique_function<bool()> step) override;
   time_point now() override;
+  void wait_until(time_point when) override;
   writeback::write_sizes sizes() override;
   writeback::dirty_limits limits() override;
 
  private:
-  disk::worker_pool& workers_;
   const machine_memory memory_;
+  disk::worker_pool workers_;
 };
 
 }  // namespace jackdaw::app

@@ -6,11 +6,6 @@
 
 namespace jackdaw::log {
 
-void evicted_tail::load() const {
-  std::byte last;
-  static_cast<void>(segment->read_at({&last, 1}, position));
-}
-
 std::optional<evicted_tail> find_evicted_tail(partition_log& log, timestamp_ms now) {
   // The kernel must write the page before it can evict it, which it hardly does sooner.
   constexpr std::int64_t idle_ms = 2000;
@@ -20,8 +15,11 @@ std::optional<evicted_tail> find_evicted_tail(partition_log& log, timestamp_ms n
   if (active.size_bytes() == 0 || now.value - active.last_arrival().value < idle_ms) return std::nullopt;
   if (std::exchange(state->tail_probed_at, log.log_end_offset()) == log.log_end_offset()) return std::nullopt;
   auto opened = active.log_file(log_upkeep::disk_of(log), log.directory());
-  if (!opened || (*opened)->is_cached(active.size_bytes() - 1, 1)) return std::nullopt;
-  return evicted_tail{std::move(*opened), active.size_bytes() - 1};
+  if (!opened) return std::nullopt;
+  const evicted_tail tail{std::move(*opened), active.size_bytes() - 1};
+  if (tail.is_loaded()) return std::nullopt;
+  tail.segment->prefetch(tail.position, 1);
+  return tail;
 }
 
 }  // namespace jackdaw::log

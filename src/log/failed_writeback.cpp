@@ -5,7 +5,9 @@
 namespace jackdaw::log {
 
 void note_failed_writeback(disk& d, const std::string& path) {
-  if (path.ends_with(".log")) note_failed_sync(d, parent_directory(path));
+  for (const std::string_view suffix : {".log", ".index", ".timeindex", ".txnindex", ".txncrc", ".snapshot"}) {
+    if (path.ends_with(suffix)) note_failed_sync(d, parent_directory(path));
+  }
 }
 
 }  // namespace jackdaw::log

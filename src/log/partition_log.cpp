@@ -30,6 +30,7 @@ const char* name_of(append_error e) noexcept {
 
 void partition_log::directory_renamed(const std::string& to) {
   JD_ASSERT(!away_ && (!state_ || !state_->is_removing), directory_, to);
+  release_files();  // a writeback error is recorded under the path with which its file was opened
   if (state_) {
     for (auto& d : state_->doomed) {
       for (std::string* name : {&d.present, &d.deleted}) *name = to + name->substr(directory_.size());

@@ -1,4 +1,4 @@
-#include "jackdaw/writeback/dirty_files.hpp"
+#include "dirty_files.hpp"
 
 #include <bit>
 
@@ -49,8 +49,7 @@ void dirty_files::forget(dirty_file& f) {
 dirty_file* dirty_files::next_expedited() const {
   const waiting_sync* smallest = nullptr;
   for (const auto& sync : syncs_) {
-    if (sync.left() >= sizes_.chunk_bytes() && (smallest == nullptr || sync.left() < smallest->left()))
-      smallest = &sync;
+    if (sync.left() != 0 && (smallest == nullptr || sync.left() < smallest->left())) smallest = &sync;
   }
   return smallest != nullptr ? smallest->file : nullptr;
 }
@@ -68,7 +67,7 @@ dirty_file* dirty_files::next_due() {
 void dirty_files::begin_run() {
   constexpr std::uint64_t run_chunks = 16;
   auto* expedited = next_expedited();
-  is_run_expedited_ = expedited != nullptr && !is_run_expedited_;
+  is_run_expedited_ = expedited != nullptr && (!is_run_expedited_ || due_bytes() == 0);
   run_file_ = is_run_expedited_ ? expedited : next_due();
   run_left_ = run_chunks * sizes_.chunk_bytes();
 }

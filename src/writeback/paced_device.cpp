@@ -1,5 +1,6 @@
 #include "paced_device.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "jackdaw/log/failed_writeback.hpp"
@@ -8,13 +9,16 @@ namespace jackdaw::writeback {
 
 using namespace std::chrono_literals;
 
-paced_device::paced_device(log::disk& inner, writeback::host& host, bool is_enabled)
-    : inner_(inner), host_(host), unit_bytes_(host.sizes().unit_bytes), is_enabled_(is_enabled), pacer_(host.sizes()) {}
-
-void paced_device::set_device_count(std::size_t count) {
-  device_count_ = count;
-  lock_type lock(mutex_);
-  read_limits(lock);
+paced_device::paced_device(log::disk& inner, writeback::host& host,
+                           std::shared_ptr<std::atomic<std::size_t>> disks_behind, bool is_enabled)
+    : inner_(inner),
+      host_(host),
+      disks_behind_(std::move(disks_behind)),
+      unit_bytes_(host.sizes().unit_bytes),
+      is_enabled_(is_enabled),
+      pacer_(host.sizes()),
+      limits_(host.limits()) {
+  update_limits();
 }
 
 // They follow the memory that other processes leave.
@@ -22,8 +26,16 @@ void paced_device::read_limits(lock_type& lock) {
   lock.unlock();
   const auto all = host_.limits();
   lock.lock();
-  pacer_.set_limits({all.background_bytes / device_count_, all.ceiling_bytes / device_count_});
+  limits_ = all;
   limits_expire_ = host_.now() + 10s;
+}
+
+// The disks that are behind divide the kernel's limits.
+void paced_device::update_limits() {
+  const bool is_behind = pacer_.throttles_any();
+  if (is_behind != is_behind_.exchange(is_behind)) is_behind ? ++*disks_behind_ : --*disks_behind_;
+  const std::size_t count = *disks_behind_ + (is_behind ? 0 : 1);
+  pacer_.set_limits({limits_.background_bytes / count, limits_.ceiling_bytes / count});
 }
 
 // ---- writers
@@ -34,7 +46,7 @@ void paced_device::written(tracked_file& f, std::uint64_t position, std::uint64_
   if (from == to || !is_enabled_.load(std::memory_order_relaxed)) return;
   lock_type lock(mutex_);
   pacer_.files().written(f, from, to);
-  throttles_any_ = pacer_.throttles_any();
+  update_limits();
   schedule(lock);
 }
 
@@ -70,9 +82,10 @@ result<void> paced_device::sync(tracked_file& f) {
     pacer_.files().expedite(f, end);
     while (pacer_.must_sync_wait(f, end)) is_stepping_ ? stepped_.wait(lock) : step(lock);
   }
-  pacer_.files().synced(f, end);
+  const auto bytes = pacer_.begin_sync(f, end);
   schedule(lock);  // for the writes that this thread has started
   auto synced = timed(lock, [&] { return f.inner->sync(); });
+  pacer_.end_sync(bytes);
   // A wait that is running may have taken the error that the sync would have reported.
   if (awaited_ != nullptr && awaited_->path == f.path)
     stepped_.wait(lock, [&, seen = steps_] { return steps_ != seen; });
@@ -105,20 +118,26 @@ bool paced_device::step_in_background() {
   lock_type lock(mutex_);
   if (host_.now() >= limits_expire_) read_limits(lock);
   stepped_.wait(lock, [this] { return !is_stepping_; });
-  if (has_work()) step(lock);
+  has_work() ? step(lock) : update_limits();
   is_scheduled_ = has_work();
   return is_scheduled_;
 }
 
 void paced_device::step(lock_type& lock) {
   is_stepping_ = true;
-  const auto now = host_.now();
+  auto now = host_.now();
+  if (const auto due = pacer_.next_start(); in_flight_.empty() && due > now) {
+    lock.unlock();
+    host_.wait_until(due);
+    now = std::max(due, host_.now());
+    lock.lock();
+  }
   if (const auto range = pacer_.start_next(now)) {
     start(lock, *range);
   } else if (!in_flight_.empty()) {
     await_oldest(lock);
   }
-  throttles_any_ = pacer_.throttles_any();
+  update_limits();
   is_stepping_ = false;
   ++steps_;
   stepped_.notify_all();
@@ -128,11 +147,7 @@ void paced_device::start(lock_type& lock, const file_range& range) {
   auto& f = static_cast<tracked_file&>(*range.file);
   in_flight_.push_back({f.shared_from_this(), range.position, range.length});
   const auto started = timed(lock, [&] { return f.inner->start_writeback(range.position, range.length); });
-  if (started) return;
-  if (started.error().code != errc::unsupported) return fail_file(lock, f, started.error());
-  // The remaining ranges complete immediately, so no backlog stays that could throttle writers.
-  is_enabled_ = false;
-  in_flight_.back().length = 0;
+  if (!started) on_error(lock, f, started.error());
 }
 
 void paced_device::await_oldest(lock_type& lock) {
@@ -140,9 +155,9 @@ void paced_device::await_oldest(lock_type& lock) {
   in_flight_.pop_front();
   awaited_ = oldest.file.get();
   const auto wait = [&] { return oldest.file->inner->await_writeback(oldest.position, oldest.length); };
-  const auto written = oldest.length != 0 ? timed(lock, wait) : result<void>();
+  const auto written = timed(lock, wait);
   pacer_.oldest_completed(host_.now());
-  if (!written) fail_file(lock, *oldest.file, written.error());
+  if (!written) on_error(lock, *oldest.file, written.error());
   awaited_ = nullptr;
   // Closing a deleted file can take long.
   lock.unlock();
@@ -150,7 +165,11 @@ void paced_device::await_oldest(lock_type& lock) {
   lock.lock();
 }
 
-void paced_device::fail_file(lock_type& lock, tracked_file& f, const error& why) {
+void paced_device::on_error(lock_type& lock, tracked_file& f, const error& why) {
+  if (why.code == errc::unsupported) {
+    is_enabled_ = false;  // the remaining ranges complete immediately, so no backlog stays
+    return;
+  }
   failed_paths_.insert_or_assign(f.path, why);
   if (std::exchange(f.failure, std::make_unique<error>(why))) return;
   const bool is_running = !is_stopped_;
@@ -165,7 +184,7 @@ void paced_device::fail_file(lock_type& lock, tracked_file& f, const error& why)
 // ---- for the broker
 
 duration paced_device::charge(writer kind, std::uint64_t bytes) {
-  if (!throttles_any_.load(std::memory_order_relaxed)) return {};
+  if (!is_behind_.load(std::memory_order_relaxed)) return {};
   const lock_type lock(mutex_);
   return pacer_.charge(kind, bytes);
 }

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "jackdaw/writeback/paced_disk.hpp"
-#include "jackdaw/writeback/pacer.hpp"
+#include "pacer.hpp"
 
 namespace jackdaw::writeback {
 
@@ -29,12 +29,11 @@ struct tracked_file : dirty_file, std::enable_shared_from_this<tracked_file> {
 // thread holds the lock during a call, so an append never waits for the disk here.
 class paced_device final : public writeback::device, public std::enable_shared_from_this<paced_device> {
  public:
-  paced_device(log::disk& inner, writeback::host& host, bool is_enabled);
+  paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<std::atomic<std::size_t>> disks_behind,
+               bool is_enabled);
 
-  // ---- before the disk is used
+  // Only before the disk is used.
   void add_error_handler(std::function<void()> handler) { error_handlers_.push_back(std::move(handler)); }
-  // The kernel's limits are divided among so many disks.
-  void set_device_count(std::size_t count);
 
   void written(tracked_file& f, std::uint64_t position, std::uint64_t end);
   void truncated(tracked_file& f, std::uint64_t size);
@@ -52,7 +51,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   struct write {
     std::shared_ptr<tracked_file> file;
     std::uint64_t position;
-    std::uint64_t length;  // 0: it was not started
+    std::uint64_t length;
   };
 
   bool has_work() const noexcept { return pacer_.has_work() && !is_stopped_; }
@@ -61,22 +60,24 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   void step(lock_type& lock);
   void start(lock_type& lock, const file_range& range);
   void await_oldest(lock_type& lock);
-  void fail_file(lock_type& lock, tracked_file& f, const error& why);
+  void on_error(lock_type& lock, tracked_file& f, const error& why);
   void read_limits(lock_type& lock);
+  void update_limits();
   template <class Call>
   result<void> timed(lock_type& lock, Call call);
 
   log::disk& inner_;
   writeback::host& host_;
+  const std::shared_ptr<std::atomic<std::size_t>> disks_behind_;
   const std::uint64_t unit_bytes_;
   std::vector<std::function<void()>> error_handlers_;
-  std::size_t device_count_ = 1;
   std::atomic<bool> is_enabled_;
-  std::atomic<bool> throttles_any_ = false;  // spares appends the lock
+  std::atomic<bool> is_behind_ = false;  // spares appends the lock
 
   std::mutex mutex_;
   std::condition_variable stepped_;
   pacer pacer_;
+  dirty_limits limits_;  // of all disks
   std::deque<write> in_flight_;
   bool is_scheduled_ = false;
   bool is_stepping_ = false;

@@ -66,10 +66,7 @@ std::shared_ptr<device> paced_disk::pace(const std::string& directory, const std
   const auto identity = inner_.identify(directory);
   if (!identity) return nullptr;
   auto& device = devices_[identity->device];
-  if (!device) {
-    device = std::make_shared<paced_device>(inner_, host_, is_enabled_);
-    for (const auto& [id, each] : devices_) each->set_device_count(devices_.size());
-  }
+  if (!device) device = std::make_shared<paced_device>(inner_, host_, disks_behind_, is_enabled_);
   device->add_error_handler(on_error);
   directories_.push_back({directory, device});
   return device;

@@ -1,4 +1,4 @@
-#include "jackdaw/writeback/throttle.hpp"
+#include "throttle.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -23,11 +23,6 @@ duration throttle::charge(std::uint64_t bytes, std::uint64_t backlog_bytes) noex
   const double seconds_per_byte = 1e-10 * std::pow(1e6, pressure(backlog_bytes));
   const std::chrono::duration<double> delay(static_cast<double>(bytes) * seconds_per_byte);
   return std::chrono::duration_cast<duration>(delay);
-}
-
-void throttle::written(std::uint64_t bytes) noexcept {
-  constexpr std::uint64_t guaranteed_share = 4;  // a quarter
-  debt_ -= std::min(debt_, bytes / guaranteed_share);
 }
 
 }  // namespace jackdaw::writeback

@@ -1,6 +1,7 @@
-#include "jackdaw/writeback/write_window.hpp"
+#include "write_window.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 
@@ -36,23 +37,26 @@ duration write_window::target_latency(std::uint64_t due_bytes) const noexcept {
   return std::chrono::duration_cast<duration>(target);
 }
 
-std::uint64_t write_window::completed(std::uint64_t due_bytes, time_point now) {
+write_window::completion write_window::completed(std::uint64_t due_bytes, time_point now) {
   JD_ASSERT(!in_flight_.empty());
   const bool was_full = due_bytes != 0 && next_length() == 0;
   const auto done = in_flight_.front();
   in_flight_.pop_front();
   bytes_in_flight_ -= done.bytes;
   cost_in_flight_ -= cost_of(done.bytes);
-  measure_rate(done, now);
+  const auto busy = now - std::max(done.started, std::exchange(last_completion_, now));
+  measure_rate(done.bytes, busy);
+  const bool is_stall = busy > 8 * base_latency_ + 15ms;
   const auto latency = now - done.started;
   if (done.is_alone) {
-    base_latency_ += (latency - base_latency_) / 4;
+    base_latency_ +=
+        (std::min<duration>(latency, 4 * base_latency_ + 2ms) - base_latency_) / 4;  // one stall is no base
     // Measuring it drains the queue, which must take little of a slow disk's time.
     base_expires_ = now + std::clamp<duration>(200 * base_latency_, 1s, 30s);
   }
   resize(cost_of(done.bytes), latency, target_latency(due_bytes), was_full);
   is_probing_ = now >= base_expires_;
-  return done.bytes;
+  return {done.bytes, is_stall ? busy : duration{}};
 }
 
 // Per round trip, the window grows by a quarter, or shrinks by a quarter or by half.
@@ -62,15 +66,13 @@ void write_window::resize(std::uint64_t cost, duration latency, duration target,
   } else if (was_full) {
     size_ += cost / 4;
   }
-  size_ = std::clamp(size_, sizes_.chunk_bytes(), 256 * sizes_.chunk_bytes());
+  size_ = std::clamp(size_, sizes_.chunk_bytes(), 1024 * sizes_.chunk_bytes());
 }
 
-void write_window::measure_rate(const write& done, time_point now) {
+void write_window::measure_rate(std::uint64_t bytes, duration busy) {
   constexpr double kept = 0.99;
-  const std::chrono::duration<double> busy = now - std::max(done.started, last_completion_);
-  last_completion_ = now;
-  recent_bytes_ = recent_bytes_ * kept + static_cast<double>(done.bytes);
-  recent_seconds_ = recent_seconds_ * kept + std::max(busy.count(), 1e-6);
+  recent_bytes_ = recent_bytes_ * kept + static_cast<double>(bytes);
+  recent_seconds_ = recent_seconds_ * kept + std::max(std::chrono::duration<double>(busy).count(), 1e-6);
 }
 
 }  // namespace jackdaw::writeback

@@ -20,6 +20,7 @@ class sim_writeback final : writeback::host {
  private:
   void run(unique_function<bool()> step) override;
   time_point now() override;
+  void wait_until(time_point) override {}
   writeback::write_sizes sizes() override { return sizes_; }
   writeback::dirty_limits limits() override { return {}; }  // the policy's minimum applies
 

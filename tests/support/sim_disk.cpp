@@ -85,9 +85,11 @@ class sim_disk::open_file final : public log::file {
   // Nothing becomes durable. Whatever fails syncs fails the wait, and as on Linux, the next sync does not report it.
   result<void> start_writeback(std::uint64_t, std::uint64_t) override { return {}; }
   result<void> await_writeback(std::uint64_t, std::uint64_t) override {
-    const auto failed = check(disk_operation::sync);
+    if (dead()) return fail(errc::io, path_ + ": the disk crashed");
+    const auto failed = disk_.fault(disk_operation::sync, path_);
+    --disk_.counts_[static_cast<std::size_t>(disk_operation::sync)];  // the simulator charges a delay for each sync
     if (!failed) return {};
-    if (!dead()) node_->unsynced.clear();
+    node_->unsynced.clear();
     return *failed;
   }
   bool is_cached(std::uint64_t, std::uint64_t) override { return disk_.cached_; }

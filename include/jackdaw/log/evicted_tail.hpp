@@ -13,11 +13,10 @@ struct evicted_tail {
   std::shared_ptr<file> segment;
   std::uint64_t position = 0;
 
-  // On a worker. The append reports any error.
-  void load() const;
+  bool is_loaded() const { return segment->is_cached(position, 1); }
 };
 
-// Call it before an append. It probes only a log that has been idle, and only once for each append.
+// Call it before an append. It probes only a log that has been idle, once for each append, and starts to read the page.
 std::optional<evicted_tail> find_evicted_tail(partition_log& log, timestamp_ms now);
 
 }  // namespace jackdaw::log

@@ -7,7 +7,7 @@
 
 namespace jackdaw::log {
 
-// If `path` is a segment, marks its log as after a failed sync, so that the next process writes those bytes again.
+// If `path` is a file of a segment, marks its log as after a failed sync, for the next process.
 void note_failed_writeback(disk& d, const std::string& path);
 
 }  // namespace jackdaw::log

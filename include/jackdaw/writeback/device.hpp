@@ -10,7 +10,7 @@ namespace jackdaw::writeback {
 
 // In the order in which they are throttled.
 enum class writer : std::uint8_t {
-  copy,      // a replica outside the ISR, a directory move or a mirror
+  copy,      // a replica outside the ISR, or a mirror
   producer,  // a client's connection
   follower,  // an in-sync replica
 };

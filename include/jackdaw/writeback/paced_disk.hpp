@@ -2,6 +2,7 @@
 // runs pacer for each device. All writers use it through log::file, without knowing. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -23,6 +24,8 @@ class host {
   // Later, repeats `step` until it returns false. It can block, and must not delay the steps of another disk.
   virtual void run(unique_function<bool()> step) = 0;
   virtual time_point now() = 0;
+  // For a few milliseconds. The simulator returns immediately.
+  virtual void wait_until(time_point when) = 0;
   virtual write_sizes sizes() = 0;
   // For all disks together.
   virtual dirty_limits limits() = 0;
@@ -80,6 +83,7 @@ class paced_disk final : public log::disk {
   log::disk& inner_;
   writeback::host& host_;
   const bool is_enabled_;
+  const std::shared_ptr<std::atomic<std::size_t>> disks_behind_ = std::make_shared<std::atomic<std::size_t>>(0);
   std::vector<paced_directory> directories_;
   std::map<std::uint64_t, std::shared_ptr<paced_device>> devices_;  // by file_identity::device
 };

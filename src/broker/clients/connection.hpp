@@ -42,6 +42,7 @@ struct connection {
   bool is_recovery_only = false;            // authenticated with metadata that may be stale
   bool is_delegated = false;                // stands for a console user, for one request
   bool is_audited_as_node = false;
+  bool has_group_heartbeats = false;
   std::unique_ptr<client_login> login{};  // null: its listener has no logins
   std::string refusal{};                  // why nothing is answered on it; empty: it is
   // Requests that wait for the active controller or are there, by forwarding's numbers; they go when the connection

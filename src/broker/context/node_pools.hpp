@@ -63,8 +63,7 @@ struct node_pools {
   shared_rate cleaning{duration::zero(), duration::zero()};
 
   // Concurrent disk jobs.
-  std::vector<shared_budget> syncs;             // by data directory
-  std::vector<shared_budget> background_syncs;  // the same, for the syncs that no request waits for
+  std::vector<shared_budget> syncs;  // by data directory
   shared_budget moves;
   shared_budget gap_repairs{4};    // each holds a part of task_memory_bytes
   shared_budget log_creations{4};  // few, so that other bulk jobs run in between

@@ -1,5 +1,6 @@
 #include "commit_timeouts.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace jackdaw::broker {
@@ -8,7 +9,9 @@ void commit_timeouts::start(std::uint64_t number, request& r) {
   auto& timeout = r.timeout();
   timeout.owner = &r;
   timeout.number = number;
-  timeout.deadline = shard_.now.steady + std::chrono::milliseconds(shard_.config().offsets_commit_timeout_ms);
+  // The request fence relies on a client waiting for half a second before it moves on.
+  const auto ms = std::max<std::int64_t>(shard_.config().offsets_commit_timeout_ms, 1000);
+  timeout.deadline = shard_.now.steady + std::chrono::milliseconds(ms);
   running_.push_back(timeout);
   if (!first_deadline_.is_set()) first_deadline_.set(timeout.deadline, [this] { expire(); });
 }

@@ -39,9 +39,16 @@ bool is_inter_node_request(const request& r, const connection& from) {
 
 }  // namespace
 
+bool is_group_heartbeat(protocol::api_key key) {
+  using protocol::api_key;
+  return key == api_key::heartbeat || key == api_key::consumer_group_heartbeat ||
+         key == api_key::share_group_heartbeat || key == api_key::streams_group_heartbeat;
+}
+
 void dispatch(request_ptr r, const api_entry& entry) {
-  const auto* from = r->client();
+  auto* from = r->client();
   if (from == nullptr) return;
+  if (is_group_heartbeat(r->api().key)) from->has_group_heartbeats = true;
   if (is_from_relay_lane(*r, *from)) r->let_others_pass();
   if (is_inter_node_request(*r, *from)) {
     r->skip_quotas();

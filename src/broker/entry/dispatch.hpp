@@ -8,4 +8,6 @@ namespace jackdaw::broker {
 // `r` came from a client that may ask it here, or was made by this broker.
 void dispatch(request_ptr r, const api_entry& entry);
 
+bool is_group_heartbeat(protocol::api_key key);
+
 }  // namespace jackdaw::broker

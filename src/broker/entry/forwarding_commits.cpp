@@ -40,7 +40,8 @@ void forwarding::time_out_commit(number n, request& r) {
   if (rechecking_.contains(n)) return;
   if (auto found = away_.extract(n)) {
     shard_.timers.cancel(found.mapped().timer);
-    return refuse(n, std::move(found.mapped()));
+    const bool is_stored = found.mapped().frame != nullptr;  // it waits only for this broker's metadata
+    return is_stored ? hand_back(n, found.mapped()) : refuse(n, std::move(found.mapped()));
   }
   auto copy = commits_.take_over(r);
   copy->timeout().has_expired = true;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "delegation.hpp"
+#include "dispatch.hpp"
 #include "forwarding.hpp"
 
 namespace jackdaw::broker {
@@ -18,11 +19,6 @@ constexpr duration startup_heartbeat_wait = std::chrono::milliseconds(500);
 // These clients send only changed fields, and receive only changed assignments, until a heartbeat fails.
 bool is_incremental_heartbeat(protocol::api_key key) {
   return key == protocol::api_key::consumer_group_heartbeat || key == protocol::api_key::streams_group_heartbeat;
-}
-
-bool is_group_heartbeat(protocol::api_key key) {
-  return key == protocol::api_key::heartbeat || key == protocol::api_key::share_group_heartbeat ||
-         is_incremental_heartbeat(key);
 }
 
 }  // namespace

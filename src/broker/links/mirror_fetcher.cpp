@@ -42,13 +42,13 @@ struct owner_job {
   }
 };
 
-// Only the owner shards know which disks took the records, so the one that is furthest behind decides.
+// A fetch writes to any disks. The shortest delay applies, so that one slow disk does not slow the others' mirrors.
 duration disk_delay(const shard_context& shard, std::size_t bytes) {
   const auto count = shard.storage().directory_count();
-  duration longest{};
+  duration shortest = writeback::device::delay_max;
   for (std::size_t i = 0; i < count; ++i)
-    longest = std::max(longest, shard.pools().devices[i]->charge(writeback::writer::copy, bytes / count));
-  return longest;
+    shortest = std::min(shortest, shard.pools().devices[i]->charge(writeback::writer::copy, bytes / count));
+  return shortest;
 }
 
 }  // namespace

@@ -29,9 +29,7 @@ node_pools::node_pools(const server_info& server, post_function post)
       balancing(replication_rate_of(server.config)),
       replica_responses(static_cast<std::size_t>(server.config.memory_replica_fetch_bytes / 2)),
       syncs(server.storage->directory_count()),
-      background_syncs(syncs.size()),
       devices(syncs.size() + 1, std::make_shared<writeback::device>()) {
-  for (auto& disk : background_syncs) disk.set_limit(1);
   for (auto& disk : syncs) disk.set_limit(syncs_of_a_disk(server.config));
   const auto movers = server.config.num_replica_alter_log_dirs_threads;
   moves.set_limit(movers ? static_cast<std::size_t>(std::max(*movers, 1))
@@ -63,7 +61,6 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
 
 void node_pools::revoke_grants() {
   for (auto& disk : syncs) disk.revoke_grants();
-  for (auto& disk : background_syncs) disk.revoke_grants();
   for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
   for (const auto& pools : features) pools->revoke_grants();
 }

@@ -40,7 +40,6 @@ class flush_notes {
   timer_queue::handle timer{};  // flush.ms
   bool is_wanted = false;       // since the last sync began
   bool is_queued = false;       // for a worker
-  bool is_queued_in_background = false;
 };
 
 class file_notes {

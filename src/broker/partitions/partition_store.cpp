@@ -60,7 +60,7 @@ void partition_store::on_offsets_changed(partition& p) {
 }
 
 void partition_store::make_durable(partition& p) {
-  if (p.log().wants_flush()) flushes_.want_in_background(p);
+  if (p.log().wants_flush()) flushes_.want(p);
   if (p.log().needs_repair()) flushes_.recover(p.key());
 }
 

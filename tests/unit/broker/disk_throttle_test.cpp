@@ -1,6 +1,8 @@
-// What producers, followers and background syncs do while a disk is behind.
+// What producers and followers do while a disk is behind, or has to read a page back.
 #include "broker_fixture.hpp"
 #include "context/node_pools.hpp"
+#include "jackdaw/protocol/messages/heartbeat.hpp"
+#include "log_moves_fixture.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -42,39 +44,51 @@ TEST_F(disk_throttle, producers_are_acknowledged_and_then_muted) {
   EXPECT_EQ(read_all(b, "t", 0).size(), 6U);
 }
 
-TEST_F(disk_throttle, logs_that_roll_together_are_synced_one_at_a_time) {
+TEST_F(disk_throttle, a_connection_with_group_heartbeats_is_muted_only_briefly) {
   test_broker b(1);
-  ASSERT_EQ(create_topic(b, "t", 5, {{"segment.ms", "1000"}}), error_code::none);
-  ASSERT_EQ(create_topic(b, "synced", 1, {{"flush.messages", "1"}}), error_code::none);
-  produce(b, "synced", 0, {"first"});
-  for (int p = 0; p < 5; ++p) produce(b, "t", p, {"old"});
-  b.advance(2000);
-  b.hold_workers(0);
-  const auto before = b.waiting_jobs(0);
-  for (int p = 0; p < 5; ++p) produce(b, "t", p, {"new"});
-  EXPECT_EQ(b.waiting_jobs(0), before + 1);
-  send_produce(b, b.connection(), "synced", 0, batch(b, {"second"}, {}));
-  EXPECT_EQ(b.waiting_jobs(0), before + 2) << "a sync that a request waits for does not queue behind them";
-  b.release_workers();
-  b.crash(crash_kind::worst);
-  b.start();
-  for (int p = 0; p < 5; ++p) EXPECT_EQ(read_all(b, "t", p), (std::vector<std::string>{"0:old", "1:new"}));
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  replace_device(b.state(0)).delays[writeback::writer::producer] = 3s;
+  protocol::heartbeat_request heartbeat;
+  heartbeat.group_id = "g";
+  b.call<protocol::heartbeat_response>(4, heartbeat);
+  EXPECT_EQ(send_produce(b, b.connection(), "t", 0, batch(b, {"x"}, {}))->muted_ms, 300);
 }
 
-TEST_F(disk_throttle, a_worker_reads_an_evicted_last_page_and_appends_wait_in_order) {
-  test_broker b(1);
-  ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
-  produce(b, "t", 0, {"first"});
-  b.advance(3000);
-  produce(b, "t", 1, {"recent"});
-  b.disk->set_cached(false);
-  b.hold_reads();
-  const auto second = send_produce(b, b.connect(0), "t", 0, batch(b, {"second"}, {}));
-  const auto third = send_produce(b, b.connect(0), "t", 0, batch(b, {"third"}, {}));
-  EXPECT_EQ(produce(b, "t", 1, {"not delayed"}).error_code, error_code::none);
-  EXPECT_FALSE(second->arrived || third->arrived);
-  b.release_workers();
-  EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"0:first", "1:second", "2:third"}));
+TEST_F(disk_throttle, appends_wait_in_order_for_an_evicted_last_page_but_not_for_long) {
+  for (const bool is_read : {true, false}) {
+    test_broker b(1);
+    ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
+    produce(b, "t", 0, {"first"});
+    b.advance(3000);
+    produce(b, "t", 1, {"recent"});
+    b.disk->set_cached(false);
+    b.hold_reads();
+    const auto second = send_produce(b, b.connect(0), "t", 0, batch(b, {"second"}, {}));
+    const auto third = send_produce(b, b.connect(0), "t", 0, batch(b, {"third"}, {}));
+    EXPECT_EQ(produce(b, "t", 1, {"not delayed"}).error_code, error_code::none);
+    EXPECT_FALSE(second->arrived || third->arrived);
+    b.disk->set_cached(is_read);
+    for (int ms = 0; ms < (is_read ? 2 : 70); ++ms) b.advance(1);
+    EXPECT_TRUE(second->arrived && third->arrived);
+    b.release_workers();
+    EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"0:first", "1:second", "2:third"}));
+  }
+}
+
+TEST_F(log_moves, a_moved_log_writes_through_its_new_path) {
+  test_broker b(1, settings());
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  fill(b, 1);
+  const auto to = other(where(b, "t").now.directory);
+  ASSERT_EQ(move(b, to, "t", 0, 2), error_code::none);
+  std::set<std::string> written;
+  b.disk->set_fault_hook([&](disk_operation what, const std::string& path) {
+    if (what == disk_operation::write && path.ends_with(".log")) written.insert(log::parent_directory(path));
+    return std::optional<errc>();
+  });
+  fill(b, 1, 100);
+  b.disk->set_fault_hook(nullptr);
+  EXPECT_EQ(written, std::set{to + "/t-0"}) << "a writeback error is recorded there";
 }
 
 class follower_disk_throttle : public replication_test {
@@ -121,15 +135,14 @@ TEST_P(follower_disk_throttle, a_follower_reads_an_evicted_last_page_before_it_a
   cluster.run_for(3s);
   auto& disk = cluster.disk(n3);
   disk.set_cached(false);
-  std::vector<disk_operation> seen;
-  disk.set_fault_hook([&](disk_operation what, const std::string& path) {
-    if (path.ends_with("t-0/00000000000000000000.log")) seen.push_back(what);
-    return std::optional<errc>();
-  });
-  EXPECT_EQ(write(n1, "second").error_code, error_code::none);
-  disk.set_fault_hook(nullptr);
-  ASSERT_GE(seen.size(), 2U);
-  EXPECT_EQ(std::vector(seen.end() - 2, seen.end()), (std::vector{disk_operation::read, disk_operation::write}));
+  bool is_prefetched = false;
+  disk.set_prefetch_watch([&](const std::string&, std::uint64_t, std::uint64_t) { is_prefetched = true; });
+  const auto sent = send(n1, "second");
+  ASSERT_TRUE(cluster.run_until([&] { return is_prefetched; }));
+  disk.set_prefetch_watch(nullptr);
+  EXPECT_EQ(end_at(n3), offset{1});
+  disk.set_cached(true);
+  ASSERT_TRUE(cluster.run_until([&] { return sent->arrived; }));
   EXPECT_EQ(content_at(n3), content_at(n1));
 }
 

@@ -1,4 +1,4 @@
-#include "jackdaw/writeback/dirty_files.hpp"
+#include "dirty_files.hpp"
 
 #include <gtest/gtest.h>
 

@@ -54,6 +54,7 @@ class paced_disk_test : public ::testing::Test, public host {
 
   void run(unique_function<bool()> step) override { steps.push_back(std::move(step)); }
   time_point now() override { return clock; }
+  void wait_until(time_point when) override { clock = when; }
   write_sizes sizes() override { return {10}; }
   dirty_limits limits() override { return {}; }
 
@@ -157,6 +158,29 @@ TEST_F(paced_disk_test, without_the_system_call_nothing_is_paced_or_throttled) {
   EXPECT_EQ(device->charge(writer::producer, 100'000), 0ms);
   EXPECT_TRUE(segment->sync());
   EXPECT_EQ(errors, 0);
+}
+
+TEST_F(paced_disk_test, a_sandbox_that_cannot_wait_for_writeback_fails_no_sync) {
+  fail_once("wait", errc::unsupported);
+  append(160);
+  write_back();
+  EXPECT_TRUE(segment->sync());
+  append(1000);
+  EXPECT_TRUE(steps.empty());
+}
+
+TEST_F(paced_disk_test, concurrent_syncs_share_one_limit) {
+  const std::vector<std::byte> content(100);
+  const bytes_view parts[] = {content};
+  const auto other = disk.open("/data/t-0/other", log::open_mode::create).value();
+  ASSERT_TRUE(other->write_at(parts, 0));
+  append(600);
+  on_call = [&, is_first = true](const std::string& call) mutable {
+    called.push_back(call);
+    return std::exchange(is_first, false) ? other->sync() : result<void>();
+  };
+  EXPECT_TRUE(segment->sync());
+  EXPECT_EQ(called, (calls{"sync", "start 0+100", "sync"}));
 }
 
 TEST_F(paced_disk_test, reports_a_slow_sync_while_it_runs_and_for_a_minute) {

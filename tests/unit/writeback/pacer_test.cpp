@@ -1,5 +1,5 @@
 // The policy in a closed loop with models of disks and writers, in simulated time.
-#include "jackdaw/writeback/pacer.hpp"
+#include "pacer.hpp"
 
 #include <gtest/gtest.h>
 
@@ -22,6 +22,7 @@ struct disk_model {
   double bytes_per_second;
   duration latency = 200us;  // overlaps, and varies between half and one and a half times this
   double iops = 1e6;
+  double quota = 0;  // bytes per second, accounted every 100 ms
 };
 
 struct load {
@@ -60,10 +61,12 @@ class model {
     out_.rates.resize(loads_.size());
     out_.longest_delays.resize(loads_.size());
     while (now_ < time_point(length)) {
-      const bool completes = !completions_.empty() && completions_.front() <= due_.top().first;
-      now_ = std::max(now_, completes ? completions_.front() : due_.top().first);
+      auto next = std::min(due_.top().first, completions_.empty() ? time_point::max() : completions_.front());
+      if (completions_.empty() && pacer_.next_start() > now_) next = std::min(next, pacer_.next_start());
+      now_ = std::max(now_, next);
       is_measured_ = now_ > time_point(length / 2);
-      completes ? complete() : write();
+      if (!completions_.empty() && completions_.front() <= now_) complete();
+      if (due_.top().first <= now_) write();
       while (const auto range = pacer_.start_next(now_)) start(range->length);
     }
     return out_;
@@ -98,7 +101,14 @@ class model {
 
   void start(std::uint64_t bytes) {
     const auto service = std::max(static_cast<double>(bytes) / disk_.bytes_per_second, 1 / disk_.iops);
-    busy_until_ = std::max(busy_until_, now_) + seconds_of(service);
+    busy_until_ = std::max(busy_until_, now_);
+    if (disk_.quota != 0 && quota_left_ < static_cast<double>(bytes)) busy_until_ = std::max(busy_until_, period_end_);
+    if (busy_until_ >= period_end_) {
+      period_end_ = busy_until_ + 100ms;
+      quota_left_ = disk_.quota / 10;
+    }
+    quota_left_ -= static_cast<double>(bytes);
+    busy_until_ += seconds_of(service);
     completions_.push_back(busy_until_ + disk_.latency * static_cast<int>(50 + random_.below(100)) / 100);
     if (!is_measured_) return;
     out_.longest_queue = std::max(out_.longest_queue, busy_until_ - now_);
@@ -120,6 +130,8 @@ class model {
   std::deque<time_point> completions_;
   time_point now_{};
   time_point busy_until_{};
+  time_point period_end_{};
+  double quota_left_ = 0;
   double half_ = 0;
   bool is_measured_ = false;
   outcome out_;
@@ -167,11 +179,33 @@ TEST(pacer, copies_get_what_producers_leave) {
   EXPECT_GT(out.rates[1], 65 * mb);
 }
 
+TEST(pacer, stays_below_a_volumes_quota_unless_producers_need_all_of_it) {
+  const disk_model volume{2000 * mb, 200us, 1e6, 125 * mb};
+  const load producers{writer::producer, 4, 250'000, 50 * mb};
+  const auto copying = model(volume, {producers, {writer::copy, 1, 1'000'000, 500 * mb}}).run(40s);
+  EXPECT_LT(copying.longest_queue, 10ms);
+  EXPECT_GT(copying.rates[1], 50 * mb);
+  EXPECT_GT(model(volume, {{writer::producer, 4, 250'000, 300 * mb}}).run(20s).rates[0], 120 * mb);
+}
+
 TEST(pacer, producers_are_throttled_before_followers) {
   const auto out =
       model({30 * mb}, {{writer::producer, 4, 250'000, 80 * mb}, {writer::follower, 2, 1'000'000, 15 * mb}}).run(60s);
   EXPECT_EQ(out.longest_delays[1], 0ms);
   EXPECT_NEAR(out.rates[0], 15 * mb, 2 * mb);
+}
+
+TEST(pacer, a_replica_can_catch_up_while_producers_saturate_the_disk) {
+  const auto out =
+      model({30 * mb}, {{writer::producer, 4, 250'000, 80 * mb}, {writer::copy, 2, 250'000, 100 * mb}}).run(60s);
+  EXPECT_GT(out.rates[1], 18 * mb);
+}
+
+TEST(pacer, followers_are_not_throttled_for_producers_that_cannot_be_held_back) {
+  const auto out =
+      model({30 * mb}, {{writer::producer, 500, 1'000'000, 80 * mb}, {writer::follower, 4, 1'000'000, 10 * mb}})
+          .run(30s);
+  EXPECT_EQ(out.longest_delays[1], 0ms);
 }
 
 TEST(pacer, no_kind_of_writer_starves) {

@@ -307,7 +307,9 @@ class produce_operation {
     if (from == nullptr) return;
     const auto now = r_->home().now.steady;
     auto& until = from->disk_throttled_until;
-    until = std::min(std::max(until, now) + disk_delay_, now + writeback::device::delay_max);
+    // Some clients send heartbeats on the same connection, behind several Produce requests.
+    const auto longest = from->has_group_heartbeats ? writeback::device::delay_max / 10 : writeback::device::delay_max;
+    until = std::min(std::max(until, now) + disk_delay_, now + longest);
     r_->throttle(static_cast<std::int32_t>(std::chrono::floor<std::chrono::milliseconds>(until - now).count()));
   }
 

@@ -22,14 +22,8 @@ flush_rounds::flush_rounds(shard_context& shard, partition_table& table, file_bu
       ended_(std::move(ended)),
       disks_(shard.storage().directory_count()) {
   auto& pools = shard.pools();
-  const auto queue_for = [&](shared_budget& pool, bool flush_notes::*is_queued) {
-    auto slots = std::make_unique<budget_waiter>(pool, pools.waker(shard.id(), [this] { begin(); }));
-    return sync_queue{&pool, is_queued, {}, std::move(slots)};
-  };
-  for (std::size_t i = 0; i < disks_.size(); ++i) {
-    disks_[i].urgent = queue_for(pools.syncs[i], &flush_notes::is_queued);
-    disks_[i].background = queue_for(pools.background_syncs[i], &flush_notes::is_queued_in_background);
-  }
+  for (std::size_t i = 0; i < disks_.size(); ++i)
+    disks_[i].slots = std::make_unique<budget_waiter>(pools.syncs[i], pools.waker(shard.id(), [this] { begin(); }));
 }
 
 // A log that is being synced is queued when that sync has ended. After a failed sync, the recovery syncs it.
@@ -37,18 +31,13 @@ void flush_rounds::want(partition& p) {
   auto& notes = p.notes().flushing;
   notes.is_wanted = !p.log().needs_repair();
   if (p.may_start(operation::sync) && !std::exchange(notes.is_queued, true))
-    disks_.at(p.directory()).urgent.wanted.push_back(p.key());
-}
-
-void flush_rounds::want_in_background(partition& p) {
-  if (!std::exchange(p.notes().flushing.is_queued_in_background, true))
-    disks_.at(p.directory()).background.wanted.push_back(p.key());
+    disks_.at(p.directory()).wanted.push_back(p.key());
 }
 
 void flush_rounds::want_all(std::size_t directory) {
   table_.for_each([&](partition& p) {
-    const bool is_unsynced = p.log().recovery_point() < p.log().log_end_offset() || p.log().has_unsynced_files();
-    if (!p.is_placeholder() && p.directory() == directory && is_unsynced) want(p);
+    if (p.is_placeholder() || p.directory() != directory) return;
+    if (p.log().recovery_point() < p.log().log_end_offset() || p.log().has_unsynced_files()) want(p);
   });
 }
 
@@ -67,27 +56,22 @@ void flush_rounds::want_later(partition& p) {
 
 void flush_rounds::on_appended(partition& p, log::flush_decision decision) {
   // If a segment is full, crash recovery need not begin before its end.
-  if (p.log().wants_flush() && decision != log::flush_decision::now) want_in_background(p);
-  if (decision == log::flush_decision::now) want(p);
+  if (decision == log::flush_decision::now || p.log().wants_flush()) want(p);
   if (decision == log::flush_decision::later) want_later(p);
 }
 
 void flush_rounds::begin() {
-  for (std::size_t i = 0; i < disks_.size(); ++i) {
-    if (is_closed_) disks_[i].background.wanted.clear();  // closing the logs syncs them
-    begin(i, disks_[i].urgent);
-    begin(i, disks_[i].background);
-  }
+  for (std::size_t i = 0; i < disks_.size(); ++i) begin(i);
 }
 
-void flush_rounds::begin(std::size_t directory, sync_queue& queue) {
+void flush_rounds::begin(std::size_t directory) {
   auto& disk = disks_[directory];
-  while (!queue.wanted.empty()) {
-    auto slot = queue.slots->acquire(1);
+  while (!disk.wanted.empty()) {
+    auto slot = disk.slots->acquire(1);
     // A closing shard waits only for running syncs, so one must run while any is wanted.
-    if (!slot && is_closed_ && disk.running.empty()) slot = queue.pool->force_lease(1);
+    if (!slot && is_closed_ && disk.running.empty()) slot = shard_.pools().syncs[directory].force_lease(1);
     if (!slot) return;
-    auto r = next_round(directory, queue);
+    auto r = next_round(directory);
     if (r->flushes.empty()) continue;
     r->slot = std::move(slot);
     disk.running.push_back(r);
@@ -100,17 +84,15 @@ void flush_rounds::begin(std::size_t directory, sync_queue& queue) {
         },
         [this, r] { on_round_ended(r); });
   }
-  queue.slots->cancel();
+  disk.slots->cancel();
 }
 
 // One log, unless so many wait that handing them to workers one by one would cost more than it gains.
-std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t directory, sync_queue& queue) {
+std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t directory) {
   constexpr std::size_t at_a_time_max = 16;
-  auto& wanted = queue.wanted;
-  const bool is_background = &queue == &disks_[directory].background;
-  // In the background, a log's urgent sync would have to wait for the others of its round.
+  auto& wanted = disks_[directory].wanted;
   const auto count =
-      is_background ? 1 : std::clamp<std::size_t>(wanted.size() / (2 * queue.pool->limit()), 1, at_a_time_max);
+      std::clamp<std::size_t>(wanted.size() / (2 * shard_.pools().syncs[directory].limit()), 1, at_a_time_max);
   auto r = std::make_shared<round>();
   r->directory = directory;
   while (r->flushes.size() < count && !wanted.empty()) {
@@ -118,10 +100,10 @@ std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t direct
     wanted.pop_front();
     auto* p = table_.find(key);
     if (p == nullptr) continue;
-    p->notes().flushing.*queue.is_queued = false;
-    if (is_background && !p->log().wants_flush()) continue;  // another sync has covered it
-    if (!p->may_start(operation::sync) || p->directory() != directory) {
-      want(*p);  // once it is free, and in its current directory
+    p->notes().flushing.is_queued = false;
+    if (!p->may_start(operation::sync)) continue;
+    if (p->directory() != directory) {
+      want(*p);  // it has moved
       continue;
     }
     p->notes().flushing.is_wanted = false;

@@ -29,8 +29,6 @@ class flush_rounds {
 
   // Syncs the log as soon as its disk has a free worker.
   void want(partition& p);
-  // For a sync that no request waits for. A disk runs one of these at a time, because many logs roll together.
-  void want_in_background(partition& p);
   // Syncs every log of the data directory that has unsynced records.
   void want_all(std::size_t directory);
   void on_appended(partition& p, log::flush_decision decision);
@@ -56,21 +54,15 @@ class flush_rounds {
     std::vector<flush> flushes;
     budget_lease slot;
   };
-  struct sync_queue {
-    shared_budget* pool = nullptr;
-    bool flush_notes::*is_queued = nullptr;
-    std::deque<partition_key> wanted;
-    std::unique_ptr<budget_waiter> slots;
-  };
   struct disk_queue {
-    sync_queue urgent;
-    sync_queue background;
+    std::deque<partition_key> wanted;
     std::vector<std::shared_ptr<round>> running;
+    std::unique_ptr<budget_waiter> slots;
   };
 
   void want_later(partition& p);
-  void begin(std::size_t directory, sync_queue& queue);
-  std::shared_ptr<round> next_round(std::size_t directory, sync_queue& queue);
+  void begin(std::size_t directory);
+  std::shared_ptr<round> next_round(std::size_t directory);
   void on_round_ended(const std::shared_ptr<round>& r);
   void on_flush_ended(partition& p, const flush& f);
   void failed(partition& p, const error& why);

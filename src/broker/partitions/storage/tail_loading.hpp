@@ -13,9 +13,13 @@ inline std::optional<log::evicted_tail> find_evicted_tail(const shard_context& s
   return p.maintain([&](log::partition_log& log) { return log::find_evicted_tail(log, shard.now.wall); });
 }
 
-// The caller holds a lease for operation::batch_check, so that the partition's appends wait in order.
+// The caller holds a lease for operation::batch_check, so that the partition's appends wait in order. This polls, for
+// 63 ms at most, because a worker's queue could be full of consumers' reads of another disk.
 inline task<> load_tail(shard_context& shard, log::evicted_tail tail) {
-  co_await on_worker(shard, work_class::read, [&tail] { tail.load(); });
+  for (int ms = 1; ms <= 32; ms *= 2) {
+    co_await pause(shard, std::chrono::milliseconds(ms));
+    if (tail.is_loaded()) break;
+  }
 }
 
 }  // namespace jackdaw::broker

@@ -20,8 +20,12 @@ class write_window {
   // The length of the longest write that may start now; 0: wait for the oldest write first.
   std::uint64_t next_length() const noexcept;
   void started(std::uint64_t bytes, time_point now);
-  // The oldest write has completed, and `due_bytes` are waiting. Returns its length.
-  std::uint64_t completed(std::uint64_t due_bytes, time_point now);
+  struct completion {
+    std::uint64_t bytes;
+    duration stall;  // as in volume_quota
+  };
+  // The oldest write has completed, and `due_bytes` are waiting.
+  completion completed(std::uint64_t due_bytes, time_point now);
 
   std::uint64_t size() const noexcept { return size_; }
   std::uint64_t bytes_in_flight() const noexcept { return bytes_in_flight_; }
@@ -37,7 +41,7 @@ class write_window {
 
   std::uint64_t cost_of(std::uint64_t bytes) const noexcept;
   duration target_latency(std::uint64_t due_bytes) const noexcept;
-  void measure_rate(const write& done, time_point now);
+  void measure_rate(std::uint64_t bytes, duration busy);
   void resize(std::uint64_t cost, duration latency, duration target, bool was_full);
 
   write_sizes sizes_;

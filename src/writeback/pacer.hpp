@@ -5,26 +5,31 @@
 #include <array>
 #include <optional>
 
+#include "dirty_files.hpp"
 #include "jackdaw/writeback/device.hpp"
-#include "jackdaw/writeback/dirty_files.hpp"
-#include "jackdaw/writeback/throttle.hpp"
-#include "jackdaw/writeback/write_window.hpp"
+#include "throttle.hpp"
+#include "volume_quota.hpp"
+#include "write_window.hpp"
 
 namespace jackdaw::writeback {
 
 class pacer {
  public:
-  explicit pacer(write_sizes sizes) : sizes_(sizes), files_(sizes), window_(sizes) {}
+  explicit pacer(write_sizes sizes) : sizes_(sizes), files_(sizes), window_(sizes), quota_(sizes) {}
 
   void set_limits(dirty_limits limits);
   dirty_files& files() noexcept { return files_; }
 
-  // The range to start now. Nothing: wait for the oldest one, if any is in flight.
+  // The range to start now. Nothing: wait for the oldest one, or for next_start() if none is in flight.
   std::optional<file_range> start_next(time_point now);
+  time_point next_start() const noexcept { return quota_.next_start(); }
   void oldest_completed(time_point now);
   bool has_work() const noexcept { return due_bytes() != 0; }
   // Whether an fsync of the file's bytes below `position` would fill the disk's queue.
   bool must_sync_wait(const dirty_file& f, std::uint64_t position) const noexcept;
+  // The fsync takes over those bytes. Returns their number, for end_sync().
+  std::uint64_t begin_sync(dirty_file& f, std::uint64_t position);
+  void end_sync(std::uint64_t bytes) noexcept { syncing_bytes_ -= bytes; }
 
   // As in device.
   duration charge(writer kind, std::uint64_t bytes);
@@ -45,6 +50,9 @@ class pacer {
   write_sizes sizes_;
   dirty_files files_;
   write_window window_;
+  volume_quota quota_;
+  double far_behind_bytes_ = 1;
+  std::uint64_t syncing_bytes_ = 0;
   std::array<throttle, 3> throttles_;
   device_status totals_;
 };
