@@ -160,8 +160,14 @@ bool posix_file::is_cached(std::uint64_t position, std::uint64_t length) {
   }
 }
 
+// Linux limits each call to the device's read-ahead or largest request, which can be as small as 128 KiB. Where the
+// first call covers the range, the others find nothing to read.
 void posix_file::prefetch(std::uint64_t position, std::uint64_t length) {
-  ::posix_fadvise(descriptor_, as_off(position), as_off(length), POSIX_FADV_WILLNEED);
+  constexpr std::uint64_t step_bytes = 128 * 1024;
+  for (std::uint64_t done = 0; done < length; done += step_bytes) {
+    const auto bytes = done == 0 ? length : std::min(step_bytes, length - done);
+    ::posix_fadvise(descriptor_, as_off(position + done), as_off(bytes), POSIX_FADV_WILLNEED);
+  }
 }
 
 }  // namespace jackdaw::disk

@@ -111,6 +111,24 @@ cold_read::cold_read(cold_read&&) noexcept = default;
 cold_read& cold_read::operator=(cold_read&&) noexcept = default;
 cold_read::~cold_read() = default;
 
+// Prefetches up to max_bytes, because finding the last batch that fits would wait for the disk.
+void cold_read::prefetch() const {
+  for (const auto& segment : segments_) {
+    const auto found = find_batch(*segment, from_, wait_mode::may_wait);
+    if (!found) return;
+    const batch_place& first = **found;
+    if (first.size_bytes == 0) continue;  // a gap at the end of the segment
+    if (first.size_bytes > max_bytes_ && !min_one_batch_) return;
+    auto end = std::min(first.position + std::max(max_bytes_, first.size_bytes), segment->size_bytes);
+    if (upper_bound_ < segment->end) {
+      const auto bound = find_batch(*segment, upper_bound_, wait_mode::may_wait);
+      if (bound) end = std::min(end, (*bound)->position);
+    }
+    if (first.position < end) segment->log_file->prefetch(first.position, end - first.position);
+    return;
+  }
+}
+
 result<read_slice> cold_read::run() {
   read_slice slice;
   for (const auto& segment : segments_) {

@@ -33,6 +33,7 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
     }
   }
   auto found = read_segments(state_->segment_of(from), from, max_bytes, upper_bound, min_one_batch);
+  out.slice.file = nullptr;  // beside a job, only a cached slice has its file
   if (found && found->cold) found->slice = std::move(out.slice);
   return found;
 }

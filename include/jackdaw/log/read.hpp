@@ -62,6 +62,9 @@ class cold_read {
 
   // For a consumer: the slice has only batches with a record at or above the requested offset.
   void omit_empty_batches() noexcept { omits_empty_batches_ = true; }
+  // Optional, before run(): starts reading the slice into the page cache, so that the disk can serve several reads at
+  // once. Waits only for finding the first batch. Errors are left to run().
+  void prefetch() const;
   result<read_slice> run();
 
  private:

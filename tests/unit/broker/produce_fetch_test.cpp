@@ -265,6 +265,40 @@ TEST_F(produce_fetch, history_that_is_not_in_memory_is_read_by_a_worker) {
   EXPECT_EQ(read_all(b, "t", 0).size(), 40U);
 }
 
+TEST_F(produce_fetch, a_catch_up_read_prefetches_all_partitions_before_it_verifies_any) {
+  test_broker b(1);
+  ASSERT_EQ(create_topic(b, "t", 3), error_code::none);
+  auto request = fetch_request("t", 0, 0);
+  auto& partitions = request.topics[0].partitions;
+  partitions.resize(3, partitions[0]);
+  for (std::int32_t p = 0; p < 3; ++p) {
+    for (int i = 0; i < 2; ++i) produce(b, "t", p, {std::string(200'000, 'x')});
+    partitions[p].partition = partition_id{p};
+  }
+  std::map<std::string, std::uint64_t> prefetched;  // bytes, by segment file
+  std::vector<std::size_t> prefetched_before_read;
+  b.disk->set_cached(false);
+  b.disk->set_prefetch_watch([&](const std::string& path, std::uint64_t position, std::uint64_t length) {
+    EXPECT_EQ(position, 0U);
+    prefetched.emplace(path, length);
+  });
+  b.disk->set_fault_hook([&](disk_operation what, const std::string& path) {
+    if (what == disk_operation::read && prefetched.contains(path)) prefetched_before_read.push_back(prefetched.size());
+    return std::nullopt;
+  });
+  const auto response = b.call<protocol::fetch_response>(fetch_version, request);
+  b.disk->set_prefetch_watch({});
+  b.disk->set_fault_hook({});
+
+  ASSERT_FALSE(prefetched_before_read.empty());
+  EXPECT_EQ(prefetched_before_read.front(), 3U);
+  ASSERT_EQ(response.responses.at(0).partitions.size(), 3U);
+  for (const auto& partition : response.responses[0].partitions) {
+    EXPECT_GT(partition.records->size, 400'000U);
+    for (const auto& [path, length] : prefetched) EXPECT_EQ(length, partition.records->size) << path;
+  }
+}
+
 // Two shards read for one answer, and together more than it may hold.
 TEST_F(produce_fetch, what_does_not_fit_into_an_answer_is_left_out_whole) {
   test_broker b(2);

@@ -79,6 +79,26 @@ TEST_F(verified_read_test, a_cache_miss_ends_the_trust_in_earlier_appends) {
   EXPECT_FALSE(is_verified_by_fetch(put(1)));
 }
 
+TEST_F(verified_read_test, a_prefetch_starts_at_the_requested_batch_and_keeps_to_the_limits) {
+  for (int i = 0; i < 4; ++i) put(1);
+  const auto batch = static_cast<std::uint32_t>(size_of(first_log_path()) / 4);
+  using ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;  // position and length
+  ranges seen;
+  disk.set_prefetch_watch([&](auto&, auto position, auto length) { seen.emplace_back(position, length); });
+  const auto prefetched = [&](std::uint32_t max_bytes, bool min_one_batch, int upper_bound = 4) {
+    log->read_checked(offset{1}, max_bytes, offset{upper_bound}, min_one_batch).value().cold->prefetch();
+    return std::exchange(seen, {});
+  };
+  EXPECT_EQ(prefetched(2 * batch, false), (ranges{{batch, 2 * batch}}));
+  EXPECT_EQ(prefetched(1 << 20, false), (ranges{{batch, 3 * batch}}));
+  EXPECT_EQ(prefetched(1 << 20, false, 2), (ranges{{batch, batch}}));
+  EXPECT_EQ(prefetched(1, true), (ranges{{batch, batch}}));
+  EXPECT_EQ(prefetched(1, false), ranges{});
+  disk.set_fault_hook([](auto, auto&) { return errc::io; });
+  EXPECT_EQ(prefetched(batch, true), ranges{});
+  disk.set_fault_hook({});
+}
+
 TEST_F(verified_read_test, appends_after_a_truncation_are_trusted) {
   for (int i = 0; i < 3; ++i) put(1);
   pass_periods(2);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "context/waits.hpp"
+#include "fetch_position.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
@@ -109,6 +110,9 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
   shard_.env.run_on_worker(
       work_class::read,
       [w] {
+        // The disk then reads all partitions concurrently.
+        for (const auto& s : w->slow)
+          if (s.read.records && !s.read.is_cached) s.read.records->prefetch();
         for (auto& s : w->slow) s.run();
       },
       [this, w] { finish_slow_reads(std::move(w->job), std::move(w->slow)); });
@@ -275,6 +279,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_records(partitio
     r.is_first = false;
     if (job.skips_empty_batches()) outcome->cold->omit_empty_batches();
     slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota), .granted = granted};
+    slow.is_cached = foreseen.file != nullptr;
     if (job.read_committed) slow.aborted = p.log().find_aborted(from);
     return slow;
   }
@@ -501,57 +506,6 @@ task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
 
 // ---- the leader epoch and the fetch offset of a read, for either tier
 
-namespace {
-
-error_code check_epoch(leader_epoch asked, leader_epoch ours) {
-  if (asked.value() < 0 || asked == ours) return error_code::none;  // Kafka, too, takes any below 0 for "unknown" here
-  return asked < ours ? error_code::fenced_leader_epoch : error_code::unknown_leader_epoch;
-}
-
-// A mirror's leader can append in the epoch of a follower's longer log. A fetch that was told to truncate would then
-// match when it is read again, and count for the high watermark. So a follower's first fetch from a new leader must not
-// be beyond the records that the leader already had, or that are committed.
-offset first_fetch_limit(const partition& p, const reader_identity& reader) {
-  const auto* l = p.as_leading();
-  if (l == nullptr || !reader.is_replica() || l->core.follower_end(reader.replica)) return p.log().log_end_offset();
-  return std::max(l->core.epoch_start(), l->core.high_watermark());
-}
-
-// Finds where the reader's log and this one part (KIP-595). False: they don't, as far as the fetch tells.
-bool find_parting(const partition& p, read_item& item, const reader_identity& reader) {
-  auto last = item.target.last_fetched_epoch;
-  if (last.value() < 0) return false;
-  auto end = p.end_of_epoch(last);
-  if (end.end_offset.value() < 0) return false;  // this log doesn't know the epoch
-  if (p.is_mirror()) {
-    end.end_offset = std::min(end.end_offset, first_fetch_limit(p, reader));
-    // A consumer may have its epoch from metadata. A follower's is always that of a record.
-    if (!reader.is_replica() && p.log().epochs().latest() < last) last = end.epoch;
-  }
-  if (end.end_offset >= item.target.fetch_offset && end.epoch >= last) return false;
-  item.diverging_epoch = end.epoch;
-  item.diverging_end_offset = end.end_offset;
-  return true;
-}
-
-// The client's last record may be of an epoch that this log doesn't know: then its position can't be found here.
-bool is_lost(const partition& p, const read_item& item, const read_terms& job) {
-  const auto last = item.target.last_fetched_epoch;
-  return !job.reader.is_replica() && last.value() >= 0 && p.end_of_epoch(last).end_offset.value() < 0;
-}
-
-// Where a replica can continue from this log. A lowered log start offset can expose local records whose leader epochs
-// were discarded, and a divergence among those would go undetected.
-offset first_replicable_offset(const partition& p, leader_epoch last_fetched) {
-  const offset local_start = p.log().local_log_start_offset();
-  if (!p.log().config().remote_storage_enable || last_fetched.value() < 0 || p.log().epochs().empty())
-    return local_start;
-  const auto& first = p.log().epochs().entries().front();
-  return last_fetched < first.epoch ? std::max(local_start, first.start_offset) : local_start;
-}
-
-}  // namespace
-
 error_code partition_reads::admit(const partition& p, const fetch_target& target, const read_terms& job) const {
   const bool is_leader = p.as_leading() != nullptr;
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
@@ -566,8 +520,9 @@ error_code partition_reads::admit(const partition& p, const fetch_target& target
 bool partition_reads::find_place(partition& p, read_item& item, const read_terms& job) {
   const offset from = item.target.fetch_offset;
   // A replica has the records before its fetch offset, unless its log and this one part before.
-  const bool parts = from >= p.log().log_start_offset() && find_parting(p, item, job.reader);
-  if (!parts && (from < p.log().log_start_offset() || from > p.log().log_end_offset() || is_lost(p, item, job))) {
+  const bool parts = from >= p.log().log_start_offset() && find_divergence(p, item, job.reader);
+  if (!parts &&
+      (from < p.log().log_start_offset() || from > p.log().log_end_offset() || has_unknown_epoch(p, item, job))) {
     item.error = error_code::offset_out_of_range;
     item.high_watermark = no_offset;
     item.log_start_offset = p.log().log_start_offset();

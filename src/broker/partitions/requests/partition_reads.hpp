@@ -70,7 +70,8 @@ class partition_reads {
     std::optional<log::aborted_lookup> aborted{};
     offset end{};  // of the records, once they are known
     shared_rate::reservation quota{};
-    room granted{};  // for `records`, and for the next read if they are only empty batches
+    room granted{};          // for `records`, and for the next read if they are only empty batches
+    bool is_cached = false;  // `records` only need verification
   };
   struct slow_item;
 
