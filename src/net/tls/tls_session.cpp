@@ -27,6 +27,11 @@ constexpr std::size_t record_overhead = SSL3_RT_MAX_ENCRYPTED_OVERHEAD + SSL3_RT
 
 using record_area = std::array<char, records_together*(record_bytes + record_overhead)>;
 
+// SSL_get_error() needs an empty error queue. Clearing visits all slots even if they are empty, unlike peeking.
+void clear_errors() noexcept {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 // The peer's alerts on the certificate that it was shown, or wasn't (RFC 8446, 6.2).
 bool is_alert_on_certificate(unsigned long openssl_error) noexcept {
   switch (ERR_GET_REASON(openssl_error)) {
@@ -202,7 +207,7 @@ io_result tls_session::decrypt(mutable_bytes into) {
   std::size_t total = 0;
   while (total < into.size()) {
     std::size_t n = 0;
-    ERR_clear_error();
+    clear_errors();
     const int done = SSL_read_ex(ssl_.get(), into.data() + total, into.size() - total, &n);
     if (needs_new_keys_) {
       is_broken_ = true;
@@ -261,7 +266,7 @@ io_result tls_session::encrypt(parts_reader& from) {
   for (std::size_t i = 0; i < records_together && !from.is_done(); ++i) {
     const auto next = from.next(gathered);
     std::size_t n = 0;
-    ERR_clear_error();
+    clear_errors();
     const int done = SSL_write_ex(ssl_.get(), next.data(), next.size(), &n);
     if (done != 1) {
       const auto outcome = after(done);
