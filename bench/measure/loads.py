@@ -24,10 +24,11 @@ def listener(server, tls):
     return ['-b', f'127.0.0.1:{server.tls_port if tls else server.port}', *(encryption.CLIENT if tls else [])]
 
 
-def produce(server, topic, records, acks=1, codec='none', size=100, tls=False):
+def produce(server, topic, records, acks=1, codec='none', size=100, tls=False, settings=()):
     """Records a second. Each record goes to a random partition, so that all six are busy all the time."""
     said = run([dependencies.rdkafka_performance(), '-P', '-t', topic, *listener(server, tls), '-s', size, '-c', records,
-                '-a', acks, '-z', codec, '-q', '-X', 'sticky.partitioning.linger.ms=0'],
+                '-a', acks, '-z', codec, '-q', '-X', 'sticky.partitioning.linger.ms=0',
+                *(word for each in settings for word in ('-X', each))],
                statuses=(0, 1))   # the program now and then counts one record too few as produced; deliveries count here
     found = re.search(r'(\d+) delivered .*, (\d+) failed\) in (\d+)ms', said)
     if not found or int(found.group(1)) != records or found.group(2) != '0':

@@ -11,6 +11,7 @@ import loads
 from servers import Server
 
 PARTITIONS = 6
+CATCH_UP_PARTITIONS = 16
 MANY_PARTITIONS = 100
 HISTORY_RECORDS = 2_000_000   # of 1 KiB
 HISTORY_SECONDS = 8           # of writing: until the reader has come to the newest batches
@@ -59,6 +60,11 @@ def with_topic(server, topic, count=PARTITIONS):
         return
     with server.client() as client:
         client.create_topic(topic, count)
+    wait_for_leaders(server, topic, count)
+
+
+def wait_for_leaders(server: Server, topic: str, count: int) -> None:
+    with server.client() as client:
         while True:
             error, partitions = client.metadata([topic])[1][topic]
             if not error and len(partitions) == count and all(leader >= 0 for _, leader in partitions.values()):
@@ -72,6 +78,23 @@ def consume(server, turn, options):
         loads.produce(server, topic, options.records)
     rate, cpu_s = with_cpu(server, lambda: loads.consume(server, topic, options.records, PARTITIONS))
     return {'cpu': cpu_s / options.records * 1e6, 'rate': rate}
+
+
+def catch_up(is_evicted: bool) -> Callable[[Server, int, argparse.Namespace], dict[str, float]]:
+    """Unlike in `consume`, Jackdaw verifies the records. It remembers that for minutes, so each round has its own topic."""
+    def measure(server: Server, turn: int, options: argparse.Namespace) -> dict[str, float]:
+        topic = f'{"evicted" if is_evicted else "restarted"}-{turn}'
+        with_topic(server, topic, CATCH_UP_PARTITIONS)
+        # The default queue cannot fill a batch for each partition, so every batch would wait for linger.ms.
+        loads.produce(server, topic, options.records, settings=['queue.buffering.max.messages=500000'])
+        if is_evicted:
+            server.drop_from_page_cache(topic)
+        else:
+            server.restart()
+            wait_for_leaders(server, topic, CATCH_UP_PARTITIONS)
+        rate, cpu_s = with_cpu(server, lambda: loads.consume(server, topic, options.records, CATCH_UP_PARTITIONS))
+        return {'cpu': cpu_s / options.records * 1e6, 'rate': rate}
+    return measure
 
 
 def tls(server, turn, options):
@@ -222,6 +245,8 @@ SCENARIOS = {
     'produce': Scenario('Produce 100-byte records to 6 partitions, acks=1', produce('produce'), BULK),
     'produce-lz4': Scenario('Produce LZ4-compressed 100-byte records to 6 partitions, acks=1', produce('produce-lz4', 'lz4'), BULK),
     'consume': Scenario('One consumer reads 100-byte records from 6 partitions', consume, BULK, BOTH),
+    'consume-evicted': Scenario('Like consume, from 16 partitions that are not in the page cache', catch_up(True), BULK, BOTH),
+    'consume-restarted': Scenario('Like consume, from 16 cached partitions after a broker restart', catch_up(False), BULK, BOTH),
     'tls': Scenario('Produce and consume 100-byte and 1 KiB records over TLS 1.3', tls, {
         'produce-100': Figure('Produce CPU, 100 B', 's/million records'), 'consume-100': Figure('Consume CPU, 100 B', 's/million records'),
         'produce-1024': Figure('Produce CPU, 1 KiB', 's/GB'), 'consume-1024': Figure('Consume CPU, 1 KiB', 's/GB'),

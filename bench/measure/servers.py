@@ -43,6 +43,10 @@ class Server:
     def stop(self):
         raise NotImplementedError
 
+    def restart(self) -> None:
+        """Shuts down gracefully, and starts on the same data and port."""
+        raise NotImplementedError
+
     def with_listeners(self, settings, port, controller_port=None):
         if not settings.get('tls'):
             return settings
@@ -83,6 +87,10 @@ class Jackdaw(Server):
         self.broker.stop()
         self.broker.__exit__()
 
+    def restart(self) -> None:
+        self.broker.stop()
+        self.pid = self.broker.start().process.pid
+
 
 class Before(Jackdaw):
     """Another jackdawd, of an earlier version: `program` has to be set."""
@@ -101,6 +109,10 @@ class Kafka(Server):
 
     def stop(self):
         self.node.remove()
+
+    def restart(self) -> None:
+        self.node.restart()
+        self.pid = self.node.pid
 
 
 class Floor(Server):
