@@ -58,6 +58,10 @@ dirty_file* dirty_files::next_due() {
   if (due_bytes() == 0) return nullptr;
   auto list = large;
   while (lists_[list].empty()) --list;
+  // Otherwise idle files with a few pages would fill the limit, and leave the active ones only small writes.
+  if (list != large && ++small_writes_ % 8 == 0) {
+    for (list = 0; lists_[list].empty();) ++list;
+  }
   auto& f = lists_[list].front();
   lists_[list].pop_front();
   lists_[list].push_back(f);

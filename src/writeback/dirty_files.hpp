@@ -17,6 +17,7 @@ namespace jackdaw::writeback {
 class dirty_file : public boost::intrusive::list_base_hook<> {
  public:
   std::uint64_t end() const noexcept { return end_; }
+  bool is_clean() const noexcept { return begin_ == end_; }
   std::uint64_t unwritten_below(std::uint64_t position) const noexcept {
     return std::clamp(position, begin_, end_) - begin_;
   }
@@ -77,6 +78,7 @@ class dirty_files {
   std::uint64_t small_limit_ = UINT64_MAX;
   std::array<file_list, large + 1> lists_;  // each in the order of arrival
   std::vector<waiting_sync> syncs_;
+  std::uint64_t small_writes_ = 0;
   std::uint64_t total_ = 0;
   std::uint64_t small_total_ = 0;
   // Consecutive chunks come from one file, so that a hard disk need not seek.

@@ -9,15 +9,16 @@ namespace jackdaw::writeback {
 
 using namespace std::chrono_literals;
 
-paced_device::paced_device(log::disk& inner, writeback::host& host,
-                           std::shared_ptr<std::atomic<std::size_t>> disks_behind, bool is_enabled)
+paced_device::paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<node_totals> totals,
+                           bool is_enabled)
     : inner_(inner),
       host_(host),
-      disks_behind_(std::move(disks_behind)),
+      totals_(std::move(totals)),
       unit_bytes_(host.sizes().unit_bytes),
       is_enabled_(is_enabled),
       pacer_(host.sizes()),
       limits_(host.limits()) {
+  ++totals_->disks;
   update_limits();
 }
 
@@ -30,15 +31,24 @@ void paced_device::read_limits(lock_type& lock) {
   limits_expire_ = host_.now() + 10s;
 }
 
-// The disks that are behind divide the kernel's limits.
 void paced_device::update_limits() {
-  const bool is_behind = pacer_.throttles_any();
-  if (is_behind != is_behind_.exchange(is_behind)) is_behind ? ++*disks_behind_ : --*disks_behind_;
-  const std::size_t count = *disks_behind_ + (is_behind ? 0 : 1);
-  pacer_.set_limits({limits_.background_bytes / count, limits_.ceiling_bytes / count});
+  const auto own = pacer_.unwritten_bytes();
+  const auto all = totals_->unwritten_bytes += own - std::exchange(reported_bytes_, own);
+  pacer_.set_limits(limits_, all - own, totals_->disks);
+  is_behind_ = pacer_.throttles_any();
 }
 
 // ---- writers
+
+std::shared_ptr<tracked_file> paced_device::opened(const std::string& path, log::open_mode mode,
+                                                   std::shared_ptr<log::file> inner) {
+  const lock_type lock(mutex_);
+  auto known = closed_.extract(path);
+  auto f = known ? std::move(known.mapped()) : std::make_shared<tracked_file>(path);
+  if (mode == log::open_mode::truncate) pacer_.files().forget(*f);
+  f->inner = std::move(inner);
+  return f;
+}
 
 void paced_device::written(tracked_file& f, std::uint64_t position, std::uint64_t end) {
   const auto from = position - position % unit_bytes_;
@@ -57,7 +67,8 @@ void paced_device::truncated(tracked_file& f, std::uint64_t size) {
 
 void paced_device::closed(tracked_file& f) {
   const lock_type lock(mutex_);
-  pacer_.files().forget(f);
+  f.inner.reset();  // not the last reference
+  if (f.is_clean() || !closed_.try_emplace(f.path, f.shared_from_this()).second) pacer_.files().forget(f);
 }
 
 template <class Call>
@@ -84,8 +95,9 @@ result<void> paced_device::sync(tracked_file& f) {
   }
   const auto bytes = pacer_.begin_sync(f, end);
   schedule(lock);  // for the writes that this thread has started
-  auto synced = timed(lock, [&] { return f.inner->sync(); });
+  auto synced = timed(lock, [&inner = *f.inner] { return inner.sync(); });
   pacer_.end_sync(bytes);
+  update_limits();
   // A wait that is running may have taken the error that the sync would have reported.
   if (awaited_ != nullptr && awaited_->path == f.path)
     stepped_.wait(lock, [&, seen = steps_] { return steps_ != seen; });
@@ -143,25 +155,39 @@ void paced_device::step(lock_type& lock) {
   stepped_.notify_all();
 }
 
+std::shared_ptr<log::file> paced_device::reopen(lock_type& lock, tracked_file& f) {
+  lock.unlock();
+  auto opened = inner_.open(f.path, log::open_mode::read_existing);
+  lock.lock();
+  const auto found = closed_.find(f.path);
+  if (found != closed_.end() && found->second.get() == &f && (!opened || f.is_clean())) {
+    pacer_.files().forget(f);
+    closed_.erase(found);
+  }
+  return opened ? std::move(*opened) : nullptr;
+}
+
 void paced_device::start(lock_type& lock, const file_range& range) {
-  auto& f = static_cast<tracked_file&>(*range.file);
-  in_flight_.push_back({f.shared_from_this(), range.position, range.length});
-  const auto started = timed(lock, [&] { return f.inner->start_writeback(range.position, range.length); });
-  if (!started) on_error(lock, f, started.error());
+  const auto f = static_cast<tracked_file&>(*range.file).shared_from_this();
+  const auto inner = f->inner ? f->inner : reopen(lock, *f);
+  in_flight_.push_back({f, inner, range.position, range.length});
+  if (!inner) return;
+  const auto started = timed(lock, [&] { return inner->start_writeback(range.position, range.length); });
+  if (!started) on_error(lock, *f, started.error());
 }
 
 void paced_device::await_oldest(lock_type& lock) {
   auto oldest = std::move(in_flight_.front());
   in_flight_.pop_front();
   awaited_ = oldest.file.get();
-  const auto wait = [&] { return oldest.file->inner->await_writeback(oldest.position, oldest.length); };
-  const auto written = timed(lock, wait);
+  const auto wait = [&] { return oldest.inner->await_writeback(oldest.position, oldest.length); };
+  const auto written = oldest.inner ? timed(lock, wait) : result<void>();
   pacer_.oldest_completed(host_.now());
   if (!written) on_error(lock, *oldest.file, written.error());
   awaited_ = nullptr;
   // Closing a deleted file can take long.
   lock.unlock();
-  oldest.file.reset();
+  oldest.inner.reset();
   lock.lock();
 }
 

@@ -15,26 +15,31 @@
 
 namespace jackdaw::writeback {
 
-// An open file. A write in flight keeps it open after its owner has closed it.
-struct tracked_file : dirty_file, std::enable_shared_from_this<tracked_file> {
-  tracked_file(std::shared_ptr<log::file> opened, std::string opened_as)
-      : inner(std::move(opened)), path(std::move(opened_as)) {}
+// The disks of a node share the kernel's limits.
+struct node_totals {
+  std::atomic<std::uint64_t> unwritten_bytes = 0;
+  std::atomic<std::size_t> disks = 0;
+};
 
-  const std::shared_ptr<log::file> inner;
+// A file that is open, or was closed with unwritten bytes. Only the path may be used without the device's lock.
+struct tracked_file : dirty_file, std::enable_shared_from_this<tracked_file> {
+  explicit tracked_file(std::string opened_as) : path(std::move(opened_as)) {}
+
   const std::string path;
-  std::unique_ptr<error> failure;  // for its next sync; under the device's lock
+  std::shared_ptr<log::file> inner;  // null while it is closed
+  std::unique_ptr<error> failure;    // for its next sync
 };
 
 // One thread at a time makes the next system call: the host's, or that of a sync which waits for the writeback. No
 // thread holds the lock during a call, so an append never waits for the disk here.
 class paced_device final : public writeback::device, public std::enable_shared_from_this<paced_device> {
  public:
-  paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<std::atomic<std::size_t>> disks_behind,
-               bool is_enabled);
+  paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<node_totals> totals, bool is_enabled);
 
   // Only before the disk is used.
   void add_error_handler(std::function<void()> handler) { error_handlers_.push_back(std::move(handler)); }
 
+  std::shared_ptr<tracked_file> opened(const std::string& path, log::open_mode mode, std::shared_ptr<log::file> inner);
   void written(tracked_file& f, std::uint64_t position, std::uint64_t end);
   void truncated(tracked_file& f, std::uint64_t size);
   void closed(tracked_file& f);
@@ -50,6 +55,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   using lock_type = std::unique_lock<std::mutex>;
   struct write {
     std::shared_ptr<tracked_file> file;
+    std::shared_ptr<log::file> inner;  // null: the file has been deleted or renamed
     std::uint64_t position;
     std::uint64_t length;
   };
@@ -58,6 +64,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   void schedule(lock_type& lock);
   bool step_in_background();
   void step(lock_type& lock);
+  std::shared_ptr<log::file> reopen(lock_type& lock, tracked_file& f);
   void start(lock_type& lock, const file_range& range);
   void await_oldest(lock_type& lock);
   void on_error(lock_type& lock, tracked_file& f, const error& why);
@@ -68,7 +75,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
 
   log::disk& inner_;
   writeback::host& host_;
-  const std::shared_ptr<std::atomic<std::size_t>> disks_behind_;
+  const std::shared_ptr<node_totals> totals_;
   const std::uint64_t unit_bytes_;
   std::vector<std::function<void()>> error_handlers_;
   std::atomic<bool> is_enabled_;
@@ -76,8 +83,11 @@ class paced_device final : public writeback::device, public std::enable_shared_f
 
   std::mutex mutex_;
   std::condition_variable stepped_;
+  // A node with more active logs than file descriptors closes them all the time. Outlives the pacer's lists.
+  std::map<std::string, std::shared_ptr<tracked_file>> closed_;
   pacer pacer_;
-  dirty_limits limits_;  // of all disks
+  dirty_limits limits_;               // of all disks
+  std::uint64_t reported_bytes_ = 0;  // to the totals
   std::deque<write> in_flight_;
   bool is_scheduled_ = false;
   bool is_stepping_ = false;

@@ -7,14 +7,15 @@ namespace {
 
 class paced_file final : public log::file {
  public:
-  paced_file(std::shared_ptr<paced_device> device, std::shared_ptr<log::file> inner, std::string path)
-      : device_(std::move(device)), file_(std::make_shared<tracked_file>(std::move(inner), std::move(path))) {}
+  paced_file(std::shared_ptr<paced_device> device, std::shared_ptr<log::file> inner, const std::string& path,
+             log::open_mode mode)
+      : device_(std::move(device)), inner_(std::move(inner)), file_(device_->opened(path, mode, inner_)) {}
   ~paced_file() override { device_->closed(*file_); }
   paced_file(const paced_file&) = delete;
   paced_file& operator=(const paced_file&) = delete;
 
   result<void> write_at(std::span<const bytes_view> parts, std::uint64_t position) override {
-    auto written = inner().write_at(parts, position);
+    auto written = inner_->write_at(parts, position);
     auto end = position;
     for (const auto part : parts) end += part.size();
     if (written) device_->written(*file_, position, end);
@@ -22,27 +23,26 @@ class paced_file final : public log::file {
   }
   result<void> truncate(std::uint64_t size) override {
     device_->truncated(*file_, size);
-    return inner().truncate(size);
+    return inner_->truncate(size);
   }
   result<void> sync() override { return device_->sync(*file_); }
 
   result<std::size_t> read_at(mutable_bytes into, std::uint64_t position) override {
-    return inner().read_at(into, position);
+    return inner_->read_at(into, position);
   }
   std::optional<result<std::size_t>> try_read_at(mutable_bytes into, std::uint64_t position) override {
-    return inner().try_read_at(into, position);
+    return inner_->try_read_at(into, position);
   }
-  bool store(std::int64_t value, std::uint64_t position) override { return inner().store(value, position); }
-  result<void> allocate(std::uint64_t size) override { return inner().allocate(size); }
-  result<std::uint64_t> size() override { return inner().size(); }
-  bool is_cached(std::uint64_t position, std::uint64_t length) override { return inner().is_cached(position, length); }
-  void prefetch(std::uint64_t position, std::uint64_t length) override { inner().prefetch(position, length); }
-  int native_handle() const noexcept override { return inner().native_handle(); }
+  bool store(std::int64_t value, std::uint64_t position) override { return inner_->store(value, position); }
+  result<void> allocate(std::uint64_t size) override { return inner_->allocate(size); }
+  result<std::uint64_t> size() override { return inner_->size(); }
+  bool is_cached(std::uint64_t position, std::uint64_t length) override { return inner_->is_cached(position, length); }
+  void prefetch(std::uint64_t position, std::uint64_t length) override { inner_->prefetch(position, length); }
+  int native_handle() const noexcept override { return inner_->native_handle(); }
 
  private:
-  log::file& inner() const noexcept { return *file_->inner; }
-
   const std::shared_ptr<paced_device> device_;
+  const std::shared_ptr<log::file> inner_;
   const std::shared_ptr<tracked_file> file_;
 };
 
@@ -54,7 +54,7 @@ bool is_within(const std::string& path, const std::string& directory) {
 }  // namespace
 
 paced_disk::paced_disk(log::disk& inner, writeback::host& host, bool is_enabled)
-    : inner_(inner), host_(host), is_enabled_(is_enabled) {}
+    : inner_(inner), host_(host), is_enabled_(is_enabled), totals_(std::make_shared<node_totals>()) {}
 
 paced_disk::~paced_disk() { stop(); }
 
@@ -66,7 +66,7 @@ std::shared_ptr<device> paced_disk::pace(const std::string& directory, const std
   const auto identity = inner_.identify(directory);
   if (!identity) return nullptr;
   auto& device = devices_[identity->device];
-  if (!device) device = std::make_shared<paced_device>(inner_, host_, disks_behind_, is_enabled_);
+  if (!device) device = std::make_shared<paced_device>(inner_, host_, totals_, is_enabled_);
   device->add_error_handler(on_error);
   directories_.push_back({directory, device});
   return device;
@@ -86,7 +86,7 @@ result<std::shared_ptr<log::file>> paced_disk::open(const std::string& path, log
   auto opened = inner_.open(path, mode);
   const auto* directory = opened && mode != log::open_mode::read_existing ? directory_of(path) : nullptr;
   if (directory == nullptr) return opened;
-  return std::shared_ptr<log::file>(std::make_shared<paced_file>(directory->device, std::move(*opened), path));
+  return std::shared_ptr<log::file>(std::make_shared<paced_file>(directory->device, std::move(*opened), path, mode));
 }
 
 result<void> paced_disk::sync_directory(const std::string& path) {

@@ -4,12 +4,14 @@
 
 namespace jackdaw::writeback {
 
-void pacer::set_limits(dirty_limits limits) {
+void pacer::set_limits(dirty_limits limits, std::uint64_t other_bytes, std::size_t disks) {
+  // Operators who lower only the background threshold still expect the page cache to absorb bursts.
+  const auto node_end = std::max(limits.background_bytes / 10 * 9, limits.ceiling_bytes / 10 * 6);
+  const auto own_end = std::max(node_end - std::min(node_end, other_bytes), node_end / disks);
+  const auto own_ceiling = limits.ceiling_bytes - std::min(limits.ceiling_bytes, other_bytes);
   // With smaller zones, one batch would cross them.
-  const auto least = 32 * sizes_.chunk_bytes();
-  // Operators often lower only the background threshold, and still expect the page cache to absorb bursts.
-  const auto producers_end = std::max({limits.background_bytes / 10 * 9, limits.ceiling_bytes / 10 * 6, least});
-  const auto followers_end = std::max(limits.ceiling_bytes / 20 * 19, producers_end / 2 * 3);
+  const auto producers_end = std::max(own_end, 32 * sizes_.chunk_bytes());
+  const auto followers_end = std::max(own_ceiling / 20 * 19, producers_end / 2 * 3);
   // A copy gains nothing from the page cache, so it only needs to keep the disk busy.
   const auto copies_begin = std::min(producers_end / 8, 256 * sizes_.chunk_bytes());
   throttle_of(writer::copy).set_zone(copies_begin, 2 * copies_begin);

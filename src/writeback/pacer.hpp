@@ -17,13 +17,15 @@ class pacer {
  public:
   explicit pacer(write_sizes sizes) : sizes_(sizes), files_(sizes), window_(sizes), quota_(sizes) {}
 
-  void set_limits(dirty_limits limits);
+  // The node has `disks` in all, and the others have `other_bytes` unwritten.
+  void set_limits(dirty_limits limits, std::uint64_t other_bytes = 0, std::size_t disks = 1);
   dirty_files& files() noexcept { return files_; }
 
   // The range to start now. Nothing: wait for the oldest one, or for next_start() if none is in flight.
   std::optional<file_range> start_next(time_point now);
   time_point next_start() const noexcept { return quota_.next_start(); }
   void oldest_completed(time_point now);
+  std::uint64_t unwritten_bytes() const noexcept { return files_.total_bytes() + window_.bytes_in_flight(); }
   bool has_work() const noexcept { return due_bytes() != 0; }
   // Whether an fsync of the file's bytes below `position` would fill the disk's queue.
   bool must_sync_wait(const dirty_file& f, std::uint64_t position) const noexcept;
@@ -40,7 +42,6 @@ class pacer {
 
  private:
   std::uint64_t due_bytes() const noexcept { return files_.due_bytes() + window_.bytes_in_flight(); }
-  std::uint64_t unwritten_bytes() const noexcept { return files_.total_bytes() + window_.bytes_in_flight(); }
   std::uint64_t backlog_of(writer kind) const noexcept {
     return kind == writer::copy ? due_bytes() : unwritten_bytes();
   }

@@ -14,7 +14,7 @@ struct write_sizes {
   std::uint64_t chunk_bytes() const noexcept { return 16 * unit_bytes; }
 };
 
-// One disk's part of the kernel's limits on dirty pages.
+// The kernel's limits on dirty pages.
 struct dirty_limits {
   std::uint64_t background_bytes = 0;  // above this, the kernel's own writeback fills the disk's queue
   std::uint64_t ceiling_bytes = 0;     // above this, the kernel pauses the threads that write

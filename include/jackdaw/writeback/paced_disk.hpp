@@ -2,7 +2,6 @@
 // runs pacer for each device. All writers use it through log::file, without knowing. Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -16,6 +15,7 @@
 namespace jackdaw::writeback {
 
 class paced_device;
+struct node_totals;
 
 // The system below a paced_disk, or the simulator. Any thread may call it.
 class host {
@@ -83,7 +83,7 @@ class paced_disk final : public log::disk {
   log::disk& inner_;
   writeback::host& host_;
   const bool is_enabled_;
-  const std::shared_ptr<std::atomic<std::size_t>> disks_behind_ = std::make_shared<std::atomic<std::size_t>>(0);
+  const std::shared_ptr<node_totals> totals_;
   std::vector<paced_directory> directories_;
   std::map<std::uint64_t, std::shared_ptr<paced_device>> devices_;  // by file_identity::device
 };

@@ -25,31 +25,30 @@ constexpr duration metadata_age_max = seconds(5);
 constexpr duration throttled_pause_min = milliseconds(100);
 constexpr backoff source_backoff(milliseconds(20), seconds(1));
 
+struct owner_result {
+  std::vector<link::mirror_outcome> outcomes;
+  duration disk_delay{};
+};
+
 // Runs on the owner, and owns the response: it may still run after the fetcher has stopped waiting.
 struct owner_job {
   std::shared_ptr<std::vector<link::owner_call>> calls;
   std::shared_ptr<buffer> frame;
 
-  std::vector<link::mirror_outcome> operator()(shard_state& owner) const {
+  owner_result operator()(shard_state& owner) const {
     std::vector<link::mirror_outcome> outcomes;
+    duration delay{};
     auto& mirrors = mirrors_of(owner);
     for (auto& call : *calls) {
       const partition_key key{call.key.topic, call.key.partition};
       if (!call.own_batch.empty()) call.write->batches = call.own_batch;
       outcomes.push_back(call.write ? mirrors.append(key, *call.write) : link::mirror_outcome{mirrors.position(key)});
+      if (const auto* p = call.write ? owner.partitions.find_open(key) : nullptr)
+        delay += owner.pools().devices[p->directory()]->charge(writeback::writer::copy, call.write->batches.size());
     }
-    return outcomes;
+    return {std::move(outcomes), std::min(delay, writeback::device::delay_max)};
   }
 };
-
-// A fetch writes to any disks. The shortest delay applies, so that one slow disk does not slow the others' mirrors.
-duration disk_delay(const shard_context& shard, std::size_t bytes) {
-  const auto count = shard.storage().directory_count();
-  duration shortest = writeback::device::delay_max;
-  for (std::size_t i = 0; i < count; ++i)
-    shortest = std::min(shortest, shard.pools().devices[i]->charge(writeback::writer::copy, bytes / count));
-  return shortest;
-}
 
 }  // namespace
 
@@ -150,8 +149,7 @@ task<> mirror_fetcher::fetch_from(broker_id broker) {
     if (is_full && max_bytes == quota_bytes) quota_bytes += quota_bytes / 4;
     if (received) {
       retries.reset();
-      if (const auto delay = disk_delay(shard_, received->record_bytes); delay > duration::zero())
-        co_await pause(shard_, delay);
+      if (disk_throttled_until_ > shard_.now.steady) co_await pause_until(shard_, disk_throttled_until_);
       continue;
     }
     state_.on_failure(broker, received.error().detail, shard_.now.steady);
@@ -230,9 +228,10 @@ task<> mirror_fetcher::call_owners(std::vector<link::owner_call> calls, std::sha
 
 task<> mirror_fetcher::call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame) {
   const owner_job job{std::make_shared<std::vector<link::owner_call>>(std::move(calls)), std::move(frame)};
-  const auto outcomes = co_await unless_stalled(shard_, owner, job);
+  const auto done = co_await unless_stalled(shard_, owner, job);
+  if (done) disk_throttled_until_ = std::max(disk_throttled_until_, shard_.now.steady + done->disk_delay);
   for (std::size_t i = 0; i < job.calls->size(); ++i) {
-    const auto outcome = outcomes ? (*outcomes)[i] : link::mirror_outcome{};
+    const auto outcome = done ? done->outcomes[i] : link::mirror_outcome{};
     if (!outcome.problem.empty()) log_failure(outcome.problem);
     state_.on_outcome((*job.calls)[i].key, outcome, shard_.now.steady);
   }

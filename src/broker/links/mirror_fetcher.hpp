@@ -78,6 +78,7 @@ class mirror_fetcher {
   std::set<broker_id> fetching_;
   std::set<uuid> stopping_;
   bool is_raising_epochs_ = false;
+  time_point disk_throttled_until_{};
   wait_list owners_due_;
   time_point owners_wake_at_ = time_point::min();  // while the task waits
   wait_list metadata_due_;

@@ -266,9 +266,7 @@ result<void> keep_snapshot_bytes(log::disk& d, const std::string& directory, con
   if (at_byte == 0) {
     if (auto emptied = (*file)->truncate(0); !emptied) return emptied;
   }
-  if (auto written = (*file)->write_at({&bytes, 1}, at_byte); !written) return written;
-  // A closed file is not paced, so the last sync would send the whole snapshot to the disk in one burst.
-  return (*file)->sync();
+  return (*file)->write_at({&bytes, 1}, at_byte);
 }
 
 result<void> remove_partial_snapshots(log::disk& d, const std::string& directory) {

@@ -68,7 +68,7 @@ TEST_F(disk_throttle, appends_wait_in_order_for_an_evicted_last_page_but_not_for
     EXPECT_EQ(produce(b, "t", 1, {"not delayed"}).error_code, error_code::none);
     EXPECT_FALSE(second->arrived || third->arrived);
     b.disk->set_cached(is_read);
-    for (int ms = 0; ms < (is_read ? 2 : 70); ++ms) b.advance(1);
+    for (int ms = 0; ms < (is_read ? 2 : 520); ++ms) b.advance(1);
     EXPECT_TRUE(second->arrived && third->arrived);
     b.release_workers();
     EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"0:first", "1:second", "2:third"}));

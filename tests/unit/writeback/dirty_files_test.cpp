@@ -47,6 +47,16 @@ TEST_F(dirty_files_test, bounds_the_total_of_small_files_with_the_largest_writes
   EXPECT_EQ(files.total_bytes(), 6U);
 }
 
+TEST_F(dirty_files_test, idle_files_do_not_keep_their_part_of_the_limit) {
+  files.set_small_files_limit(4);
+  files.written(file[0], 0, 3);
+  for (std::uint64_t at = 0; at < 32; at += 4) {
+    files.written(file[1], at, at + 4);
+    take(9);
+  }
+  EXPECT_TRUE(file[0].is_clean());
+}
+
 TEST_F(dirty_files_test, large_files_take_turns_in_sequential_runs) {
   files.written(file[0], 0, 1000);
   files.written(file[1], 0, 1000);

@@ -102,6 +102,21 @@ TEST_F(paced_disk_test, writes_complete_chunks_in_the_background_and_leaves_the_
   EXPECT_EQ(device->status().unwritten_bytes, 0U);
 }
 
+TEST_F(paced_disk_test, a_closed_file_keeps_its_unwritten_bytes_until_it_is_deleted) {
+  for (int i = 0; i < 2; ++i) {
+    segment = disk.open(path, log::open_mode::write_existing).value();
+    append(80);
+    segment.reset();
+  }
+  EXPECT_EQ(write_back(), (calls{"start 0+160", "wait 0+160"}));
+  segment = disk.open(path, log::open_mode::write_existing).value();
+  append(1000);
+  segment.reset();
+  ASSERT_TRUE(disk.remove(path));
+  EXPECT_EQ(write_back(), calls{});
+  EXPECT_EQ(device->status().unwritten_bytes, 0U);
+}
+
 TEST_F(paced_disk_test, a_sync_paces_a_backlog_but_does_not_wait_for_a_small_one) {
   append(600);
   EXPECT_TRUE(segment->sync());

@@ -22,7 +22,8 @@ struct disk_model {
   double bytes_per_second;
   duration latency = 200us;  // overlaps, and varies between half and one and a half times this
   double iops = 1e6;
-  double quota = 0;  // bytes per second, accounted every 100 ms
+  double quota = 0;                // bytes per second, accounted every 100 ms
+  std::uint64_t stall_one_in = 0;  // writes, for 100 ms
 };
 
 struct load {
@@ -109,6 +110,7 @@ class model {
     }
     quota_left_ -= static_cast<double>(bytes);
     busy_until_ += seconds_of(service);
+    if (disk_.stall_one_in != 0 && random_.one_in(disk_.stall_one_in)) busy_until_ += 100ms;
     completions_.push_back(busy_until_ + disk_.latency * static_cast<int>(50 + random_.below(100)) / 100);
     if (!is_measured_) return;
     out_.longest_queue = std::max(out_.longest_queue, busy_until_ - now_);
@@ -179,13 +181,39 @@ TEST(pacer, copies_get_what_producers_leave) {
   EXPECT_GT(out.rates[1], 65 * mb);
 }
 
-TEST(pacer, stays_below_a_volumes_quota_unless_producers_need_all_of_it) {
+TEST(pacer, stays_just_below_a_volumes_quota) {
   const disk_model volume{2000 * mb, 200us, 1e6, 125 * mb};
   const load producers{writer::producer, 4, 250'000, 50 * mb};
-  const auto copying = model(volume, {producers, {writer::copy, 1, 1'000'000, 500 * mb}}).run(40s);
+  const auto copying = model(volume, {producers, {writer::copy, 1, 1'000'000, 500 * mb}}).run(20s);
   EXPECT_LT(copying.longest_queue, 10ms);
   EXPECT_GT(copying.rates[1], 50 * mb);
-  EXPECT_GT(model(volume, {{writer::producer, 4, 250'000, 300 * mb}}).run(20s).rates[0], 120 * mb);
+  const auto overloaded = model(volume, {{writer::producer, 4, 250'000, 300 * mb}}).run(20s);
+  EXPECT_LT(overloaded.longest_queue, 10ms);
+  EXPECT_GT(overloaded.rates[0], 115 * mb);
+}
+
+TEST(pacer, does_not_take_random_stalls_for_a_quota) {
+  const disk_model disk{.bytes_per_second = 250 * mb, .stall_one_in = 100};
+  const double capacity = 250 * mb / 2;  // it stalls for half of the time
+  EXPECT_GT(model(disk, {{writer::producer, 4, 250'000, 300 * mb}}).run(200s).rates[0], 0.8 * capacity);
+}
+
+TEST(pacer, two_long_stalls_do_not_slow_later_writes) {
+  volume_quota quota{write_sizes{}};
+  time_point now{1h};
+  for (int i = 0; i < 5; ++i) quota.completed(4 << 20, 4s, now += 4s);
+  quota.started(256 << 10, 0, now);
+  EXPECT_LE(quota.next_start(), now);
+}
+
+TEST(pacer, another_disks_backlog_lowers_the_limit_only_by_its_size) {
+  pacer one{write_sizes{}};
+  one.set_limits(limits, 0, 12);
+  const auto alone = one.status().throttle_bytes;
+  one.set_limits(limits, 10'000'000, 12);
+  EXPECT_GE(one.status().throttle_bytes, alone - 10'000'000);
+  one.set_limits(limits, limits.ceiling_bytes, 12);
+  EXPECT_EQ(one.status().throttle_bytes, alone / 12);
 }
 
 TEST(pacer, producers_are_throttled_before_followers) {

@@ -14,9 +14,9 @@ inline std::optional<log::evicted_tail> find_evicted_tail(const shard_context& s
 }
 
 // The caller holds a lease for operation::batch_check, so that the partition's appends wait in order. This polls, for
-// 63 ms at most, because a worker's queue could be full of consumers' reads of another disk.
+// half a second at most, because a worker's queue could be full of consumers' reads of another disk.
 inline task<> load_tail(shard_context& shard, log::evicted_tail tail) {
-  for (int ms = 1; ms <= 32; ms *= 2) {
+  for (int ms = 1; ms <= 256; ms *= 2) {
     co_await pause(shard, std::chrono::milliseconds(ms));
     if (tail.is_loaded()) break;
   }
