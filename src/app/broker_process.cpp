@@ -69,9 +69,9 @@ struct broker_process::parts final : broker::node_host {
         registry_listeners(std::move(secured.registry)),
         console_listeners(std::move(secured.console)),
         keys(config, std::move(secured.keys)),
-        pacing(config.log_dirs.size() + 1),
-        disk(files, pacing, setting<bool>(config, "jackdaw.writeback.pacing.enable")),
         workers(worker_threads(config)),
+        pacing(config.log_dirs.size() + 1, workers.of(static_cast<std::size_t>(broker::work_class::sync))),
+        disk(files, pacing, setting<bool>(config, "jackdaw.writeback.pacing.enable")),
         metrics_callers(std::move(secured.metrics_rules), *this),
         registry_callers(std::move(secured.registry_rules), *this),
         console_rules(std::move(secured.console_rules)),
@@ -99,9 +99,9 @@ struct broker_process::parts final : broker::node_host {
   std::vector<http::listener_options> console_listeners;
   key_watch keys;
   disk::posix_disk files;
+  disk::worker_pools workers;
   system_writeback pacing;
   writeback::paced_disk disk;
-  disk::worker_pools workers;
   http_admission metrics_callers;
   http_admission registry_callers;
   const http_rules console_rules;

@@ -42,13 +42,14 @@ writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_m
   return {bytes_of(background), bytes_of((background + hard) / 2)};
 }
 
-system_writeback::system_writeback(std::size_t disks_max)
-    : memory_(this_machine()), workers_({disks_max, 0, tell_of_thread_limit}) {}
+system_writeback::system_writeback(std::size_t disks_max, disk::worker_pool& fallback)
+    : memory_(this_machine()), fallback_(fallback), workers_({disks_max, 0, tell_of_thread_limit, true}) {}
 
 void system_writeback::run(unique_function<bool()> step) {
-  workers_.run([step = std::move(step)]() mutable {
+  unique_function<void()> steps = [step = std::move(step)]() mutable {
     while (step()) continue;
-  });
+  };
+  if (!workers_.try_run(steps)) fallback_.run(std::move(steps));
 }
 
 time_point system_writeback::now() { return time_point(std::chrono::steady_clock::now().time_since_epoch()); }

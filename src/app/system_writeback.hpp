@@ -21,7 +21,8 @@ writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_m
 
 class system_writeback final : public writeback::host {
  public:
-  explicit system_writeback(std::size_t disks_max);
+  // Threads start with the first writeback. At the thread limit, `fallback` does the work.
+  system_writeback(std::size_t disks_max, disk::worker_pool& fallback);
   // Waits for the steps, after paced_disk::stop().
   void stop() { workers_.stop(); }
 
@@ -33,6 +34,7 @@ class system_writeback final : public writeback::host {
 
  private:
   const machine_memory memory_;
+  disk::worker_pool& fallback_;
   disk::worker_pool workers_;
 };
 

@@ -47,10 +47,9 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
 
 std::size_t threads_beside_shards(const broker_config& config) {
   constexpr std::size_t for_http_and_keys = 3;
-  constexpr std::size_t for_writeback = 1;
   const std::size_t for_console = config.console_listeners.empty() ? 0 : 2;  // its server and one worker
   const std::size_t for_audit = setting<bool>(config, "jackdaw.audit.enable") ? 1 : 0;
-  return worker_threads(config).size() + for_http_and_keys + for_writeback + for_console + for_audit;
+  return worker_threads(config).size() + for_http_and_keys + for_console + for_audit;
 }
 
 }  // namespace jackdaw::app

@@ -9,7 +9,7 @@ namespace jackdaw::disk {
 
 worker_pool::worker_pool(options o) : options_(o) {
   JD_ASSERT(o.threads_max > 0 && o.niceness >= 0, o.niceness);
-  threads_.push_back(start_essential_thread("disk I/O", [this] { loop(); }));
+  if (!o.starts_empty) threads_.push_back(start_essential_thread("disk I/O", [this] { loop(); }));
 }
 
 worker_pool::~worker_pool() { stop(); }
@@ -23,6 +23,20 @@ void worker_pool::run(unique_function<void()> work) {
     if (idle_ < queue_.size() && threads_.size() < options_.threads_max) add_thread();
   }
   wake_.notify_one();
+}
+
+bool worker_pool::try_run(unique_function<void()>& work) {
+  {
+    const std::lock_guard held(mutex_);
+    JD_ASSERT(work && !joined_);
+    if (const auto before = threads_.size(); idle_ <= queue_.size() && before < options_.threads_max) {
+      add_thread();
+      if (threads_.size() == before) return false;
+    }
+    queue_.push_back(std::move(work));
+  }
+  wake_.notify_one();
+  return true;
 }
 
 void worker_pool::add_thread() {

@@ -23,6 +23,7 @@ class worker_pool {
     std::size_t threads_max = 1;
     int niceness = 0;
     void (*on_thread_refused)() = nullptr;  // must not hand in work
+    bool starts_empty = false;              // not even one thread starts before there is work; use only try_run()
   };
   explicit worker_pool(options o);
   // Runs what was handed in, then stops.
@@ -32,6 +33,8 @@ class worker_pool {
 
   // From any thread. Work must not throw; it runs even when stop() follows at once.
   void run(unique_function<void()> work);
+  // As run(), but leaves `work` with the caller if it would need a new thread and the system refuses that.
+  bool try_run(unique_function<void()>& work);
   // Waits until everything handed in (by work, too) has run. Nothing may be handed in from elsewhere after this.
   void stop();
 
