@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "handlers/ask_coordinator.hpp"
-#include "handlers/commit_errors.hpp"
 #include "handlers/cluster_view.hpp"
+#include "handlers/commit_errors.hpp"
 #include "handlers/known_partitions.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
