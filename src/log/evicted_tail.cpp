@@ -16,7 +16,7 @@ std::optional<evicted_tail> find_evicted_tail(partition_log& log, timestamp_ms n
   if (std::exchange(state->tail_probed_at, log.log_end_offset()) == log.log_end_offset()) return std::nullopt;
   auto opened = active.log_file(log_upkeep::disk_of(log), log.directory());
   if (!opened) return std::nullopt;
-  const evicted_tail tail{std::move(*opened), active.size_bytes() - 1};
+  evicted_tail tail{std::move(*opened), active.size_bytes() - 1};
   if (tail.is_loaded()) return std::nullopt;
   tail.segment->prefetch(tail.position, 1);
   return tail;
