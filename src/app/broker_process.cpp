@@ -27,7 +27,7 @@
 #include "jackdaw/disk/worker_pool.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/server.hpp"
-#include "jackdaw/writeback/paced_disk.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
 #include "key_fetcher.hpp"
 #include "link_schemas.hpp"
 #include "listener_addresses.hpp"
@@ -101,7 +101,7 @@ struct broker_process::parts final : broker::node_host {
   disk::posix_disk files;
   disk::worker_pools workers;
   system_writeback pacing;
-  writeback::paced_disk disk;
+  pacing::paced_disk disk;
   http_admission metrics_callers;
   http_admission registry_callers;
   const http_rules console_rules;

@@ -1,4 +1,4 @@
-// The workers, the clock and the kernel's limits for writeback::paced_disk.
+// The workers, the clock and the kernel's limits for pacing::paced_disk.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "jackdaw/disk/worker_pool.hpp"
-#include "jackdaw/writeback/paced_disk.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
 
 namespace jackdaw::app {
 
@@ -19,7 +19,7 @@ struct machine_memory {
 // From the text of /proc/vmstat; without it, the kernel's defaults. Like the kernel, this scales them to a container.
 writeback::dirty_limits dirty_limits_of(std::string_view vmstat, const machine_memory& memory);
 
-class system_writeback final : public writeback::host {
+class system_writeback final : public pacing::host {
  public:
   // Threads start with the first writeback. At the thread limit, `fallback` does the work.
   system_writeback(std::size_t disks_max, disk::worker_pool& fallback);

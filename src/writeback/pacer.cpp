@@ -1,4 +1,4 @@
-#include "pacer.hpp"
+#include "jackdaw/writeback/pacer.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "throttle.hpp"
+#include "jackdaw/writeback/throttle.hpp"
 
 #include <algorithm>
 #include <cmath>

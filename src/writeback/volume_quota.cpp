@@ -1,4 +1,4 @@
-#include "volume_quota.hpp"
+#include "jackdaw/writeback/volume_quota.hpp"
 
 #include <algorithm>
 #include <cmath>

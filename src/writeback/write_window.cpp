@@ -1,4 +1,4 @@
-#include "write_window.hpp"
+#include "jackdaw/writeback/write_window.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -6,7 +6,7 @@ jackdaw_units(jackdaw_sim)
 target_compile_options(jackdaw_sim PRIVATE $<$<CONFIG:Release>:-O1>)
 jackdaw_precompiled_library(jackdaw_sim sim O1)
 target_include_directories(jackdaw_sim PUBLIC ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src/broker)
-target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_test_support PRIVATE jackdaw_options fmt::fmt Boost::json)
+target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_pacing jackdaw_test_support PRIVATE jackdaw_options fmt::fmt Boost::json)
 
 # The product's connections between nodes, compiled again without their system calls, which transport/ replaces.
 set(net ${CMAKE_SOURCE_DIR}/src/net)

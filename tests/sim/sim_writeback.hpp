@@ -4,14 +4,14 @@
 #include <cstdint>
 
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/writeback/paced_disk.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
 
 namespace jackdaw::sim {
 
 class sim_node;
 
 // For one process. It has its own random numbers, so it changes a run only where it throttles or finds an error.
-class sim_writeback final : writeback::host {
+class sim_writeback final : pacing::host {
  public:
   sim_writeback(sim_node& node, log::disk& files, std::uint64_t seed);
 
@@ -27,7 +27,7 @@ class sim_writeback final : writeback::host {
   sim_node& node_;
   random_source random_;
   writeback::write_sizes sizes_;
-  writeback::paced_disk paced_;
+  pacing::paced_disk paced_;
 };
 
 }  // namespace jackdaw::sim

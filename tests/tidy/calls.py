@@ -34,8 +34,8 @@ DETACH = [(r'\.detach\s*\(\s*\)', 'a detached thread outlives what it uses: join
 # A DNS lookup or a call on a hung NFS mount cannot be interrupted, and must not block shutdown. These threads own their state.
 MAY_DETACH = {'src/net/source_jobs.cpp', 'src/net/tcp_connect.cpp', 'src/object_store/deadline_store.cpp'}
 
-# The first knows only on which thread an invariant broke. The others are the locks of the node-wide pools and of a disk.
-NO_CORES = {'src/base/containment.cpp', 'include/jackdaw/base/guarded.hpp', 'src/writeback/paced_device.hpp'}
+# The first knows only on which thread an invariant broke. The second is the lock of the node-wide pools.
+NO_CORES = {'src/base/containment.cpp', 'include/jackdaw/base/guarded.hpp'}
 
 
 def check(tree):

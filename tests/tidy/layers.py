@@ -43,8 +43,8 @@ def allowed_for(path, table):
         return None, table.modules[test.group(1)]
     if path.startswith('tests/sim/transport/'):   # runs net's peer links, with their system calls replaced
         return None, table.modules['broker'] | {'net'}
-    if path.startswith('tests/sim/'):
-        return None, table.modules['broker']
+    if path.startswith('tests/sim/'):   # pacing's system calls are behind interfaces that the simulator implements
+        return None, table.modules['broker'] | {'pacing'}
     return None, None
 
 

@@ -1,4 +1,4 @@
-#include "dirty_files.hpp"
+#include "jackdaw/writeback/dirty_files.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The policy in a closed loop with models of disks and writers, in simulated time.
-#include "pacer.hpp"
+#include "jackdaw/writeback/pacer.hpp"
 
 #include <gtest/gtest.h>
 

@@ -118,9 +118,13 @@ bool follower_steps::is_in_sync(const partition& p) const {
 }
 
 // A replica that has caught up counts as in sync, because it could not join the ISR while it waits.
+bool follower_steps::is_catching_up(const partition& p, const following& f) const {
+  return f.core.lag() != 0 && !is_in_sync(p);
+}
+
 void follower_steps::charge_disk(partition& p, following& f, std::size_t bytes) {
   constexpr duration worth_waiting = std::chrono::milliseconds(2);
-  const auto kind = f.core.lag() == 0 || is_in_sync(p) ? writeback::writer::follower : writeback::writer::copy;
+  const auto kind = is_catching_up(p, f) ? writeback::writer::copy : writeback::writer::follower;
   const auto delay = shard_.pools().devices[p.directory()]->charge(kind, bytes);
   if (delay >= worth_waiting) f.disk_throttled_until = shard_.now.steady + delay;
 }
@@ -131,7 +135,7 @@ bool follower_steps::must_wait_for_disk(partition& p, following& f) {
   const auto now = shard_.now.steady;
   if (*until > now) return true;
   until.reset();
-  if (f.core.lag() == 0 || is_in_sync(p) || !shard_.pools().devices[p.directory()]->must_copies_wait()) return false;
+  if (!is_catching_up(p, f) || !shard_.pools().devices[p.directory()]->must_copies_wait()) return false;
   // With jitter, or all partitions would fetch together.
   until = now + std::chrono::milliseconds(1 + shard_.random.below(500));
   return true;

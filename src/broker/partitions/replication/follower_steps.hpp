@@ -55,6 +55,7 @@ class follower_steps {
   void resume_steps(partition& p);
   fetch_quotas quotas_of(const partition& p, const following& f, bool is_new_fetch);
   bool is_in_sync(const partition& p) const;
+  bool is_catching_up(const partition& p, const following& f) const;
   void charge_disk(partition& p, following& f, std::size_t bytes);
   bool must_wait_for_disk(partition& p, following& f);
   void fetch(partition& p, following& f);

@@ -5,11 +5,11 @@
 #include <array>
 #include <optional>
 
-#include "dirty_files.hpp"
 #include "jackdaw/writeback/device.hpp"
-#include "throttle.hpp"
-#include "volume_quota.hpp"
-#include "write_window.hpp"
+#include "jackdaw/writeback/dirty_files.hpp"
+#include "jackdaw/writeback/throttle.hpp"
+#include "jackdaw/writeback/volume_quota.hpp"
+#include "jackdaw/writeback/write_window.hpp"
 
 namespace jackdaw::writeback {
 

@@ -1,8 +1,8 @@
-#include "jackdaw/writeback/paced_disk.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
 
 #include "paced_device.hpp"
 
-namespace jackdaw::writeback {
+namespace jackdaw::pacing {
 namespace {
 
 class paced_file final : public log::file {
@@ -53,7 +53,7 @@ bool is_within(const std::string& path, const std::string& directory) {
 
 }  // namespace
 
-paced_disk::paced_disk(log::disk& inner, writeback::host& host, bool is_enabled)
+paced_disk::paced_disk(log::disk& inner, pacing::host& host, bool is_enabled)
     : inner_(inner), host_(host), is_enabled_(is_enabled), totals_(std::make_shared<node_totals>()) {}
 
 paced_disk::~paced_disk() { stop(); }
@@ -62,7 +62,8 @@ void paced_disk::stop() {
   for (const auto& [id, device] : devices_) device->stop();
 }
 
-std::shared_ptr<device> paced_disk::pace(const std::string& directory, const std::function<void()>& on_error) {
+std::shared_ptr<writeback::device> paced_disk::pace(const std::string& directory,
+                                                    const std::function<void()>& on_error) {
   const auto identity = inner_.identify(directory);
   if (!identity) return nullptr;
   auto& device = devices_[identity->device];
@@ -94,4 +95,4 @@ result<void> paced_disk::sync_directory(const std::string& path) {
   return directory != nullptr ? directory->device->sync_directory(path) : inner_.sync_directory(path);
 }
 
-}  // namespace jackdaw::writeback
+}  // namespace jackdaw::pacing

@@ -5,12 +5,11 @@
 
 #include "jackdaw/log/failed_writeback.hpp"
 
-namespace jackdaw::writeback {
+namespace jackdaw::pacing {
 
 using namespace std::chrono_literals;
 
-paced_device::paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<node_totals> totals,
-                           bool is_enabled)
+paced_device::paced_device(log::disk& inner, pacing::host& host, std::shared_ptr<node_totals> totals, bool is_enabled)
     : inner_(inner),
       host_(host),
       totals_(std::move(totals)),
@@ -78,7 +77,7 @@ result<void> paced_device::timed(lock_type& lock, Call call) {
   auto outcome = call();
   const auto now = host_.now();
   lock.lock();
-  if (const auto took = now - *began; took >= device_status::slow_call) {
+  if (const auto took = now - *began; took >= writeback::device_status::slow_call) {
     while (!slow_calls_.empty() && slow_calls_.back().second <= took) slow_calls_.pop_back();
     slow_calls_.emplace_back(now, took);
   }
@@ -167,7 +166,7 @@ std::shared_ptr<log::file> paced_device::reopen(lock_type& lock, tracked_file& f
   return opened ? std::move(*opened) : nullptr;
 }
 
-void paced_device::start(lock_type& lock, const file_range& range) {
+void paced_device::start(lock_type& lock, const writeback::file_range& range) {
   const auto f = static_cast<tracked_file&>(*range.file).shared_from_this();
   const auto inner = f->inner ? f->inner : reopen(lock, *f);
   in_flight_.push_back({f, inner, range.position, range.length});
@@ -209,7 +208,7 @@ void paced_device::on_error(lock_type& lock, tracked_file& f, const error& why) 
 
 // ---- for the broker
 
-duration paced_device::charge(writer kind, std::uint64_t bytes) {
+duration paced_device::charge(writeback::writer kind, std::uint64_t bytes) {
   if (!is_behind_.load(std::memory_order_relaxed)) return {};
   const lock_type lock(mutex_);
   return pacer_.charge(kind, bytes);
@@ -220,7 +219,7 @@ bool paced_device::must_copies_wait() {
   return pacer_.must_copies_wait();
 }
 
-device_status paced_device::status() {
+writeback::device_status paced_device::status() {
   const lock_type lock(mutex_);
   const auto now = host_.now();
   auto status = pacer_.status();
@@ -231,4 +230,4 @@ device_status paced_device::status() {
   return status;
 }
 
-}  // namespace jackdaw::writeback
+}  // namespace jackdaw::pacing

@@ -1,4 +1,4 @@
-#include "jackdaw/writeback/paced_disk.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include "jackdaw/writeback/device.hpp"
 #include "support/sim_disk.hpp"
 
-namespace jackdaw::writeback {
+namespace jackdaw::pacing {
 namespace {
 
 using namespace std::chrono_literals;
@@ -55,8 +55,8 @@ class paced_disk_test : public ::testing::Test, public host {
   void run(unique_function<bool()> step) override { steps.push_back(std::move(step)); }
   time_point now() override { return clock; }
   void wait_until(time_point when) override { clock = when; }
-  write_sizes sizes() override { return {10}; }
-  dirty_limits limits() override { return {}; }
+  writeback::write_sizes sizes() override { return {10}; }
+  writeback::dirty_limits limits() override { return {}; }
 
   void append(std::size_t bytes) {
     const std::vector<std::byte> content(bytes);
@@ -166,11 +166,11 @@ TEST_F(paced_disk_test, a_sync_that_overtakes_a_failing_wait_fails) {
 TEST_F(paced_disk_test, without_the_system_call_nothing_is_paced_or_throttled) {
   on_call = [](const std::string& call) { return call == "sync" ? result<void>() : fail(errc::unsupported, "no"); };
   append(100'000);
-  EXPECT_GT(device->charge(writer::producer, 100'000), 0ms);
+  EXPECT_GT(device->charge(writeback::writer::producer, 100'000), 0ms);
   write_back();
   append(100'000);
   EXPECT_TRUE(steps.empty());
-  EXPECT_EQ(device->charge(writer::producer, 100'000), 0ms);
+  EXPECT_EQ(device->charge(writeback::writer::producer, 100'000), 0ms);
   EXPECT_TRUE(segment->sync());
   EXPECT_EQ(errors, 0);
 }
@@ -212,4 +212,4 @@ TEST_F(paced_disk_test, reports_a_slow_sync_while_it_runs_and_for_a_minute) {
 }
 
 }  // namespace
-}  // namespace jackdaw::writeback
+}  // namespace jackdaw::pacing

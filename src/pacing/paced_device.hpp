@@ -10,10 +10,10 @@
 #include <mutex>
 #include <set>
 
-#include "jackdaw/writeback/paced_disk.hpp"
-#include "pacer.hpp"
+#include "jackdaw/pacing/paced_disk.hpp"
+#include "jackdaw/writeback/pacer.hpp"
 
-namespace jackdaw::writeback {
+namespace jackdaw::pacing {
 
 // The disks of a node share the kernel's limits.
 struct node_totals {
@@ -22,7 +22,7 @@ struct node_totals {
 };
 
 // A file that is open, or was closed with unwritten bytes. Only the path may be used without the device's lock.
-struct tracked_file : dirty_file, std::enable_shared_from_this<tracked_file> {
+struct tracked_file : writeback::dirty_file, std::enable_shared_from_this<tracked_file> {
   explicit tracked_file(std::string opened_as) : path(std::move(opened_as)) {}
 
   const std::string path;
@@ -34,7 +34,7 @@ struct tracked_file : dirty_file, std::enable_shared_from_this<tracked_file> {
 // thread holds the lock during a call, so an append never waits for the disk here.
 class paced_device final : public writeback::device, public std::enable_shared_from_this<paced_device> {
  public:
-  paced_device(log::disk& inner, writeback::host& host, std::shared_ptr<node_totals> totals, bool is_enabled);
+  paced_device(log::disk& inner, pacing::host& host, std::shared_ptr<node_totals> totals, bool is_enabled);
 
   // Only before the disk is used.
   void add_error_handler(std::function<void()> handler) { error_handlers_.push_back(std::move(handler)); }
@@ -47,9 +47,9 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   result<void> sync_directory(const std::string& path);
   void stop();
 
-  duration charge(writer kind, std::uint64_t bytes) override;
+  duration charge(writeback::writer kind, std::uint64_t bytes) override;
   bool must_copies_wait() override;
-  device_status status() override;
+  writeback::device_status status() override;
 
  private:
   using lock_type = std::unique_lock<std::mutex>;
@@ -65,7 +65,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   bool step_in_background();
   void step(lock_type& lock);
   std::shared_ptr<log::file> reopen(lock_type& lock, tracked_file& f);
-  void start(lock_type& lock, const file_range& range);
+  void start(lock_type& lock, const writeback::file_range& range);
   void await_oldest(lock_type& lock);
   void on_error(lock_type& lock, tracked_file& f, const error& why);
   void read_limits(lock_type& lock);
@@ -74,7 +74,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   result<void> timed(lock_type& lock, Call call);
 
   log::disk& inner_;
-  writeback::host& host_;
+  pacing::host& host_;
   const std::shared_ptr<node_totals> totals_;
   const std::uint64_t unit_bytes_;
   std::vector<std::function<void()>> error_handlers_;
@@ -85,8 +85,8 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   std::condition_variable stepped_;
   // A node with more active logs than file descriptors closes them all the time. Outlives the pacer's lists.
   std::map<std::string, std::shared_ptr<tracked_file>> closed_;
-  pacer pacer_;
-  dirty_limits limits_;               // of all disks
+  writeback::pacer pacer_;
+  writeback::dirty_limits limits_;    // of all disks
   std::uint64_t reported_bytes_ = 0;  // to the totals
   std::deque<write> in_flight_;
   bool is_scheduled_ = false;
@@ -102,4 +102,4 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   std::deque<std::pair<time_point, duration>> slow_calls_;  // when each returned; the longest is first
 };
 
-}  // namespace jackdaw::writeback
+}  // namespace jackdaw::pacing

@@ -12,7 +12,7 @@
 #include "jackdaw/log/disk.hpp"
 #include "jackdaw/writeback/limits.hpp"
 
-namespace jackdaw::writeback {
+namespace jackdaw::pacing {
 
 class paced_device;
 struct node_totals;
@@ -26,18 +26,18 @@ class host {
   virtual time_point now() = 0;
   // For a few milliseconds. The simulator returns immediately.
   virtual void wait_until(time_point when) = 0;
-  virtual write_sizes sizes() = 0;
+  virtual writeback::write_sizes sizes() = 0;
   // For all disks together.
-  virtual dirty_limits limits() = 0;
+  virtual writeback::dirty_limits limits() = 0;
 };
 
 class paced_disk final : public log::disk {
  public:
   // Both must outlive the calls to this disk and to its files. Without `is_enabled`, syncs are only timed.
-  paced_disk(log::disk& inner, writeback::host& host, bool is_enabled = true);
+  paced_disk(log::disk& inner, pacing::host& host, bool is_enabled = true);
   ~paced_disk() override;
 
-  std::shared_ptr<device> pace(const std::string& directory, const std::function<void()>& on_error) override;
+  std::shared_ptr<writeback::device> pace(const std::string& directory, const std::function<void()>& on_error) override;
   result<std::shared_ptr<log::file>> open(const std::string& path, log::open_mode mode) override;
   result<void> sync_directory(const std::string& path) override;
   // Starts no more writeback in the background. Syncs are still paced.
@@ -81,11 +81,11 @@ class paced_disk final : public log::disk {
   const paced_directory* directory_of(const std::string& path) const;
 
   log::disk& inner_;
-  writeback::host& host_;
+  pacing::host& host_;
   const bool is_enabled_;
   const std::shared_ptr<node_totals> totals_;
   std::vector<paced_directory> directories_;
   std::map<std::uint64_t, std::shared_ptr<paced_device>> devices_;  // by file_identity::device
 };
 
-}  // namespace jackdaw::writeback
+}  // namespace jackdaw::pacing
