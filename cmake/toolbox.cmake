@@ -39,8 +39,16 @@ if(JACKDAW_SANITIZE)
       -fno-sanitize=null,vptr,object-size,alignment,pointer-overflow,return,unreachable)
   endif()
 endif()
+# The two builds of `./dev package --pgo`. mold crashes on instrumented objects.
 find_program(MOLD mold)
-if(MOLD)
+if(JACKDAW_PROFILE STREQUAL "generate")
+  target_compile_options(jackdaw_options INTERFACE -fprofile-generate -fprofile-update=atomic)
+  target_link_options(jackdaw_options INTERFACE -fuse-ld=lld -fprofile-generate)
+elseif(JACKDAW_PROFILE)
+  # The copies of an inline function differ between -O1 and -O2, and Clang warns about those that were not trained.
+  target_compile_options(jackdaw_options INTERFACE -fprofile-use=${JACKDAW_PROFILE} -flto=thin -Wno-backend-plugin)
+  target_link_options(jackdaw_options INTERFACE -fuse-ld=lld -flto=thin LINKER:-z,keep-text-section-prefix)
+elseif(MOLD)
   target_link_options(jackdaw_options INTERFACE -fuse-ld=mold)
 endif()
 

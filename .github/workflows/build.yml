@@ -19,18 +19,21 @@ jobs:
           - {architecture: amd64, runner: ubuntu-24.04}
           - {architecture: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 120
+    timeout-minutes: 180
     env:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
       - uses: actions/checkout@v4
-      - name: Build the packages
+        with:
+          fetch-depth: 0
+      - name: Build the packages, and run the system tests on their programs
         run: |
           mkdir -p build/packages  # owned by the runner's user, which adds the image
-          docker run --rm --init --volume "$PWD:/src" --workdir /src debian:12 bash -ec '
-            apt-get update && apt-get install -y --no-install-recommends git
+          docker run --rm --init --privileged --volume "$PWD:/src" --workdir /src debian:12 bash -ec '
+            apt-get update && apt-get install -y --no-install-recommends ca-certificates git
             git config --global --add safe.directory /src
-            ./dev package'
+            ./dev package --pgo
+            CI=true JACKDAW_PRESET=pgo ./dev test "^system_"'
       - name: Test the Debian package on bare systems
         run: |
           for image in debian:12 debian:13; do
@@ -59,7 +62,7 @@ jobs:
       - name: Keep each unstripped jackdawd, to symbolize stack traces
         run: |
           name=build/packages/jackdawd-$(cmake/version number)-symbols
-          gzip < build/release/bin/jackdawd > "$name-packages-$ARCHITECTURE.gz"
+          gzip < build/pgo/bin/jackdawd > "$name-packages-$ARCHITECTURE.gz"
           docker/build-image --target build --tag jackdaw-build  # the cached stage that compiled the image's programs
           docker run --rm jackdaw-build cat build/release/bin/jackdawd | gzip > "$name-container-$ARCHITECTURE.gz"
       - uses: actions/upload-artifact@v4

@@ -194,6 +194,8 @@ class Jackdaw(Cluster):
                 f'jackdaw.http.listeners=http://{HOST}:{self.http_ports[node]}', 'jackdaw.schema.registry.listeners=', *settings,
                 *self.security_settings(node)))
             self.push(process)
+            if 'LLVM_PROFILE_FILE' in os.environ:   # a killed process writes no profile
+                self.callback(process.stop, timeout_s=120)
             self.pids[node], self.data[node] = process.launch().process.pid, process.data
 
     def file_write_bytes(self) -> dict[int, int]:

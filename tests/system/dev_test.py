@@ -147,6 +147,16 @@ class Dev(unittest.TestCase):
         self.assertIn('cannot install mold: apt needs root', self.dev('package', 'wheel', status=1, **NON_ROOT))
         self.assertFalse((self.root / 'build/toolchain').exists())
 
+    def test_trains_a_profile_only_with_pgo(self):
+        for script in 'package', 'train':
+            write(self.root / f'packaging/{script}', f'#!/bin/sh\necho {script} "$@" >> calls\n')
+        self.dev('package', 'wheel')
+        self.assertNotRegex(self.calls(), 'pgo|JACKDAW_PROFILE')
+        self.dev('package', 'wheel', '--pgo')
+        self.assertRegex(self.calls(), '(?s)PROFILE=generate.*ninja -C build/pgo .*train build/pgo .*PROFILE=/.*ninja -C build/pgo '
+                                       '.*package build/pgo build/packages wheel\n')
+        self.assertIn("--pgo needs Debian's Clang 22", self.dev('package', '--pgo', status=1, JACKDAW_CXX='g++'))
+
     def test_does_not_switch_to_conda_if_apt_fails(self):
         self.set_missing('mold')
         self.stub('apt-get', 'exit 100')
