@@ -24,8 +24,6 @@ jobs:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
       - name: Build the packages, and run the system tests on their programs
         run: |
           mkdir -p build/packages  # owned by the runner's user, which adds the image
@@ -33,7 +31,7 @@ jobs:
             apt-get update && apt-get install -y --no-install-recommends ca-certificates git
             git config --global --add safe.directory /src
             ./dev package --pgo
-            CI=true JACKDAW_PRESET=pgo ./dev test "^system_"'
+            CI=true JACKDAW_REQUIRE_NAMESPACES=1 JACKDAW_PRESET=pgo ./dev test "^system_"'
       - name: Test the Debian package on bare systems
         run: |
           for image in debian:12 debian:13; do

@@ -195,7 +195,7 @@ class Jackdaw(Cluster):
                 *self.security_settings(node)))
             self.push(process)
             if 'LLVM_PROFILE_FILE' in os.environ:   # a killed process writes no profile
-                self.callback(process.stop, timeout_s=120)
+                self.callback(servers.stop_gracefully, process)
             self.pids[node], self.data[node] = process.launch().process.pid, process.data
 
     def file_write_bytes(self) -> dict[int, int]:

@@ -31,6 +31,11 @@ def cpu_of(pid):
     return time.clock_gettime((~pid << 3) | SCHEDULER_CLOCK)
 
 
+def stop_gracefully(node: broker.Broker) -> None:
+    if status := node.stop(timeout_s=120):
+        sys.exit(f'jackdawd exited with status {status}:\n{node.output()[-2000:]}')
+
+
 class Server:
     """`settings` are key=value, Kafka's keys for both; `tls` adds a listener with TLS. After start(): port, tls_port if there
     is one, pid, startup_ms, data."""
@@ -84,8 +89,10 @@ class Jackdaw(Server):
         self.startup_ms = 1000 * self.broker.startup_s
 
     def stop(self):
-        self.broker.stop()
-        self.broker.__exit__()
+        try:
+            stop_gracefully(self.broker)
+        finally:
+            self.broker.__exit__()
 
     def restart(self) -> None:
         self.broker.stop()

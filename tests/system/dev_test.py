@@ -39,7 +39,7 @@ class Dev(unittest.TestCase):
     def setUp(self):
         # `./dev run` leaves a background build, which may still be exiting during cleanup.
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
-        for name in 'dev', 'cmake/jobs', 'cmake/toolchain.sh', 'tests/suites.py':
+        for name in 'dev', 'cmake/jobs', 'cmake/toolchain.sh', 'packaging/build.sh', 'tests/suites.py':
             write(self.root / name, (ROOT / name).read_text())
         for name in 'calls', 'work':
             write(self.root / name, '')
