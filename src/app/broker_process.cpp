@@ -312,7 +312,7 @@ void broker_process::stop() {
   parts_->server.stop();
   parts_->server.join();
   parts_->disk.stop();
-  parts_->workers.stop();
+  parts_->workers.stop(static_cast<std::size_t>(broker::work_class::sync));
   parts_->pacing.stop();
   if (parts_->node) parts_->close_node();
   const bool has_stuck_audit_log = parts_->audit_log && !parts_->audit_log->stop();

@@ -46,10 +46,15 @@ system_writeback::system_writeback(std::size_t disks_max, disk::worker_pool& fal
     : memory_(this_machine()), fallback_(fallback), workers_({disks_max, 0, tell_of_thread_limit, true}) {}
 
 void system_writeback::run(unique_function<bool()> step) {
-  unique_function<void()> steps = [step = std::move(step)]() mutable {
-    while (step()) continue;
+  const auto shared = std::make_shared<unique_function<bool()>>(std::move(step));
+  unique_function<void()> steps = [shared] {
+    while ((*shared)()) continue;
   };
-  if (!workers_.try_run(steps)) fallback_.run(std::move(steps));
+  if (workers_.try_run(steps)) return;
+  // One step at a time, because this may be the only thread for all syncs.
+  fallback_.run([this, shared] {
+    if ((*shared)()) run(std::move(*shared));
+  });
 }
 
 time_point system_writeback::now() { return time_point(std::chrono::steady_clock::now().time_since_epoch()); }

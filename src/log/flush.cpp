@@ -68,7 +68,7 @@ result<void> write_txn_entries_again(const std::vector<repair_job::txn_entry>& e
 }  // namespace
 
 result<void> flush_job::run(disk& d) const {
-  auto synced = sync_all(d);
+  auto synced = failure ? *failure : sync_all(d);
   if (!synced) note_failed_sync(d, directory);
   return synced;
 }

@@ -60,7 +60,10 @@ flush_job partition_log::prepare_flush() {
   if (recovery_point_ < log_end_) {
     for (std::size_t i = s.segment_of(recovery_point_); i < s.segments.size(); ++i) {
       if (s.segments[i].size_bytes() == 0) continue;
-      if (auto f = s.segments[i].log_file(disk_, directory_)) add(*f);
+      const auto f = s.segments[i].log_file(disk_, directory_);
+      if (f) add(*f);
+      // A deleted segment has nothing to sync.
+      if (!f && f.error().code != errc::not_found) job.failure = f.error();
     }
   }
   if (s.epochs_changed > s.synced) {

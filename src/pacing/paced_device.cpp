@@ -143,7 +143,9 @@ void paced_device::step(lock_type& lock) {
     now = std::max(due, host_.now());
     lock.lock();
   }
-  if (const auto range = pacer_.start_next(now)) {
+  // The descriptors of reopened files are outside the node's file budget.
+  constexpr std::size_t reopened_max = 16;
+  if (const auto range = reopened_ < reopened_max ? pacer_.start_next(now) : std::nullopt) {
     start(lock, *range);
   } else if (!in_flight_.empty()) {
     await_oldest(lock);
@@ -168,8 +170,10 @@ std::shared_ptr<log::file> paced_device::reopen(lock_type& lock, tracked_file& f
 
 void paced_device::start(lock_type& lock, const writeback::file_range& range) {
   const auto f = static_cast<tracked_file&>(*range.file).shared_from_this();
-  const auto inner = f->inner ? f->inner : reopen(lock, *f);
-  in_flight_.push_back({f, inner, range.position, range.length});
+  const bool is_reopened = !f->inner;
+  const auto inner = is_reopened ? reopen(lock, *f) : f->inner;
+  reopened_ += is_reopened ? 1 : 0;
+  in_flight_.push_back({f, inner, range.position, range.length, is_reopened});
   if (!inner) return;
   const auto started = timed(lock, [&] { return inner->start_writeback(range.position, range.length); });
   if (!started) on_error(lock, *f, started.error());
@@ -178,6 +182,7 @@ void paced_device::start(lock_type& lock, const writeback::file_range& range) {
 void paced_device::await_oldest(lock_type& lock) {
   auto oldest = std::move(in_flight_.front());
   in_flight_.pop_front();
+  reopened_ -= oldest.is_reopened ? 1 : 0;
   awaited_ = oldest.file.get();
   const auto wait = [&] { return oldest.inner->await_writeback(oldest.position, oldest.length); };
   const auto written = oldest.inner ? timed(lock, wait) : result<void>();

@@ -58,6 +58,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
     std::shared_ptr<log::file> inner;  // null: the file has been deleted or renamed
     std::uint64_t position;
     std::uint64_t length;
+    bool is_reopened;
   };
 
   bool has_work() const noexcept { return pacer_.has_work() && !is_stopped_; }
@@ -89,6 +90,7 @@ class paced_device final : public writeback::device, public std::enable_shared_f
   writeback::dirty_limits limits_;    // of all disks
   std::uint64_t reported_bytes_ = 0;  // to the totals
   std::deque<write> in_flight_;
+  std::size_t reopened_ = 0;  // among those
   bool is_scheduled_ = false;
   bool is_stepping_ = false;
   bool is_stopped_ = false;

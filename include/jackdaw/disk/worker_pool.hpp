@@ -64,8 +64,12 @@ class worker_pools {
     return *pools_[its_class];
   }
   // Once nobody hands in work any more.
-  void stop() {
-    for (const auto& p : pools_) p->stop();
+  // The other pools can give work to the pool `last` until they have stopped.
+  void stop(std::size_t last = 0) {
+    for (const auto& p : pools_) {
+      if (p != pools_[last]) p->stop();
+    }
+    pools_[last]->stop();
   }
 
  private:

@@ -32,9 +32,10 @@ struct flush_job {
   offset recovery_end = no_offset;  // how far the recovery point may move then: `end`, unless an index can't be written
   std::uint64_t sequence = 0;       // the log's count of changes to be synced
   std::uint32_t truncations = 0;
-  bool has_metadata = false;  // partition.metadata is among `files`
+  bool has_metadata = false;     // partition.metadata is among `files`
+  std::optional<error> failure;  // a segment could not be opened, so the job fails
 
-  bool empty() const noexcept { return replacements.empty() && files.empty() && directories.empty(); }
+  bool empty() const noexcept { return replacements.empty() && files.empty() && directories.empty() && !failure; }
   // Syncs all of it on this thread.
   result<void> run(disk& d) const;
 

@@ -64,6 +64,21 @@ TEST_F(flush_test, covers_what_was_appended_before_it_was_prepared) {
   EXPECT_EQ(log->recovery_point(), offset{1});
 }
 
+TEST_F(flush_test, fails_if_an_unsynced_segment_cannot_be_reopened) {
+  put(1);
+  flush();
+  put(1);
+  log->release_files();
+  disk.set_fault_hook([](testing::disk_operation operation, const std::string& path) {
+    return operation == testing::disk_operation::open && path.ends_with(".log") ? std::optional(errc::io)
+                                                                                : std::nullopt;
+  });
+  const auto job = log->prepare_flush();
+  disk.set_fault_hook({});
+  EXPECT_FALSE(job.empty());
+  EXPECT_FALSE(job.run(disk));
+}
+
 TEST_F(flush_test, jobs_may_overlap) {
   put(1);
   const auto first = log->prepare_flush();
