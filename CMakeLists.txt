@@ -46,7 +46,7 @@ jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE
 jackdaw_module(migration   LINKS jackdaw_log jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
 jackdaw_migration_messages()
 jackdaw_folder(broker context    LINKS jackdaw_writeback jackdaw_audit jackdaw_link jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
-jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
+jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_coordinator jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf
   PROTO telemetry/otlp.proto)
 jackdaw_folder(broker events     LINKS jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)

@@ -14,7 +14,6 @@
 #include "errors.hpp"
 #include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/disk/whole_file.hpp"
-#include "mapped_file.hpp"
 #include "mount_id.hpp"
 #include "posix_file.hpp"
 #include "scan_file.hpp"
@@ -63,12 +62,6 @@ result<std::shared_ptr<log::file>> posix_disk::open(const std::string& path, log
 
 result<std::shared_ptr<log::file>> posix_disk::open_for_scan(const std::string& path, log::scan_source source) {
   return open_scan_file(path, source);
-}
-
-result<std::shared_ptr<log::file>> posix_disk::open_mapped(const std::string& path, std::uint64_t size_max) {
-  const int descriptor = ::open(path.c_str(), flags_of(log::open_mode::create) | O_CLOEXEC, file_mode);
-  if (descriptor < 0) return system_error(errno, "open", path);
-  return map_file(descriptor, path, size_max);
 }
 
 result<std::shared_ptr<log::file>> posix_disk::create_unnamed(const std::string& directory) {

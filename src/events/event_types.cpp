@@ -101,6 +101,8 @@ constexpr type_info rows[] = {
      warning},
     {backup_transaction_aborted, "backup_transaction_aborted", "Transaction aborted at the end of a backup", admin,
      on_topic, describe, warning},
+    {hanging_transaction_aborted, "hanging_transaction_aborted", "Hanging transaction aborted", admin, on_topic,
+     describe, warning},
     {link_created, "link_created", "Cluster link created", admin, on_link},
     {link_changed, "link_changed", "Cluster link changed", admin, on_link},
     {link_deleted, "link_deleted", "Cluster link deleted", admin, on_link},

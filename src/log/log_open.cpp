@@ -5,7 +5,6 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
-#include "txn_index.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -312,18 +311,17 @@ result<void> log_opener::open_segments() {
   return finish_opening();
 }
 
-// A complete segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
+// A synced segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
 result<bool> log_opener::is_emptied_segment(std::size_t index) {
   auto& segments = state().segments;
   segment& s = segments[index];
-  if (s.size_bytes() != 0 || index + 1 == segments.size() || imported) return false;
+  if (s.size_bytes() != 0 || index + 1 == segments.size() || imported || s.end() > options.recovery_point) return false;
   const auto view = s.view(d, log.directory_);
   const auto had_batches = view ? had_batch_from(*view, s.base(), wait_mode::may_wait) : view.error();
   if (!had_batches) return had_batches.error();
   if (!had_batches->value_or(false)) return false;
-  const auto is_complete = is_complete_up_to(s.end());
-  if (is_complete && *is_complete) restore_epochs_from(s.base());
-  return is_complete;
+  restore_epochs_from(s.base());
+  return true;
 }
 
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.
@@ -380,19 +378,6 @@ void log_opener::remove_overtaken(std::size_t index) {
   }
 }
 
-// The transaction index of complete batches is kept, because only it knows the outcome of a corrupt marker.
-result<void> log_opener::reload_producers() {
-  if (auto loaded = log.reload_producers(options.now, std::min(complete_end(), log.log_end_)); !loaded) return loaded;
-  for (const segment& one : state().segments) {
-    if (!trusted_end || !one.has_txn_index() || one.end() <= log.recovery_point_) continue;
-    auto unsynced = txn_index(d, log.directory_, one.base()).open();
-    if (!unsynced) return unsynced.error();
-    state().must_sync(std::move(unsynced->entries));
-    state().must_sync(std::move(unsynced->checksums));
-  }
-  return {};
-}
-
 result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
@@ -410,7 +395,7 @@ result<void> log_opener::finish_opening() {
   if (truncate_epochs()) s.epochs_changed = ++s.sequence;
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
-  if (auto loaded = reload_producers(); !loaded) return loaded;
+  if (auto loaded = log.reload_producers(options.now, log.recovery_point_); !loaded) return loaded;
   if (log.log_start_ > log.log_end_) {
     const offset start = log.log_start_;
     say("all records are below the log start offset " + std::to_string(start.value()));

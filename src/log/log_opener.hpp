@@ -20,16 +20,13 @@ struct log_opener {
   recovery_report& report;
   partition_log& log;
   directory_content content;
-  leader_epochs noted_epochs{};         // as the checkpoint has them
-  std::optional<offset> trusted_end{};  // set by is_complete_up_to()
+  leader_epochs noted_epochs{};  // from the checkpoint; complete below the recovery point
   std::optional<tiered_marker> tiered{};
   offset unlisted_until{0};                // the import boundary, if the gaps below it are not stored yet
   std::optional<imported_end> imported{};  // only at the first open after an import
 
   partition_log::state& state() { return *log.state_; }
   std::uint32_t interval() const { return static_cast<std::uint32_t>(log.config_->index_interval_bytes); }
-  // Below this offset, corruption or a gap is no torn write, and `noted_epochs` is complete.
-  offset complete_end() const { return std::max(options.recovery_point, trusted_end.value_or(offset{0})); }
 
   result<void> open();
   result<void> check_metadata();
@@ -55,7 +52,6 @@ struct log_opener {
   result<bool> is_emptied_segment(std::size_t index);
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
-  result<bool> is_complete_up_to(offset end);
   result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
   result<bool> keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
                                      bool corrects_epochs);
@@ -69,10 +65,8 @@ struct log_opener {
   offset next_records(std::size_t index) const;
   void remove_overtaken(std::size_t index);
   result<void> cut(segment& s, std::uint64_t file_size, const segment_check& checked, bool is_last, bool continued);
-  void note_complete_batches_removed();
   result<void> copy_aside(segment& s, std::uint64_t from, std::uint64_t to);
   result<void> put_aside_from(std::size_t index);
-  result<void> reload_producers();
   result<void> finish_opening();
   void note_loss();
   void say(const std::string& what);

@@ -20,13 +20,10 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
   return finished;
 }
 
-// Preallocated zeros end at a page boundary, and remain after the setting is disabled. They count only if they start
-// inside a page with data, because a disk that zeroes a whole page also erases the batches that start with it.
+// Preallocated zeros end at a page boundary, and remain after the setting is disabled.
 result<bool> is_preallocated(file& f, std::uint64_t from, std::uint64_t file_size, const log_config& config) {
   if (!config.preallocate && file_size % preallocation_alignment != 0) return false;
-  const auto is_page_empty = only_zeros(f, from - from % preallocation_alignment, from);
-  if (!is_page_empty) return is_page_empty.error();
-  return *is_page_empty ? result<bool>(false) : only_zeros(f, from, file_size);
+  return only_zeros(f, from, file_size);
 }
 
 }  // namespace
@@ -45,12 +42,11 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
 // they can be above the recovery point, and they remain if the topic is no longer compacted. An index entry inside such
 // a gap shows a loss instead. A gap that is no torn write is left to a repair.
 result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last_indexed) {
-  const auto is_complete = is_complete_up_to(to);
-  if (!is_complete) return is_complete.error();
-  if (before.expects_no_gap() && *is_complete && !imported) return true;
+  const bool is_synced = to <= options.recovery_point;
+  if (before.expects_no_gap() && is_synced && !imported) return true;
   if (last_indexed >= before.end()) return false;
   const bool is_explained = options.keeps_corrupt_batches && !imported;  // see expect_no_gaps()
-  if ((log.config_->cleanup_compact || is_explained) && *is_complete) return true;
+  if ((log.config_->cleanup_compact || is_explained) && is_synced) return true;
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
   if (!boundary) return boundary.error();
   return to <= *boundary && to <= content.recovery_limit.value_or(to);
@@ -59,7 +55,7 @@ result<bool> log_opener::keeps_gap(const segment& before, offset to, offset last
 // Scanning a segment drops all later epochs, but the complete batches that follow are not scanned to find them again.
 void log_opener::restore_epochs_from(offset start) {
   for (const epoch_start& e : noted_epochs.entries()) {
-    if (e.start_offset < start || e.start_offset >= complete_end()) continue;
+    if (e.start_offset < start || e.start_offset >= options.recovery_point) continue;
     if (content.allows_epoch_decrease || log.epochs_.latest() < e.epoch) log.epochs_.assign(e.epoch, e.start_offset);
   }
 }
@@ -99,7 +95,7 @@ result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t en
     const auto& batch = headers.header();
     const offset base = bounds.is_displaced(batch, s.end()) ? s.end() : batch.base_offset();
     const offset last = base + batch.last_offset_delta();
-    if (base < s.end() || last >= complete_end()) return {};
+    if (base < s.end() || last >= options.recovery_point) return {};
     const auto epoch = corrects_epochs ? noted_epochs.epoch_at(base) : std::nullopt;
     auto done = correct("base offset", protocol::batch_field::base_offset, batch.base_offset(), base);
     if (done && epoch)
@@ -110,27 +106,24 @@ result<void> log_opener::note_intact_batches(std::size_t index, std::uint64_t en
 }
 
 // The part of a corrupt range that is no torn write, if something shows where that ends: an intact batch, the next
-// segment, or a batch inside the range that ends at a known end offset. Otherwise an empty range.
+// segment, or a batch inside the range that ends at the recovery point. Otherwise an empty range.
 result<corrupt_range> log_opener::complete_part(std::size_t index, corrupt_range range, std::uint64_t file_size) {
   const auto& segments = state().segments;
   if (range.position + range.size_bytes == file_size)
     range.offsets.end = index + 1 < segments.size() ? segments[index + 1].base() : offset{INT64_MAX};
-  if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= complete_end()) return range;
+  if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= options.recovery_point) return range;
   range.size_bytes = 0;
-  for (const offset end : {trusted_end.value_or(no_offset), report.synced_end}) {
-    if (end <= range.offsets.first) continue;
-    const auto last =
-        find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first, end);
-    if (!last) return last.error();
-    if (!*last) continue;
-    range.offsets.end = end;
-    range.size_bytes = (*last)->position + (*last)->size_bytes - range.position;
-    break;
-  }
+  if (report.synced_end <= range.offsets.first) return range;
+  const auto last = find_valid_batch(*segments[index].open_log_file(), range.position, file_size, range.offsets.first,
+                                     report.synced_end);
+  if (!last) return last.error();
+  if (!*last) return range;
+  range.offsets.end = report.synced_end;
+  range.size_bytes = (*last)->position + (*last)->size_bytes - range.position;
   return range;
 }
 
-// Corruption below complete_end() must not end the log. Notes the batches again from before `position`, and each
+// Corruption below the recovery point must not end the log. Notes the batches again from before `position`, and each
 // corrupt range as one batch. False if it has stopped at a range that has to be truncated.
 result<bool> log_opener::keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
                                                bool corrects_epochs) {
@@ -151,7 +144,7 @@ result<bool> log_opener::keep_complete_batches(std::size_t index, std::uint64_t 
   if (!ranges) return ranges.error().code == errc::unsupported ? result<bool>(true) : ranges.error();
   for (const corrupt_range& found : *ranges) {
     if (auto noted = note_intact_batches(index, found.position, corrects_epochs); !noted) return noted.error();
-    if (s.size_bytes() != found.position || s.end() >= complete_end() || found.size_bytes == 0) return true;
+    if (s.size_bytes() != found.position || s.end() >= options.recovery_point || found.size_bytes == 0) return true;
     const auto range = complete_part(index, found, file_size);
     if (!range) return range.error();
     if (range->size_bytes == 0 || s.end() >= range->offsets.end || range->offsets.end > end) return false;
@@ -182,10 +175,7 @@ result<segment_check> log_opener::check_batches(std::size_t index, std::uint64_t
   if (!checked || checked->damage.empty() || !options.keeps_corrupt_batches || imported) return checked;
   // A base offset that is too high is noticed only at the next batch.
   const offset intact_end = checked->has_invalid_offsets ? s.base() : s.end();
-  // More corruption can follow above the recovery point.
-  const auto raised = intact_end < options.written_end ? is_complete_up_to(options.written_end) : result<bool>(false);
-  if (!raised) return raised.error();
-  if (intact_end >= complete_end()) return checked;
+  if (intact_end >= options.recovery_point) return checked;
   // Only if the batches contradict each other, because the checkpoint has no checksum either.
   const bool corrects_epochs = checked->has_invalid_offsets && !content.allows_epoch_decrease;
   const auto is_kept = keep_complete_batches(index, from, file_size, corrects_epochs);
@@ -268,13 +258,6 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     if (!behind) return behind.error();
     damaged = behind->has_value();
   }
-  bool is_torn = !damaged && (!is_last || checked.is_incomplete);  // a killed process leaves no other trace
-  if (is_last && is_torn) {
-    const auto torn = is_torn_batch(**f, checked.valid_bytes, file_size, log.epochs_.latest());
-    if (!torn) return torn.error();
-    is_torn = *torn;
-  }
-  if (!is_torn) note_complete_batches_removed();
   const std::string where = segment_path(log.directory_, s.base(), ".log") + " at position " +
                             std::to_string(checked.valid_bytes) + " (offset " + std::to_string(s.end().value()) + ")";
   if (s.end() < options.recovery_point && !options.clean_shutdown) report.damaged_below_recovery_point = true;
@@ -282,17 +265,10 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     say("corrupt data in " + where + ": " + checked.damage + "; the rest of the log was quarantined");
     if (auto copied = copy_aside(s, checked.valid_bytes, file_size); !copied) return copied;
   } else {
-    say((is_torn ? "truncated a torn write in " : "truncated a corrupt batch or torn write in ") + where + ": " +
-        checked.damage);
+    say("truncated a torn write in " + where + ": " + checked.damage);
     report.bytes_cut += file_size - checked.valid_bytes;
   }
   return cut_at(**f, checked.valid_bytes);
-}
-
-// After a clean shutdown, the recovery point shows exactly what is missing.
-void log_opener::note_complete_batches_removed() {
-  if (options.clean_shutdown || std::exchange(report.removed_complete_batches, true)) return;
-  if (options.before_loss) options.before_loss();
 }
 
 // Copies the bytes to <segment>.log.<position>.quarantined. The copy is on the disk before the original is cut.
@@ -321,7 +297,6 @@ result<void> log_opener::put_aside_from(std::size_t index) {
   auto& segments = state().segments;
   JD_ASSERT(index > 0 && index <= segments.size(), index, segments.size(), log.directory_);  // a log has one
   for (std::size_t i = index; i < segments.size(); ++i) {
-    note_complete_batches_removed();
     if (segments[i].base() < options.recovery_point && !options.clean_shutdown) {
       report.damaged_below_recovery_point = true;
     }

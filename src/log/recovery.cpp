@@ -1,13 +1,11 @@
 #include "recovery.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <limits>
 
 #include "compaction/swap_names.hpp"
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "tiered_marker.hpp"
@@ -195,7 +193,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     if (!step) return step.error();
     const std::uint64_t at = s.size_bytes();
     if (*step == scan_step::end) return segment_check{at, {}};
-    if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete", false, true};
+    if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete"};
     if (*step == scan_step::damaged) return segment_check{at, "invalid batch header (expected magic 2)"};
     const auto& batch = batches.batch();
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
@@ -215,30 +213,6 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
       has_space = bool(written);
     }
   }
-}
-
-result<bool> is_torn_batch(file& f, std::uint64_t position, std::uint64_t file_size,
-                           std::optional<leader_epoch> latest) {
-  std::vector<std::byte> chunk(std::min<std::uint64_t>(search_step_bytes, file_size - position));
-  auto got = f.read_at(chunk, position);
-  if (!got) return got.error();
-  if (*got < protocol::batch_header_bytes) return true;
-  // No checksum covers the length. If it is corrupt, the CRC matches where the batch really ends, unless the corruption
-  // extends to the CRC, across the leader epoch.
-  constexpr std::int64_t plausible_elections = 1 << 16;
-  const std::int64_t epoch = load_be<std::int32_t>(chunk.data() + protocol::batch_field::leader_epoch);
-  if (latest && std::abs(epoch - latest->value()) > plausible_elections) return false;
-  const auto expected = load_be<std::uint32_t>(chunk.data() + protocol::batch_field::crc);
-  std::uint32_t crc = 0;
-  for (position += protocol::batch_field::attributes; position < file_size && *got != 0; position += *got) {
-    got = f.read_at(chunk, position);
-    if (!got) return got.error();
-    for (std::size_t i = 0; i < *got; ++i) {
-      crc = crc32c(bytes_view(chunk).subspan(i, 1), crc);
-      if (crc == expected) return false;
-    }
-  }
-  return true;
 }
 
 result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,

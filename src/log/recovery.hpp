@@ -80,7 +80,6 @@ struct segment_check {
   std::uint64_t valid_bytes = 0;
   std::string damage;                // in words; empty if all is well
   bool has_invalid_offsets = false;  // the batch is complete and has a correct CRC, so it is not a torn write
-  bool is_incomplete = false;        // the file ends before the batch does, according to its length field
 };
 result<segment_check> check_segment(disk& d, const std::string& directory, segment& s, std::uint64_t file_size,
                                     offset_bounds bounds, std::uint32_t index_interval_bytes, leader_epochs& epochs,
@@ -90,9 +89,6 @@ result<void> cut_at(file& f, std::uint64_t size);
 inline constexpr std::size_t preallocation_alignment = 4096;
 // True if there is nothing but zeros in the range, or nothing at all.
 result<bool> only_zeros(file& f, std::uint64_t from, std::uint64_t to);
-// Whether the incomplete batch at `position` is a torn write, and not a complete batch with a corrupt length.
-result<bool> is_torn_batch(file& f, std::uint64_t position, std::uint64_t file_size,
-                           std::optional<leader_epoch> latest);
 // The first valid batch after `position` that has offsets from `next` on, and ends at `end` if that
 // is given.
 result<std::optional<batch_place>> find_valid_batch(file& f, std::uint64_t position, std::uint64_t file_size,

@@ -33,7 +33,6 @@ class paced_file final : public log::file {
   std::optional<result<std::size_t>> try_read_at(mutable_bytes into, std::uint64_t position) override {
     return inner_->try_read_at(into, position);
   }
-  bool store(std::int64_t value, std::uint64_t position) override { return inner_->store(value, position); }
   result<void> allocate(std::uint64_t size) override { return inner_->allocate(size); }
   result<std::uint64_t> size() override { return inner_->size(); }
   bool is_cached(std::uint64_t position, std::uint64_t length) override { return inner_->is_cached(position, length); }

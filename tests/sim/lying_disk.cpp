@@ -15,7 +15,6 @@ class unsynced_file final : public log::file {
   result<void> write_at(std::span<const bytes_view> parts, std::uint64_t at) override {
     return honest_->write_at(parts, at);
   }
-  bool store(std::int64_t value, std::uint64_t at) override { return honest_->store(value, at); }
   result<void> truncate(std::uint64_t size) override { return honest_->truncate(size); }
   result<std::uint64_t> size() override { return honest_->size(); }
   bool is_cached(std::uint64_t at, std::uint64_t length) override { return honest_->is_cached(at, length); }

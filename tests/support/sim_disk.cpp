@@ -57,12 +57,6 @@ class sim_disk::open_file final : public log::file {
     }
     return {};
   }
-  // As with a memory mapping: no disk operation, and a power failure may lose it.
-  bool store(std::int64_t value, std::uint64_t position) override {
-    if (dead() || position + sizeof value > node_->now.size()) return false;
-    node::put(node_->now, position, std::as_bytes(std::span(&value, 1)));
-    return true;
-  }
   result<void> truncate(std::uint64_t size) override {
     JD_ASSERT(writable_, path_);
     if (auto failed = check(disk_operation::truncate)) return *failed;

@@ -3,7 +3,6 @@
 import contextlib
 import pathlib
 import shutil
-import struct
 import tempfile
 import time
 import unittest
@@ -116,23 +115,6 @@ class OnlyReplica(unittest.TestCase):
         broker.launch()
         topic.wait_for_offset(LATEST, 2)
         self.assertEqual([aborted['first_offset'] for aborted in fetch_committed(topic)['aborted_transactions']], [0])
-        self.cluster.wait_for()
-
-    def test_a_kill_after_a_complete_load_leaves_no_gap(self):
-        topic = self.cluster.topic('loaded', replicas=(3,), jackdaw_remote_backup='all', **LOCAL)
-        ids = write_transaction(topic, 'loaded', None)
-        broker = self.cluster.brokers[3]
-        ends = broker.data / 'log-end-offsets'
-        topic.write_tail()
-        broker.kill()
-        entry = struct.Struct('=q24s')   # the end offset and the partition
-        content = ends.read_bytes()
-        ends.write_bytes(b''.join(entry.pack(2**63 - 1 if end == 11 else end, key) for end, key in entry.iter_unpack(content)))
-        self.assertNotEqual(ends.read_bytes(), content)   # as until the replica leads
-        broker.launch()
-        self.cluster.request('end_txn', 1, committed=True, **ids)
-        wait_for(lambda: fetch_committed(topic)['last_stable_offset'], 12)
-        self.assertFalse(fetch_committed(topic)['aborted_transactions'])
         self.cluster.wait_for()
 
 

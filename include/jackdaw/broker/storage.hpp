@@ -23,7 +23,6 @@ namespace jackdaw::broker {
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes);
 
 class directory_notes;
-class log_end_offsets;
 struct surveyed_directory;
 
 class storage {
@@ -68,21 +67,17 @@ class storage {
   std::optional<broker_epoch> epoch_of_clean_end(std::size_t i) const noexcept {
     return was_clean(i) ? std::optional(directories_[i]->previous_broker_epoch()) : std::nullopt;
   }
-  // The epoch under which this broker was registered last, if everything that it had written then is there: it closed
-  // its logs, or was killed and the operating system has written them since.
+  // The epoch under which this broker was registered last, if that process shut down cleanly and no directory is
+  // missing.
   std::optional<broker_epoch> kept_epoch() const noexcept;
   // The same epoch, if the directories that are there have everything. A controller that knows which replicas were in
   // the missing ones needs no more.
   std::optional<broker_epoch> kept_epoch_of_present() const noexcept;
   // The last registration that the directories name, whatever they may have lost since; -1: none.
   broker_epoch noted_epoch() const noexcept;
-  // Notes that this broker is registered under this epoch, or that something that was written may be lost. On a worker
-  // thread, any time until close_clean. False: not every directory that can be used notes this epoch.
+  // Notes that this broker is registered under this epoch. On a worker thread, any time until close_clean. False: not
+  // every directory that can be used notes this epoch.
   bool note_registered(broker_epoch epoch) const;
-  void note_loss() const;
-  // note_loss() leaves the write to a worker that is already writing the notes.
-  void note_loss_and_wait() const;
-  log_end_offsets& end_offsets() const noexcept { return *end_offsets_; }
   // Whether log.dirs has this directory, and it can be used.
   bool has_directory(const uuid& id) const noexcept { return find_directory(id).has_value(); }
   // Whether an operator has formatted another data directory in the place of this one, which says that it is lost for
@@ -229,7 +224,6 @@ class storage {
   std::string metadata_path_;
   uuid metadata_id_{};
   std::unique_ptr<directory_notes> notes_;
-  std::unique_ptr<log_end_offsets> end_offsets_;
   std::vector<std::unique_ptr<log::log_directory>> directories_;
   std::unique_ptr<log::log_directory> metadata_only_;  // null when one of directories_ holds the metadata log
   std::size_t metadata_index_ = 0;                     // then this one

@@ -81,6 +81,7 @@ enum class event_type : std::uint8_t {
   corrupt_records_repaired,
   corrupt_records_discarded,
   backup_transaction_aborted,
+  hanging_transaction_aborted,
   link_created,
   link_changed,
   link_deleted,

@@ -34,12 +34,6 @@ class file {
   // Writes all parts one after the other from `position`, in one system call if the system allows. After an error
   // any part of the range may have been written.
   virtual result<void> write_at(std::span<const bytes_view> parts, std::uint64_t position) = 0;
-  // Overwrites the 8 aligned bytes at `position`, in native byte order; false if that failed. Threads may store to
-  // different positions at the same time.
-  virtual bool store(std::int64_t value, std::uint64_t position) {
-    const bytes_view parts[] = {std::as_bytes(std::span(&value, 1))};
-    return write_at(parts, position).has_value();
-  }
   virtual result<void> truncate(std::uint64_t size) = 0;
   // Extends the file to `size` and reserves its disk space, without writing it.
   virtual result<void> allocate(std::uint64_t /*size*/) { return fail(errc::unsupported, "cannot preallocate space"); }
@@ -104,10 +98,6 @@ class disk {
   // For read_at() on one thread. Its reads neither add pages to the page cache nor evict any.
   virtual result<std::shared_ptr<file>> open_for_scan(const std::string& path, scan_source /*source*/) {
     return open(path, open_mode::read_existing);
-  }
-  // As open_mode::create. Below `size_max`, the file's store() needs no system call.
-  virtual result<std::shared_ptr<file>> open_mapped(const std::string& path, std::uint64_t /*size_max*/) {
-    return open(path, open_mode::create);
   }
   // A new file without a name on the directory's file system. It is deleted when it is closed, also by a crash.
   virtual result<std::shared_ptr<file>> create_unnamed(const std::string& /*directory*/) {

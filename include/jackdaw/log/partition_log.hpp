@@ -53,10 +53,6 @@ struct open_options {
   bool keeps_corrupt_batches = false;
   // A replica or a backup can have the records. Missing first segments then count as lost instead of deleted.
   bool may_have_copies = false;
-  // Called before recovery removes more than a torn write, because the next recovery would find no trace of that.
-  std::function<void()> before_loss = {};
-  offset written_end{0};       // the earlier batches were written in full, and no reboot has happened since
-  bool is_replicated = false;  // other replicas rely on the leader epoch history
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.
@@ -65,13 +61,12 @@ struct recovery_report {
   std::uint64_t bytes_cut = 0;                // of a torn tail
   std::vector<std::string> quarantined;       // files that damage in the middle was moved to
   bool damaged_below_recovery_point = false;  // synced records are lost, whatever cut them
-  bool removed_complete_batches = false;      // after an unclean shutdown; they may have been acknowledged
   std::string detail;                         // what happened, in words
   std::vector<offset> corrupt_batches;        // that were kept, and need a repair
   offset synced_end{0};                       // the log was synced up to here when it was last used
 
-  bool may_have_lost_records() const noexcept { return damaged_below_recovery_point || removed_complete_batches; }
-  bool notable() const noexcept { return bytes_cut != 0 || !quarantined.empty() || !detail.empty(); }
+  bool has_truncated() const noexcept { return bytes_cut != 0 || !quarantined.empty(); }
+  bool notable() const noexcept { return has_truncated() || !detail.empty(); }
 };
 
 class partition_log {

@@ -33,8 +33,6 @@ class segment_insertion {
 };
 
 bool has_open_transaction(const partition_log& log) noexcept;
-// Continues a log that has records at `end`. The skipped offsets are missing like a segment. errc::io, errc::no_space.
-result<void> append_gap(partition_log& log, offset end, timestamp_ms now);
 
 // Removes the gap at the end from `damage`, and returns it as the damage of the inserted segment.
 segment_damage split_off_gap(segment_damage& damage);

@@ -25,8 +25,7 @@ struct stored_cluster {
   // A voter's copy includes its whole log, since any entry may be committed. Other nodes' copies end at `committed`.
   cluster_copy copy;
   bool is_voter = false;
-  bool has_kept_writes = false;  // at most the process crashed, so the page cache has preserved unsynced records
-  raft_index committed;          // a lower bound
+  raft_index committed;  // a lower bound
   // The brokers that had a full copy of the log at their controlled shutdown, if that follows the last change to the
   // contents or placement of the internal topics.
   std::vector<broker_id> settled_brokers;

@@ -8,6 +8,7 @@
 // that started it, and a leader can be unwritable.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <initializer_list>
@@ -148,11 +149,18 @@ struct corrupt_records {
 
 struct health {
   enum class fault : std::uint8_t { none, unusable, lost_records };
+  // Whether the log can lack its last records although no other replica has decided how long it is.
+  enum class tail_state : std::uint8_t {
+    complete,
+    suspect,    // it may lack transaction markers, so as a leader it asks the coordinator (broker::lost_markers)
+    truncated,  // also, it is known to have lost records
+  };
 
   // A fault that the controller has not yet recorded. The replica must not lead meanwhile.
   fault unreported = fault::none;
+  tail_state tail = tail_state::complete;
   bool is_unwritable = false;            // the disk rejects writes, so other replicas take over where possible
-  bool has_lost_end = false;             // the only replica has lost its last records, and has not led since
+  bool has_lost_end = false;             // the only replica has lost synced records, and has not led since
   bool is_move_announced = false;        // the metadata is to say that the log may be in any data directory
   std::vector<corrupt_records> corrupt;  // in offset order
   offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas
@@ -160,9 +168,12 @@ struct health {
   // The log end offset before that truncation, until the records are copied again. An earlier fetch can still put the
   // replica into the ISR, so it reports a loss if it is elected meanwhile.
   offset discarded_end{0};
-  offset lost_until{0};  // where the log should have ended when it was opened, until it is in sync again
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }
+  void suspect_tail(bool is_truncated = false) noexcept {
+    tail = std::max(tail, is_truncated ? tail_state::truncated : tail_state::suspect);
+  }
+  void trust_tail() noexcept { tail = tail_state::complete; }
   // The first range that must not be served and ends after `from`.
   std::optional<corrupt_records> next_corrupt(offset from) const noexcept {
     std::optional<corrupt_records> next;

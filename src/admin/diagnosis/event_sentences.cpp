@@ -107,6 +107,9 @@ constexpr event_pattern event_patterns[] = {
     {"backup_transaction_aborted",
      "Broker {broker} aborted the transaction of producer {producer_id} at offsets {first_offset} to {last_offset} in "
      "partition {partition} of topic {topic}, because its outcome is not in the backup"},
+    {"hanging_transaction_aborted",
+     "Broker {broker} aborted the transaction of producer {producer_id} at offsets {first_offset} to {last_offset} in "
+     "partition {partition} of topic {topic}, because it was open there, but not at the coordinator"},
     {"link_created", "Cluster link {link} was created"},
     {"link_changed", "Cluster link {link} was changed[ and is now {state}][: {keys}]"},
     {"link_deleted", "Cluster link {link} was deleted"},

@@ -82,6 +82,8 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   }
   std::string reason = named(down) + verb_for(down) + "down";
   if (!last.empty() && last != down) reason += ", and only " + named(last) + " had all acknowledged records";
+  if (last == down && down.size() < p.replicas.size())
+    reason += ", and the other replicas may lack acknowledged records";
   const broker_ids& missed = last.empty() ? down : last;
   std::string way_out = std::string("start ") + (missed.size() == 1 ? "" : "one of ") + named(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;

@@ -16,16 +16,12 @@ std::pair<std::string_view, std::string_view> key_and_value(std::string_view lin
   return {line.substr(0, sign == std::string_view::npos ? 0 : sign), line.substr(sign + 1)};
 }
 
-std::string broker_run::encode() const {
-  return fmt::format("registered.as={:020}\nkept={:d}\n", registered_as.value(), is_kept);
+// Without `kept=0`, releases up to 0.4.0 would treat a kill of this process as a clean shutdown.
+std::string encode_registration(broker_epoch epoch) {
+  return fmt::format("registered.as={:020}\nkept=0\n", epoch.value());
 }
 
-bool broker_run::decode_line(std::string_view key, std::string_view value) {
-  if (key == "registered.as") registered_as = broker_epoch{log::parse_number(value).value_or(-1)};
-  if (key == "registered.as") is_kept = registered_as != broker_epoch{};
-  if (key == "kept") is_kept = value == "1";
-  return key == "registered.as" || key == "kept";
-}
+broker_epoch decode_broker_epoch(std::string_view value) { return broker_epoch{log::parse_number(value).value_or(-1)}; }
 
 directory_note read_note(log::disk& d, const std::string& directory) {
   directory_note note;
@@ -33,10 +29,9 @@ directory_note read_note(log::disk& d, const std::string& directory) {
   if (!bytes) return note;
   for (log::text_lines lines(as_text(*bytes)); !lines.at_end();) {
     const auto [key, value] = key_and_value(lines.next());
-    note.last_run.decode_line(key, value);
-    if (key == "mount") note.mount = value;
+    if (key == "registered.as") note.registered_as = decode_broker_epoch(value);
+    if (key == "mount") note.is_outdated = true;
     if (key == "metadata.directory.path") note.metadata_path = value;
-    if (key == "log.end.offsets") note.has_end_offsets = value == "1";
   }
   return note;
 }
@@ -44,8 +39,7 @@ directory_note read_note(log::disk& d, const std::string& directory) {
 bool write_note(log::disk& d, const std::string& directory, const directory_note& note, bool durable) {
   auto file = d.open(directory + lock_name, log::open_mode::write_existing);
   if (!file) return false;
-  const auto text = note.last_run.encode() + "mount=" + note.mount + "\nmetadata.directory.path=" + note.metadata_path +
-                    (note.has_end_offsets ? "\nlog.end.offsets=1\n" : "\n");
+  const auto text = encode_registration(note.registered_as) + "metadata.directory.path=" + note.metadata_path + '\n';
   const bytes_view parts[] = {as_bytes(text)};
   const bool is_written = (*file)->write_at(parts, 0).has_value();
   return (*file)->truncate(is_written ? text.size() : 0) && is_written && (!durable || (*file)->sync());

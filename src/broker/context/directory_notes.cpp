@@ -17,7 +17,7 @@ bool lacks_more(const known_directories& before, const known_directories& now) {
   });
 }
 
-void leave_failed(const storage& s, known_directories& known, const broker_run& run) {
+void leave_failed(const storage& s, known_directories& known, broker_epoch run) {
   for (auto& k : known.all) {
     const auto at = s.find_directory(k.path);
     if (at && s.is_failed(*at) && k.state == directory_state::in_use) k.leave(run);
@@ -48,33 +48,25 @@ void directory_notes::take_over() {
   for (std::size_t i = 0; i < notes_.size(); ++i) {
     if (storage_.is_failed(i)) continue;
     notes_[i] = read_note(storage_.disk(), storage_.directory_path(i));
-    noted_epoch_ = std::max(noted_epoch_, notes_[i].last_run.registered_as);
+    noted_epoch_ = std::max(noted_epoch_, notes_[i].registered_as);
+    static_cast<void>(storage_.disk().remove(storage_.directory_path(i) + "/log-end-offsets"));  // of release 0.4.0
     add(storage_.directory_id(i), storage_.directory_path(i));
   }
   add(storage_.metadata_directory_id(), metadata_path_);
   if (!storage_.find_directory(metadata_path_)) clear_note_of_metadata_directory();
   kept_epoch_ = find_kept_epoch();
-  // The mark of a clean end is gone now, and the note says the same.
-  for (auto& k : known_.all) {
-    const bool is_back = k.left && storage_.has_directory(k.id);
-    if (is_back && k.left->registered_as == kept_epoch_) k.left->is_kept = true;
-  }
   wanted_ = known_;
   write_in_turn();
 }
 
 // It may have held partitions before. Its note isn't written any more, and would make it seem an older copy.
 void directory_notes::clear_note_of_metadata_directory() const {
-  if (read_note(storage_.disk(), metadata_path_).last_run.registered_as != broker_epoch{})
-    write_note(storage_.disk(), metadata_path_, {{}, {}, metadata_path_}, true);
+  if (read_note(storage_.disk(), metadata_path_).registered_as != broker_epoch{})
+    write_note(storage_.disk(), metadata_path_, {{}, metadata_path_}, true);
 }
 
-// What a killed process wrote may not be on the disk yet, so a mark of a clean end mustn't speak for it.
 broker_epoch directory_notes::untouched_epoch() const noexcept {
-  bool is_untouched = registered_as_ == -1 && !has_lost_;
-  for (std::size_t i = 0; i < storage_.directory_count(); ++i)
-    is_untouched = is_untouched && (storage_.is_failed(i) || storage_.was_clean(i));
-  return is_untouched ? kept_epoch_.value_or(broker_epoch{}) : broker_epoch{};
+  return registered_as_ == -1 ? kept_epoch_.value_or(broker_epoch{}) : broker_epoch{};
 }
 
 bool directory_notes::lacks_directory() const {
@@ -84,33 +76,20 @@ bool directory_notes::lacks_directory() const {
   });
 }
 
-// The epoch up to which the directory has everything, if `run` used it last; -1: it may lack records.
-broker_epoch directory_notes::kept_by(std::size_t directory, const broker_run& run) const {
-  if (const auto clean = storage_.epoch_of_clean_end(directory)) return *clean;
-  const auto& path = storage_.directory_path(directory);
-  const auto& note = notes_[directory];
-  const auto mount = storage_.disk().mount_id(path);
-  const bool was_killed = run.is_kept && note.last_run == run && !mount.empty() && note.mount == mount &&
-                          !was_used_by_99aace6(storage_.disk(), path);
-  return was_killed ? run.registered_as : broker_epoch{};
-}
-
+// Only the clean-shutdown marker counts. A copy of a running node looks exactly like a killed one.
 std::optional<broker_epoch> directory_notes::find_kept_epoch() const {
   const auto& found = storage_.found();
-  const auto last = before_.last_run.registered_as;
+  const auto last = before_.last_run;
   std::optional<broker_epoch> epoch;
   for (std::size_t i = 0; i < notes_.size(); ++i) {
     if (storage_.is_failed(i)) continue;
     const auto* known = before_.find(storage_.directory_id(i));
     const auto is_here = [i](const auto& log) { return log.second.directory == i; };
     if (known == nullptr && !before_.all.empty() && std::ranges::none_of(found, is_here)) continue;
-    // Without the file beside the metadata log, whose disk is lost, the notes have to do.
-    auto kept = kept_by(i, before_.all.empty() ? notes_[i].last_run : before_.last_run);
+    auto kept = storage_.epoch_of_clean_end(i).value_or(broker_epoch{});
     // Replicas stay eligible while their directory is away, so it has to come back with all that it had.
-    if (known != nullptr && known->left && (kept != last || *known->left == broker_run{last, false})) {
-      const auto left_as = known->left->registered_as;
-      kept = left_as != broker_epoch{} && kept_by(i, *known->left) == left_as ? last : broker_epoch{};
-    }
+    if (known != nullptr && known->left && kept != last)
+      kept = kept != broker_epoch{} && kept == *known->left ? last : broker_epoch{};
     if (kept == broker_epoch{} || kept != epoch.value_or(kept)) return std::nullopt;
     epoch = kept;
   }
@@ -125,36 +104,22 @@ bool directory_notes::note_registered(broker_epoch epoch) {
   return written_as_ == epoch.value();
 }
 
-void directory_notes::note_loss() {
-  has_lost_ = true;
-  write_in_turn();
-}
-
-void directory_notes::note_loss_and_wait() {
-  has_lost_ = true;
-  while (!write_in_turn()) is_writing_.wait(true);
-}
-
 // One worker writes at a time. A second one needn't wait, and gets false: the first looks again afterwards.
 bool directory_notes::write_in_turn() {
   while (!is_writing_.exchange(true)) {
     const broker_epoch registered{registered_as_};
-    const bool has_lost = has_lost_;
     const auto epoch = registered != broker_epoch{} ? registered : kept_epoch_.value_or(broker_epoch{});
-    if (write({epoch, epoch != broker_epoch{} && !has_lost}, registered != broker_epoch{}))
-      written_as_ = registered.value();
+    if (write(epoch, registered != broker_epoch{})) written_as_ = registered.value();
     is_writing_ = false;
-    is_writing_.notify_all();
-    if (registered_as_ == registered.value() && has_lost_ == has_lost) return true;
+    if (registered_as_ == registered.value()) return true;
   }
   return false;
 }
 
 // Without an epoch the note keeps its own, by which an older copy is told.
-bool directory_notes::write_note_of(std::size_t directory, const broker_run& run, bool durable) {
+bool directory_notes::write_note_of(std::size_t directory, broker_epoch epoch, bool durable) {
   const auto& path = storage_.directory_path(directory);
-  directory_note note{run, storage_.disk().mount_id(path), metadata_path_, true};
-  if (run.registered_as == broker_epoch{}) note.last_run.registered_as = notes_[directory].last_run.registered_as;
+  directory_note note{epoch != broker_epoch{} ? epoch : notes_[directory].registered_as, metadata_path_};
   if (notes_[directory] == note) return true;
   const bool is_written = write_note(storage_.disk(), path, note, durable);
   if (!is_written) note.metadata_path.clear();  // so that the next try writes it
@@ -162,14 +127,14 @@ bool directory_notes::write_note_of(std::size_t directory, const broker_run& run
   return is_written;
 }
 
-bool directory_notes::write(const broker_run& run, bool is_registered) {
+bool directory_notes::write(broker_epoch epoch, bool is_registered) {
   // The metadata log's directory first: it would seem to be an older copy beside one with a newer note.
   bool is_written = true;
   for (const bool has_metadata : {true, false}) {
-    const auto epoch = is_written ? run.registered_as : broker_epoch{};
+    const auto noted = is_written ? epoch : broker_epoch{};
     for (std::size_t i = 0; i < notes_.size(); ++i) {
       if (storage_.is_failed(i) || (storage_.directory_path(i) == metadata_path_) != has_metadata) continue;
-      is_written = write_note_of(i, {epoch, run.is_kept && epoch != broker_epoch{}}, is_registered) && is_written;
+      is_written = write_note_of(i, noted, is_registered) && is_written;
     }
   }
   wanted_.lacks_more = wanted_.lacks_more && !is_registered;
@@ -178,10 +143,11 @@ bool directory_notes::write(const broker_run& run, bool is_registered) {
     const bool is_back = k.state == directory_state::in_use && storage_.has_directory(k.id);
     if (is_back && is_registered && is_written) k.left.reset();
   }
-  leave_failed(storage_, wanted_, {stored_.last_run.registered_as, false});
+  leave_failed(storage_, wanted_, stored_.last_run);
   // Else a directory without its note, or one that the file doesn't know to be away, would seem to be an older copy.
-  const bool is_noted = store_directories() && is_written && run.registered_as != broker_epoch{};
-  store_last_run(is_noted ? run : broker_run{stored_.last_run.registered_as, false});
+  const bool is_noted = store_directories() && is_written && epoch != broker_epoch{};
+  if (is_noted && epoch != stored_.last_run && store_run(storage_.disk(), metadata_path_, epoch))
+    stored_.last_run = epoch;
   return is_written;
 }
 
@@ -191,10 +157,6 @@ bool directory_notes::store_directories() {
   wanted_.last_run = stored_.last_run;
   if (wanted_ != stored_ && store_known_directories(storage_.disk(), metadata_path_, wanted_)) stored_ = wanted_;
   return wanted_ == stored_;
-}
-
-void directory_notes::store_last_run(const broker_run& run) {
-  if (run != stored_.last_run && store_run(storage_.disk(), metadata_path_, run)) stored_.last_run = run;
 }
 
 }  // namespace jackdaw::broker

@@ -27,32 +27,25 @@ class directory_notes {
   void take_over();
   // As take_over() left them.
   const known_directories& known() const noexcept { return known_; }
-  // The epoch of the last registration, if the directories that are there have everything that was written to them.
+  // The epoch of the last registration, if the directories that are there are from its clean shutdown.
   std::optional<broker_epoch> kept_epoch() const noexcept { return kept_epoch_; }
   // The newest registration that a directory's note named at the start; -1: none.
   broker_epoch noted_epoch() const noexcept { return noted_epoch_; }
-  // The epoch of the last clean end, while this process has neither been registered nor lost anything; else -1.
+  // The epoch of the last clean end, while this process has not been registered; else -1.
   broker_epoch untouched_epoch() const noexcept;
   // Whether a directory is away, or was given up since the last run.
   bool lacks_directory() const;
 
   // False: not every directory that can be used notes this epoch.
   bool note_registered(broker_epoch epoch);
-  // Something that was written may be lost. That stays what the notes say until the process ends.
-  void note_loss();
-  void note_loss_and_wait();
-  // From now on the marks of the clean end count, and not the notes.
-  void note_clean_end() { store_last_run({stored_.last_run.registered_as, false}); }
 
  private:
-  broker_epoch kept_by(std::size_t directory, const broker_run& run) const;
   std::optional<broker_epoch> find_kept_epoch() const;
   bool write_in_turn();
-  bool write(const broker_run& run, bool is_registered);
-  bool write_note_of(std::size_t directory, const broker_run& run, bool durable);
+  bool write(broker_epoch epoch, bool is_registered);
+  bool write_note_of(std::size_t directory, broker_epoch epoch, bool durable);
   void clear_note_of_metadata_directory() const;
   bool store_directories();
-  void store_last_run(const broker_run& run);
 
   const storage& storage_;
   const std::string metadata_path_;
@@ -62,9 +55,8 @@ class directory_notes {
   broker_epoch noted_epoch_;
 
   std::atomic<std::int64_t> registered_as_ = -1;  // this process
-  std::atomic<bool> has_lost_ = false;
-  std::atomic<std::int64_t> written_as_ = -1;  // the last registration that all notes have
-  std::atomic<bool> is_writing_ = false;       // the worker that sets it owns the members below
+  std::atomic<std::int64_t> written_as_ = -1;     // the last registration that all notes have
+  std::atomic<bool> is_writing_ = false;          // the worker that sets it owns the members below
   known_directories wanted_;
   known_directories stored_;
   std::vector<directory_note> notes_;  // as they were read or written last

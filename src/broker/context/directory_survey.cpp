@@ -60,7 +60,7 @@ result<surveyed_directory> survey(log::disk& d, const std::string& path) {
   s.is_used = s.is_used || !meta->metadata_directory.is_zero();
   if (auto note = read_note(d, path); !was_used_by_99aace6(d, path)) {
     s.metadata_path = std::move(note.metadata_path);
-    s.registered_as = note.last_run.registered_as;
+    s.registered_as = note.registered_as;
   }
   s.meta = std::move(*meta);
   if (!s.has_metadata_log && s.partition.empty() && s.meta->metadata_directory == s.meta->directory_id) {
@@ -238,7 +238,7 @@ result<void> check_metadata_directory(const std::vector<surveyed_directory>& all
 std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, known_directories& known) {
   std::set<std::string> copies;
   for (auto& k : known.all) {
-    const auto last = k.left.value_or(known.last_run).registered_as;
+    const auto last = k.left.value_or(known.last_run);
     for (const auto& s : all) {
       const bool is_older = s.registered_as >= broker_epoch{0} && s.registered_as < last;
       if (!s.meta || s.meta->directory_id != k.id || k.state != directory_state::in_use || !is_older) continue;

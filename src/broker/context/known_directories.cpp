@@ -53,8 +53,7 @@ void write_older_note(log::disk& d, const std::string& path) {
 // False: the value makes no sense.
 bool decode_line(known_directory& d, std::string_view key, std::string_view value) {
   if (key == "path") d.path = std::string(value);
-  if (key == "left.as") d.left = broker_run{broker_epoch{log::parse_number(value).value_or(-1)}};
-  if (key == "left.kept" && d.left) d.left->is_kept = value == "1";
+  if (key == "left.as") d.left = decode_broker_epoch(value);
   if (key != "state") return true;
   const auto at = std::ranges::find(state_names, value);
   if (at == state_names.end()) return false;
@@ -75,14 +74,14 @@ bool known_directories::has(directory_state state) const noexcept {
 }
 
 std::string known_directories::encode() const {
-  std::string text = "version=0\n" + last_run.encode() + "cluster.id=" + cluster_id + '\n';
+  std::string text = "version=0\n" + encode_registration(last_run) + "cluster.id=" + cluster_id + '\n';
   if (has_log) text += "metadata.log=yes\n";
   if (is_formatted) text += "formatted=yes\n";
   if (lacks_more) text += "lacks.more=yes\n";
   for (const auto& d : all) {
     text += fmt::format("directory.id={}\nstate={}\npath={}\n", to_string(d.id),
                         state_names[static_cast<std::size_t>(d.state)], d.path);
-    if (d.left) text += fmt::format("left.as={}\nleft.kept={:d}\n", d.left->registered_as.value(), d.left->is_kept);
+    if (d.left) text += fmt::format("left.as={}\nleft.kept=0\n", d.left->value());
   }
   return text;
 }
@@ -96,7 +95,7 @@ result<known_directories> known_directories::decode(std::string_view text) {
   for (log::text_lines lines(text); !lines.at_end();) {
     const auto line = lines.next();
     const auto [key, value] = key_and_value(line);
-    if (known.last_run.decode_line(key, value)) continue;
+    if (key == "registered.as") known.last_run = decode_broker_epoch(value);
     if (key == "cluster.id") known.cluster_id = value;
     if (key == "metadata.log") known.has_log = value == "yes";
     if (key == "formatted") known.is_formatted = value == "yes";
@@ -128,10 +127,10 @@ result<void> store_known_directories(log::disk& d, const std::string& metadata_d
   return log::replace_file(d, metadata_directory + file_name, as_bytes(all.encode()), true);
 }
 
-result<void> store_run(log::disk& d, const std::string& metadata_directory, const broker_run& last) {
+result<void> store_run(log::disk& d, const std::string& metadata_directory, broker_epoch last) {
   auto file = d.open(metadata_directory + file_name, log::open_mode::write_existing);
   if (!file) return file.error();
-  const auto lines = last.encode();
+  const auto lines = encode_registration(last);
   const bytes_view parts[] = {as_bytes(lines)};
   return (*file)->write_at(parts, std::string_view("version=0\n").size());
 }

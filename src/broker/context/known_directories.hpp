@@ -24,11 +24,11 @@ struct known_directory {
   uuid id;
   std::string path{};  // where it was found last; empty: not known
   directory_state state = directory_state::in_use;
-  std::optional<broker_run> left{};  // the last run that used the directory, if a later one didn't
+  std::optional<broker_epoch> left{};  // of the last run that used the directory, if a later one didn't
   bool operator==(const known_directory&) const = default;
 
   // The directory is away; `last` is the node's last run.
-  void leave(const broker_run& last) {
+  void leave(broker_epoch last) {
     state = directory_state::away;
     if (!left) left = last;
   }
@@ -43,7 +43,7 @@ struct known_directories {
   bool is_formatted = false;
   // The broker hasn't been registered since a directory went that was in use.
   bool lacks_more = false;
-  broker_run last_run{};
+  broker_epoch last_run{};  // the last registration
   bool operator==(const known_directories&) const = default;
 
   const known_directory* find(const uuid& id) const noexcept;
@@ -59,7 +59,7 @@ result<known_directories> load_known_directories(log::disk& d, const std::string
 // Replaces the file, which is on the disk afterwards.
 result<void> store_known_directories(log::disk& d, const std::string& metadata_directory, const known_directories& all);
 // Changes `last_run` in place, which a full disk allows, and waits for no disk.
-result<void> store_run(log::disk& d, const std::string& metadata_directory, const broker_run& last);
+result<void> store_run(log::disk& d, const std::string& metadata_directory, broker_epoch last);
 // What release 99aace6 looks for, should the node go back to it: which data directories there were, and that `log_dirs`
 // were in use. Without these files it would format the mount point of a disk that is missing.
 void write_older_notes(log::disk& d, const std::string& metadata_directory, const known_directories& known,

@@ -71,11 +71,6 @@ class shard_context {
            const std::source_location& from = std::source_location::current()) const {
     log(component_of(from.file_name()), level, sentence);
   }
-  // A worker notes in the data directories that something that was written may be lost.
-  void note_loss() const {
-    env.run_on_worker(
-        work_class::bulk, [directories = server().storage] { directories->note_loss(); }, [] {});
-  }
   // Whether the committed state knows this very process, not an earlier one with the same node id, and lets it serve.
   bool is_let_in(const metadata::image& state) const {
     const auto* self = state.find_broker(node_id());

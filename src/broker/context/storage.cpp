@@ -9,7 +9,6 @@
 #include "directory_survey.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
-#include "log_end_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -105,7 +104,6 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   }
   JD_ASSERT(directories_.size() == all.size(), directories_.size(), all.size());
   if (failed_count() == all.size()) return failed_at_start_.back();
-  end_offsets_ = std::make_unique<log_end_offsets>(*this);
   notes_->take_over();
   write_older_notes(disk_, metadata_path_, notes_->known(), all);
   return {};
@@ -310,9 +308,7 @@ result<void> storage::close_clean(broker_epoch epoch) {
     if (is_failed(i)) continue;
     if (auto closed = directories_[i]->close_clean(epoch); !closed) return closed;
   }
-  auto closed = metadata_only_ ? metadata_only_->close_clean(epoch) : result<void>{};
-  if (closed) notes_->note_clean_end();
-  return closed;
+  return metadata_only_ ? metadata_only_->close_clean(epoch) : result<void>{};
 }
 
 }  // namespace jackdaw::broker

@@ -5,7 +5,6 @@
 
 #include "directory_survey.hpp"
 #include "jackdaw/broker/storage.hpp"
-#include "log_end_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -27,10 +26,6 @@ void storage::write_log_starts() {
 
 // Rows of orphans stay: without its log start, one that comes back would bring back deleted records.
 void storage::forget_checkpoints(const metadata::image& image, broker_id self, const reconciliation& outcome) {
-  end_offsets_->erase_if([&](const partition_key& key) {
-    const auto* state = image.find_partition(key.topic_id, key.partition);
-    return state == nullptr || !state->replicas.contains(self);
-  });
   std::set<std::string> set_aside;
   for (const auto& o : outcome.set_aside) set_aside.insert(o.from);
   for (std::size_t i = 0; i < directories_.size(); ++i) {

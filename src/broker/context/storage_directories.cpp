@@ -17,10 +17,6 @@ broker_epoch storage::noted_epoch() const noexcept { return notes_->noted_epoch(
 
 bool storage::note_registered(broker_epoch epoch) const { return notes_->note_registered(epoch); }
 
-void storage::note_loss() const { notes_->note_loss(); }
-
-void storage::note_loss_and_wait() const { notes_->note_loss_and_wait(); }
-
 std::optional<std::size_t> storage::find_directory(const uuid& id) const noexcept {
   for (std::size_t i = 0; i < directories_.size(); ++i) {
     if (!is_failed(i) && directory_id(i) == id) return i;

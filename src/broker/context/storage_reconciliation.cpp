@@ -105,8 +105,7 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
     if (what == fate::removed && rename_log(out, found.directory, path, directory.deleted_path(tp, unique)))
       out.removed.push_back(tp);
     if (what != fate::orphan) return what != fate::stays;
-    if (const auto end = expected_end(image, tp, found, self); end && vanished_.emplace(tp, *end).second)
-      note_loss_and_wait();
+    if (const auto end = expected_end(image, tp, found, self)) vanished_.emplace(tp, *end);
     set_aside(out, found.directory, path, tp, reason_of_orphan(id), now);
     return true;
   });

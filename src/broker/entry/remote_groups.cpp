@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "context/calls.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/protocol/messages/fetch_group_state.hpp"
 #include "member/cluster_member.hpp"
 
@@ -216,7 +217,8 @@ task<std::optional<coordinator::group_table>> read_current_groups(shard_state& c
   const group_state_query query{.filter = std::move(filter), .confirm_leadership = true};
   const auto fetched = co_await fetch_group_state(control_shard, query);
   // The state must be from this node's log, and at least as new as its image.
-  if (!fetched || fetched->position.index < position.index || fetched->position.term < position.term)
+  if (!fetched || fetched->position.index < position.index || fetched->position.term < position.term ||
+      recovery_generation(fetched->position.term) != recovery_generation(position.term))
     co_return std::nullopt;
   coordinator::group_table table;
   const bool is_valid = co_await on_worker(control_shard, group_state_workers,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/coordinator/views/state_records.hpp"
 #include "value_lists.hpp"
 
 namespace jackdaw::broker {
@@ -63,12 +64,14 @@ void partition_transitions::add(const metadata::partition_changed& change) {
         .dynamic_default = &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
         .static_broker = &before_.static_config};
     min_isr_ = static_cast<std::size_t>(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers));
+    stores_records_ = !coordinator::find_state_topic(topic_->name());
   }
   if (!topic_->has(change.partition)) return;
   const auto& old = topic_->partition(change.partition);
   comparison_ = &by_old_state_[&old];
-  if (comparison_->now == nullptr || comparison_->min_isr != min_isr_ || *comparison_->now != change.state) {
-    *comparison_ = {&change.state, min_isr_, {}};
+  if (comparison_->now == nullptr || comparison_->min_isr != min_isr_ ||
+      comparison_->stores_records != stores_records_ || *comparison_->now != change.state) {
+    *comparison_ = {&change.state, min_isr_, stores_records_, {}};
     compare_replicas(old, change.state);
     compare_leaders(old, change.state);
     compare_isr(old, change.state);
@@ -103,7 +106,7 @@ void partition_transitions::compare_leaders(const state& old, const state& now) 
   if (now.leader == broker_id{})
     return note_leaders(event_type::partition_offline, why_unavailable(old.leader, now, {}));
   const bool was_complete = old.isr.contains(now.leader) || old.elr.contains(now.leader);
-  if (now.leader_recovering && !was_complete && now.replicas.size() > 1)
+  if (now.leader_recovering && !was_complete && now.replicas.size() > 1 && stores_records_)
     note_leaders(event_type::unclean_election, "the new leader may lack acknowledged records");
   if (old.leader == broker_id{}) return note_leaders(event_type::partition_online, {});
   const auto* planned = now.leader == now.replicas[0] ? "preferred leader election" : "";

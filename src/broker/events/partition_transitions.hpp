@@ -37,6 +37,7 @@ class partition_transitions {
   struct comparison {
     const state* now = nullptr;
     std::size_t min_isr = 0;
+    bool stores_records = false;
     std::vector<std::vector<topic_partitions>*> transitions;  // in `found_`
   };
 
@@ -55,6 +56,7 @@ class partition_transitions {
   const metadata::topic* topic_ = nullptr;
   comparison* comparison_ = nullptr;
   std::size_t min_isr_ = 1;
+  bool stores_records_ = true;  // false for the internal topics whose state is in the metadata log
 };
 
 }  // namespace jackdaw::broker

@@ -94,7 +94,10 @@ shard_state::shard_state(shard_options given, environment& environment)
   };
   partitions.set_transaction_lookup(
       {[this](producer_id below) { return find_committable_transactions(*this, below); },
-       [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); }});
+       [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); },
+       [this](producer_id id, committable_transaction t) {
+         return abort_ongoing_transaction(*this, id, std::move(t));
+       }});
   unreplicated = std::make_unique<unreplicated_writes>(*this);
   for (const auto* feature : linked_features()) feature->attach(*this);
   if (id() != control_shard_id) return;
@@ -107,8 +110,6 @@ shard_state::shard_state(shard_options given, environment& environment)
       s.partitions.directory_failed(failed);
       s.reports.limit();
     });
-    // The other directories may have all their records, but the broker as a whole can't claim that any more.
-    note_loss();
   });
 }
 

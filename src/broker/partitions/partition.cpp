@@ -85,22 +85,8 @@ partition::partition(partition_host& host, opened_log opened)
 }
 
 partition::~partition() {
-  release_end_entry();
   if (leases_ != nullptr) leases_->owner = nullptr;
 }
-
-void partition::release_end_entry() { host_.shard.storage().end_offsets().release(end_entry_, directory_, key()); }
-
-result<void> partition::store_end_offset(offset end) {
-  if (is_placeholder_) return {};
-  const bool is_unreported = health_.unreported == replica::health::fault::lost_records || health_.has_lost_end;
-  end = std::max({end, health_.discarded_end, health_.lost_until});
-  if (is_unreported && health_.lost_until <= log_->log_end_offset()) end = log_end_offsets::unreported_loss;
-  return host_.shard.storage().end_offsets().set(end_entry_, directory_, key(), end);
-}
-
-// After an error, the next append tries again.
-void partition::store_end_offset() { static_cast<void>(store_end_offset(log_->log_end_offset())); }
 
 // The log counts no replayed transaction as replicated until it learns the high watermark, which may not move again for
 // a long time.
@@ -168,6 +154,12 @@ deletion_limits partition::limits() const {
   return limits;
 }
 
+bool partition::has_unresolved_loss() const noexcept {
+  const bool may_lack_marker =
+      health_.tail != replica::health::tail_state::complete && log::has_open_transaction(*log_);
+  return health_.has_lost_end || may_lack_marker || log_->log_end_offset() < health_.discarded_end;
+}
+
 // ---- roles
 
 offset partition::initial_high_watermark(replica::role role) const {
@@ -194,7 +186,8 @@ void partition::start_following(broker_id leader, std::uint64_t number) {
     drop_unused_epoch();  // this broker may have led without appending anything
     high_watermark_ = initial_high_watermark(replica::role::following);
   }
-  if (std::exchange(health_.has_lost_end, false)) store_end_offset();
+  health_.has_lost_end = false;
+  health_.trust_tail();  // the leader decides
   const replica::follower_log own{log_->log_start_offset(), log_->log_end_offset(), last_record_epoch()};
   const auto backoff_max = duration_of_ms(host_.shard.config().replica_fetch_backoff_ms);
   set_role(following{leader, replica::partition_follower(epoch_, own, high_watermark_, backoff_max), number});
@@ -212,8 +205,7 @@ void partition::start_leading(replica::partition_leader core) {
     log::limit_removals(*log_, end);
     if (log::needs_mark_id(*log_)) log::set_mark_id(*log_, static_cast<std::int64_t>(host_.shard.random.next() >> 1));
   }
-  if (std::exchange(health_.has_lost_end, false)) store_end_offset();
-  forget_lost_offsets();
+  health_.has_lost_end = false;
   // A mirror's epoch history has only the source's epochs.
   is_mirror() ? drop_unused_epoch() : log_->assign_epoch(epoch_, end);
   log_->high_watermark_moved(high_watermark());
@@ -304,16 +296,13 @@ log::append_outcome partition::append(mutable_bytes records, const log::append_o
   const offset end = log_->log_end_offset();
   // A marker can use the reserved space, because an open transaction prevents uploads.
   const bool is_marker = options.origin == log::append_origin::coordinator;
-  auto prepared = claim_disk_space(host_.shard, directory_, is_marker ? 0 : records.size());
-  if (prepared && end_entry_ == log_end_offsets::entry::none) prepared = store_end_offset(end);
-  auto outcome = outcome_of(prepared);
+  auto outcome = outcome_of(claim_disk_space(host_.shard, directory_, is_marker ? 0 : records.size()));
   if (outcome.ok()) {
     outcome = checked != nullptr ? log_->append(*checked, options, host_.scratch)
                                  : log_->append(records, options, host_.scratch);
   }
   if (outcome.error == log::append_error::kafka_storage_error) host_.on_write_error(*this, outcome.storage);
   if (log_->log_end_offset() == end) return outcome;
-  store_end_offset();
   // A batch without records moves the log end offset, so the flush settings apply to it too.
   unflushed_.unflushed_messages += std::max(outcome.records, 1);
   const auto flush = log::decide_flush(log_->config(), unflushed_, options.now);
@@ -379,8 +368,6 @@ log::truncation_job partition::begin_truncation(log_truncation& wanted) {
   report_truncation(host_.shard, *this, wanted);
   host_.use_files(*this);
   source_start_ = offset{0};
-  const offset kept_end = wanted.restarts || wanted.prefix ? offset{0} : std::min(wanted.to, log_->log_end_offset());
-  static_cast<void>(store_end_offset(kept_end));
   if (wanted.prefix) return log_->prepare_restart(wanted.to, std::move(*wanted.prefix), host_.shard.now.wall);
   return wanted.restarts ? log_->prepare_restart(wanted.to) : log_->prepare_truncation(wanted.to);
 }
@@ -411,39 +398,16 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
 result<void> partition::restart_at(offset start) {
   JD_ASSERT(may_start(operation::truncation), name_.topic);
   host_.use_files(*this);
-  static_cast<void>(store_end_offset(offset{0}));
   auto done = log_->truncate_fully_and_start_at(start);
-  if (!done && done.error().code == errc::busy) {
-    store_end_offset();
-    return done;
-  }
+  if (!done && done.error().code == errc::busy) return done;
   if (log_->log_end_offset() == start) source_start_ = start;
   after_truncation(done);
   return done;
 }
 
-// Without its marker, a transaction would take the outcome of its producer's next one.
-result<void> partition::settle_lost_offsets(bool is_unclean_election) {
-  const offset end = log_->log_end_offset();
-  // A mirror fetches the records from its source again.
-  const bool has_no_copy = (health_.has_lost_end || is_unclean_election) && !is_mirror();
-  if (!has_no_copy || end >= health_.lost_until || !log::has_open_transaction(*log_)) return {};
-  if (!may_start(operation::roll) || log_->needs_repair()) return fail(errc::busy, "the log is busy");
-  host_.use_files(*this);
-  if (auto added = log::append_gap(*log_, health_.lost_until, host_.shard.now.wall); !added) return added;
-  report_corrupt(end);
-  host_.make_durable(*this);
-  return {};
-}
-
-void partition::forget_lost_offsets() {
-  if (std::exchange(health_.lost_until, offset{0}) != offset{0}) store_end_offset();
-}
-
 void partition::after_truncation(const result<void>& outcome) {
   if (!outcome && outcome.error().code != errc::corrupt && outcome.error().code != errc::invalid_argument)
     host_.on_write_error(*this, outcome.error().code);
-  store_end_offset();
   after_replay();
   report_unreplayed(*this);
   unflushed_.unflushed_messages = std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point());
@@ -471,7 +435,6 @@ bool partition::end_recovery(const log::repair_job& job, const result<log::repai
   const bool is_done = outcome && log_->repair_done(job, *outcome) && !log_->needs_repair();
   must_sync_to_ = offset{0};
   if (is_done) unflushed_ = {0, host_.shard.now.wall};
-  store_end_offset();
   after_replay();
   report_unreplayed(*this);
   return is_done;
@@ -480,9 +443,7 @@ bool partition::end_recovery(const log::repair_job& job, const result<log::repai
 awaited_leases partition::replace_log(std::unique_ptr<log::partition_log> copy, std::size_t directory) {
   auto writers = recall_leases();
   const auto old = std::exchange(log_, std::move(copy));
-  release_end_entry();
   directory_ = directory;
-  store_end_offset();
   log::inherit(*log_, *old);
   unflushed_ = {0, host_.shard.now.wall};
   must_sync_to_ = offset{0};

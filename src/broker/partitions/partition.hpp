@@ -3,7 +3,6 @@
 //
 // Invariants, between any two calls:
 //   - log start offset <= high watermark <= log end offset, except during a truncation or a recovery.
-//   - log_end_offsets has the log end offset, except during a truncation, or while a loss is unreported.
 //   - The leader epoch never decreases, and the role changes only as replica/lifecycle.hpp allows.
 //   - No operation but a read starts while one of its blockers runs. Operations of one kind start in the order of their
 //   arrival.
@@ -19,7 +18,6 @@
 #include <utility>
 #include <vector>
 
-#include "context/log_end_offsets.hpp"
 #include "context/partition_key.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_log.hpp"
@@ -125,6 +123,8 @@ class partition {
   // As OffsetForLeaderEpoch returns it.
   log::epoch_end end_of_epoch(leader_epoch requested) const noexcept;
   deletion_limits limits() const;
+  // Whether only this process knows that the log may be incomplete. Its shutdown must then not count as clean.
+  bool has_unresolved_loss() const noexcept;
 
   // ---- roles, which only partition_roles and follower_steps change
   replica::role role() const noexcept { return static_cast<replica::role>(role_.index()); }
@@ -184,11 +184,6 @@ class partition {
   bool update_log_start();
   // Truncates on a worker, under the lease from reserve(operation::truncation). errc::closed if that was recalled.
   static task<result<void>> truncate(log_lease lease, log_truncation wanted);
-  // Before this replica leads. If it has lost its last records, no copy has replaced them, and they can include a
-  // transaction marker, they become a corrupt range. Otherwise, their offsets are used again.
-  result<void> settle_lost_offsets(bool is_unclean_election);
-  // A copy has replaced them, or the leader does not have them either.
-  void forget_lost_offsets();
   // Empties the log on this thread. Only if may_start(operation::truncation).
   result<void> restart_at(offset start);
 
@@ -199,9 +194,6 @@ class partition {
     const maintenance after(*this);
     return std::forward<F>(change)(*log_);
   }
-
-  // Call it once the opened log is checked against the stored offset, and when health().unreported changes.
-  void store_end_offset();
 
   // ---- durability (flush_rounds)
   // The topic's flush settings require a sync before the last records count as stored.
@@ -272,8 +264,6 @@ class partition {
   const std::shared_ptr<leased_log>& shared_by_leases();
   void set_role(role_state next);
   void drop_unused_epoch();
-  result<void> store_end_offset(offset end);
-  void release_end_entry();
   void after_replay();
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);
@@ -284,7 +274,6 @@ class partition {
   uuid topic_id_;
   std::size_t directory_;
   std::unique_ptr<log::partition_log> log_;
-  log_end_offsets::entry end_entry_ = log_end_offsets::entry::none;
 
   role_state role_;
   leader_epoch epoch_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/coordinator/views/state_records.hpp"
 
 namespace jackdaw::broker {
 
@@ -88,7 +89,7 @@ void partition_changes::apply_partitions(const metadata::delta& change) {
     const partition_key key{topic_id, partition};
     const auto& state = topic->partition(partition);
     const auto& before = old_topic != nullptr && old_topic->has(partition) ? old_topic->partition(partition) : state;
-    if (counts) count_election(before, state);
+    if (counts) count_election(*topic, before, state);
     if (before.leader_epoch != state.leader_epoch) opener_.wake_unopened(key);
     const bool is_unexpected = before.is_unallocated && unexpected.contains({topic_id, partition});
     if (is_unexpected && !state.replicas.contains(shard_.node_id())) {
@@ -101,10 +102,11 @@ void partition_changes::apply_partitions(const metadata::delta& change) {
   }
 }
 
-void partition_changes::count_election(const metadata::partition_state& before,
+void partition_changes::count_election(const metadata::topic& topic, const metadata::partition_state& before,
                                        const metadata::partition_state& after) {
   auto& counted = table_.activity().changes;
-  if (after.leader_recovering && before.leader_epoch != after.leader_epoch)
+  if (after.leader_recovering && before.leader_epoch != after.leader_epoch &&
+      !coordinator::find_state_topic(topic.name()))
     counted.add<metrics::metric::unclean_elections>();
   if (after.leader == before.leader || after.leader.value() < 0) return;
   counted.add<metrics::metric::leader_changes>();
@@ -153,7 +155,6 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
 void partition_changes::remove(const partition_key& key, const log::topic_partition& name,
                                const partition_problem& why) {
   opener_.wake_unopened(key);
-  if (table_.find(key) == nullptr) shard_.storage().end_offsets().erase(key);
   if (auto waiting = opener_.let_in(key)) {
     for (auto& then : *waiting) then(why);
   }
@@ -169,7 +170,6 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   if (const auto* p = table_.find(key)) directory = p->directory();
   const auto leases = close(key, why);
   cleaner_.forget(key);
-  shard_.storage().end_offsets().erase(key);
   if (!directory) return opener_.forget_directory(name);  // the log was never made
   taken_.log_leaves(name);
   const unwanted_directory unwanted{*directory, name, key.topic_id};

@@ -57,7 +57,8 @@ class partition_changes {
   void apply_settings(const metadata::delta& change);
   void remove_topic(const metadata::topic& topic);
   void apply_partitions(const metadata::delta& change);
-  void count_election(const metadata::partition_state& before, const metadata::partition_state& after);
+  void count_election(const metadata::topic& topic, const metadata::partition_state& before,
+                      const metadata::partition_state& after);
 
   void follow(const partition_key& key, const metadata::delta& change);
   void remove(const partition_key& key, const log::topic_partition& name, const partition_problem& why);

@@ -158,7 +158,7 @@ void partition_store::resume_moves() {
 void partition_store::close(unique_function<void()> done) {
   is_closed_ = true;
   roles_.close();
-  appends_.fenced().close();
+  appends_.close();
   deletions_.close();
   comparisons_.close();
   opener_.close();
@@ -195,7 +195,7 @@ task<> partition_store::close_logs() {
   table_.for_each([&](partition& p) {
     p.recall_leases();
     flushes_.cancel_timer(p);
-    if (p.health().has_unreported_fault()) events_.closed_uncleanly();  // the controller doesn't know yet
+    if (p.health().has_unreported_fault() || p.has_unresolved_loss()) events_.closed_uncleanly();
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     rows.push_back({p.directory(), p.name(), p.topic_id(), {}, {}, p.high_watermark()});
     logs.push_back(p.take_log());

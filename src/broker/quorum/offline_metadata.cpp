@@ -6,7 +6,6 @@
 #include <set>
 
 #include "commit_mark.hpp"
-#include "context/directory_note.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
@@ -183,10 +182,6 @@ result<migration::stored_cluster> read_stored_cluster(log::disk& d, const broker
   // Without the file, only a sole voter is known to have a full copy.
   if (!vote && !stored->is_voter) return vote.error();
   stored->committed = std::max(stored->committed, *committed);
-  stored->has_kept_writes = std::ranges::all_of(config.log_dirs, [&d](const std::string& path) {
-    const auto note = read_note(d, path);
-    return note.last_run.is_kept && !note.mount.empty() && note.mount == d.mount_id(path);
-  });
   return stored;
 }
 

@@ -566,11 +566,6 @@ task<result<void>> leader_reconciler::finish_tail(tail_load* load) {
   for (const auto& producer : p->log().describe_producers()) {
     if (!lacks_restored_marker(*p, producer, plan.end) || producer.transaction_start < load->completes_from) continue;
     if (load->report_marker != nullptr) load->report_marker(shard_, *p, producer, plan.end);
-    // The marker replaces no lost record, so the log must still end before them.
-    if (auto& lost_until = p->health().lost_until; lost_until == p->log().log_end_offset() + 1) {
-      lost_until = lost_until + 1;
-      p->store_end_offset();
-    }
     if (!append_marker(*p, producer, std::ranges::count(plan.committed, producer.id) != 0))
       co_return fail(errc::io, "the append to the local log failed");
     ++markers;

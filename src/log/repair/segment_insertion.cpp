@@ -64,31 +64,6 @@ bool has_open_transaction(const partition_log& log) noexcept {
   return s != nullptr && s->producers.first_open();
 }
 
-result<void> append_gap(partition_log& log, offset end, timestamp_ms now) {
-  auto& s = *log_upkeep::state_of(log);
-  auto& d = log_upkeep::disk_of(log);
-  const offset first = log.log_end_offset();
-  JD_ASSERT(first < end, first.value(), end.value(), log.directory());
-  if (auto rolled = log.roll(now); !rolled) return rolled;
-  segment next(end, now);
-  if (auto created = next.create(d, log.directory()); !created) return created;
-  next.create_blank_indexes(d, log.directory());
-  s.last().set_end(end);
-  s.last().expect_no_gap();
-  s.segments.push_back(std::move(next));
-  log_upkeep::end_at(log, end);
-  s.producers.segment_begins(end);
-  if (!s.gap) s.gap = std::make_unique<replay_gap>(replay_gap{{first}, first, s.producers});
-  auto& skipped = s.gap->skipped;
-  skipped.stable_end = std::min(skipped.stable_end, s.producers.first_open().value_or(skipped.stable_end));
-  skipped.end = end;
-  skipped.has_unknown_headers = true;
-  s.names_changed();
-  s.wants_flush = true;
-  log.check();
-  return {};
-}
-
 segment_damage split_off_gap(segment_damage& damage) {
   corrupt_range gap = damage.ranges.back();
   JD_ASSERT(gap.lacks_aborts && gap.size_bytes == 0, gap.offsets.first.value());

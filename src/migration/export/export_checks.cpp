@@ -133,7 +133,7 @@ std::optional<finding> check_directories(const metadata::image& image, broker_id
 }
 
 std::optional<finding> check_unsynced_records(const export_source& from, bool is_allowed) {
-  if (from.was_clean_shutdown || from.stored.has_kept_writes) return std::nullopt;
+  if (from.was_clean_shutdown) return std::nullopt;
   for (const auto& [id, topic] : from.copy().image->topics()) {
     if (coordinator::find_state_topic(topic->name())) continue;
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {

@@ -133,19 +133,8 @@ TEST_P(lost_tail, complete_replicas_do_not_wait_for_an_offline_one) {
   EXPECT_LT(cluster.now() - started, seconds(2));
 }
 
-TEST_P(lost_tail, the_last_isr_member_reports_a_loss_after_an_unclean_registration_too) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
-  for (const auto id : {n1, n2}) cluster.state(id).storage().note_loss();
-  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
-  ASSERT_NO_FATAL_FAILURE(start_two());
-  expect_no_leader_among_two();
-  cluster.start(n3);
-  expect_no_loss();
-}
-
 TEST_P(lost_tail, a_comparison_of_logs_does_not_overtake_the_report_of_a_loss) {
   ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
-  for (const auto id : {n1, n2}) cluster.state(id).storage().note_loss();
   decide([](auto& s) {
     s.isr = broker_list{n1};
     ++s.leader_epoch;
@@ -174,16 +163,6 @@ TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_repl
   expect_no_leader_among_two();
   cluster.start(n3);
   expect_no_loss();
-}
-
-TEST_P(lost_tail, a_removed_replica_frees_its_stored_end_offset) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
-  ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{2}); }));
-  const auto stored = [this] { return log::read_whole(cluster.disk(n3), "/data/log-end-offsets").value().at(0); };
-  ASSERT_EQ(stored(), std::byte{2});
-  decide([](auto& s) { s.replicas = s.isr = broker_list{n1, n2}; });
-  ASSERT_TRUE(cluster.run_until([this] { return at(n3) == nullptr; }));
-  EXPECT_EQ(stored(), std::byte{0});
 }
 
 TEST_P(lost_tail, a_repaired_replica_reports_no_loss_after_the_next_crash) {

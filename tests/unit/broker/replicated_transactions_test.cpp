@@ -1,6 +1,7 @@
 // Transactions on three nodes, when somebody dies between the decision to end one and its markers.
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
+#include "partitions/requests/lost_markers.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -99,6 +100,22 @@ class replicated_transactions : public replication_test {
     ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
     ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{2}); }));
   }
+  void restart_all_with_log_size(std::uint64_t size) {
+    for (const auto id : cluster.ids()) kill(id);
+    for (const auto id : cluster.ids())
+      ASSERT_TRUE(cluster.disk(id).open(log_path, log::open_mode::write_existing).value()->truncate(size));
+    for (const auto id : cluster.ids()) cluster.start(id);
+    ASSERT_TRUE(cluster.run_until([&] { return leader_of(0) && state_at(*leader_of(0))->isr.size() == 3; }));
+  }
+  // The first offsets, once read_committed consumers can read up to `end`.
+  std::vector<offset> aborted_below(offset end) {
+    EXPECT_TRUE(cluster.run_until([&] { return leader_of(0) && stable_at(*leader_of(0)) == end; }));
+    const auto aborted = at(*leader_of(0))->log().find_aborted(offset{0}).run(end).value();
+    std::vector<offset> first;
+    for (const auto& t : aborted) first.push_back(t.first_offset);
+    return first;
+  }
+  static constexpr const char* log_path = "/data/t-0/00000000000000000000.log";
   offset stable_at(broker_id id) { return at(id)->log().last_stable_offset(high_watermark_at(id)); }
   protocol::end_txn_request ending(bool commit) const {
     protocol::end_txn_request asked;
@@ -185,6 +202,44 @@ TEST_P(replicated_transactions, stay_stable_at_a_follower_whose_log_is_cut) {
   cluster.cut_off(leaders[0], false);
   ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{2}); }));
   EXPECT_EQ(stable_at(leaders[0]), offset{2});
+}
+
+TEST_P(replicated_transactions, a_transaction_whose_marker_is_lost_does_not_take_the_outcome_of_the_next) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  const auto size = cluster.disk(leaders[0]).file_size(log_path).value();
+  who.epoch = ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).producer_epoch;
+  ASSERT_TRUE(cluster.run_until([&] { return state_of_transaction() == transaction_state::complete_commit; }));
+  ASSERT_NO_FATAL_FAILURE(write_to(0));  // the coordinator lists the partition again
+  ASSERT_NO_FATAL_FAILURE(restart_all_with_log_size(size));
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
+  EXPECT_EQ(aborted_below(offset{4}), std::vector{offset{0}});
+}
+
+TEST_P(replicated_transactions, a_kill_of_all_nodes_aborts_no_ongoing_transaction) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  ASSERT_NO_FATAL_FAILURE(restart_all_with_log_size(cluster.disk(leaders[0]).file_size(log_path).value()));
+  ASSERT_NO_FATAL_FAILURE(expect_write(*leader_of(0), 0, 1, error_code::none));
+  ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
+  EXPECT_TRUE(aborted_below(offset{3}).empty());
+}
+
+TEST(missing_marker, follows_only_the_transaction_that_the_records_belong_to) {
+  using enum broker::missing_marker;
+  const auto decide = [](std::int16_t epoch, bool is_committing, bool raises_epoch, bool has_lost_records = false) {
+    const broker::committable_transaction listed{producer_epoch{epoch}, is_committing, raises_epoch};
+    return broker::decide_missing_marker(producer_epoch{5}, &listed, has_lost_records);
+  };
+  EXPECT_EQ(broker::decide_missing_marker(producer_epoch{5}, nullptr, false), abort);
+  EXPECT_EQ(decide(5, false, false), none);
+  EXPECT_EQ(decide(5, false, false, true), abort_everywhere);
+  EXPECT_EQ(decide(6, false, false), abort);
+  EXPECT_EQ(decide(5, true, false), commit);
+  EXPECT_EQ(decide(6, true, false), abort);
+  EXPECT_EQ(decide(6, true, true), commit);
+  EXPECT_EQ(decide(7, true, true), abort);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, replicated_transactions, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));

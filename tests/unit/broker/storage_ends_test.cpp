@@ -34,45 +34,36 @@ TEST_F(storage_test, the_mark_of_a_clean_stop_says_the_brokers_epoch) {
   }
 }
 
-TEST_F(storage_test, a_killed_process_kept_what_it_wrote_a_power_cut_or_a_failed_sync_may_have_lost_it) {
-  EXPECT_FALSE(open()->kept_epoch());
-  open()->note_registered(broker_epoch{12});
-  disk.crash(testing::crash_kind::process);
+TEST_F(storage_test, a_kill_is_an_unclean_shutdown) {
+  shut_down_as(12);
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
-  open()->note_loss();
-  disk.crash(testing::crash_kind::process);
-  EXPECT_FALSE(open()->kept_epoch());
   open()->note_registered(broker_epoch{13});
-  disk.crash(testing::crash_kind::power);
+  disk.crash(crash_kind::process);
   EXPECT_FALSE(open()->kept_epoch());
 }
 
-TEST_F(storage_test, a_volume_that_was_mounted_again_may_have_lost_what_a_killed_process_wrote) {
+TEST_F(storage_test, release_0_4_0_finds_no_reason_to_trust_a_directory_after_a_rollback) {
   open()->note_registered(broker_epoch{12});
-  disk.crash(crash_kind::process);
-  EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
-  disk.crash(crash_kind::process);
-  disk.mount_again("/data/b", crash_kind::power);
-  EXPECT_FALSE(open()->kept_epoch()) << "one of two is enough";
-  open()->note_registered(broker_epoch{13});
-  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
+  const std::string old =
+      "registered.as=00000000000000000012\nkept=1\nmount=m\nmetadata.directory.path=/data/meta\n"
+      "log.end.offsets=1\n";
+  ASSERT_TRUE(log::replace_file(disk, "/data/a/.lock", as_bytes(old), true));
+  ASSERT_TRUE(log::replace_file(disk, "/data/a/log-end-offsets", as_bytes(old), true));
+  EXPECT_FALSE(open()->kept_epoch());
+  EXPECT_EQ(text("/data/a/.lock"), "registered.as=00000000000000000012\nkept=0\nmetadata.directory.path=/data/meta\n");
+  EXPECT_FALSE(disk.exists("/data/a/log-end-offsets"));
 }
 
 TEST_F(storage_test, a_directory_that_was_restored_from_an_older_copy_lacks_records) {
   open()->note_registered(broker_epoch{12});
   const auto copy = text("/data/b/.lock");
-  disk.crash(crash_kind::process);
-  open()->note_registered(broker_epoch{13});
-  disk.crash(crash_kind::process);
-  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
-  disk.crash(crash_kind::process);
+  shut_down_as(13);
   ASSERT_TRUE(log::replace_file(disk, "/data/b/.lock", as_bytes(copy), true));
   EXPECT_FALSE(open()->kept_epoch());
 }
 
 TEST_F(storage_test, a_start_in_vain_takes_no_rights_from_a_disk_that_is_mounted_later) {
-  open()->note_registered(broker_epoch{12});
-  disk.crash(crash_kind::process);
+  shut_down_as(12);
   for (const std::string path : {"/data/a", "/data/b"}) {
     ASSERT_TRUE(disk.rename(path, path + "-unmounted"));
     ASSERT_TRUE(disk.create_directories(path));
@@ -91,7 +82,6 @@ class returning_disk : public storage_test {
   void leave_out_once() {
     ASSERT_TRUE(disk.rename("/data/b", "/unmounted"));
     auto s = open();
-    EXPECT_EQ(s->kept_epoch_of_present(), broker_epoch{12});
     s->note_registered(broker_epoch{13});
     ASSERT_TRUE(s->close_clean(broker_epoch{13}));
     ASSERT_TRUE(disk.rename("/unmounted", "/data/b"));
@@ -105,20 +95,16 @@ TEST_F(returning_disk, has_everything_after_a_clean_end) {
   s.reset();
   leave_out_once();
   disk.mount_again("/data/b", crash_kind::power);
-  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
+  auto unregistered = open();
+  EXPECT_EQ(unregistered->kept_epoch(), broker_epoch{13});
+  ASSERT_TRUE(unregistered->close_clean(broker_epoch{}));
+  unregistered.reset();
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{13}) << "the start before wasn't registered";
 }
 
-TEST_F(returning_disk, has_everything_after_a_kill_if_it_stayed_mounted) {
+TEST_F(returning_disk, may_lack_records_after_a_kill) {
   open()->note_registered(broker_epoch{12});
   leave_out_once();
-  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
-}
-
-TEST_F(returning_disk, may_lack_records_if_it_came_off_after_a_kill) {
-  open()->note_registered(broker_epoch{12});
-  leave_out_once();
-  disk.mount_again("/data/b", crash_kind::power);
   EXPECT_FALSE(open()->kept_epoch_of_present());
   EXPECT_FALSE(open()->kept_epoch_of_present()) << "the cluster hasn't heard of it yet";
 }
@@ -149,7 +135,6 @@ TEST_F(storage_test, a_start_in_vain_that_ends_in_order_keeps_the_epoch_of_a_cle
 TEST_F(storage_test, the_last_registration_stays_noted_whatever_is_lost) {
   auto s = open();
   s->note_registered(broker_epoch{12});
-  s->note_loss();
   s.reset();
   ASSERT_TRUE(open()->close_clean(broker_epoch{}));
   disk.crash(crash_kind::power);
@@ -201,9 +186,9 @@ TEST_F(storage_test, starts_in_vain_without_a_disk_and_with_it_lose_nothing_of_a
   ASSERT_TRUE(s->close_clean(broker_epoch{12}));
   s.reset();
   ASSERT_TRUE(disk.rename("/data/b", "/unmounted"));
-  open();
+  ASSERT_TRUE(open()->close_clean(broker_epoch{}));
   ASSERT_TRUE(disk.rename("/unmounted", "/data/b"));
-  open();
+  ASSERT_TRUE(open()->close_clean(broker_epoch{}));
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
 }
 
@@ -213,7 +198,7 @@ TEST_F(storage_test, a_loss_stays_known_until_the_broker_is_registered) {
   disk.crash(crash_kind::power);
   EXPECT_FALSE(open()->kept_epoch());
   EXPECT_FALSE(open()->kept_epoch());
-  open()->note_registered(broker_epoch{13});
+  shut_down_as(13);
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
 }
 

@@ -28,6 +28,11 @@ class storage_test : public ::testing::Test {
     EXPECT_TRUE(disk.create_directories((*opened)->metadata_directory() + "/__cluster_metadata-0"));
     return std::move(*opened);
   }
+  void shut_down_as(std::int64_t epoch) {
+    const auto s = open();
+    s->note_registered(broker_epoch{epoch});
+    ASSERT_TRUE(s->close_clean(broker_epoch{epoch}));
+  }
   std::string text(const std::string& path) {
     const auto bytes = disk.content(path);
     return std::string(as_text(bytes));

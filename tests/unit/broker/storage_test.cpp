@@ -82,12 +82,13 @@ TEST_F(storage_test, a_broker_without_a_directory_has_not_kept_everything_until_
   s.reset();
   disk.set_fault_hook(nullptr);
 
-  open()->note_registered(broker_epoch{12});
+  shut_down_as(12);
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
+  shut_down_as(12);
   config.log_dirs = {"/data/a"};
   EXPECT_FALSE(open()->kept_epoch()) << "replicas in sync were in the other one";
   EXPECT_FALSE(open()->kept_epoch()) << "nobody has told the cluster yet";
-  open()->note_registered(broker_epoch{13});
+  shut_down_as(13);
   EXPECT_EQ(open()->kept_epoch(), broker_epoch{13}) << "the cluster has heard of it";
   EXPECT_FALSE(open()->is_given_up(b)) << "it may be back";
 }
@@ -319,7 +320,6 @@ TEST_F(storage_test, directories_that_go_in_turn_begin_no_new_cluster) {
   auto s = open();
   ASSERT_NE(s, nullptr) << why;
   ASSERT_TRUE(disk.remove_all("/data/c"));
-  s->note_loss();
   s.reset();
   for (const auto* path : {"/data/a", "/data/c"}) {
     ASSERT_TRUE(disk.remove_all(path));

@@ -30,7 +30,7 @@ TEST_F(damage_test, a_torn_tail_is_cut_at_the_last_whole_batch) {
   EXPECT_EQ(put(1), 4);
 }
 
-TEST_F(damage_test, no_prefix_of_a_batch_counts_as_a_loss) {
+TEST_F(damage_test, any_prefix_of_a_batch_is_truncated) {
   put(2, "a");
   const auto size = size_of(first_log_path());
   for (std::uint64_t kept = 1;; ++kept) {
@@ -40,11 +40,10 @@ TEST_F(damage_test, no_prefix_of_a_batch_counts_as_a_loss) {
     ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->truncate(size + kept));
     open();
     ASSERT_THAT(values(read_all()), ElementsAre("a0", "a1")) << kept;
-    ASSERT_FALSE(report.may_have_lost_records()) << kept;
   }
 }
 
-TEST_F(damage_test, a_corrupt_last_batch_counts_as_a_loss) {
+TEST_F(damage_test, a_corrupt_last_batch_is_truncated) {
   put(2, "a");
   const auto size = size_of(first_log_path());
   put(2, "b");
@@ -56,22 +55,9 @@ TEST_F(damage_test, a_corrupt_last_batch_counts_as_a_loss) {
     disk.crash(crash_kind::process);
     open();
     ASSERT_THAT(values(read_all()), ElementsAre("a0", "a1")) << bit;
-    ASSERT_TRUE(report.may_have_lost_records()) << bit;
+    ASSERT_TRUE(report.has_truncated()) << bit;
     put(2, "b");
   }
-}
-
-TEST_F(damage_test, corruption_from_the_length_to_the_crc_counts_as_a_loss) {
-  put(2, "a");
-  const auto size = size_of(first_log_path());
-  put(2, "b");
-  for (auto at = protocol::batch_field::length; at < protocol::batch_field::attributes; ++at) {
-    if (at != protocol::batch_field::magic) disk.flip_bit(first_log_path(), size + at, 0);
-  }
-  disk.crash(crash_kind::process);
-  open();
-  EXPECT_THAT(values(read_all()), ElementsAre("a0", "a1"));
-  EXPECT_TRUE(report.may_have_lost_records());
 }
 
 TEST_F(damage_test, a_tail_of_zeros_is_cut) {

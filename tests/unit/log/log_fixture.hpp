@@ -58,8 +58,6 @@ class log_fixture : public ::testing::Test {
     options.now = now;
     options.keeps_corrupt_batches = is_repairable;
     options.may_have_copies = is_repairable && may_have_copies;
-    options.written_end = written_end;
-    options.is_replicated = is_replicated;
     if (is_new) return std::move(create_logs(disk, {options}).front());
     return partition_log::open(disk, options, &report);
   }
@@ -180,8 +178,6 @@ class log_fixture : public ::testing::Test {
   recovery_report report;
   bool is_repairable = false;
   bool may_have_copies = true;
-  bool is_replicated = false;
-  offset written_end{0};
   offset cleaner_checkpoint{0};
   std::unique_ptr<partition_log> log;
   bool was_cold = false;

@@ -191,7 +191,7 @@ TEST_F(offset_checks, the_index_of_a_merged_segment_is_removed) {
   ASSERT_TRUE(orphan->write_at(std::array{bytes_view(index)}, 0));
   open(false, true, offset{4});
   EXPECT_THAT(offsets_from(1), ElementsAre(1, 2));
-  EXPECT_FALSE(report.may_have_lost_records());
+  EXPECT_FALSE(report.damaged_below_recovery_point);
   EXPECT_FALSE(disk.exists(dir + "/00000000000000000001.timeindex"));
   EXPECT_FALSE(disk.exists(dir + "/00000000000000000001.log"));
 }
@@ -211,7 +211,7 @@ TEST_F(offset_checks, recovery_does_not_take_lost_batches_for_a_compaction_gap) 
   close();
   ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->truncate(5 * batch_bytes));
   open(false, false, offset{6});
-  EXPECT_TRUE(report.may_have_lost_records());
+  EXPECT_TRUE(report.damaged_below_recovery_point);
   EXPECT_EQ(log->log_end_offset(), offset{5});
 }
 

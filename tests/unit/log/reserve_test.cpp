@@ -98,18 +98,7 @@ TEST_F(reserve_test, zeros_are_no_loss_after_the_setting_is_disabled) {
   config.preallocate = false;
   open();
   EXPECT_THAT(values(read_all()), ElementsAre("a0", "a1"));
-  EXPECT_FALSE(report.may_have_lost_records());
-}
-
-TEST_F(reserve_test, a_zeroed_page_counts_as_a_loss) {
-  put(2, "a");
-  disk.crash(crash_kind::process);
-  const std::vector<std::byte> page(4096);
-  const bytes_view parts[] = {page};
-  ASSERT_TRUE(disk.open(first_log_path(), open_mode::write_existing).value()->write_at(parts, 0));
-  open();
-  EXPECT_TRUE(read_all().empty());
-  EXPECT_TRUE(report.may_have_lost_records());
+  EXPECT_FALSE(report.notable());
 }
 
 TEST_F(reserve_test, a_segment_that_gets_a_successor_gives_its_zeros_back) {

@@ -1,4 +1,4 @@
-// What partition leaders need to know about the transactions of fenced producers.
+// What partition leaders need to know about the coordinator's transactions.
 #pragma once
 
 #include "entry/shard_state.hpp"
@@ -10,5 +10,7 @@ namespace jackdaw::broker {
 // as this shard's image.
 task<std::optional<fenced_transactions::transaction_set>> find_committable_transactions(shard_state& shard,
                                                                                         producer_id below);
+// The next lookup shows whether it has succeeded.
+task<> abort_ongoing_transaction(shard_state& shard, producer_id producer, committable_transaction transaction);
 
 }  // namespace jackdaw::broker

@@ -294,7 +294,6 @@ void note_copied_again(partition& p, const replica::fetch_result& result) {
   const offset end = p.log().log_end_offset();
   if (end < discarded_end && (result.records_end != no_offset || end < result.high_watermark)) return;
   discarded_end = offset{0};
-  p.store_end_offset();
 }
 
 void report_invalid_records(const shard_context& shard, const partition& p) {

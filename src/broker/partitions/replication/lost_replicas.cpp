@@ -77,7 +77,6 @@ bool lost_replicas::lost_records(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   if (state == nullptr || (state->replicas.size() < 2 && !p.health().has_lost_end)) return false;
   p.health().unreported = replica::health::fault::lost_records;
-  p.store_end_offset();
   events_.replica_in(p.key(), metadata::damaged_directory);
   return true;
 }
@@ -105,11 +104,10 @@ bool lost_replicas::mark_unwritable(partition& p) {
 
 void lost_replicas::cannot_write(const partition_key& key) { static_cast<void>(give_up(key)); }
 
-// A power failure is expected to lose records, and the registration reports it. The controller may still elect the last
-// leader then, so a loss that no power failure explains is always reported.
-void lost_replicas::lost_while_closed(partition& p, offset stored_end) {
+// An unclean shutdown is expected to lose records, and the registration reports it. The controller may still elect the
+// last leader then, so a loss of synced records is always reported.
+void lost_replicas::lost_while_closed(partition& p, bool is_certain) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  const bool is_certain = p.log().log_end_offset() < stored_end;
   if (state == nullptr || !(is_certain || shard_.storage().kept_epoch_of_present())) return;
   const auto self = shard_.node_id();
   const bool can_lead = state->isr.contains(self) || state->elr.contains(self) || state->last_known_elr.contains(self);
@@ -119,14 +117,10 @@ void lost_replicas::lost_while_closed(partition& p, offset stored_end) {
                                            log::directory_name(p.name()), p.log().log_end_offset().value(),
                                            state->replicas.size() > 1 ? "Fetching them again from other replicas"
                                                                       : "The partition has no other replica"));
-  // If this process ends before the controller has heard of the loss, the next one registers as after an unclean end.
-  if (is_reported) shard_.note_loss();
 }
 
 void lost_replicas::follow(partition& p, const metadata::partition_state& state) {
   const auto self = shard_.node_id();
-  const bool has_other_leader = state.leader != broker_id{} && state.leader != self;
-  if (has_other_leader && state.isr.contains(self) && !p.health().has_unreported_fault()) p.forget_lost_offsets();
   // The controller first has to hear that records are lost: a later report takes the place of an earlier one.
   if (!state.lost_replicas.contains(self) && !p.health().is_move_announced && !p.health().has_unreported_fault())
     is_in(p.key(), state, p.directory());
@@ -140,7 +134,6 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
       !metadata::has_heard(state, self, metadata::damaged_directory))
     return events_.replica_in(p.key(), metadata::damaged_directory);
   p.health().unreported = replica::health::fault::none;  // the controller knows: this replica may lead if it decides so
-  p.store_end_offset();
   // While there is no leader, a replica that can only be read is better than none.
   const bool can_serve = !p.health().is_unwritable || state.leader == broker_id{};
   if (!p.log().needs_repair() && can_serve) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory()));

@@ -57,7 +57,7 @@ class lost_replicas {
     if (!p.health().has_unreported_fault()) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory()));
   }
   // The log has just been opened, and may lack records that it had at the end of the last run.
-  void lost_while_closed(partition& p, offset stored_end = offset{0});
+  void lost_while_closed(partition& p, bool is_certain = false);
   // The cluster's state says something new of a partition, or its log can be used again.
   void follow(partition& p, const metadata::partition_state& state);
 

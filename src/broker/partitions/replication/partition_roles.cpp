@@ -157,24 +157,9 @@ void partition_roles::brokers_changed() {
   }
 }
 
-bool partition_roles::settle_lost_offsets(partition& p, const metadata::partition_state& state) {
-  const auto settled = p.settle_lost_offsets(state.leader_recovering);
-  if (settled) return true;
-  if (settled.error().code != errc::busy && shard_.pools().warnings.lock()->should_say("lost offsets")) {
-    shard_.log(
-        log_level::error,
-        fmt::format(
-            "Failed to record lost offsets (partition={}): {}. The partition is unavailable until a retry succeeds",
-            log::directory_name(p.name()), to_string(settled.error())));
-  }
-  shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this, key = p.key()] {
-    if (auto* still = is_closed_ ? nullptr : table_.find(key)) take_role(*still);
-  });
-  return false;
-}
-
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
-  if (must_prepare(p, replica::role::leading, state) || !settle_lost_offsets(p, state)) return;
+  if (must_prepare(p, replica::role::leading, state)) return;
+  if (state.leader_recovering) p.health().suspect_tail();
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;
@@ -198,9 +183,9 @@ void partition_roles::lead(partition& p, const metadata::topic& topic, const met
   progress_.cursors().wake(p);  // fetches of an earlier epoch
   if (p.high_watermark() > known) progress_.moved(p);
   p.as_leading()->is_recovering = state.leader_recovering;
-  if (state.leader_recovering) propose_isr(p);
   for (auto* extension : extensions_) extension->on_leading(p);
   if (leads_) leads_(p);
+  if (state.leader_recovering) propose_isr(p);
 }
 
 void partition_roles::resign(partition& p, error_code code, const std::string& why) {
@@ -233,6 +218,7 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
   if (intact_end < end) {
+    if (!p.is_following()) p.health().suspect_tail(true);
     shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
                                      " first_offset=" + std::to_string(intact_end.value()) + " last_offset=" +
                                      std::to_string(end.value() - 1) + "): the disk did not persist them");

@@ -24,20 +24,6 @@ constexpr std::string_view outcome_is_unknown = "the remaining markers do not sh
 
 std::int64_t generation_of(producer_id first_unfenced) { return first_unfenced.value() / recovery_producer_id_step; }
 
-bool has_fenced_transaction(const metadata::image& image, const partition& p,
-                            const log::producer_description& producer) {
-  if (producer.transaction_start == no_offset) return false;
-  const auto first_unfenced = metadata::first_unfenced_producer_id(image);
-  // The recovery raised all leader epochs. A partition with a lower one was created afterward.
-  const auto* state = image.find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || recovery_generation(state->leader_epoch) < generation_of(first_unfenced)) return false;
-  // Lost metadata may have issued higher IDs too, because the first cluster link moves the next ID.
-  if (producer.id >= first_unfenced && generation_of(producer.id) == generation_of(first_unfenced)) return false;
-  // After a rollback, the coordinator lets fenced IDs begin new transactions.
-  const auto began_in = p.log().epochs().epoch_at(producer.transaction_start).value_or(leader_epoch{});
-  return recovery_generation(began_in) < generation_of(first_unfenced);
-}
-
 std::vector<log::producer_description> open_fenced_transactions(const metadata::image& image, const partition& p) {
   if (metadata::first_unfenced_producer_id(image) == producer_id{0} || p.as_leading() == nullptr || p.is_mirror())
     return {};
@@ -92,6 +78,20 @@ std::vector<std::byte> list_for_outcome(const undecided_transaction& t,
 }
 
 }  // namespace
+
+bool has_fenced_transaction(const metadata::image& image, const partition& p,
+                            const log::producer_description& producer) {
+  if (producer.transaction_start == no_offset) return false;
+  const auto first_unfenced = metadata::first_unfenced_producer_id(image);
+  // The recovery raised all leader epochs. A partition with a lower one was created afterward.
+  const auto* state = image.find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr || recovery_generation(state->leader_epoch) < generation_of(first_unfenced)) return false;
+  // Lost metadata may have issued higher IDs too, because the first cluster link moves the next ID.
+  if (producer.id >= first_unfenced && generation_of(producer.id) == generation_of(first_unfenced)) return false;
+  // After a rollback, the coordinator lets fenced IDs begin new transactions.
+  const auto began_in = p.log().epochs().epoch_at(producer.transaction_start).value_or(leader_epoch{});
+  return recovery_generation(began_in) < generation_of(first_unfenced);
+}
 
 void fenced_transactions::check(const partition& p) {
   if (open_fenced_transactions(*shard_.image, p).empty()) return;
@@ -206,14 +206,8 @@ void fenced_transactions::complete(const partition& p, const log::producer_descr
                                    bytes_view listed) {
   auto epoch = producer.epoch;
   if (!is_after_restore(*shard_.image) && epoch.value() >= 0 && epoch.value() < INT16_MAX) ++epoch;
-  auto job = std::make_unique<append_job>();
-  job->frame =
-      marker_batch({producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits, listed}, shard_.now.wall);
-  auto& item = job->items.emplace_back();
-  item.topic_id = p.topic_id();
-  item.partition = p.name().partition;
-  item.records = {job->frame->data(), job->frame->size()};
-  item.transaction = transaction_part::marker;
+  auto job = marker_job(p.key(), {producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits, listed},
+                        shard_.now.wall);
   job->done = [&shard = shard_, name = p.name(), producer, commits](const append_job_ptr& filled) {
     if (filled->items.front().error != protocol::error_code::none) return;
     shard.log(log_level::warning,

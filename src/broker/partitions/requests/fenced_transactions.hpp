@@ -36,21 +36,36 @@ struct marker_survey {
   std::string unavailable;  // a partition that could not be searched, and why; empty if all were searched
 };
 
+// A transaction that is ongoing, or whose commit markers are being written.
+struct committable_transaction {
+  producer_epoch epoch;  // of its markers, once the commit is decided
+  bool is_committing = false;
+  bool raises_epoch = false;  // the commit does, with transaction protocol 2
+  std::string transactional_id{};
+  std::int32_t timeout_ms = 0;
+};
+
+bool has_fenced_transaction(const metadata::image& image, const partition& p,
+                            const log::producer_description& producer);
+
 // One shard's thread only.
 class fenced_transactions {
  public:
-  using transaction_set = std::set<std::pair<producer_id, partition_key>>;
+  using transaction_set = std::map<std::pair<producer_id, partition_key>, committable_transaction>;
   struct lookup_functions {
     // Returns the transactions of producers below an ID that the coordinator may still commit, as of this shard's image
     // or later. Nothing if that is unknown.
     unique_function<task<std::optional<transaction_set>>(producer_id)> committable;
     // Returns the producers' last markers from all partitions of the cluster.
     unique_function<task<marker_survey>(std::vector<marker_query>)> markers;
+    // Asks the coordinator to abort an ongoing transaction, which fences its producer.
+    unique_function<task<>(producer_id, committable_transaction)> abort;
   };
 
   fenced_transactions(shard_context& shard, partition_table& table, unique_function<void(append_job_ptr)> append)
       : shard_(shard), table_(table), append_(std::move(append)) {}
   void set_lookup(lookup_functions lookup) { lookup_ = std::move(lookup); }
+  lookup_functions& coordinator() noexcept { return lookup_; }
 
   // This broker has become the partition's leader.
   void check(const partition& p);

@@ -54,7 +54,8 @@ void partition_appends::append(append_job_ptr job) {
     auto& item = job->items[i];
     auto* p = table_.find({item.topic_id, item.partition});
     const bool leads = p != nullptr && p->as_leading() != nullptr && !is_stale_replica(shard_, p->key(), p);
-    if (leads && !p->must_wait(operation_of(*job)) && !verifications_.must_wait(item)) {
+    if (leads && !p->must_wait(operation_of(*job)) && !verifications_.must_wait(item) &&
+        !lost_markers_.holds(item, *job)) {
       append_one(*p, item, *job);
       if (item.pending) apart.push_back(i);
       if (const auto producer = conclude(item)) verified.push_back(*producer);
@@ -132,6 +133,12 @@ void partition_appends::attempt(open_outcome found, append_job_ptr piece) {
     // Also if this broker doesn't lead any more: the producer sends a refused batch to the new leader, where it must
     // not overtake the batch that the coordinator is asked about.
     return verifications_.wait(std::move(piece));
+  } else if (lost_markers_.must_wait(item, *piece)) {
+    return lost_markers_.wait(std::move(piece));
+  } else if (found && lost_markers_.holds(item, *piece)) {
+    // Every client retries these errors without resetting its sequences.
+    refuse(item, item.is_marker() ? error_code::concurrent_transactions : error_code::not_enough_replicas,
+           "the leader is checking this producer's open transaction after an unclean shutdown or election");
   } else if (found) {
     append_one(**found, item, *piece);
   } else {
@@ -205,6 +212,7 @@ void partition_appends::append_one(partition& p, append_item& item, const append
     if (item.error != error_code::none) count_failure(p);
     return;
   }
+  if (job.only_in.value_or(p.epoch()) != p.epoch()) item.error = error_code::fenced_leader_epoch;
   if (job.marker_from) item.error = marker_fence_.admit(*job.marker_from, p.epoch());
   if (item.error != error_code::none || (item.is_marker() && fenced_.intercepts(p, item, job.marker_from))) return;
   if (is_rejected_for_sequence(p, item, job)) return;

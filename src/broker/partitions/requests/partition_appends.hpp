@@ -7,6 +7,7 @@
 
 #include "context/shard_context.hpp"
 #include "fenced_transactions.hpp"
+#include "lost_markers.hpp"
 #include "partition_jobs.hpp"
 #include "partitions/partition_table.hpp"
 #include "partitions/record_validator.hpp"
@@ -26,8 +27,14 @@ class partition_appends {
         progress_(progress),
         opener_(opener),
         extensions_(extensions),
-        fenced_(shard, table, [this](append_job_ptr job) { append(std::move(job)); }) {
-    roles.when_leading([this](const partition& p) { fenced_.check(p); });
+        fenced_(shard, table, [this](append_job_ptr job) { append(std::move(job)); }),
+        lost_markers_(shard, table, roles, fenced_,
+                      {[this](append_job_ptr job) { append(std::move(job)); },
+                       [this](append_job_ptr piece) { append_piece(std::move(piece)); }}) {
+    roles.when_leading([this](partition& p) {
+      fenced_.check(p);
+      lost_markers_.check(p);
+    });
   }
 
   // Appends each item, those of one partition in the order of the calls. `job->done` is called once each item is
@@ -35,6 +42,10 @@ class partition_appends {
   void append(append_job_ptr job);
   void set_validator(record_validator& validator) noexcept { validator_ = &validator; }
   fenced_transactions& fenced() noexcept { return fenced_; }
+  void close() noexcept {
+    fenced_.close();
+    lost_markers_.close();
+  }
 
  private:
   static void count_failure(const partition& p);
@@ -71,6 +82,7 @@ class partition_appends {
   verification_queue verifications_;
   marker_fence marker_fence_;
   fenced_transactions fenced_;
+  lost_markers lost_markers_;
   task_scope tasks_{shard_.tasks};
 };
 

@@ -94,6 +94,7 @@ struct append_terms {
   // Each transaction has an epoch of its own (transactions v2, KIP-890): Produce since version 12.
   bool has_epoch_per_transaction = false;
   std::optional<marker_origin> marker_from{};  // if the only item is a coordinator's marker
+  std::optional<leader_epoch> only_in{};       // the items are rejected in any other epoch
 };
 
 struct append_job : append_terms {

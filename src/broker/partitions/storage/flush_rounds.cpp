@@ -143,7 +143,6 @@ void flush_rounds::failed(partition& p, const error& why) {
   table_.activity().changes.add<metrics::metric::log_flush_failures>();
   shard_.log(log_level::error, fmt::format("Log flush failed: {}", to_string(why)));
   progress_.note_disk_error(p, why.code);
-  shard_.note_loss();
   recover(p.key());
   if (auto* l = p.as_leading()) {
     progress_.refuse_waiting(*l, error_code::kafka_storage_error, "failed to flush the records to disk: " + why.detail);

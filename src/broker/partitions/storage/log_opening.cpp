@@ -53,7 +53,6 @@ void log_opening::open(storage& s) {
     log = allowed.error();
     return;
   }
-  if (expects_records && how.before_loss) how.before_loss();
   const auto aside = log::orphan_directory_name(name, log::orphan_reason::unknown_topic, how.now);
   auto path = s.directory_path(directory) + '/' + aside;
   if (auto renamed = s.disk().rename(how.directory, path); !renamed) {
@@ -63,7 +62,7 @@ void log_opening::open(storage& s) {
   orphan = std::move(path);
   orphan_bytes = log::size_of(s.disk(), orphan);
   how.must_exist = how.clean_shutdown = false;
-  how.recovery_point = how.written_end = how.log_start_offset = offset{0};
+  how.recovery_point = how.log_start_offset = offset{0};
   report = {};
   log = log::partition_log::open(s.disk(), how, &report);
 }

@@ -26,7 +26,6 @@ struct log_opening {
   std::size_t directory = 0;  // index into the storage's data directories
   log::open_options how;
   offset high_watermark{0};  // from the checkpoint; 0 if it has none
-  offset stored_end{0};      // from log_end_offsets
   // A log start that the checkpoint has under the partition's name alone, after a kill: an earlier topic may have had
   // that name.
   offset uncertain_log_start{0};
@@ -43,8 +42,9 @@ struct log_opening {
   // The two steps of run().
   void open(storage& s);
   void sync(storage& s);
+  bool has_lost_synced_records() const { return has_vanished || report.damaged_below_recovery_point; }
   bool may_have_lost_records(offset log_end) const {
-    return has_vanished || report.may_have_lost_records() || std::max(high_watermark, stored_end) > log_end ||
+    return has_lost_synced_records() || (!how.clean_shutdown && report.has_truncated()) || high_watermark > log_end ||
            (unverified && unverified->is_suspect);
   }
   bool needs_sync() const { return log && ((*log)->needs_repair() || (*log)->wants_flush()); }

@@ -214,18 +214,13 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
   o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
-  o.stored_end = storage.end_offsets().found(o.directory, key);
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
-    o.how.is_replicated = topic.partition(key.partition).replicas.size() > 1;
-    o.how.may_have_copies = o.how.is_replicated || !shard_.image->remote_roots().empty();
-    if (storage.kept_epoch_of_present() && o.how.is_replicated)
-      o.how.before_loss = [&storage] { storage.note_loss_and_wait(); };
+    o.how.may_have_copies = topic.partition(key.partition).replicas.size() > 1 || !shard_.image->remote_roots().empty();
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
-    o.how.written_end = o.stored_end;
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
     o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
     o.high_watermark = found.high_watermark.of(key.topic_id);
@@ -286,16 +281,14 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
 }
 
 void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const log_opening& o, bool is_only_replica) {
+  const bool may_have_lost = o.may_have_lost_records(p.log().log_end_offset());
+  const bool was_clean = shard.storage().kept_epoch_of_present().has_value();
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
-  if (o.has_vanished && !shard.storage().kept_epoch_of_present()) lost.lost_records(p);
-  if (o.may_have_lost_records(p.log().log_end_offset())) lost.lost_while_closed(p, o.stored_end);
-  const bool is_short =
-      o.has_vanished || o.report.damaged_below_recovery_point || p.log().log_end_offset() < o.stored_end;
-  p.health().has_lost_end = is_short && is_only_replica;
-  const bool is_exact = o.stored_end != log_end_offsets::unreported_loss;
-  const offset expected_end = std::max(is_exact ? o.stored_end : offset{0}, o.report.synced_end);
-  if (p.log().log_end_offset() < expected_end) p.health().lost_until = expected_end;
-  if (is_short || o.stored_end > offset{0} || p.log().log_end_offset() > offset{0}) p.store_end_offset();
+  if (o.has_vanished && !was_clean) lost.lost_records(p);
+  if (may_have_lost) lost.lost_while_closed(p, o.has_lost_synced_records());
+  if (may_have_lost || !was_clean)
+    p.health().suspect_tail(o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset());
+  p.health().has_lost_end = is_only_replica && o.has_lost_synced_records();
 }
 
 void start_repairs(partition& p, const log::recovery_report& report) {

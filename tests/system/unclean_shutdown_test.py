@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""After a kill, the other replicas decide how long a log is, and the coordinator decides which transactions are open."""
+import shutil
+import signal
+import unittest
+
+import api
+from links import OneNode, Producer, ThreeNodes
+from tiered import wait_for
+
+SEGMENT = f'orders-0/{0:020}.log'
+
+
+class SingleNode(unittest.TestCase):
+    def setUp(self):
+        self.site = self.enterContext(OneNode())
+        self.site.create('orders')
+        self.producer = Producer(self.site, 'app')
+        self.producer.send('orders', [b'first'])
+        self.without_marker = (self.site.broker.data / SEGMENT).read_bytes()
+
+    def end(self, commits):
+        self.site.request('end_txn', 3, transactional_id='app', producer_id=self.producer.id, producer_epoch=self.producer.epoch,
+                          committed=commits)
+
+    def restart_without_marker(self, stop):
+        stop()
+        (self.site.broker.data / SEGMENT).write_bytes(self.without_marker)
+        self.site.broker.start()
+
+    def test_a_kill_fences_no_producer_and_raises_no_alert(self):
+        self.site.commit('readers', 'orders', 1)
+        self.site.broker.kill()
+        self.site.broker.start()
+        self.producer.send('orders', [b'second'])
+        self.end(True)
+        wait_for(lambda: self.site.values('orders'), [b'first', b'second'])
+        self.assertEqual(self.site.committed('readers', 'orders'), 1)
+        self.assertEqual(self.site.metric('kafka_controller_controllerstats_uncleanleaderelections_total'), 0)
+        self.assertNotRegex(self.site.server_log(), 'Unclean leader election|Hanging transaction')
+
+    def test_aborts_a_transaction_whose_marker_is_lost(self):
+        self.end(True)
+        self.restart_without_marker(self.site.broker.kill)
+        self.site.write('orders', [b'plain'])
+        wait_for(lambda: self.site.values('orders'), [b'plain'])
+        self.site.broker.said(f'Hanging transaction aborted.* producer_id={self.producer.id} first_offset=0')
+
+    def test_the_next_commit_does_not_expose_a_transaction_whose_abort_marker_is_lost(self):
+        self.end(False)
+        self.producer.send('orders', [b'second'])
+        self.restart_without_marker(self.site.stop)
+        self.site.write('orders', [b'plain'])
+        wait_for(lambda: self.site.values('orders'), [b'plain'])
+        with self.assertRaises(api.Refused):
+            self.end(True)
+        self.assertEqual(self.site.values('orders'), [b'plain'])
+
+
+class RestoredCopy(unittest.TestCase):
+    def test_a_copy_of_a_running_broker_truncates_no_other_replica(self):
+        cluster = self.enterContext(ThreeNodes(shape='apart'))
+        cluster.request('create_topics', 5, timeout_ms=30_000, topics=[
+            {'name': 'orders', 'num_partitions': -1, 'replication_factor': -1,
+             'assignments': [{'partition_index': 0, 'broker_ids': [1, 2]}]}])
+        restored, other = cluster.brokers[1], cluster.brokers[2]
+        cluster.write('orders', [b'old'])
+        restored.process.send_signal(signal.SIGSTOP)
+        shutil.copytree(restored.data, restored.folder / 'copy')
+        restored.process.send_signal(signal.SIGCONT)
+        cluster.write('orders', [b'new'])
+        other.stop()
+        restored.stop()
+        shutil.rmtree(restored.data)
+        (restored.folder / 'copy').rename(restored.data)
+        restored.start()
+        explained = cluster.run('cluster', 'explain', check=False)
+        self.assertRegex(explained.stdout + explained.stderr, '(?s)may lack acknowledged records.*start broker 2.*--unclean')
+        other.start()
+        wait_for(lambda: sorted(cluster.partitions('orders')[0]['isr_nodes']), [1, 2])
+        self.assertEqual(cluster.values('orders'), [b'old', b'new'])
+
+
+if __name__ == '__main__':
+    unittest.main()
