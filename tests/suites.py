@@ -28,6 +28,8 @@ NEEDS = {
     'cc': r"[\[(]'cc'",
     'iproute2': r"\['(ip|ss)', ",
     'nftables': r"'nft'",
+    'xfsprogs': r"'mkfs\.xfs'",
+    'e2fsprogs': r"'mkfs\.ext4'",
     'npm': r"[\[(]'npm'",
     'venv': r"'-m', 'venv'|^import venv",
     'librdkafka': r'librdkafka\.so\.1',

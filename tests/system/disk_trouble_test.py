@@ -3,19 +3,16 @@
 on by itself once the disk takes it again. What only a simulated disk can do (a sync that fails, lost writes) is tested
 in tests/unit/broker.
 """
-import os
+import contextlib
 import resource
-import subprocess
-import sys
 import time
 import unittest
 
 import kafka
-import namespaces
 from broker import Broker
+from small_disks import SmallDisks
 
 STORAGE_ERROR = 56
-INSIDE = 'JACKDAW_TEST_DISK'   # set in the namespace where a small disk is mounted; it names the mount point
 MIB = 1 << 20
 
 
@@ -47,47 +44,68 @@ def wait_until(condition, seconds=30):
     return True
 
 
-class DiskTrouble(unittest.TestCase):
-    def holds(self, client, topic, count):
-        return [found for _, found in client.read(topic, 0, 0, count)] == [value(number) for number in range(count)]
+def holds(client, topic, count):
+    return [found for _, found in client.read(topic, 0, 0, count)] == [value(number) for number in range(count)]
 
-    @unittest.skipUnless(INSIDE in os.environ, 'runs in a namespace with a small disk')
-    def test_a_full_disk_refuses_writes_reads_on_and_takes_writes_again(self):
-        with Broker(data=os.path.join(os.environ[INSIDE], 'data')) as broker, broker.client() as client:
+
+def delete_topic(client, topic):
+    client.call(20, 1, kafka.array([kafka.string(topic)]) + bytes(4))
+
+
+class FullDisk(unittest.TestCase):
+    """full_file_systems_test.py repeats these tests on other file systems."""
+
+    def mount(self):
+        return SmallDisks(self, ['a'], 4)
+
+    def setUp(self):
+        disks = self.mount()
+        self.volume = disks.directory('a')
+        self.broker = Broker(data=disks.paths['a'] / 'data')
+        self.broker.command = disks.command
+        self.enterContext(self.broker)
+
+    def test_a_killed_node_serves_reads_and_accepts_writes_after_a_deletion(self):
+        with self.broker.client() as client:
             client.create_topic('ballast', 1)
             self.assertEqual(produce_error(client, 'ballast', b'b' * 900_000), 0)
-            client.create_topic('full', 1)
+            client.create_topic('full', 30)
             taken = produce_until_it_fails(client, 'full')
             self.assertGreater(taken, 5)
-            self.assertTrue(self.holds(client, 'full', taken), 'what was acknowledged is read')
-            self.assertNotEqual(produce_error(client, 'full', b'x' * 900_000), 0)
-            delete = kafka.array([kafka.string('ballast')]) + bytes(4)
-            client.call(20, 1, delete)
-            self.assertTrue(wait_until(lambda: produce_error(client, 'full', value(taken)) == 0),
-                            'deleting makes room and writing goes on without a restart')
-            self.assertTrue(self.holds(client, 'full', taken + 1))
-            broker.kill()
-            broker.start()
-            with broker.client() as again:
-                self.assertTrue(self.holds(again, 'full', taken + 1), 'after SIGKILL, too')
+            while produce_error(client, 'ballast', b'b' * 1000) == 0:
+                pass
+            self.assertTrue(holds(client, 'full', taken))
+        self.broker.kill()
+        self.broker.start()
+        with self.broker.client() as client:
+            self.assertTrue(holds(client, 'full', taken))
+            delete_topic(client, 'ballast')
+            self.assertTrue(wait_until(lambda: produce_error(client, 'full', value(taken)) == 0), self.broker.output())
+            self.assertTrue(holds(client, 'full', taken + 1))
 
-    @unittest.skipIf(INSIDE in os.environ, 'this is that namespace')
-    def test_a_full_disk(self):
-        """The test above, in a namespace of its own."""
-        script = f'mount -t tmpfs -o size=6m none "${INSIDE}" && exec "$0" "$@"'
-        with Broker() as somewhere:
-            somewhere.kill()
-            mount = somewhere.folder / 'small'
-            mount.mkdir()
-            inside = ['unshare', '-Urm', 'sh', '-c', script, sys.executable, __file__, '-q',
-                      'DiskTrouble.test_a_full_disk_refuses_writes_reads_on_and_takes_writes_again']
-            if subprocess.run(['unshare', '-Urm', 'true'], capture_output=True, check=False).returncode:
-                self.skipTest(namespaces.skip_reason('this machine allows no user namespaces'))
-            done = subprocess.run(inside, env={**os.environ, INSIDE: str(mount)}, capture_output=True, text=True, timeout=120,
-                                  check=False)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    def test_a_deletion_frees_a_disk_that_other_files_have_filled(self):
+        with self.broker.client() as client:
+            for topic in 'ballast', 'full':
+                client.create_topic(topic, 1)
+            self.assertEqual(produce_error(client, 'full', value(0)), 0)
+            for _ in range(2):
+                self.assertEqual(produce_error(client, 'ballast', b'b' * 900_000), 0)
+            with open(self.volume / 'other', 'wb', buffering=0) as other:
+                for size in 65536, 1024, 1024:
+                    with contextlib.suppress(OSError):
+                        while other.write(bytes(size)):
+                            pass
+            taken = produce_until_it_fails(client, 'full', first=1)
+            delete_topic(client, 'ballast')
+            self.assertTrue(wait_until(lambda: produce_error(client, 'full', value(taken)) == 0), self.broker.output())
+            self.assertTrue(holds(client, 'full', taken + 1))
+        self.broker.kill()
+        self.broker.start()
+        with self.broker.client() as client:
+            self.assertTrue(holds(client, 'full', taken + 1))
 
-    @unittest.skipIf(INSIDE in os.environ, 'needs no small disk')
+
+class FailingDisk(unittest.TestCase):
     def test_files_that_may_not_grow_are_a_failing_disk_until_they_may(self):
         with Broker() as broker, broker.client() as client:
             client.create_topic('t', 1)
@@ -96,15 +114,15 @@ class DiskTrouble(unittest.TestCase):
             hard = resource.prlimit(broker.process.pid, resource.RLIMIT_FSIZE)[1]
             resource.prlimit(broker.process.pid, resource.RLIMIT_FSIZE, (MIB + 100_000, hard))
             taken = produce_until_it_fails(client, 't', first=10)
-            self.assertTrue(self.holds(client, 't', taken))
+            self.assertTrue(holds(client, 't', taken))
             self.assertIsNone(broker.process.poll(), broker.output())
             resource.prlimit(broker.process.pid, resource.RLIMIT_FSIZE, (hard, hard))
             self.assertTrue(wait_until(lambda: produce_error(client, 't', value(taken)) == 0))
-            self.assertTrue(self.holds(client, 't', taken + 1))
+            self.assertTrue(holds(client, 't', taken + 1))
             broker.kill()
             broker.start()
             with broker.client() as again:
-                self.assertTrue(self.holds(again, 't', taken + 1))
+                self.assertTrue(holds(again, 't', taken + 1))
 
 
 if __name__ == '__main__':

@@ -77,10 +77,9 @@ struct node_pools {
   shared_budget logs_with_files;
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
 
-  // By data directory: the bytes that records may take before the next measurement (tiering/disk_eviction.hpp).
+  // By data directory: the bytes that records may take before the next measurement (partitions/partition.cpp).
   struct append_allowance {
-    static constexpr std::int64_t unlimited = INT64_MAX;
-    std::atomic<std::int64_t> bytes{unlimited};
+    std::atomic<std::int64_t> bytes{0};
   };
   std::vector<append_allowance> append_allowances;
   // The rest is for the metadata writes of uploads (tiering/disk_ballast.hpp).

@@ -28,16 +28,25 @@ log::append_outcome outcome_of(const result<void>& step) {
   return out;
 }
 
-// Charges an append to its data directory. Fails if the append would use the reserved space.
-result<void> claim_disk_space(const shard_context& shard, std::size_t directory, std::size_t bytes) {
+// Records leave the end of a volume to the writes that free space or start a node: the metadata log, checkpoints, and
+// new file names, for which XFS needs about 200 KiB. The reserve is half of what disk_trial requires, so a replica that
+// was rejected returns only when it can append.
+result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::size_t bytes) {
+  constexpr std::uint64_t reserved_bytes_max = 512 << 20;
   auto& allowance = shard.pools().append_allowances[directory].bytes;
   const auto wanted = static_cast<std::int64_t>(bytes);
-  for (auto left = allowance.load(std::memory_order_relaxed); left >= wanted;) {
-    if (left == node_pools::append_allowance::unlimited || allowance.compare_exchange_weak(left, left - wanted))
-      return {};
-  }
-  return fail(errc::no_space,
-              "the disk is full, except for space that is reserved so that uploads to tiered storage can free it");
+  if (wanted == 0 || allowance.fetch_sub(wanted, std::memory_order_relaxed) >= wanted) return {};
+  const auto& path = shard.storage().directory_path(directory);
+  const auto total = shard.disk().total_bytes(path);
+  const auto measured = shard.disk().free_bytes(path);
+  const bool is_known = total && measured && *total != 0;
+  const std::uint64_t free = is_known ? *measured : UINT64_MAX;
+  const auto reserved = std::min((is_known ? *total : UINT64_MAX) / 200, reserved_bytes_max);
+  const auto spare = free - std::min(free, reserved + bytes);
+  // Other files grow too, and the data directories may share a volume.
+  allowance = static_cast<std::int64_t>(std::min(spare, reserved / 2) / shard.storage().directory_count());
+  if (free >= reserved + bytes) return {};
+  return fail(errc::no_space, "the disk of " + path + " is full, except for space that is reserved for metadata");
 }
 
 void report_unreplayed(partition& p) {

@@ -14,27 +14,12 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr auto unlimited_appends = node_pools::append_allowance::unlimited;
-
-// The reserve is half of what disk_trial requires, so a replica that was rejected returns only when it can append.
-std::int64_t append_allowance_for(std::uint64_t free, std::uint64_t total, std::size_t directories) {
-  const auto reserved = std::min(total / 200, std::uint64_t{512} << 20U);
-  const auto usable = free - std::min(free, reserved);
-  // With this much space, the shards need not share a counter.
-  if (usable > std::uint64_t{16} << 30U) return unlimited_appends;
-  return static_cast<std::int64_t>(usable / directories);  // they may be on one volume
-}
-
-// Also renews the append allowance.
 task<std::uint64_t> missing_free_bytes(shard_state& s, std::size_t directory) {
   const auto configured = s.config().remote.min_free_bytes;
   const std::string path = s.storage().directory_path(directory);
-  const auto directories = s.storage().directory_count();
-  auto& allowance = s.pools().append_allowances[directory].bytes;
   co_return co_await on_worker(s, work_class::bulk, [&, &disk = s.disk()]() -> std::uint64_t {
     const auto free = disk.free_bytes(path);
     const auto total = disk.total_bytes(path);
-    allowance = free && total && *total != 0 ? append_allowance_for(*free, *total, directories) : unlimited_appends;
     if (!free || !total) return 0;
     return std::max(min_free_bytes(configured, *total), *free) - *free;
   });
@@ -94,13 +79,11 @@ task<> keep_space_free(shard_state& control_shard, std::size_t directory) {
   auto next_report = control_shard.now.steady;
   while (!control_shard.storage().is_failed(directory)) {
     co_await pause(control_shard, std::chrono::seconds(1));
-    co_await maintain_ballast(control_shard, directory);  // first, so that the allowance excludes it
+    co_await maintain_ballast(control_shard, directory);
     if (tiering_pools_of(control_shard).backup_pins.used() != 0)
       co_await release_backup_pins_if_low(control_shard, directory);
-    if (control_shard.image->remote_topics().empty()) {
-      control_shard.pools().append_allowances[directory].bytes = unlimited_appends;
-      continue;
-    }
+    if (control_shard.image->remote_topics().empty()) continue;
+    control_shard.pools().append_allowances[directory].bytes = 0;  // the ballast and the cache may have grown
     const auto evicted_bytes = co_await free_space_in(control_shard, directory);
     unreported_bytes += evicted_bytes;
     if (unreported_bytes == 0 || control_shard.now.steady < next_report) continue;

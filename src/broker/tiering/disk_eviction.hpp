@@ -10,8 +10,7 @@ namespace jackdaw::broker {
 class shard_state;
 
 // Runs on shard 0 until the data directory fails. Below jackdaw.remote.storage.min.free.bytes it deletes cached remote
-// records and files that wait for file.delete.delay.ms, and then the oldest uploaded segments of all shards. It also
-// keeps records out of the last free space: deleting a segment first takes a commit to the metadata log.
+// records and files that wait for file.delete.delay.ms, and then the oldest uploaded segments of all shards.
 task<> keep_space_free(shard_state& control_shard, std::size_t directory);
 
 }  // namespace jackdaw::broker

@@ -22,6 +22,16 @@ struct renaming {
   bool was_there = false;
 };
 
+// A rename can need disk space. The segments go first: after a crash, partition.metadata must still identify them.
+result<void> remove_in_place(log::disk& d, const std::string& directory) {
+  const auto entries = d.list(directory);
+  if (!entries) return entries.error();
+  for (const auto& entry : *entries) {
+    if (entry.name != "partition.metadata") static_cast<void>(d.remove(directory + '/' + entry.name));
+  }
+  return d.remove_all(directory);
+}
+
 // Each path is a job of its own, so that other removals don't wait behind all of a large topic.
 task<> remove_in_turn(shard_context& shard, std::vector<std::string> paths) {
   for (; !paths.empty(); paths.pop_back()) {
@@ -50,6 +60,7 @@ task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted) {
     for (auto& r : renamings) {
       r.was_there = disk.exists(r.from) && log::topic_id_of(disk, r.from).value_or(r.topic) == r.topic;
       if (r.was_there) r.outcome = disk.rename(r.from, r.to);
+      if (!r.outcome && r.outcome.error().code == errc::no_space) r.outcome = remove_in_place(disk, r.from);
     }
   });
   std::vector<std::string> to_remove;
