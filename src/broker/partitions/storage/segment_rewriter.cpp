@@ -2,8 +2,10 @@
 
 #include "disk_trial.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/log/orphans.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/segment_insertion.hpp"
+#include "jackdaw/placement/volumes.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -14,14 +16,40 @@ constexpr duration prerequisite_timeout = std::chrono::seconds(30);
 
 error interrupted_repair() { return fail(errc::busy, "the log changed during the repair"); }
 
-// The segments may have been deleted to free space.
-task<result<void>> check_space(shard_context& shard, std::string directory, std::uint64_t bytes) {
-  const bool fits = co_await on_worker(shard, work_class::bulk,
-                                       [&] { return bytes == 0 || has_room_to_spare(shard.disk(), directory, bytes); });
+constexpr std::int32_t restore_limit_percent = placement::plan_goal{}.disk_limit_percent;
+
+// The limit of a reassignment, which allows small copies even if other files fill the volume.
+bool is_within_usage_limit(log::disk& d, const std::string& data_directory, std::uint64_t bytes) {
+  const auto free = d.free_bytes(data_directory);
+  const auto total = d.total_bytes(data_directory);
+  const auto entries = d.list(data_directory);
+  if (!free || !total || !entries) return false;
+  const auto used = static_cast<double>(*total - *free);
+  const auto fits = [&](double others) {
+    return used + static_cast<double>(bytes) <=
+           placement::usage_limit(static_cast<double>(*total), others, restore_limit_percent);
+  };
+  if (fits(0)) return true;
+  double others = used;
+  for (auto entry = entries->begin(); entry != entries->end() && fits(others); ++entry) {
+    if (entry->is_directory && log::parse_directory_name(entry->name))
+      others -= static_cast<double>(log::size_of(d, data_directory + '/' + entry->name));
+  }
+  return fits(others);
+}
+
+// The segments may have been deleted to free space. A discard writes only a few empty batches.
+task<result<void>> check_space(shard_context& shard, std::string data_directory, const log::range_copy* copy) {
+  const std::uint64_t bytes = copy->size_bytes();
+  const bool fits = co_await on_worker(shard, work_class::bulk, [&, &disk = shard.disk()] {
+    return bytes == 0 || (has_room_to_spare(disk, data_directory, bytes) &&
+                          (copy->has_discarded() || is_within_usage_limit(disk, data_directory, bytes)));
+  });
   if (fits) co_return result<void>{};
-  co_return fail(errc::no_space,
-                 "the disk has no space for the missing segments. Free space, or give up the oldest records with "
-                 "kafka-delete-records or a lower retention.bytes");
+  co_return fail(errc::no_space, "restoring the missing segments would fill more than " +
+                                     std::to_string(restore_limit_percent) +
+                                     "% of the disk. Free space, or give up the oldest records with "
+                                     "kafka-delete-records or a lower retention.bytes");
 }
 
 }  // namespace
@@ -64,7 +92,7 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const l
   std::optional<std::size_t> cancelled_move;
   auto prepared = co_await make_durable(lease, damage);
   if (prepared && !copies.empty() && copies.back().range().lacks_aborts)
-    prepared = co_await check_space(shard_, (*lease)->log().directory(), copies.back().size_bytes());
+    prepared = co_await check_space(shard_, shard_.storage().directory_path((*lease)->directory()), &copies.back());
   if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
   result<std::vector<log::segment_damage>> remaining = prepared ? interrupted_repair() : prepared.error();
   if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
