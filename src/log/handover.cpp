@@ -95,7 +95,8 @@ result<void> take_handover(partition_log& copy, disk& d, timestamp_ms now) {
   if (!text) return text.error();
   auto epochs = leader_epochs::decode(as_text(*text));
   if (!epochs) return epochs.error();
-  JD_ASSERT(handed->has_value(), copy.directory());
+  if (!*handed || (*handed)->recovery_point < std::max(copy.log_end_offset(), (*handed)->log_start))
+    return fail(errc::corrupt, path_in(copy.directory(), handed_over_name) + " is missing or corrupt");
   const offset_range gap{copy.log_end_offset(), (*handed)->recovery_point};
   if (auto stored = store_moved_gap(d, copy.directory(), gap); !stored) return stored;
   const bool has_files = d.exists(segment_path(copy.directory(), (*handed)->recovery_point, ".snapshot"));

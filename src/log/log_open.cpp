@@ -2,6 +2,7 @@
 // the recovery point on.
 #include <algorithm>
 
+#include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
@@ -76,6 +77,10 @@ result<void> log_opener::open() {
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
   report.synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
+  if (content.has_removal_checkpoint) {
+    if (auto removed = remove_merged_segments(d, log.directory_, content.segments, report.synced_end); !removed)
+      return removed;
+  }
   if (auto loaded = load_epochs(); !loaded) return loaded;
   if (content.segments.empty()) {
     if (auto verified = verify_imported_end(offset{0}); !verified) return verified;
@@ -292,6 +297,7 @@ result<void> log_opener::find_segments() {
     const offset base = content.segments[i];
     auto size = d.file_size(segment_path(log.directory_, base, ".log"));
     if (!size) return size.error();
+    if (*size > UINT32_MAX) return fail(errc::corrupt, segment_path(log.directory_, base, ".log") + " exceeds 4 GiB");
     const bool is_last = i + 1 == content.segments.size();
     s.segments.emplace_back(base, options.now);
     s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);

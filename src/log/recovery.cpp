@@ -76,7 +76,7 @@ constexpr std::int64_t segment_offsets_max = std::numeric_limits<std::int32_t>::
 // Why the batch can't come next; empty if it can.
 std::string why_not_next(const protocol::batch_view& batch, offset next, offset_bounds bounds,
                          std::optional<leader_epoch> lowest_epoch) {
-  if (batch.base_offset() < next || batch.last_offset_delta() < 0) {
+  if (batch.base_offset() < next || batch.last_offset() < batch.base_offset()) {
     return "found a batch at offset " + std::to_string(batch.base_offset().value()) + ", expected " +
            std::to_string(next.value()) + " or higher";
   }
@@ -152,7 +152,7 @@ directory_content classify_files(const std::vector<directory_entry>& entries) {
 result<offset> read_recovery_limit(disk& d, const std::string& directory) {
   const auto text = read_whole(d, directory + '/' + std::string(recovery_limit_name), 64);
   if (!text) return text.error();
-  return offset{parse_number(as_text(*text)).value_or(0)};
+  return std::max(offset{parse_number(as_text(*text)).value_or(0)}, offset{0});
 }
 
 // If even this fails, the disk is full or gone, and the failure can't be noted anywhere.

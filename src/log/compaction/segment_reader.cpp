@@ -1,5 +1,7 @@
 #include "segment_reader.hpp"
 
+#include <algorithm>
+
 #include "jackdaw/log/partition_survey.hpp"
 
 namespace jackdaw::log {
@@ -11,6 +13,7 @@ result<void> segment_reader::open(disk& d, const std::string& directory, segment
   s.release_files();
   batches_.emplace(*file_, position, s.size_bytes());
   base_ = next_ = s.base();
+  end_ = s.end();
   return {};
 }
 
@@ -20,14 +23,17 @@ result<const protocol::batch_view*> segment_reader::next() {
   if (!step) return step.error();
   if (*step == scan_step::end) return nullptr;
   const auto damaged = [&](const std::string& what) {
-    if (const auto is_legacy = is_legacy_message(*file_, start); !is_legacy || !*is_legacy) corrupt_at_ = next_;
+    if (const auto is_legacy = is_legacy_message(*file_, start); !is_legacy || !*is_legacy)
+      corrupt_at_ = std::min(next_, end_ - 1);
     return fail(errc::corrupt, "the segment with base offset " + std::to_string(base_.value()) +
                                    " is corrupt after offset " + std::to_string(next_.value()) + ": " + what);
   };
   if (*step != scan_step::found) return damaged("incomplete or invalid batch");
   const auto& batch = batches_->batch();
   if (auto sound = batches_->validate(); !sound) return damaged(sound.error().detail);
-  if (batch.base_offset() < next_ || batch.last_offset_delta() < 0) return damaged("offsets are not increasing");
+  if (batch.base_offset() < next_ || batch.last_offset() < batch.base_offset())
+    return damaged("offsets are not increasing");
+  if (batch.last_offset() >= end_) return damaged("offsets overlap the next segment");
   next_ = batch.next_offset();
   return &batch;
 }

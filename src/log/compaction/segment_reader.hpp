@@ -30,6 +30,7 @@ class segment_reader {
   std::optional<batch_stream> batches_;
   offset base_;
   offset next_;
+  offset end_;
   offset corrupt_at_ = no_offset;
 };
 

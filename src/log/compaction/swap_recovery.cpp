@@ -27,6 +27,23 @@ result<std::optional<offset>> end_of_segment(disk& d, const std::string& path, o
   }
 }
 
+// The end of a segment whose batches reach `next`. No checksum covers a base offset, so one batch is no proof: another
+// batch or an index must agree.
+std::optional<offset> end_of_overlap(disk& d, const std::string& directory, offset base, offset next) {
+  const auto path = segment_path(directory, base, ".log");
+  const auto size = d.file_size(path);
+  if (!size) return std::nullopt;
+  segment s(base, {});
+  s.set_found(next, *size);
+  const auto view = s.view(d, directory);
+  const auto first = view ? find_batch(*view, next, wait_mode::may_wait) : view.error();
+  if (!first || (*first)->size_bytes == 0) return std::nullopt;
+  const auto is_indexed = had_batch_from(*view, next, wait_mode::may_wait);
+  if ((*first)->position + (*first)->size_bytes == *size && !(is_indexed && **is_indexed)) return std::nullopt;
+  const auto end = end_of_segment(d, path, base);
+  return end ? *end : std::nullopt;
+}
+
 struct swap_recovery {
   disk& d;
   const std::string& directory;
@@ -116,6 +133,22 @@ result<bool> settle_swaps(disk& d, const std::string& directory, const std::vect
   }
   if (auto synced = d.sync_directory(directory); !synced) return synced.error();
   return true;
+}
+
+result<void> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
+                                    offset synced_end) {
+  for (std::size_t next = 1; next + 1 < bases.size(); ++next) {
+    const auto end = end_of_overlap(d, directory, bases[next - 1], bases[next]);
+    // Only closed and synced segments are compacted. Later overlaps are truncations that a crash has undone.
+    if (!end || *end > std::min(synced_end, bases.back())) continue;
+    for (; bases[next] < *end; bases.erase(bases.begin() + static_cast<std::ptrdiff_t>(next))) {
+      for (const char* suffix : segment_suffixes) {
+        auto removed = d.remove(segment_path(directory, bases[next], suffix));
+        if (!removed && removed.error().code != errc::not_found) return removed;
+      }
+    }
+  }
+  return {};
 }
 
 }  // namespace jackdaw::log

@@ -56,7 +56,7 @@ result<void> segment_repair::rewrite::open(disk& d) {
 }
 
 result<void> segment_repair::rewrite::add(disk& d, const protocol::batch_view& batch) {
-  if (batch.base_offset() < next || batch.last_offset_delta() < 0 || batch.next_offset() > end)
+  if (batch.base_offset() < next || batch.last_offset() < batch.base_offset() || batch.last_offset() >= end)
     return fail(errc::corrupt, "offsets are not increasing after offset " + std::to_string(next.value()));
   // A replica that is less compacted can have far more in the same range.
   if (writer.size_bytes() > INT32_MAX || batch.last_offset() - source.base() > INT32_MAX)
