@@ -55,6 +55,14 @@ class CorruptRecords(unittest.TestCase):
         wait_for(lambda: path.exists() and path.read_bytes()[100:101] != b'!')
         self.assertEqual(topic.read(), topic.written)
 
+    def test_a_deleted_segment_is_restored_from_the_bucket(self):
+        topic = self.cluster.topic('deleted', [1], local_retention_ms=10_000 * HOUR).write_segments(1).write_tail()
+        wait_for(lambda: topic.offset(LATEST_TIERED), 9)
+        path = min(self.cluster.brokers[1].data.glob('deleted-0/*.log'))
+        path.unlink()
+        self.cluster.brokers[1].said('deleted-0.*deleted while the broker was running', r'(?i)repaired.*deleted|deleted.*repaired')
+        self.assertEqual(topic.read(), topic.written)
+
     def test_a_range_is_repaired_from_a_backup(self):
         topic = self.cluster.topic('backup', [1], jackdaw_remote_backup='all', **LOCAL).write_tail()
         wait_for(lambda: backed_up(topic), topic.written)

@@ -1,5 +1,5 @@
-// A log whose first segments were missing when it was opened. Its log start offset does not follow, because the other
-// replicas and the backup would then delete their copies.
+// A log whose first segments are missing. Its log start offset does not follow, because the other replicas and the
+// backup would then delete their copies.
 #pragma once
 
 #include "jackdaw/log/partition_log.hpp"

@@ -12,6 +12,7 @@
 #include "jackdaw/log/verified_read.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "partitions/replication/stale_replicas.hpp"
+#include "partitions/storage/deleted_segments.hpp"
 
 namespace jackdaw::broker {
 
@@ -323,6 +324,7 @@ void partition_reads::refuse(partition& p, read_item& item, const error& why) {
   item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
   if (why.code == errc::out_of_range || why.code == errc::busy) return;
   if (why.code == errc::io) p.report_corrupt(local_read_offset(p, item));
+  if (why.code == errc::not_found) tasks_.spawn(check_segment_files(shard_, log_lease(p, operation::read)));
   p.traffic().add<metrics::metric::failed_fetch_requests>();
   shard_.log(log_level::error,
              fmt::format("Log read failed (partition={} offset={}): {}", log::directory_name(p.name()),

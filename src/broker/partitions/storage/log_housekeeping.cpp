@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "deleted_segments.hpp"
 #include "discarding.hpp"
 #include "jackdaw/log/lost_start.hpp"
 
@@ -28,6 +29,12 @@ task<> log_housekeeping::run_jobs(std::vector<leased_job<Job>>* jobs) {
 }
 
 task<> log_housekeeping::apply_retention_to_all() {
+  // First, because retention would count the size of a deleted segment, or fail to read its timestamps.
+  std::vector<log_lease> with_files;
+  table_.for_each([&](partition& p) {
+    if (p.log().segment_count() != 0) with_files.emplace_back(p, operation::read);
+  });
+  co_await find_deleted_segments(shard_, std::move(with_files));
   std::vector<partition_key> logs;
   std::vector<leased_job<log::retention_job>> to_read;
   bool has_deleted = false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "context/waits.hpp"
+#include "deleted_segments.hpp"
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
@@ -41,6 +42,8 @@ void report_scrub_result(shard_context& shard, const log_lease& lease, const log
     shard.log(log_level::error, fmt::format("Scrub failed to read a log (partition={}): {}",
                                             log::directory_name(lease->name()), to_string(*found.disk_error)));
   }
+  if (found.disk_error && found.disk_error->code == errc::not_found)
+    shard.tasks.spawn(check_segment_files(shard, log_lease(*lease, operation::read)));
   for (const auto& range : found.corrupt) {
     if (!lease.is_uncut()) return;
     const offset start = lease->log().local_log_start_offset();
