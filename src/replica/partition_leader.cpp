@@ -24,7 +24,6 @@ partition_leader::partition_leader(const start& s, const leader_settings& settin
       partition_epoch_(s.partition_epoch),
       settings_(settings),
       epoch_start_(s.log_end),
-      join_offset_(s.log_end),
       log_end_(s.held_end == no_offset ? s.log_end : s.held_end),
       high_watermark_(s.high_watermark) {
   JD_ASSERT(log_end_ <= s.log_end, log_end_.value(), s.log_end.value());
@@ -143,7 +142,7 @@ bool partition_leader::lags(const follower_state& f, time_point now) const noexc
 // A follower may join the ISR once it has all committed records, and all from before this leader's epoch: until then
 // the high watermark may still be behind what the last leader committed.
 bool partition_leader::may_join(const follower_state& f) const noexcept {
-  return f.eligible && f.end != no_offset && f.end >= high_watermark_ && f.end >= join_offset_;
+  return f.eligible && f.end != no_offset && f.end >= high_watermark_ && f.end >= epoch_start_;
 }
 
 std::optional<isr_proposal> partition_leader::propose_isr(time_point now, bool in_any_case) {

@@ -19,10 +19,6 @@ class SingleNode(unittest.TestCase):
         self.producer.send('orders', [b'first'])
         self.without_marker = (self.site.broker.data / SEGMENT).read_bytes()
 
-    def end(self, commits):
-        self.site.request('end_txn', 3, transactional_id='app', producer_id=self.producer.id, producer_epoch=self.producer.epoch,
-                          committed=commits)
-
     def restart_without_marker(self, stop):
         stop()
         (self.site.broker.data / SEGMENT).write_bytes(self.without_marker)
@@ -33,36 +29,79 @@ class SingleNode(unittest.TestCase):
         self.site.broker.kill()
         self.site.broker.start()
         self.producer.send('orders', [b'second'])
-        self.end(True)
+        self.producer.end(True)
         wait_for(lambda: self.site.values('orders'), [b'first', b'second'])
         self.assertEqual(self.site.committed('readers', 'orders'), 1)
         self.assertEqual(self.site.metric('kafka_controller_controllerstats_uncleanleaderelections_total'), 0)
         self.assertNotRegex(self.site.server_log(), 'Unclean leader election|Hanging transaction')
 
     def test_aborts_a_transaction_whose_marker_is_lost(self):
-        self.end(True)
+        self.producer.end(True)
         self.restart_without_marker(self.site.broker.kill)
         self.site.write('orders', [b'plain'])
         wait_for(lambda: self.site.values('orders'), [b'plain'])
         self.site.broker.said(f'Hanging transaction aborted.* producer_id={self.producer.id} first_offset=0')
 
     def test_the_next_commit_does_not_expose_a_transaction_whose_abort_marker_is_lost(self):
-        self.end(False)
+        self.producer.end(False)
         self.producer.send('orders', [b'second'])
         self.restart_without_marker(self.site.stop)
         self.site.write('orders', [b'plain'])
         wait_for(lambda: self.site.values('orders'), [b'plain'])
         with self.assertRaises(api.Refused):
-            self.end(True)
+            self.producer.end(True)
         self.assertEqual(self.site.values('orders'), [b'plain'])
 
 
-class RestoredCopy(unittest.TestCase):
-    def test_a_copy_of_a_running_broker_truncates_no_other_replica(self):
-        cluster = self.enterContext(ThreeNodes(shape='apart'))
+class Cluster(unittest.TestCase):
+    def start(self, *replicas):
+        cluster = self.enterContext(ThreeNodes(['min.insync.replicas=1'], shape='apart'))
+        assignments = [{'partition_index': partition, 'broker_ids': ids} for partition, ids in enumerate(replicas)]
         cluster.request('create_topics', 5, timeout_ms=30_000, topics=[
-            {'name': 'orders', 'num_partitions': -1, 'replication_factor': -1,
-             'assignments': [{'partition_index': 0, 'broker_ids': [1, 2]}]}])
+            {'name': 'orders', 'num_partitions': -1, 'replication_factor': -1, 'assignments': assignments}])
+        return cluster
+
+    def test_a_prepared_commit_that_raised_the_epoch_survives_a_kill(self):
+        cluster = self.start([1], [2])
+        producer = Producer(cluster, 'app')
+        for partition in 0, 1:
+            producer.send('orders', [b'paid'], partition)
+        cluster.brokers[1].kill()
+        cluster.request('end_txn', 5, transactional_id='app', producer_id=producer.id, producer_epoch=producer.epoch, committed=True)
+        cluster.brokers[1].start()
+        wait_for(lambda: [cluster.values('orders', partition) for partition in (0, 1)], [[b'paid'], [b'paid']])
+
+    def test_an_unclean_election_exposes_no_aborted_records(self):
+        cluster = self.start([1, 2])
+        producer = Producer(cluster, 'app')
+        producer.send('orders', [b'aborted'])
+        cluster.brokers[2].stop()
+        producer.end(False)
+        producer.send('orders', [b'next'])
+        cluster.brokers[1].kill()
+        cluster.brokers[2].start()
+        cluster.request('elect_leaders', 2, election_type=1, timeout_ms=30_000, topic_partitions=[{'topic': 'orders', 'partitions': [0]}])
+        cluster.write('orders', [b'plain'])
+        wait_for(lambda: cluster.values('orders'), [b'plain'])
+
+    def test_a_restored_copy_of_a_stopped_broker_leaves_no_transaction_hanging(self):
+        cluster = self.start([1])
+        producer, broker = Producer(cluster, 'app'), cluster.brokers[1]
+        producer.send('orders', [b'aborted'])
+        broker.stop()
+        shutil.copytree(broker.data, broker.folder / 'copy', ignore=shutil.ignore_patterns('.lock'))
+        broker.start()
+        producer.end(False)
+        Producer(cluster, 'app')   # waits for the marker
+        broker.stop()
+        shutil.rmtree(broker.data)
+        (broker.folder / 'copy').rename(broker.data)
+        broker.start()
+        cluster.write('orders', [b'plain'])
+        wait_for(lambda: cluster.values('orders'), [b'plain'])
+
+    def test_a_copy_of_a_running_broker_truncates_no_other_replica(self):
+        cluster = self.start([1, 2])
         restored, other = cluster.brokers[1], cluster.brokers[2]
         cluster.write('orders', [b'old'])
         restored.process.send_signal(signal.SIGSTOP)

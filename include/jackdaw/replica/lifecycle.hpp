@@ -8,7 +8,6 @@
 // that started it, and a leader can be unwritable.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <initializer_list>
@@ -149,11 +148,11 @@ struct corrupt_records {
 
 struct health {
   enum class fault : std::uint8_t { none, unusable, lost_records };
-  // Whether the log can lack its last records although no other replica has decided how long it is.
+  // What is known about the end of the log, until a leader or the coordinator has decided (broker::lost_markers).
   enum class tail_state : std::uint8_t {
     complete,
-    suspect,    // it may lack transaction markers, so as a leader it asks the coordinator (broker::lost_markers)
-    truncated,  // also, it is known to have lost records
+    unverified,  // after an unclean shutdown
+    truncated,   // records are lost
   };
 
   // A fault that the controller has not yet recorded. The replica must not lead meanwhile.
@@ -170,10 +169,6 @@ struct health {
   offset discarded_end{0};
 
   bool has_unreported_fault() const noexcept { return unreported != fault::none; }
-  void suspect_tail(bool is_truncated = false) noexcept {
-    tail = std::max(tail, is_truncated ? tail_state::truncated : tail_state::suspect);
-  }
-  void trust_tail() noexcept { tail = tail_state::complete; }
   // The first range that must not be served and ends after `from`.
   std::optional<corrupt_records> next_corrupt(offset from) const noexcept {
     std::optional<corrupt_records> next;

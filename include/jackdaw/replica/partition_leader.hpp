@@ -87,8 +87,6 @@ class partition_leader {
   // All records before it are of earlier epochs. While the high watermark is below it, the leader doesn't know how much
   // is committed.
   offset epoch_start() const noexcept { return epoch_start_; }
-  // A follower joins the ISR only with the records below this offset. Initially the start of the epoch.
-  void set_join_offset(offset at) noexcept { join_offset_ = at; }
   std::int32_t partition_epoch() const noexcept { return partition_epoch_; }
   std::size_t isr_size() const noexcept { return isr_size_; }
   bool has_all_in_sync() const noexcept { return isr_size_ == followers_.size() + 1; }
@@ -158,7 +156,6 @@ class partition_leader {
   std::size_t isr_size_ = 1;
   std::size_t replication_factor_ = 1;
   offset epoch_start_;
-  offset join_offset_;
   offset log_end_;
   offset high_watermark_;
   std::uint64_t last_proposal_ = 0;         // its number

@@ -164,9 +164,8 @@ deletion_limits partition::limits() const {
 }
 
 bool partition::has_unresolved_loss() const noexcept {
-  const bool may_lack_marker =
-      health_.tail != replica::health::tail_state::complete && log::has_open_transaction(*log_);
-  return health_.has_lost_end || may_lack_marker || log_->log_end_offset() < health_.discarded_end;
+  const bool must_abort = health_.tail == replica::health::tail_state::truncated && log::has_open_transaction(*log_);
+  return health_.has_lost_end || must_abort || log_->log_end_offset() < health_.discarded_end;
 }
 
 // ---- roles
@@ -196,7 +195,7 @@ void partition::start_following(broker_id leader, std::uint64_t number) {
     high_watermark_ = initial_high_watermark(replica::role::following);
   }
   health_.has_lost_end = false;
-  health_.trust_tail();  // the leader decides
+  health_.tail = replica::health::tail_state::complete;  // the leader decides
   const replica::follower_log own{log_->log_start_offset(), log_->log_end_offset(), last_record_epoch()};
   const auto backoff_max = duration_of_ms(host_.shard.config().replica_fetch_backoff_ms);
   set_role(following{leader, replica::partition_follower(epoch_, own, high_watermark_, backoff_max), number});

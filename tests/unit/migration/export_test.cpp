@@ -45,7 +45,7 @@ class export_files : public ::testing::Test {
   static result<stored_cluster> read(log::disk& d, const broker_config& /*config*/, const std::string& directory) {
     auto saved = decode_saved_copy(log::read_whole(d, directory + "/state").value()).value();
     const auto index = saved.copy.image->position().index;
-    return stored_cluster{std::move(saved.copy), true, false, index, {}, {}};
+    return stored_cluster{std::move(saved.copy), true, index, {}, {}};
   }
 
   result<export_report> run(log::disk& d, bool execute = true) const {

@@ -15,9 +15,12 @@ fenced_transactions::transaction_set committable_in(const coordinator::transacti
     using enum metadata::transaction_state;
     if (t->producer_id >= below || (t->state != ongoing && t->state != prepare_commit)) continue;
     const bool is_committing = t->state == prepare_commit;
-    const committable_transaction listed{t->producer_epoch, is_committing,
-                                         is_committing && t->version >= coordinator::epoch_per_transaction,
-                                         t->transactional_id, t->timeout_ms};
+    // A producer can add partitions with protocol 1, and commit with protocol 2.
+    const bool has_risen =
+        t->previous_id == t->producer_id && t->previous_epoch.value() + 1 == t->producer_epoch.value();
+    const bool raises_epoch = is_committing && (has_risen || t->version >= coordinator::epoch_per_transaction);
+    const committable_transaction listed{t->producer_epoch, is_committing, raises_epoch, t->transactional_id,
+                                         t->timeout_ms};
     for (const auto& p : t->partitions)
       found.emplace(std::pair(t->producer_id, partition_key{p.topic_id, p.partition}), listed);
   }

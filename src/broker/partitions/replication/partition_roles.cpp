@@ -159,7 +159,9 @@ void partition_roles::brokers_changed() {
 
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (must_prepare(p, replica::role::leading, state)) return;
-  if (state.leader_recovering) p.health().suspect_tail();
+  // Unless it returns from a crash, a replica that is elected uncleanly was out of sync.
+  if (state.leader_recovering && p.as_leading() == nullptr && p.health().tail == replica::health::tail_state::complete)
+    p.health().tail = replica::health::tail_state::truncated;
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;
@@ -183,9 +185,9 @@ void partition_roles::lead(partition& p, const metadata::topic& topic, const met
   progress_.cursors().wake(p);  // fetches of an earlier epoch
   if (p.high_watermark() > known) progress_.moved(p);
   p.as_leading()->is_recovering = state.leader_recovering;
+  if (state.leader_recovering) propose_isr(p);
   for (auto* extension : extensions_) extension->on_leading(p);
   if (leads_) leads_(p);
-  if (state.leader_recovering) propose_isr(p);
 }
 
 void partition_roles::resign(partition& p, error_code code, const std::string& why) {
@@ -218,7 +220,9 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
   if (intact_end < end) {
-    if (!p.is_following()) p.health().suspect_tail(true);
+    // With required syncs, the lost records were not acknowledged.
+    if (const auto* l = p.as_leading(); l != nullptr && l->core.log_end() > intact_end)
+      p.health().tail = replica::health::tail_state::truncated;
     shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
                                      " first_offset=" + std::to_string(intact_end.value()) + " last_offset=" +
                                      std::to_string(end.value() - 1) + "): the disk did not persist them");

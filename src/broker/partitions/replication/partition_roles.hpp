@@ -44,7 +44,6 @@ class partition_roles {
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
   // Called whenever this broker becomes the leader of any partition.
   void when_leading(unique_function<void(partition&)> f) { leads_ = std::move(f); }
-  void propose_isr(partition& p);
   void isr_refused(partition& p, leader_epoch epoch, std::uint64_t number);
   // Any AlterPartition request allocates a partition; this one changes nothing else.
   void propose_allocation(const partition_key& key, const metadata::partition_state& state);
@@ -104,6 +103,7 @@ class partition_roles {
   void note_eligible(partition& p, leading& l) const;
   void note_sync(partition& p);
   void count_isr_change(const replica::partition_leader& before, const metadata::partition_state& after);
+  void propose_isr(partition& p);
   void wait_for_lag(partition& p);
 
   shard_context& shard_;

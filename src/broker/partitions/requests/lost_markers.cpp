@@ -18,6 +18,9 @@ namespace {
 
 constexpr producer_id all_producers{INT64_MAX};
 
+// A corrupt range can hide both markers and the start of a transaction.
+bool is_replayed(const partition& p) { return log::first_unreplayed(p.log()) == no_offset; }
+
 // A quorum recovery can have lost transactions that were committed, and fences their producers a moment later.
 bool is_fencing_pending(const metadata::image& image) {
   return metadata::must_skip_producer_ids(image, recovery_generation(image.position().term));
@@ -36,7 +39,7 @@ void report_lost_marker(shard_context& shard, const log::topic_partition& name,
 void warn_of_unchecked_transactions(shard_context& shard, const partition& p) {
   if (!shard.pools().warnings.lock()->should_say("unchecked transactions")) return;
   shard.log(log_level::warning,
-            fmt::format("Cannot check open transactions after an unclean shutdown or election (partition={}): the "
+            fmt::format("Cannot check open transactions after a leader election (partition={}): the "
                         "active controller did not return their state. Their producers must retry until it does",
                         log::directory_name(p.name())));
 }
@@ -44,15 +47,18 @@ void warn_of_unchecked_transactions(shard_context& shard, const partition& p) {
 }  // namespace
 
 void lost_markers::check(partition& p) {
-  if (p.health().tail == replica::health::tail_state::complete) return;
   // A mirror gets its markers from its source.
-  if (p.is_mirror() || !log::has_open_transaction(p.log())) return p.health().trust_tail();
+  if (p.is_mirror() || (!log::has_open_transaction(p.log()) && is_replayed(p))) {
+    p.health().tail = replica::health::tail_state::complete;
+    return;
+  }
   auto& suspect = suspects_[p.key()];
   suspect.epoch = p.epoch();
-  suspect.lacks_marker = true;  // any markers in flight were decided for an earlier log
   suspect.end = p.log().log_end_offset();
+  suspect.lacks_marker = true;  // any markers in flight were decided for an earlier log
+  suspect.has_failed = false;
   open_transactions(p, suspect);
-  p.as_leading()->core.set_join_offset(offset{INT64_MAX});
+  suspect_added_.wake_all();
   if (!std::exchange(is_running_, true)) tasks_.spawn(check_suspects());
 }
 
@@ -86,31 +92,45 @@ partition* lost_markers::leader_of(const partition_key& key) const {
   return p != nullptr && p->as_leading() != nullptr && p->epoch() == suspects_.at(key).epoch ? p : nullptr;
 }
 
+// Ends the attempts that need no lookup.
+std::vector<std::pair<partition_key, leader_epoch>> lost_markers::due_suspects() {
+  std::vector<std::pair<partition_key, leader_epoch>> due;
+  std::vector<partition_key> skipped;
+  for (const auto& [key, suspect] : suspects_) {
+    if (suspect.markers_in_flight != 0) continue;
+    const auto* p = leader_of(key);
+    if (p != nullptr && !is_closed_ && is_replayed(*p)) {
+      due.emplace_back(key, suspect.epoch);
+    } else {
+      skipped.push_back(key);
+    }
+  }
+  for (const auto& key : skipped) end_attempt(key, false);
+  return due;
+}
+
 task<> lost_markers::check_suspects() {
-  co_await next_turn(shard_);  // one lookup serves all partitions of an election
   auto retries = backoff::up_to(std::chrono::seconds(1));
   for (bool is_last = false; !suspects_.empty() && !is_last;) {
-    // The response is only known to be current for elections before the request.
-    std::vector<std::pair<partition_key, leader_epoch>> due;
-    for (const auto& [key, suspect] : suspects_) due.emplace_back(key, suspect.epoch);
-    std::optional<fenced_transactions::transaction_set> known;
-    if (!is_closed_) known = co_await fenced_.coordinator().committable(all_producers);
+    co_await next_turn(shard_);  // one lookup serves all partitions of an election
     is_last = is_closed_;
-    bool must_retry = false;
+    // The response is only known to be current for elections before the request.
+    const auto due = due_suspects();
+    std::optional<fenced_transactions::transaction_set> known;
+    if (!due.empty()) known = co_await fenced_.coordinator().committable(all_producers);
+    const bool is_known = known && !is_closed_ && !is_fencing_pending(*shard_.image);
     for (const auto& [key, epoch] : due) {
-      const auto found = suspects_.find(key);
-      if (found == suspects_.end() || found->second.epoch != epoch) continue;
-      must_retry = must_retry || found->second.has_failed || found->second.markers_in_flight != 0;
-      if (found->second.markers_in_flight != 0) continue;
+      const auto& suspect = suspects_.at(key);
+      if (suspect.epoch != epoch) continue;
       auto* p = leader_of(key);
-      if (p != nullptr && known && !is_closed_ && !is_fencing_pending(*shard_.image)) {
-        write_markers(*p, *known);
-        continue;
-      }
-      if (p != nullptr && found->second.has_failed) warn_of_unchecked_transactions(shard_, *p);
-      end_attempt(key, false);
+      if (p != nullptr && !is_known && suspect.has_failed) warn_of_unchecked_transactions(shard_, *p);
+      p != nullptr&& is_known&& is_replayed(*p) ? write_markers(*p, *known) : end_attempt(key, false);
     }
-    if (must_retry && !is_last) co_await pause(shard_, retries.next());
+    const auto is_new = [](const auto& entry) {
+      return !entry.second.has_failed && entry.second.markers_in_flight == 0;
+    };
+    if (is_last || suspects_.empty() || std::ranges::any_of(suspects_, is_new)) continue;
+    co_await suspect_added_.wait_until(shard_, shard_.now.steady + retries.next());
   }
   is_running_ = false;
 }
@@ -119,16 +139,14 @@ void lost_markers::write_markers(partition& p, const fenced_transactions::transa
   const auto key = p.key();
   auto& suspect = suspects_.at(key);
   const auto open = open_transactions(p, suspect);
-  // The markers may be in a corrupt range.
-  const bool is_replayed = log::first_unreplayed(p.log()) == no_offset;
-  suspect.lacks_marker = !is_replayed;
+  suspect.lacks_marker = false;
   const bool has_lost_records = p.health().tail == replica::health::tail_state::truncated;
   std::vector<append_job_ptr> markers;
   for (const auto& producer : open) {
     const auto listed = known.find({producer.id, key});
     const auto missing =
         decide_missing_marker(producer.epoch, listed != known.end() ? &listed->second : nullptr, has_lost_records);
-    if (missing == missing_marker::none || !is_replayed) continue;
+    if (missing == missing_marker::none) continue;
     if (missing == missing_marker::abort_everywhere) {
       tasks_.spawn(fenced_.coordinator().abort(producer.id, listed->second));
       suspect.lacks_marker = true;  // the next attempt writes it
@@ -157,12 +175,7 @@ void lost_markers::on_marker_appended(const partition_key& key, bool is_written)
   if (--suspect.markers_in_flight != 0) return;
   auto* p = leader_of(key);
   const bool is_complete = p != nullptr && !suspect.lacks_marker;
-  if (is_complete) p->health().trust_tail();
-  // Also after a failure: the log may need other replicas for a repair, or to take over from a full disk.
-  if (p != nullptr) {
-    p->as_leading()->core.set_join_offset(p->log().log_end_offset());
-    roles_.propose_isr(*p);
-  }
+  if (is_complete) p->health().tail = replica::health::tail_state::complete;
   end_attempt(key, is_complete);
 }
 

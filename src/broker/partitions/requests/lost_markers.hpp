@@ -1,10 +1,9 @@
-// Completes the open transactions whose markers a leader may have lost with the end of its log.
+// Completes the open transactions whose markers were lost with the end of a log.
 //
 // The coordinator does not repeat a marker that was acknowledged. Without it, the transaction would block
-// read_committed consumers forever, or take the outcome of its producer's next one. So a leader with a suspect tail
-// compares its open transactions with the coordinator's. Until it has written the missing markers:
-//   - It appends no batch or marker of those producers.
-//   - No follower joins the ISR, because a cleanly elected leader would not check again.
+// read_committed consumers forever, or take the outcome of its producer's next one. A leader cannot always know of the
+// loss: its directory may be a restored copy, or it may have replicated a truncated log. So every new leader compares
+// its open transactions with the coordinator's, and holds their producers' batches and markers meanwhile.
 //
 // One shard's thread only.
 #pragma once
@@ -15,10 +14,10 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "fenced_transactions.hpp"
 #include "partition_jobs.hpp"
 #include "partitions/partition_table.hpp"
-#include "partitions/replication/partition_roles.hpp"
 
 namespace jackdaw::broker {
 
@@ -44,9 +43,8 @@ class lost_markers {
     unique_function<void(append_job_ptr)> resume;  // a piece from wait()
   };
 
-  lost_markers(shard_context& shard, partition_table& table, partition_roles& roles, fenced_transactions& fenced,
-               append_functions appends)
-      : shard_(shard), table_(table), roles_(roles), fenced_(fenced), appends_(std::move(appends)) {}
+  lost_markers(shard_context& shard, partition_table& table, fenced_transactions& fenced, append_functions appends)
+      : shard_(shard), table_(table), fenced_(fenced), appends_(std::move(appends)) {}
 
   // This broker has become the partition's leader.
   void check(partition& p);
@@ -77,16 +75,17 @@ class lost_markers {
   partition* leader_of(const partition_key& key) const;
   std::vector<log::producer_description> open_transactions(const partition& p, suspect_log& suspect) const;
   task<> check_suspects();
+  std::vector<std::pair<partition_key, leader_epoch>> due_suspects();
   void write_markers(partition& p, const fenced_transactions::transaction_set& known);
   void on_marker_appended(const partition_key& key, bool is_written);
   void end_attempt(const partition_key& key, bool is_complete);
 
   shard_context& shard_;
   partition_table& table_;
-  partition_roles& roles_;
   fenced_transactions& fenced_;
   append_functions appends_;
   std::map<partition_key, suspect_log> suspects_;
+  wait_list suspect_added_;
   bool is_running_ = false;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};

@@ -138,7 +138,7 @@ void partition_appends::attempt(open_outcome found, append_job_ptr piece) {
   } else if (found && lost_markers_.holds(item, *piece)) {
     // Every client retries these errors without resetting its sequences.
     refuse(item, item.is_marker() ? error_code::concurrent_transactions : error_code::not_enough_replicas,
-           "the leader is checking this producer's open transaction after an unclean shutdown or election");
+           "the leader is checking this producer's open transaction with the coordinator");
   } else if (found) {
     append_one(**found, item, *piece);
   } else {

@@ -28,7 +28,7 @@ class partition_appends {
         opener_(opener),
         extensions_(extensions),
         fenced_(shard, table, [this](append_job_ptr job) { append(std::move(job)); }),
-        lost_markers_(shard, table, roles, fenced_,
+        lost_markers_(shard, table, fenced_,
                       {[this](append_job_ptr job) { append(std::move(job)); },
                        [this](append_job_ptr piece) { append_piece(std::move(piece)); }}) {
     roles.when_leading([this](partition& p) {

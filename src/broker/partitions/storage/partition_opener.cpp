@@ -281,13 +281,13 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
 }
 
 void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const log_opening& o, bool is_only_replica) {
-  const bool may_have_lost = o.may_have_lost_records(p.log().log_end_offset());
   const bool was_clean = shard.storage().kept_epoch_of_present().has_value();
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !was_clean) lost.lost_records(p);
-  if (may_have_lost) lost.lost_while_closed(p, o.has_lost_synced_records());
-  if (may_have_lost || !was_clean)
-    p.health().suspect_tail(o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset());
+  if (o.may_have_lost_records(p.log().log_end_offset())) lost.lost_while_closed(p, o.has_lost_synced_records());
+  if (!was_clean) p.health().tail = replica::health::tail_state::unverified;
+  if (o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset())
+    p.health().tail = replica::health::tail_state::truncated;
   p.health().has_lost_end = is_only_replica && o.has_lost_synced_records();
 }
 
