@@ -68,6 +68,14 @@ fetch_session_cache::callbacks session_callbacks(shard_state& shard) {
   return {unwatch, evict};
 }
 
+// The callers look for a quorum recovery in the image, so it must be as new as the response.
+task<std::optional<fenced_transactions::transaction_set>> find_transactions_and_catch_up(shard_state& shard,
+                                                                                         producer_id below) {
+  auto found = co_await find_committable_transactions(shard, below);
+  shard.catch_up();
+  co_return found;
+}
+
 }  // namespace
 
 shard_state::shard_state(shard_options given, environment& environment)
@@ -93,7 +101,7 @@ shard_state::shard_state(shard_options given, environment& environment)
     });
   };
   partitions.set_transaction_lookup(
-      {[this](producer_id below) { return find_committable_transactions(*this, below); },
+      {[this](producer_id below) { return find_transactions_and_catch_up(*this, below); },
        [this](std::vector<marker_query> queries) { return survey_markers(*this, std::move(queries)); },
        [this](producer_id id, committable_transaction t) {
          return abort_ongoing_transaction(*this, id, std::move(t));

@@ -35,10 +35,7 @@ task<std::optional<fenced_transactions::transaction_set>> find_committable_trans
   const auto groups = co_await on_shard(shard, control_shard_id,
                                         [&](shard_state& there) { return read_current_groups(there, filter); });
   if (!groups) co_return std::nullopt;
-  auto found =
-      co_await on_worker(shard, work_class::bulk, [&] { return committable_in(groups->transactions(), below); });
-  shard.catch_up();  // the callers look for a quorum recovery in the image
-  co_return found;
+  co_return co_await on_worker(shard, work_class::bulk, [&] { return committable_in(groups->transactions(), below); });
 }
 
 // With the producer's epoch, the request has no effect on a later instance of the producer.
