@@ -33,19 +33,36 @@ log::append_outcome outcome_of(const result<void>& step) {
 // was rejected returns only when it can append.
 result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::size_t bytes) {
   constexpr std::uint64_t reserved_bytes_max = 512 << 20;
+  // The allowance is a number of bytes, or a decision that holds until a time in milliseconds: `plentiful + time`
+  // accepts without a write to the shared counter, and `-time` rejects without a measurement.
+  constexpr std::int64_t plentiful = std::int64_t{1} << 62U;
+  constexpr std::uint64_t plentiful_bytes = std::uint64_t{16} << 30U;
+  constexpr std::int64_t accept_ms = 250;
+  constexpr std::int64_t reject_ms = 10;
   auto& allowance = shard.pools().append_allowances[directory].bytes;
   const auto wanted = static_cast<std::int64_t>(bytes);
-  if (wanted == 0 || allowance.fetch_sub(wanted, std::memory_order_relaxed) >= wanted) return {};
+  const auto now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shard.now.steady - time_point{}).count();
+  auto left = allowance.load(std::memory_order_relaxed);
+  if (wanted == 0 || left > plentiful + now_ms) return {};
+  while (left >= wanted && left < plentiful) {
+    if (allowance.compare_exchange_weak(left, left - wanted, std::memory_order_relaxed)) return {};
+  }
   const auto& path = shard.storage().directory_path(directory);
-  const auto total = shard.disk().total_bytes(path);
-  const auto measured = shard.disk().free_bytes(path);
-  const bool is_known = total && measured && *total != 0;
-  const std::uint64_t free = is_known ? *measured : UINT64_MAX;
-  const auto reserved = std::min((is_known ? *total : UINT64_MAX) / 200, reserved_bytes_max);
-  const auto spare = free - std::min(free, reserved + bytes);
-  // Other files grow too, and the data directories may share a volume.
-  allowance = static_cast<std::int64_t>(std::min(spare, reserved / 2) / shard.storage().directory_count());
-  if (free >= reserved + bytes) return {};
+  if (now_ms >= -left) {
+    const auto total = shard.disk().total_bytes(path);
+    const auto measured = shard.disk().free_bytes(path);
+    const bool is_known = total && measured && *total != 0;
+    const std::uint64_t free = is_known ? *measured : UINT64_MAX;
+    const auto reserved = std::min((is_known ? *total : UINT64_MAX) / 200, reserved_bytes_max);
+    if (free >= reserved + bytes) {
+      const auto spare = free - reserved - bytes;
+      // Other files grow too, and the data directories may share a volume.
+      const auto share = static_cast<std::int64_t>(std::min(spare, reserved / 2) / shard.storage().directory_count());
+      allowance = spare > plentiful_bytes ? plentiful + now_ms + accept_ms : share;
+      return {};
+    }
+    allowance = -(now_ms + reject_ms);
+  }
   return fail(errc::no_space, "the disk of " + path + " is full, except for space that is reserved for metadata");
 }
 
@@ -195,7 +212,6 @@ void partition::start_following(broker_id leader, std::uint64_t number) {
     high_watermark_ = initial_high_watermark(replica::role::following);
   }
   health_.has_lost_end = false;
-  health_.tail = replica::health::tail_state::complete;  // the leader decides
   const replica::follower_log own{log_->log_start_offset(), log_->log_end_offset(), last_record_epoch()};
   const auto backoff_max = duration_of_ms(host_.shard.config().replica_fetch_backoff_ms);
   set_role(following{leader, replica::partition_follower(epoch_, own, high_watermark_, backoff_max), number});
