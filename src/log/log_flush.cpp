@@ -128,6 +128,7 @@ result<repair_job> partition_log::prepare_repair() {
   std::vector<std::shared_ptr<file>> others;
   for (const auto& one : s.unsynced) others.push_back(one.f);
   for (std::size_t i = s.segment_of(recovery_point_); i < s.segments.size(); ++i) {
+    if (s.segments[i].size_bytes() == 0 && i + 1 < s.segments.size()) continue;  // its deleted file may return
     auto v = s.segments[i].view(disk_, directory_);
     if (!v) return v.error();
     const auto start = first_unsynced(*v, recovery_point_);

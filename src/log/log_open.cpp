@@ -78,8 +78,10 @@ result<void> log_opener::open() {
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
   report.synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
   if (content.has_removal_checkpoint) {
-    if (auto removed = remove_merged_segments(d, log.directory_, content.segments, report.synced_end); !removed)
-      return removed;
+    const auto removed = remove_merged_segments(d, log.directory_, content.segments, report.synced_end);
+    if (!removed) return removed.error();
+    for (const offset base : *removed)
+      say("removed segment " + std::to_string(base.value()) + ", whose offsets are in an earlier segment");
   }
   if (auto loaded = load_epochs(); !loaded) return loaded;
   if (content.segments.empty()) {
@@ -101,6 +103,15 @@ result<void> log_opener::restore_lost_segments() {
   if (content.has_imported_end) return {};  // Kafka's cleaner can leave such an index inside a gap
   const auto& segments = content.segments;
   bool is_restored = false;
+  // The first segments that replace_deleted_segments() has left empty are treated as deleted while the log was closed.
+  const offset synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
+  for (std::size_t i = 0; i + 1 < segments.size() && segments[i + 1] <= synced_end; ++i) {
+    const auto path = segment_path(log.directory_, segments[i], ".log");
+    if (std::ranges::binary_search(content.indexed, segments[i])) break;
+    if (const auto size = d.file_size(path); !size || *size != 0) break;
+    if (auto removed = d.remove(path); !removed) return removed;
+    is_restored = true;
+  }
   for (const auto& name : content.indexes) {
     const offset base = *base_of_file(name);
     const auto next = std::ranges::lower_bound(segments, base);

@@ -26,8 +26,6 @@ struct log_upkeep {
     log.size_bytes_ = log.size_bytes_ - before + after;
   }
   static void lower_local_start(partition_log& log, offset start) noexcept { log.remote_until_ = start; }
-  // Drops the first segments, but keeps the log start offset.
-  static result<void> lose_start(partition_log& log, std::size_t count, timestamp_ms now);
   static result<void> ensure_state(partition_log& log, timestamp_ms now) {
     return log.state_ ? result<void>{} : log.make_state(now);
   }

@@ -135,20 +135,24 @@ result<bool> settle_swaps(disk& d, const std::string& directory, const std::vect
   return true;
 }
 
-result<void> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
-                                    offset synced_end) {
+result<std::vector<offset>> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
+                                                   offset synced_end) {
+  std::vector<offset> merged;
   for (std::size_t next = 1; next + 1 < bases.size(); ++next) {
     const auto end = end_of_overlap(d, directory, bases[next - 1], bases[next]);
     // Only closed and synced segments are compacted. Later overlaps are truncations that a crash has undone.
     if (!end || *end > std::min(synced_end, bases.back())) continue;
     for (; bases[next] < *end; bases.erase(bases.begin() + static_cast<std::ptrdiff_t>(next))) {
+      const auto own_end = end_of_segment(d, segment_path(directory, bases[next], ".log"), bases[next]);
+      if (!own_end || own_end->value_or(bases[next + 1]) > *end) break;  // it may have the only copy of later records
       for (const char* suffix : segment_suffixes) {
         auto removed = d.remove(segment_path(directory, bases[next], suffix));
-        if (!removed && removed.error().code != errc::not_found) return removed;
+        if (!removed && removed.error().code != errc::not_found) return removed.error();
       }
+      merged.push_back(bases[next]);
     }
   }
-  return {};
+  return merged;
 }
 
 }  // namespace jackdaw::log

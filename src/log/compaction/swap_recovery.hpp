@@ -13,9 +13,9 @@ namespace jackdaw::log {
 // errc::corrupt when such a segment is damaged and the segments that it replaces are gone.
 result<bool> settle_swaps(disk& d, const std::string& directory, const std::vector<directory_entry>& entries);
 
-// Removes segments that a compaction has merged into an earlier one, from the disk and from `bases`. A second copy of
-// the directory over a first one leaves them.
-result<void> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
-                                    offset synced_end);
+// Removes segments that a compaction has merged into an earlier one, from the disk and from `bases`, and returns their
+// base offsets. A second copy of the directory over a first one leaves them.
+result<std::vector<offset>> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
+                                                   offset synced_end);
 
 }  // namespace jackdaw::log

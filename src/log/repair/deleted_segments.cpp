@@ -2,11 +2,26 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/compaction.hpp"
 #include "log_upkeep.hpp"
 #include "recovery.hpp"
-#include "txn_index.hpp"
 
 namespace jackdaw::log {
+namespace {
+
+void reset_segment(partition_log& log, segment& old, std::uint64_t size_bytes) {
+  segment found(old.base(), old.last_arrival());
+  found.set_found(old.end(), size_bytes);
+  found.expect_no_gap();
+  if (old.has_txn_index()) found.set_has_txn_index();
+  log_upkeep::replace_size(log, old.size_bytes(), size_bytes);
+  old = std::move(found);
+  auto& s = *log_upkeep::state_of(log);
+  s.trusted.restart_at(old.end());
+  ++s.compactions;  // invalidates the jobs that read the old segment
+}
+
+}  // namespace
 
 // An open descriptor would keep the disk space in use, and would take appends that no restart could find.
 result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std::vector<offset>& missing) {
@@ -19,46 +34,43 @@ result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std:
   };
   if (s == nullptr || s->swap || std::ranges::none_of(s->segments, is_deleted)) return {};
   log.release_files();
-  ++s->compactions;  // invalidates the jobs that read the old segments
   s->epochs_changed = ++s->sequence;
   s->names_changed();
   s->wants_flush = true;
   auto done = d.create_directory(directory);
   if (const auto path = directory + "/partition.metadata"; done && !d.exists(path))
     done = replace_file(d, path, as_bytes(encode_partition_metadata(log.topic_id())), true);
+  if (s->unfinished_cut) return done;  // the recovery has to complete that truncation first
   if (done && is_deleted(s->last())) {
     s->reserved_to = 0;
     done = s->last().size_bytes() == 0 ? s->last().create(d, directory) : log.roll(now);
   }
-  // Nothing would restore the lost start of a tiered log.
-  const bool is_tiered = s->marked_generation || log.config().remote_storage_enable;
-  const auto kept = std::find_if_not(s->segments.begin(), s->segments.end() - 1, is_deleted);
-  if (done && !is_tiered && kept != s->segments.begin()) {
-    if (kept->base() > log.log_start_offset()) missing.push_back(s->segments.front().base());
-    done = log_upkeep::lose_start(log, static_cast<std::size_t>(kept - s->segments.begin()), now);
-  }
   if (!done) return done;
+  bool is_oldest = true;
   for (segment& one : std::span(s->segments).first(s->segments.size() - 1)) {
+    is_oldest = is_oldest && (one.size_bytes() == 0 || is_deleted(one));
     if (!is_deleted(one)) continue;
+    // See log_opener::restore_lost_segments().
+    if (is_oldest) static_cast<void>(d.remove(segment_path(directory, one.base(), ".index")));
     const auto created = d.open(segment_path(directory, one.base(), ".log"), open_mode::create);
     if (!created) return created.error();
-    segment empty(one.base(), one.last_arrival());
-    empty.set_found(one.end(), 0);
-    empty.expect_no_gap();
-    if (txn_index(d, directory, one.base()).exists()) empty.set_has_txn_index();
-    log_upkeep::replace_size(log, one.size_bytes(), 0);
-    one = std::move(empty);
+    reset_segment(log, one, 0);
     if (one.end() > log.local_log_start_offset()) missing.push_back(one.base());
   }
   log.check();
   return {};
 }
 
-// The remaining files are renamed immediately, because a repair reuses their names.
-result<void> log_upkeep::lose_start(partition_log& log, std::size_t count, timestamp_ms now) {
-  log.remote_until_ = log.state_->segments[count].base();
-  log.drop_oldest_segments(count, now);
-  return log.rename_doomed();
+bool adopt_returned_segments(partition_log& log) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || has_unplaced_segment(log)) return false;
+  const auto before = s->compactions;
+  for (segment& one : std::span(s->segments).first(s->segments.size() - 1)) {
+    if (!one.expects_no_gap()) continue;
+    const auto size = log_upkeep::disk_of(log).file_size(segment_path(log.directory(), one.base(), ".log"));
+    if (size && *size > one.size_bytes() && *size <= UINT32_MAX) reset_segment(log, one, *size);
+  }
+  return s->compactions != before;
 }
 
 }  // namespace jackdaw::log

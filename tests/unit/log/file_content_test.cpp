@@ -79,6 +79,23 @@ TEST_F(file_content, segments_that_a_compaction_has_merged_are_removed_when_a_co
   EXPECT_EQ(told(), expected);
 }
 
+TEST_F(file_content, a_segment_that_is_only_partly_covered_is_kept) {
+  for (int i = 0; i < 10; ++i) write({{std::to_string(i), "v"}});
+  roll();
+  write_segments(10, 11);
+  close();
+  auto all = save();
+  auto& first = all["00000000000000000000.log"];
+  const auto batch_bytes = std::ssize(first) / 10;
+  all["00000000000000000003.log"].assign(first.begin() + 3 * batch_bytes, first.end());
+  first.erase(first.begin() + 5 * batch_bytes, first.end());
+  restore(all);
+  open(false, true, offset{11});
+  EXPECT_EQ(records_in(bytes_of(read(7))).at(0).at, 7);
+  static_cast<void>(try_compact());
+  EXPECT_EQ(records_in(bytes_of(read(9))).at(0).at, 9);
+}
+
 TEST_F(file_content, a_corrupt_base_offset_stops_the_cleaner_and_removes_no_segment) {
   write_segments(0, 5);
   close();

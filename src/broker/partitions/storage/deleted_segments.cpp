@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "jackdaw/log/deleted_segments.hpp"
 #include "jackdaw/log/lost_start.hpp"
@@ -18,27 +19,52 @@ bool lacks_segment_files(log::disk& d, const std::string& directory, std::size_t
   return !entries || std::cmp_less(std::ranges::count_if(*entries, is_segment), expected);
 }
 
+// Also after a failed sync, because the recovery cannot succeed while files or the directory are missing.
+bool may_replace_segments(const partition& p) {
+  auto active = p.active_operations();
+  active.set(operation::failed_sync, false);
+  const auto is_blocked = [active](operation one) { return active.intersects(replica::blockers_of(one)); };
+  return !active.contains(operation::recovery) &&
+         std::ranges::none_of(std::array{operation::repair, operation::retention, operation::roll}, is_blocked);
+}
+
 }  // namespace
 
 task<> find_deleted_segments(shard_context& shard, std::vector<log_lease> logs) {
-  if (logs.empty()) co_return;
-  std::vector<std::pair<std::string, std::size_t>> expected;
-  expected.reserve(logs.size());
-  for (const auto& lease : logs) expected.emplace_back(lease->log().directory(), lease->log().segment_count());
-  std::vector<std::size_t> suspects;
-  co_await on_worker(shard, work_class::bulk, [&, &disk = shard.disk()] {
-    for (std::size_t i = 0; i < expected.size(); ++i) {
-      if (lacks_segment_files(disk, expected[i].first, expected[i].second)) suspects.push_back(i);
+  // Short jobs, because a shutdown waits for the running one.
+  constexpr std::size_t logs_per_job = 128;
+  struct listing {
+    log_lease* lease;
+    std::string directory;
+    std::size_t segments;
+    bool is_suspect = false;
+  };
+  for (auto next = logs.begin(); next != logs.end();) {
+    std::vector<listing> job;
+    for (; next != logs.end() && job.size() < logs_per_job; ++next) {
+      if (*next) job.push_back({&*next, (*next)->log().directory(), (*next)->log().segment_count()});
     }
-  });
-  for (const auto i : suspects) co_await check_segment_files(shard, std::move(logs[i]));
+    if (job.empty()) break;
+    co_await on_worker(shard, work_class::bulk, [&job, &disk = shard.disk()] {
+      for (auto& one : job) one.is_suspect = lacks_segment_files(disk, one.directory, one.segments);
+    });
+    for (const auto& one : job) {
+      if (one.is_suspect) co_await check_segment_files(shard, std::move(*one.lease));
+    }
+  }
+}
+
+void check_returned_files(const shard_context& shard, partition& p) {
+  if (!may_replace_segments(p) || !p.maintain(log::adopt_returned_segments)) return;
+  shard.log(log_level::warning,
+            fmt::format("Missing log segments have returned (partition={})", log::directory_name(p.name())));
 }
 
 task<> check_segment_files(shard_context& shard, log_lease lease) {
   co_await next_turn(shard);
   if (!lease) co_return;
   auto& p = *lease;
-  if (!p.may_start(operation::repair) || !p.may_start(operation::retention) || !p.may_start(operation::roll)) co_return;
+  if (!may_replace_segments(p)) co_return;
   // The files of a volume that was unmounted are not deleted.
   if (shard.storage().is_failed(p.directory()) || !shard.storage().check_place(p.directory())) co_return;
   std::vector<offset> missing;

@@ -12,5 +12,7 @@ namespace jackdaw::broker {
 task<> find_deleted_segments(shard_context& shard, std::vector<log_lease> logs);
 // For a log whose file could not be opened. Starts in a later turn.
 task<> check_segment_files(shard_context& shard, log_lease lease);
+// For a log that awaits a repair.
+void check_returned_files(const shard_context& shard, partition& p);
 
 }  // namespace jackdaw::broker

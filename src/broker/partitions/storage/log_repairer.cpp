@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
+#include "deleted_segments.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 
@@ -225,6 +226,7 @@ task<> log_repairer::run(partition_key key) {
   for (auto retries = repair_backoff;;) {
     auto* p = is_closed_ ? nullptr : table_.find(key);
     if (p == nullptr) break;
+    check_returned_files(shard_, *p);
     const auto& state = state_of(*p);
     if (p->health().diverged_at < p->log().local_log_start_offset()) p->health().diverged_at = no_offset;
     const offset diverged_at = p->health().diverged_at;
@@ -452,6 +454,7 @@ task<result<void>> log_repairer::discard(partition* p, discard_request request) 
         "these segments are missing, and a replica or the backup may have their records. " + advice_for_lost_start(at));
   }
   if (at >= offsets.end || offsets.end > p->log().log_end_offset()) co_return not_corrupt;
+  check_returned_files(shard_, *p);
   const log_lease lease(*p, operation::read);
   const auto damage = co_await rewriter_.scan(&lease, at);
   if (!damage) co_return damage.error();

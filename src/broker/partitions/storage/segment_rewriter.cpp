@@ -2,6 +2,7 @@
 
 #include "disk_trial.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/log/deleted_segments.hpp"
 #include "jackdaw/log/orphans.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/segment_insertion.hpp"
@@ -38,14 +39,19 @@ bool is_within_usage_limit(log::disk& d, const std::string& data_directory, std:
   return fits(others);
 }
 
-// The segments may have been deleted to free space. A discard writes only a few empty batches.
-task<result<void>> check_space(shard_context& shard, std::string data_directory, const log::range_copy* copy) {
+// The segments may have been deleted to free space, so the limit applies to the bytes that the log gains. A discard
+// writes only a few empty batches, and eviction limits the disk usage of a tiered log.
+task<result<void>> check_space(shard_context& shard, const partition* p, const log::range_copy* copy) {
+  const std::string data_directory = shard.storage().directory_path(p->directory());
   const std::uint64_t bytes = copy->size_bytes();
+  const std::uint64_t added = bytes - std::min<std::uint64_t>(bytes, copy->range().size_bytes);
+  const bool is_limited = added != 0 && !copy->has_discarded() && !p->log().config().remote_storage_enable;
   const bool fits = co_await on_worker(shard, work_class::bulk, [&, &disk = shard.disk()] {
     return bytes == 0 || (has_room_to_spare(disk, data_directory, bytes) &&
-                          (copy->has_discarded() || is_within_usage_limit(disk, data_directory, bytes)));
+                          (!is_limited || is_within_usage_limit(disk, data_directory, added)));
   });
   if (fits) co_return result<void>{};
+  if (!is_limited) co_return fail(errc::no_space, "the disk has no space for the repaired records");
   co_return fail(errc::no_space, "restoring the missing segments would fill more than " +
                                      std::to_string(restore_limit_percent) +
                                      "% of the disk. Free space, or give up the oldest records with "
@@ -92,7 +98,7 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const l
   std::optional<std::size_t> cancelled_move;
   auto prepared = co_await make_durable(lease, damage);
   if (prepared && !copies.empty() && copies.back().range().lacks_aborts)
-    prepared = co_await check_space(shard_, shard_.storage().directory_path((*lease)->directory()), &copies.back());
+    prepared = co_await check_space(shard_, &**lease, &copies.back());
   if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
   result<std::vector<log::segment_damage>> remaining = prepared ? interrupted_repair() : prepared.error();
   if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
@@ -131,7 +137,9 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::write(partition
   while (is_done && !*is_done && may_continue(lease))
     is_done = co_await on_worker(shard_, work_class::bulk, [&] { return job.run(disk, rewrite_step_bytes); });
   const bool is_current = may_continue(lease) && lease.is_undisturbed();
-  const auto put = [&](log::partition_log& log) { return job.put_into(log, shard_.now.wall); };
+  const auto put = [&](log::partition_log& log) {
+    return !log::adopt_returned_segments(log) && job.put_into(log, shard_.now.wall);
+  };
   if (is_current && is_done && *is_done && p->maintain(put)) {
     cleaner_.forget(p->key());
     co_await place_segment(p->key());
