@@ -14,7 +14,8 @@ bool has_nobody_with_rights(const metadata::partition_state& s) {
   return s.isr.empty() && s.elr.empty() && s.last_known_elr.empty();
 }
 
-// The comparison needs the logs of the last known ELR. That is the last leader, or after an import Kafka's ISR.
+// The comparison needs the logs of the last known ELR. That is the last leader and the replicas that left the ELR
+// by an unclean shutdown, or after an import Kafka's ISR.
 bool compares_with_last_known_elr(const cluster_rules& rules, const metadata::partition_state& s) {
   const auto& last = s.last_known_elr;
   if (!s.isr.empty() || !s.elr.empty() || !s.leader_recovering || last.empty() || s.replicas.size() == 1) return false;

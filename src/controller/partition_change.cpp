@@ -50,7 +50,13 @@ class partition_step {
       next_.elr = eligible_at_allocation(rules_, demands_.min_insync_replicas, next_);
     }
     elect(choice);
-    if (next_.leader != broker_id{}) next_.last_known_elr = {};
+    if (next_.leader != broker_id{}) {
+      const auto is_awaited = [this](broker_id id) {
+        return !next_.isr.contains(id) && !next_.elr.contains(id) && rules_.has_log(next_, id);
+      };
+      const bool may_compare = !recovers_ && rules_.has_eligible_replicas() && is_below_min(next_.isr.size());
+      next_.last_known_elr = may_compare ? filtered(next_.last_known_elr, is_awaited) : broker_list{};
+    }
     // A leader whose process ended unclean goes on in a new epoch: its new records aren't the ones that it lost.
     const bool begins_anew = recovers_ || (next_.leader != broker_id{} && rules_.has_unclean_end(next_.leader));
     if (next_ == before_ && !begins_anew) return std::nullopt;
@@ -104,9 +110,11 @@ class partition_step {
   // below still has all acknowledged records.
   void settle_eligible() {
     const bool was_below_min = is_below_min(before_.isr.size());
+    const auto had_all = [&](broker_id id) {
+      return before_.isr.contains(id) || (was_below_min && before_.elr.contains(id));
+    };
     const auto is_eligible = [&](broker_id id) {
-      const bool had_all = before_.isr.contains(id) || (was_below_min && before_.elr.contains(id));
-      if (!had_all || next_.isr.contains(id) || !has_lost_nothing(id)) return false;
+      if (!had_all(id) || next_.isr.contains(id) || !has_lost_nothing(id)) return false;
       return !next_.lost_replicas.contains(id) || is_read_only(id);
     };
     if (!rules_.has_eligible_replicas()) {
@@ -119,12 +127,26 @@ class partition_step {
     }
     next_.elr = filtered(next_.replicas, is_eligible);
     if (next_.isr.empty() && !before_.isr.empty()) remember_last();
+    for (const broker_id id : next_.replicas) {
+      if (had_all(id) && rules_.has_unclean_end(id) && !next_.isr.contains(id) && !next_.elr.contains(id)) remember(id);
+    }
+  }
+
+  // A replica that loses its eligibility by an unclean shutdown may still have records that the last leader loses
+  // later, as after a kill. So a comparison of logs waits for it (KIP-966's last known ELR).
+  void remember(broker_id id) {
+    if (!rules_.can_compare_logs() || !rules_.has_log(next_, id)) return;
+    if (next_.lost_replicas.contains(id) || next_.last_known_elr.contains(id)) return;
+    next_.last_known_elr = with(next_.last_known_elr, id);
+    if (next_.isr.empty()) next_.leader_recovering = true;
   }
 
   // A corrupt log must not delay the election. An import sets the last known ELR even if ELR is disabled.
   void forget_corrupt_replica() {
-    if (report_.where == metadata::damaged_directory && next_.replicas.size() > 1)
-      next_.last_known_elr = without(next_.last_known_elr, report_.broker);
+    auto& last = next_.last_known_elr;
+    if (report_.where != metadata::damaged_directory || next_.replicas.size() == 1 || last.empty()) return;
+    // Without the last leader's log, all replicas are compared.
+    last = next_.isr.empty() && last[0] == report_.broker ? broker_list{} : without(last, report_.broker);
   }
 
   // The right to lead belongs to a log on a disk: it waits for a disk that is away, and passes to no other log.
@@ -142,8 +164,10 @@ class partition_step {
 
   void remember_last() {
     const broker_id last = before_.leader != broker_id{} ? before_.leader : before_.isr[0];
-    if (next_.replicas.contains(last)) next_.last_known_elr = {last};
-    next_.leader_recovering = false;
+    const auto others = without(next_.last_known_elr, last);
+    next_.last_known_elr = next_.replicas.contains(last) ? broker_list{last} : broker_list{};
+    for (const broker_id id : others) next_.last_known_elr = with(next_.last_known_elr, id);
+    next_.leader_recovering = !others.empty();
   }
 
   // The last leader is back, maybe without its newest records. If nobody with rights comes back, whoever is there then

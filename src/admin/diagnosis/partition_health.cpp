@@ -65,7 +65,8 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   const broker_ids down = select(p.replicas, is_down);
   broker_ids last = p.in_sync;
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
-  if (last.empty()) last = p.last_known_eligible;
+  const bool needs_all = last.empty();  // to compare their logs
+  if (needs_all) last = p.last_known_eligible;
   if (down.empty() && last.empty()) {
     return out.add(finding_kind::offline, p, "the last in-sync replica restarted without its disk",
                    "restore that disk" + std::string(if_gone_for_good));
@@ -85,7 +86,8 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   if (last == down && down.size() < p.replicas.size())
     reason += ", and the other replicas may lack acknowledged records";
   const broker_ids& missed = last.empty() ? down : last;
-  std::string way_out = std::string("start ") + (missed.size() == 1 ? "" : "one of ") + named(missed);
+  std::string way_out =
+      std::string("start ") + (missed.size() == 1 || (needs_all && !last.empty()) ? "" : "one of ") + named(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;
   out.add(finding_kind::offline, p, std::move(reason), std::move(way_out));
 }

@@ -128,7 +128,7 @@ class degraded_counter {
     row.in_sync = copy(p.isr);
     row.offline = copy(p.lost_replicas);
     row.eligible = copy(p.elr);
-    row.last_known_eligible = copy(p.last_known_elr);
+    row.last_known_eligible = copy(p.leader == broker_id{} ? p.last_known_elr : metadata::broker_list{});
     row.adding = copy(p.adding_replicas);
   }
 

@@ -60,7 +60,8 @@ class state_encoder {
 
   bool has_selected_state(const stored_transaction& t) const {
     return !filter_.only_committable || t.state == metadata::transaction_state::ongoing ||
-           t.state == metadata::transaction_state::prepare_commit;
+           t.state == metadata::transaction_state::prepare_commit ||
+           t.state == metadata::transaction_state::prepare_abort;
   }
 
   // Adds nothing and returns false unless the group differs only by new commits.

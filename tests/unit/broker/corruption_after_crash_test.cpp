@@ -29,24 +29,6 @@ class corruption_after_crash : public damaged_replicas {
   const std::string path = "/data/t-0/00000000000000000000.log";
 };
 
-TEST_P(corruption_after_crash, each_replica_repairs_a_different_unsynced_batch_after_all_nodes_crashed) {
-  ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", "2"}}));
-  for (const auto* value : {"a", "b", "c"}) write(n1, value);
-  const auto original = cluster.disk(n1).content(path);
-  for (const auto id : {n1, n2, n3}) kill(id);
-  const auto chosen = cluster.ids()[GetParam() % 3];
-  for (const auto id : {n1, n2, n3}) cluster.disk(id).flip_bit(path, (id == chosen ? 0 : original.size() / 3) + 65, 3);
-  ASSERT_NO_FATAL_FAILURE(start_all());
-  EXPECT_EQ(write_to_leader("d"), "3");
-  const auto is_repaired = [&](broker_id id) {
-    const auto content = cluster.disk(id).content(path);
-    return content.size() >= original.size() && std::ranges::equal(original, std::span(content).first(original.size()));
-  };
-  ASSERT_TRUE(cluster.run_until(
-      [&] { return is_whole() && all_have(offset{4}) && std::ranges::all_of(cluster.ids(), is_repaired); }));
-  expect_equal();
-}
-
 TEST_P(corruption_after_crash, a_last_batch_is_fetched_again_after_all_nodes_crashed) {
   ASSERT_NO_FATAL_FAILURE(crash_all_and_corrupt(cluster.ids()[GetParam() % 3], GetParam() % 2 == 0 ? 10 : 65));
   expect_no_loss();

@@ -8,11 +8,17 @@ using std::chrono::seconds;
 
 class lost_tail : public damaged_replicas {
  protected:
-  void write_two_batches(const std::string& min_isr) {
-    ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", min_isr}}));
+  void write_two_batches(const std::string& min_isr, settings of_topic = {}) {
+    of_topic.insert(of_topic.end(), {"min.insync.replicas", min_isr});
+    ASSERT_NO_FATAL_FAILURE(begin(1, of_topic));
     write(n1, "a");
     end_of_a = cluster.disk(n1).file_size(path).value();
     write(n1, "b");
+  }
+  // Then the recovery point shows a loss.
+  void sync_two_batches() {
+    ASSERT_NO_FATAL_FAILURE(write_two_batches("1", {{"flush.messages", "1"}}));
+    cluster.run_for(seconds(70));
   }
   void crash_all_and_truncate(broker_id intact, std::uint64_t size) {
     for (const auto id : {n1, n2, n3}) kill(id);
@@ -134,7 +140,7 @@ TEST_P(lost_tail, complete_replicas_do_not_wait_for_an_offline_one) {
 }
 
 TEST_P(lost_tail, a_comparison_of_logs_does_not_overtake_the_report_of_a_loss) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  ASSERT_NO_FATAL_FAILURE(sync_two_batches());
   decide([](auto& s) {
     s.isr = broker_list{n1};
     ++s.leader_epoch;
@@ -166,7 +172,7 @@ TEST_P(lost_tail, the_last_isr_member_does_not_lead_without_eligible_leader_repl
 }
 
 TEST_P(lost_tail, a_repaired_replica_reports_no_loss_after_the_next_crash) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("1"));
+  ASSERT_NO_FATAL_FAILURE(sync_two_batches());
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(n3, end_of_a));
   ASSERT_NO_FATAL_FAILURE(start_all());
   ASSERT_TRUE(cluster.run_until([this] { return is_whole() && all_have(offset{2}); }));

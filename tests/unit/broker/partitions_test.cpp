@@ -127,7 +127,7 @@ TEST_F(partitions, what_is_written_after_a_loss_is_of_a_new_epoch) {
   b.crash(crash_kind::process);
   b.start();
   produce(b, "t", 0, {"6"});
-  EXPECT_EQ(end_of_first_epoch(), offset{7}) << "nothing was lost";
+  EXPECT_EQ(end_of_first_epoch(), offset{6}) << "a kill is an unclean shutdown";
   b.crash(crash_kind::worst);
   b.start();
   const auto kept = end_of_first_epoch();

@@ -178,7 +178,7 @@ TEST_F(directories, a_replica_that_takes_no_writes_stays_eligible) {
   c_.unfence(2);
   EXPECT_EQ(now(), "leader -1 elr 1 last 2 recovering") << "broker 2 may have lost what it had";
   report(1, disk(1));
-  EXPECT_EQ(now(), "leader 1 isr 1");
+  EXPECT_EQ(now(), "leader 1 isr 1 last 2");
   report(1, metadata::damaged_directory);
   EXPECT_EQ(now(), "leader -1") << "and now nobody has all records for sure";
 }

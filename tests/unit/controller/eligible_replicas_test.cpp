@@ -75,17 +75,15 @@ TEST_F(eligible_replicas, who_comes_back_from_an_unclean_end_is_none_any_more) {
   EXPECT_EQ(now(), "leader -1 elr 2 last 1 recovering");
   EXPECT_FALSE(c_.image().find_broker(broker_id(1))->unclean_end);
   c_.restart(2, true).unfence(2);
-  EXPECT_EQ(now(), "leader 2 isr 2");
+  EXPECT_EQ(now(), "leader 2 isr 2 last 1");
 }
 
 TEST_F(eligible_replicas, when_all_ended_unclean_the_longest_log_leads_once_the_last_leader_is_back) {
   c_.broker(4);
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(2);
-  EXPECT_EQ(now(), "leader -1 last 1");
-  c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 last 1 recovering") << "it may have lost more than broker 2";
-  c_.unfence(1).unfence(2).settle();
-  EXPECT_EQ(now(), "leader -1 last 1 recovering");
+  EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
+  c_.unfence(1).settle();
+  EXPECT_EQ(now(), "leader -1 last 1,2 recovering") << "broker 1 may have lost more than broker 2";
   const auto asked = partitions_to_measure(c_.image(), c_.config_, 10);
   ASSERT_EQ(asked.size(), 1u);
   log_extents found;
@@ -117,12 +115,12 @@ TEST_F(eligible_replicas, a_partial_copy_that_ends_before_an_epoch_decrease_is_n
 
 TEST_F(eligible_replicas, a_copy_that_ends_before_the_last_leaders_log_start_is_not_elected) {
   c_.broker(4);
-  c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(2).unfence(1);
+  c_.fence(2).fence(3).fence(1).restart(3, false).restart(1, false).unfence(2).unfence(3).unfence(1);
   const auto partitions = partitions_to_measure(c_.image(), c_.config_, 10);
   ASSERT_EQ(partitions.size(), 1u);
   const auto winner = [&](log_extent last_leader, log_extent other) {
     log_extents found;
-    found[partitions[0]] = {{broker_id(1), last_leader}, {broker_id(2), other}};
+    found[partitions[0]] = {{broker_id(1), last_leader}, {broker_id(2), other}, {broker_id(3), {}}};
     const auto records = elect_longest(c_.image(), c_.config_, found).records;
     return std::get<metadata::partition_changed>(records.at(0)).state.leader.value();
   };
@@ -137,7 +135,7 @@ TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_
   c_.fence(1).fence(3).fence(2).restart(2, false).unfence(1).unfence(2);
   ASSERT_EQ(now(), "leader -1 elr 3 last 2 recovering");
   c_.fence(2).restart(3, false).unfence(3);
-  ASSERT_EQ(now(), "leader -1 last 2 recovering");
+  ASSERT_EQ(now(), "leader -1 last 2,3 recovering");
   EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
   c_.unfence(2);
   EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1u);
@@ -145,6 +143,7 @@ TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_
 
 TEST_F(eligible_replicas, who_led_last_and_is_the_only_one_that_is_back_leads_and_recovers) {
   c_.broker(4);
+  c_.config(metadata::config_resource::topic, "t", "min.insync.replicas", "1");
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(1);
   EXPECT_EQ(now(), "leader 1 isr 1 recovering");
 }
@@ -152,9 +151,9 @@ TEST_F(eligible_replicas, who_led_last_and_is_the_only_one_that_is_back_leads_an
 TEST_F(eligible_replicas, who_led_last_and_comes_back_without_its_disk_takes_nothing_from_the_others) {
   c_.broker(4);
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false, 2).unfence(2);
-  EXPECT_EQ(now(), "leader -1 last 1");
   c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 last 1") << "what broker 2 has may be all that is left";
+  EXPECT_EQ(now(), "leader -1 last 1,2 recovering") << "what broker 2 has may be all that is left";
+  EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
   c_.config(metadata::config_resource::topic, "t", "unclean.leader.election.enable", "true");
   c_.settle();
   EXPECT_EQ(now(), "leader 2 isr 2 recovering");
@@ -172,6 +171,17 @@ TEST_F(eligible_replicas, who_has_copied_everything_to_its_new_disk_is_a_replica
   EXPECT_EQ(now(), "leader -1 last 1");
   c_.unfence(1);
   EXPECT_EQ(now(), "leader -1 last 1 recovering");
+}
+
+TEST_F(eligible_replicas, the_last_leader_waits_for_a_replica_that_left_the_elr_by_a_kill) {
+  c_.broker(4);
+  c_.fence(3).fence(2).restart(2, false).unfence(2).fence(2);
+  EXPECT_EQ(now(), "leader 1 isr 1 last 2");
+  c_.fence(1).restart(1, false).unfence(1);
+  EXPECT_EQ(now(), "leader -1 last 1,2 recovering");
+  EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
+  c_.unfence(2);
+  EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1U);
 }
 
 TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_noticed_leads_no_more) {

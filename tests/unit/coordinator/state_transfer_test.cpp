@@ -105,8 +105,9 @@ TEST_F(state_transfer_test, selects_committable_transactions) {
   store_transaction("idle");
   store_transaction("open", metadata::transaction_state::ongoing);
   store_transaction("prepared", metadata::transaction_state::prepare_commit);
+  store_transaction("aborting", metadata::transaction_state::prepare_abort);
   EXPECT_EQ(transfer({.include_transactions = true, .only_committable = true}).transactions,
-            (std::set<std::string>{"open", "prepared"}));
+            (std::set<std::string>{"aborting", "open", "prepared"}));
 }
 
 TEST_F(state_transfer_test, selects_the_groups_of_one_partition) {

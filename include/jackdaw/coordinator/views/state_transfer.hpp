@@ -23,7 +23,7 @@ struct state_filter {
   // Unless the count is 0, only the groups and transactional IDs of this partition of an internal topic.
   partition_id partition{0};
   std::int32_t partition_count = 0;
-  // Applies to include_transactions: only those in the states Ongoing and PrepareCommit.
+  // Applies to include_transactions: only those in the states Ongoing, PrepareCommit and PrepareAbort.
   bool only_committable = false;
 
   bool operator==(const state_filter&) const = default;

@@ -195,7 +195,8 @@ class topic_partitions_page {
     p.replica_nodes = to_vector(state.replicas);
     p.isr_nodes = to_vector(state.isr);
     p.eligible_leader_replicas = to_vector(state.elr);
-    p.last_known_elr = to_vector(state.last_known_elr);
+    // Kafka lists none while the partition has a leader.
+    p.last_known_elr = to_vector(state.leader == broker_id{} ? state.last_known_elr : metadata::broker_list{});
     p.offline_replicas = offline_replicas(*image_, state);
     if (state.leader.value() < 0) p.error_code = error_code::leader_not_available;
   }

@@ -13,14 +13,15 @@ fenced_transactions::transaction_set committable_in(const coordinator::transacti
   fenced_transactions::transaction_set found;
   for (const auto& [id, t] : table.all()) {
     using enum metadata::transaction_state;
-    if (t->producer_id >= below || (t->state != ongoing && t->state != prepare_commit)) continue;
+    if (t->producer_id >= below || (t->state != ongoing && t->state != prepare_commit && t->state != prepare_abort))
+      continue;
     const bool is_committing = t->state == prepare_commit;
     // A producer can add partitions with protocol 1, and commit with protocol 2.
     const bool has_risen =
         t->previous_id == t->producer_id && t->previous_epoch.value() + 1 == t->producer_epoch.value();
     const bool raises_epoch = is_committing && (has_risen || t->version >= coordinator::epoch_per_transaction);
-    const committable_transaction listed{t->producer_epoch, is_committing, raises_epoch, t->transactional_id,
-                                         t->timeout_ms};
+    const committable_transaction listed{t->producer_epoch,   is_committing, raises_epoch,
+                                         t->transactional_id, t->timeout_ms, t->state == prepare_abort};
     for (const auto& p : t->partitions)
       found.emplace(std::pair(t->producer_id, partition_key{p.topic_id, p.partition}), listed);
   }

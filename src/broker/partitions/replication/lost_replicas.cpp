@@ -121,6 +121,9 @@ void lost_replicas::lost_while_closed(partition& p, bool is_certain) {
 
 void lost_replicas::follow(partition& p, const metadata::partition_state& state) {
   const auto self = shard_.node_id();
+  const bool has_other_leader = state.leader != broker_id{} && state.leader != self;
+  if (has_other_leader && state.isr.contains(self) && !p.health().has_unreported_fault())
+    p.health().tail = replica::health::tail_state::complete;
   // The controller first has to hear that records are lost: a later report takes the place of an earlier one.
   if (!state.lost_replicas.contains(self) && !p.health().is_move_announced && !p.health().has_unreported_fault())
     is_in(p.key(), state, p.directory());

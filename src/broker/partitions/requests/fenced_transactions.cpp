@@ -169,7 +169,9 @@ task<> fenced_transactions::complete_open() {
   for (auto& [key, t] : open_) {
     const auto* p = leader_of(key, t);
     if (p != nullptr && !known) warn_of_unknown_state(shard_, *p, t.producer.id, t.warn_at);
-    if (p == nullptr || !known || known->contains({t.producer.id, p->key()})) continue;
+    if (p == nullptr || !known) continue;
+    const auto listed = known->find({t.producer.id, p->key()});
+    if (listed != known->end() && !listed->second.is_aborting) continue;
     if (is_restored && p->may_start(operation::append)) complete(*p, t.producer, false, {});
     if (is_restored || !t.facts) continue;
     queries.push_back({t.producer.id, t.producer.epoch, earliest_decision(*p, t.facts->earlier, shard_.now.wall)});

@@ -36,13 +36,14 @@ struct marker_survey {
   std::string unavailable;  // a partition that could not be searched, and why; empty if all were searched
 };
 
-// A transaction that is ongoing, or whose commit markers are being written.
+// A transaction that is ongoing, or whose markers are being written.
 struct committable_transaction {
   producer_epoch epoch;  // of its markers, once the commit is decided
   bool is_committing = false;
   bool raises_epoch = false;  // the commit does, with transaction protocol 2
   std::string transactional_id{};
   std::int32_t timeout_ms = 0;
+  bool is_aborting = false;
 };
 
 bool has_fenced_transaction(const metadata::image& image, const partition& p,
@@ -53,8 +54,8 @@ class fenced_transactions {
  public:
   using transaction_set = std::map<std::pair<producer_id, partition_key>, committable_transaction>;
   struct lookup_functions {
-    // Returns the transactions of producers below an ID that the coordinator may still commit, as of this shard's image
-    // or later. Nothing if that is unknown.
+    // Returns the transactions of producers below an ID that the coordinator has not completed, as of this shard's
+    // image or later. Nothing if that is unknown.
     unique_function<task<std::optional<transaction_set>>(producer_id)> committable;
     // Returns the producers' last markers from all partitions of the cluster.
     unique_function<task<marker_survey>(std::vector<marker_query>)> markers;

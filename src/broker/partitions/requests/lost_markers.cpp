@@ -156,10 +156,11 @@ void lost_markers::write_markers(partition& p, const fenced_transactions::transa
     const auto epoch = commits ? listed->second.epoch : producer.epoch;
     auto job = marker_job(key, {producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits}, shard_.now.wall);
     job->only_in = p.epoch();
-    job->done = [this, key, name = p.name(), producer, commits](const append_job_ptr& filled) {
+    const bool was_hanging = !commits && (listed == known.end() || !listed->second.is_aborting || has_lost_records);
+    job->done = [this, key, name = p.name(), producer, was_hanging](const append_job_ptr& filled) {
       const auto& marker = filled->items.front();
       const bool is_written = marker.error == protocol::error_code::none;
-      if (is_written && !commits) report_lost_marker(shard_, name, producer, marker.base_offset);
+      if (is_written && was_hanging) report_lost_marker(shard_, name, producer, marker.base_offset);
       on_marker_appended(key, is_written);
     };
     markers.push_back(std::move(job));

@@ -23,11 +23,11 @@ namespace jackdaw::broker {
 
 enum class missing_marker : std::uint8_t { none, commit, abort, abort_everywhere };
 
-// `listed` is the producer's transaction in this partition that the coordinator may commit, or null. Any other is
-// aborted even if it was committed, because its later records may be lost too.
+// `listed` is the producer's transaction in this partition that the coordinator has not completed, or null. Any other
+// is aborted even if it was committed, because its later records may be lost too.
 inline missing_marker decide_missing_marker(producer_epoch of_records, const committable_transaction* listed,
                                             bool has_lost_records) {
-  if (listed == nullptr) return missing_marker::abort;
+  if (listed == nullptr || listed->is_aborting) return missing_marker::abort;
   const int distance = listed->epoch.value() - of_records.value();
   if (distance != 0 && !(distance == 1 && listed->raises_epoch)) return missing_marker::abort;
   // The coordinator may have an acknowledgement for the lost marker, and only wait for other partitions.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
+#include "deleted_segments.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 
@@ -143,6 +144,7 @@ void flush_rounds::failed(partition& p, const error& why) {
   table_.activity().changes.add<metrics::metric::log_flush_failures>();
   shard_.log(log_level::error, fmt::format("Log flush failed: {}", to_string(why)));
   progress_.note_disk_error(p, why.code);
+  if (why.code == errc::not_found) tasks_.spawn(check_segment_files(shard_, log_lease(p, operation::read)));
   recover(p.key());
   if (auto* l = p.as_leading()) {
     progress_.refuse_waiting(*l, error_code::kafka_storage_error, "failed to flush the records to disk: " + why.detail);
