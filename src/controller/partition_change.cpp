@@ -147,6 +147,7 @@ class partition_step {
     if (report_.where != metadata::damaged_directory || next_.replicas.size() == 1 || last.empty()) return;
     // Without the last leader's log, all replicas are compared.
     last = next_.isr.empty() && last[0] == report_.broker ? broker_list{} : without(last, report_.broker);
+    if (next_.isr.empty() && last.empty()) next_.leader_recovering = false;
   }
 
   // The right to lead belongs to a log on a disk: it waits for a disk that is away, and passes to no other log.

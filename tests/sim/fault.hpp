@@ -49,6 +49,7 @@ std::span<const fault_kind> infrastructure_faults();
 std::span<const fault_kind> quorum_faults();
 std::span<const fault_kind> disk_faults();
 std::span<const fault_kind> segment_faults();
+std::span<const fault_kind> copy_faults();
 std::span<const fault_kind> metadata_disk_faults();
 std::span<const fault_kind> directory_faults();
 std::span<const fault_kind> lost_disk_faults();

@@ -1,15 +1,12 @@
 #!/usr/bin/env python3
 """The admin API's routes for groups and transactions."""
 import json
-import struct
 import unittest
 
 import api
-import kafka
+import hanging
 import rdkafka
 from console import PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
-
-TRANSACTIONAL = 0x10   # a batch attribute
 
 
 def columns(rows, *names):
@@ -204,17 +201,13 @@ class ThreeNodes(Case):
         self.wait_for_rows('/groups/waiting/offsets', 'current lag', [(0, None)])
         for path in ('/groups', '/groups/waiting', '/groups/waiting/offsets', '/transactions/partitions'):
             self.assertTrue(self.api.get(path)['partial'], path)
-        # Leaders reject a batch that no coordinator knows, so write it to the segment.
-        segment, = self.cluster.brokers[3].folder.glob('data/lone-0/*.log')
-        first = segment.read_bytes()
-        first = first[:12 + struct.unpack_from('>i', first, 8)[0]]
-        batch = kafka.record_batch([b'orphan'], 777_777, 0, 0, attributes=TRANSACTIONAL)
-        segment.write_bytes(first + struct.pack('>q', 1) + batch[8:12] + first[12:16] + batch[16:])
         self.cluster.start(3)
+        with api.Connection(self.cluster.ports[3]) as connection:
+            producer_id = hanging.create(connection, 'lone')
         self.cluster.jackdaw('produce', 'lone', stdin='last\n')
         self.wait_for_rows('/transactions/partitions', 'topic status', [('lone', 'hanging')])
         self.assertEqual(json.loads(self.cluster.jackdaw('-o', 'json', 'txn', 'explain', 'lone'))[0]['state'], 'hanging')
-        address = {'topic': 'lone', 'partition': 0, 'producer_id': 777_777, 'start_offset': 1}
+        address = {'topic': 'lone', 'partition': 0, 'producer_id': producer_id, 'start_offset': 2}
         self.api.post('/transactions/partitions/abort', {**address, 'start_offset': 0}, status=404)
         self.api.post('/transactions/partitions/abort', address)
         self.wait_for_rows('/topics/lone/records', 'value', [('first',), ('last',)], order='oldest')

@@ -2,12 +2,12 @@
 """Access control on every route of the OpenAPI document. Node 1 leads the partitions, node 2 receives the requests, and
 node 3 is read-only. Each request must also succeed for a super user, which proves that only access control rejected it."""
 import json
-import struct
 import tempfile
 import unittest
 
+import api
 import audit_records
-import kafka
+import hanging
 import rdkafka
 from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, USERS, Consoles, wait_until
 from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
@@ -74,13 +74,10 @@ class EveryRoute(unittest.TestCase):
     def create_hanging_transaction(cls):
         create_topic_on(cls.admin, 'ledger', 1)
         cls.admin.post('/topics/ledger/records', {'value': 'first'})
-        cls.cluster.kill(1)
-        segment, = cls.cluster.brokers[1].folder.glob('data/ledger-0/*.log')
-        stored = segment.read_bytes()
-        end = 12 + struct.unpack_from('>i', stored, 8)[0]
-        orphan = kafka.record_batch([b'orphan'], 777_777, 0, 0, attributes=0x10)
-        segment.write_bytes(stored[:end] + struct.pack('>q', 1) + orphan[8:12] + stored[12:16] + orphan[16:])
-        cls.cluster.start(1)
+        with api.Connection(cls.cluster.ports[1]) as connection:
+            connection.ask('sasl_handshake', 1, mechanism='PLAIN')
+            connection.ask('sasl_authenticate', 1, auth_bytes=b'\0app\0app-secret')
+            cls.hanging_producer = hanging.create(connection, 'ledger')
 
     @classmethod
     def begin_transaction(cls):
@@ -131,7 +128,7 @@ class EveryRoute(unittest.TestCase):
             case 'electPreferredLeaders':
                 set_replicas(self.admin, 'orders', [3, 1])
             case 'abortHangingTransaction':
-                return {'topic': 'ledger', 'producer_id': 777_777, 'start_offset': 1}
+                return {'topic': 'ledger', 'producer_id': self.hanging_producer, 'start_offset': 2}
         return {}
 
     def audited_events(self):

@@ -45,7 +45,6 @@ class LostRecords(unittest.TestCase):
                               self.jackdaw('-o', 'json', 'cluster', 'explain').stdout)
         wait_for(lambda: bool(find_commands()))
         command = find_commands()[0]
-        self.assertEqual(fetch_committed(topic)['last_stable_offset'], 0)
         self.assertIn('--allow-partial-transactions', self.jackdaw(*command.split(), '--yes').stderr)
         self.assertEqual(self.jackdaw(*command.split(), '--yes', '--allow-partial-transactions').returncode, 0)
 
@@ -53,29 +52,17 @@ class LostRecords(unittest.TestCase):
         wait_for(lambda: fetch_committed(topic)['last_stable_offset'], end)
         self.assertEqual([aborted['first_offset'] for aborted in fetch_committed(topic)['aborted_transactions']], [0])
 
-    def test_keeps_the_segments_after_a_gap_above_the_recovery_point(self):
-        topic = self.restart_without('middle', (1,), Broker.kill)
+    def test_keeps_the_segments_after_a_gap(self):
+        topic = self.restart_without('middle', (1,), Broker.stop)
         self.assertEqual(topic.offset(LATEST), 22)
         self.discard(topic, 1, 10)
         self.assert_aborted(topic, 22)
         data = self.cluster.ask(lambda client: client.fetch(topic.name, 0, 12)[1] or None)
         self.assertEqual(list(kafka.read_batches(data)), topic.written[10:])
 
-    def test_a_lost_marker_is_left_to_the_operator(self):
-        for name, stop in ('killed', Broker.kill), ('stopped', Broker.stop):
-            topic = self.restart_without(name, (11, 12, 22), stop)
-            self.assertEqual(topic.offset(LATEST), 22)
-            self.discard(topic, 11, 21)
-            self.assertIn(name, self.jackdaw('txn', 'find-hanging', '--longer-than', '0s').stdout)
-            self.assertEqual(self.jackdaw('txn', 'abort', '--partition', f'{name}:0').returncode, 0)
-            self.assert_aborted(topic, 23)
-
-    def test_replication_continues_after_the_discard_of_a_marker_that_all_replicas_lost(self):
-        topic = self.restart_without('all', (11, 12, 22), Broker.kill, replicas=(1, 2, 3))
-        self.discard(topic, 11, 21)
-        self.cluster.wait_for(topic.name)
-        self.assertEqual(self.jackdaw('txn', 'abort', '--partition', 'all:0').returncode, 0)
-        self.assert_aborted(topic, 23)
+    def test_the_leader_replaces_a_marker_that_is_lost_with_the_last_segments(self):
+        for name, stop, replicas in ('killed', Broker.kill, (3,)), ('stopped', Broker.stop, (3,)), ('all', Broker.kill, (1, 2, 3)):
+            self.assert_aborted(self.restart_without(name, (11, 12, 22), stop, replicas), 12)
 
 
 if __name__ == '__main__':

@@ -73,6 +73,7 @@ class Recovery(RecoveryCase):
         self.cluster.launch(1)
         self.assertTrue(self.plan([2, 3, 102, 103])['may_lose_metadata'])
         self.cli('quorum', 'recover', '--execute')
+        self.elect_unclean('orders', 'trimmed')
         self.write('orders', [b'new'] * 150, acks=1)
         self.write('trimmed', [b'new'] * 150)
         offsets = self.brokers[1].folder / 'offsets.json'
@@ -198,7 +199,8 @@ class Recovery(RecoveryCase):
             self.cluster.launch(node)
         self.assertEqual(self.plan([])['source'], 3)
         self.cli('quorum', 'recover', '--execute')
-        self.cluster.wait_for_all()
+        self.cluster.wait_for()
+        self.elect_unclean('orders', 'single')
         self.expect_records('orders', [b'first'])
         self.assertEqual(self.cli('consume', 'single', '--from', 'beginning', '--count', 60, '--format', '%v\\n'), 'kept\n' * 60)
 

@@ -51,6 +51,11 @@ class RecoveryCase(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 
+    def elect_unclean(self, *topics):
+        """The survivor was killed, so it cannot prove that its logs are complete."""
+        for topic in topics:
+            eventually(lambda topic=topic: self.cli('topic', 'elect', topic, '--unclean', '--yes'))
+
     def tool(self, *command):
         done = subprocess.run(command, executable=BIN / 'jackdaw', capture_output=True, text=True, timeout=90, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

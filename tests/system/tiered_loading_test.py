@@ -29,6 +29,8 @@ class Loading(unittest.TestCase):
         with cluster.store_outage():
             cluster.launch(1)
             eventually(lambda: cli('-b', cluster.servers(), 'quorum', 'recover', '--execute'))
+            for topic in topics:   # broker 1 was killed, so it is not eligible
+                eventually(lambda topic=topic: cli('-b', cluster.servers(), 'topic', 'elect', topic.name, '--unclean', '--yes'))
             cluster.brokers[1].said('Failed to recover uploads from before the quorum recovery')
             skipped.configure(jackdaw_remote_allow_missing_state='true')
             self.assertEqual(skipped.write_tail().written[-1][0], 29)

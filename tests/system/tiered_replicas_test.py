@@ -133,6 +133,7 @@ class TieredReplicas(unittest.TestCase):
             self.cluster.topic(name, [2, 1], unclean_leader_election_enable='true')
             for name in ('behind', 'diverged', 'follower', 'unmarked'))
         producers = begin_transactions(unmarked)
+        unmarked.configure(min_insync_replicas=2)   # node 1 stays eligible, because an unclean election would abort them
         self.cluster.stop(1)
         for topic in diverged, follower:
             topic.write(topic.timestamp_ms + 1000 * HOUR, value_bytes=50)
@@ -140,6 +141,7 @@ class TieredReplicas(unittest.TestCase):
         self.replace_node(2, 1, behind, diverged, follower, unmarked)
         for topic in behind, diverged, follower:
             fill(topic)
+        unmarked.configure(min_insync_replicas=1)
         end_transactions(unmarked, producers)
         follower.move(3, 2)
         self.replace_node(1, 2, behind, diverged, unmarked)

@@ -54,8 +54,8 @@ class SingleNode(unittest.TestCase):
 
 
 class Cluster(unittest.TestCase):
-    def start(self, *replicas):
-        cluster = self.enterContext(ThreeNodes(['min.insync.replicas=1'], shape='apart'))
+    def start(self, *replicas, min_isr=1):
+        cluster = self.enterContext(ThreeNodes([f'min.insync.replicas={min_isr}'], shape='apart'))
         assignments = [{'partition_index': partition, 'broker_ids': ids} for partition, ids in enumerate(replicas)]
         cluster.request('create_topics', 5, timeout_ms=30_000, topics=[
             {'name': 'orders', 'num_partitions': -1, 'replication_factor': -1, 'assignments': assignments}])
@@ -101,7 +101,7 @@ class Cluster(unittest.TestCase):
         wait_for(lambda: cluster.values('orders'), [b'plain'])
 
     def test_a_copy_of_a_running_broker_truncates_no_other_replica(self):
-        cluster = self.start([1, 2])
+        cluster = self.start([1, 2], min_isr=2)
         restored, other = cluster.brokers[1], cluster.brokers[2]
         cluster.write('orders', [b'old'])
         restored.process.send_signal(signal.SIGSTOP)

@@ -18,7 +18,7 @@ class lost_tail : public damaged_replicas {
   // Then the recovery point shows a loss.
   void sync_two_batches() {
     ASSERT_NO_FATAL_FAILURE(write_two_batches("1", {{"flush.messages", "1"}}));
-    cluster.run_for(seconds(70));
+    cluster.run_for(seconds(100));
   }
   void crash_all_and_truncate(broker_id intact, std::uint64_t size) {
     for (const auto id : {n1, n2, n3}) kill(id);

@@ -88,8 +88,7 @@ class replicated_transactions : public replication_test {
   bool is_settled(std::int32_t partition, bool commit) {
     const auto leader = leader_of(partition);
     auto* p = leader ? at(*leader, partition) : nullptr;
-    // A new leader can write the marker before the coordinator repeats it.
-    if (p == nullptr || p->log().last_stable_offset(p->high_watermark()) < offset{2}) return false;
+    if (p == nullptr || p->log().last_stable_offset(p->high_watermark()) != offset{2}) return false;
     const auto aborted = p->log().find_aborted(offset{0}).run(offset{2});
     return aborted && aborted->size() == (commit ? 0U : 1U);
   }

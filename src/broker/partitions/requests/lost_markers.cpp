@@ -17,6 +17,7 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr producer_id all_producers{INT64_MAX};
+constexpr duration marker_grace = std::chrono::milliseconds(250);
 
 // A corrupt range can hide both markers and the start of a transaction.
 bool is_replayed(const partition& p) { return log::first_unreplayed(p.log()) == no_offset; }
@@ -57,8 +58,10 @@ void lost_markers::check(partition& p) {
   suspect.end = p.log().log_end_offset();
   suspect.lacks_marker = true;  // any markers in flight were decided for an earlier log
   suspect.has_failed = false;
+  suspect.is_new = true;
+  suspect.grace_until = shard_.now.steady + marker_grace;
   open_transactions(p, suspect);
-  suspect_added_.wake_all();
+  changed_.wake_all();
   if (!std::exchange(is_running_, true)) tasks_.spawn(check_suspects());
 }
 
@@ -83,7 +86,9 @@ const lost_markers::suspect_log* lost_markers::find_holder(const append_item& it
 
 void lost_markers::wait(append_job_ptr piece) {
   const partition_key key{piece->items[0].topic_id, piece->items[0].partition};
+  const bool is_marker = piece->items[0].is_marker();
   suspects_.at(key).waiting.push_back(std::move(piece));
+  if (is_marker) changed_.wake_all();
 }
 
 // Null if this broker no longer leads with the log that was suspect.
@@ -126,20 +131,25 @@ task<> lost_markers::check_suspects() {
       if (p != nullptr && !is_known && suspect.has_failed) warn_of_unchecked_transactions(shard_, *p);
       p != nullptr&& is_known&& is_replayed(*p) ? write_markers(*p, *known) : end_attempt(key, false);
     }
-    const auto is_new = [](const auto& entry) {
-      return !entry.second.has_failed && entry.second.markers_in_flight == 0;
-    };
+    const auto is_new = [](const auto& entry) { return entry.second.is_new && entry.second.markers_in_flight == 0; };
     if (is_last || suspects_.empty() || std::ranges::any_of(suspects_, is_new)) continue;
-    co_await suspect_added_.wait_until(shard_, shard_.now.steady + retries.next());
+    co_await changed_.wait_until(shard_, shard_.now.steady + retries.next());
   }
   is_running_ = false;
+}
+
+bool lost_markers::has_waiting_marker(const suspect_log& suspect, producer_id producer) {
+  return std::ranges::any_of(suspect.waiting, [&](const append_job_ptr& piece) {
+    return piece->marker_from && piece->marker_from->epoch == suspect.epoch &&
+           protocol::batch_view(piece->items[0].records).producer_id() == producer;
+  });
 }
 
 void lost_markers::write_markers(partition& p, const fenced_transactions::transaction_set& known) {
   const auto key = p.key();
   auto& suspect = suspects_.at(key);
   const auto open = open_transactions(p, suspect);
-  suspect.lacks_marker = false;
+  suspect.lacks_marker = suspect.is_new = false;
   const bool has_lost_records = p.health().tail == replica::health::tail_state::truncated;
   std::vector<append_job_ptr> markers;
   for (const auto& producer : open) {
@@ -153,10 +163,14 @@ void lost_markers::write_markers(partition& p, const fenced_transactions::transa
       continue;
     }
     const bool commits = missing == missing_marker::commit;
+    const bool is_prepared = commits || (listed != known.end() && listed->second.is_aborting);
+    // The coordinator's own marker normally follows an election, and makes this one unnecessary.
+    if (is_prepared && has_waiting_marker(suspect, producer.id)) continue;
+    if (is_prepared && !suspect.has_failed && shard_.now.steady < suspect.grace_until) return;
     const auto epoch = commits ? listed->second.epoch : producer.epoch;
     auto job = marker_job(key, {producer.id, epoch, std::max(producer.coordinator_epoch, 0), commits}, shard_.now.wall);
     job->only_in = p.epoch();
-    const bool was_hanging = !commits && (listed == known.end() || !listed->second.is_aborting || has_lost_records);
+    const bool was_hanging = !is_prepared || (!commits && has_lost_records);
     job->done = [this, key, name = p.name(), producer, was_hanging](const append_job_ptr& filled) {
       const auto& marker = filled->items.front();
       const bool is_written = marker.error == protocol::error_code::none;
@@ -184,6 +198,7 @@ void lost_markers::end_attempt(const partition_key& key, bool is_complete) {
   auto& suspect = suspects_.at(key);
   auto waiting = std::exchange(suspect.waiting, {});
   suspect.has_failed = true;
+  suspect.is_new = false;
   if (is_complete || leader_of(key) == nullptr) suspects_.erase(key);
   for (auto& piece : waiting) appends_.resume(std::move(piece));
 }

@@ -66,6 +66,8 @@ class lost_markers {
     offset end;  // when the leader took its role
     std::set<producer_id> producers;
     std::vector<append_job_ptr> waiting;
+    time_point grace_until{};  // for the coordinator to repeat the marker of a prepared transaction
+    bool is_new = false;       // no lookup has ended since
     std::size_t markers_in_flight = 0;
     bool lacks_marker = false;  // one of those in flight was not written
     bool has_failed = false;    // an earlier attempt
@@ -76,6 +78,7 @@ class lost_markers {
   std::vector<log::producer_description> open_transactions(const partition& p, suspect_log& suspect) const;
   task<> check_suspects();
   std::vector<std::pair<partition_key, leader_epoch>> due_suspects();
+  static bool has_waiting_marker(const suspect_log& suspect, producer_id producer);
   void write_markers(partition& p, const fenced_transactions::transaction_set& known);
   void on_marker_appended(const partition_key& key, bool is_written);
   void end_attempt(const partition_key& key, bool is_complete);
@@ -85,7 +88,7 @@ class lost_markers {
   fenced_transactions& fenced_;
   append_functions appends_;
   std::map<partition_key, suspect_log> suspects_;
-  wait_list suspect_added_;
+  wait_list changed_;
   bool is_running_ = false;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
