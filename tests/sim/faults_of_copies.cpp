@@ -40,8 +40,10 @@ class restored_copy final : public fault {
     kill_all_nodes(w, random, options_);
     auto& disk = std::exchange(node_, nullptr)->disk();
     for (const auto& [directory, files] : std::exchange(directories_, {})) {
-      disk.remove_all(directory).value();
-      disk.create_directory(directory).value();
+      const auto entries = disk.list(directory).value();
+      for (const auto& entry : entries) {
+        if (!files.contains(entry.name)) disk.remove(directory + '/' + entry.name).value();
+      }
       for (const auto& [name, content] : files) log::replace_file(disk, directory + '/' + name, content, true).value();
     }
     w.struck("restored copy");
@@ -51,7 +53,7 @@ class restored_copy final : public fault {
  private:
   void copy(const std::string& directory) {
     const auto entries = node_->disk().list(directory);
-    if (!entries) return;
+    if (!entries || !log_at(node_->disk(), directory)) return;
     for (const auto& entry : *entries)
       directories_[directory][entry.name] = node_->disk().content(directory + '/' + entry.name);
   }
