@@ -45,6 +45,7 @@ class partition_step {
     if (!before_.is_unallocated) {
       settle_eligible();
       forget_corrupt_replica();
+      forget_replaced_disks();
       doubt_last_leader();
     } else if (!next_.is_unallocated) {
       next_.elr = eligible_at_allocation(rules_, demands_.min_insync_replicas, next_);
@@ -148,6 +149,14 @@ class partition_step {
     // Without the last leader's log, all replicas are compared.
     last = next_.isr.empty() && last[0] == report_.broker ? broker_list{} : without(last, report_.broker);
     if (next_.isr.empty() && last.empty()) next_.leader_recovering = false;
+  }
+
+  // Only the last leader's log is awaited even after its broker has returned without it.
+  void forget_replaced_disks() {
+    const auto last = next_.last_known_elr;
+    next_.last_known_elr = filtered(last, [&](broker_id id) {
+      return id == last[0] || rules_.has_log(next_, id) || rules_.is_log_away(next_, id);
+    });
   }
 
   // The right to lead belongs to a log on a disk: it waits for a disk that is away, and passes to no other log.

@@ -88,7 +88,7 @@ class OnlyReplica(unittest.TestCase):
             self.assertEqual(topic.written[-1][0], 39)
             self.cluster.wait_for()
 
-    def test_a_wait_for_the_store_aborts_no_transaction_of_the_surviving_log(self):
+    def test_a_wait_for_the_store_aborts_no_committed_transaction_of_the_surviving_log(self):
         topic = self.cluster.topic('surviving', replicas=(3,), jackdaw_remote_backup='all', segment_ms=1, **LOCAL)
         ids = write_transaction(topic, 'waiting', None)
         wait_for(lambda: len(self.files(topic, f'{1:020}.log')), 1)
@@ -97,10 +97,10 @@ class OnlyReplica(unittest.TestCase):
         with self.cluster.store_outage():
             broker = self.restart_without(topic, (1, 11))
             broker.said(r'Failed to load lost records from the backup \(partition=surviving-0')
+            self.cluster.request('end_txn', 1, committed=True, **ids)
             broker.stop()
         broker.launch()
-        self.cluster.request('end_txn', 1, committed=True, **ids)
-        wait_for(lambda: fetch_committed(topic)['last_stable_offset'], 12)
+        wait_for(lambda: fetch_committed(topic)['last_stable_offset'] >= 12)
         self.assertFalse(fetch_committed(topic)['aborted_transactions'])
         self.cluster.wait_for()
 

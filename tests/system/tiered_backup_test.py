@@ -267,7 +267,7 @@ class LostRecords(unittest.TestCase):
             self.assertEqual(topic.write_tail().read(), topic.written)
         cluster.wait_for()
 
-    def test_stale_replica_keeps_its_open_transaction(self):
+    def test_stale_replica_aborts_its_open_transaction_because_the_backup_can_lag(self):
         cluster = self.cluster
         topic = cluster.topic('stale', replicas=(3, 2), jackdaw_remote_backup='all', **LOCAL).write_tail()
         ids = write_transaction(topic, 'surviving', None)
@@ -282,10 +282,10 @@ class LostRecords(unittest.TestCase):
         claims = set(cluster.root().glob('cluster-owner-*'))   # a restarted broker trusts only a later claim
         wait_for(lambda: any(claim.exists() for claim in claims), False)
         self.elect_unclean(topic)
-        topic.wait_for_offset(LATEST, 21)
-        cluster.request('end_txn', 1, committed=True, **ids)
-        wait_for(lambda: fetch_committed(topic)['last_stable_offset'], 22)
-        self.assertFalse(fetch_committed(topic)['aborted_transactions'])
+        wait_for(lambda: fetch_committed(topic)['last_stable_offset'] >= 22)
+        self.assertEqual([aborted['first_offset'] for aborted in fetch_committed(topic)['aborted_transactions']], [10])
+        with self.assertRaisesRegex(ValueError, 'PRODUCER_FENCED|INVALID_PRODUCER_EPOCH'):
+            cluster.request('end_txn', 1, committed=True, **ids)
 
     def test_lost_partition_continues_from_its_backup(self):
         cluster = self.cluster

@@ -212,7 +212,8 @@ task<std::optional<coordinator::group_table>> read_current_groups(shard_state& c
                                                                   coordinator::state_filter filter) {
   if (!control_shard.metadata) co_return std::nullopt;
   auto& local = control_shard.metadata->state();
-  if (!local.groups().is_partial()) co_return local.groups().share();
+  // A leader can have replicated the records of a transaction that its own copy does not list yet.
+  if (!local.groups().is_partial() && !filter.only_committable) co_return local.groups().share();
   const auto position = local.committed()->position();
   const group_state_query query{.filter = std::move(filter), .confirm_leadership = true};
   const auto fetched = co_await fetch_group_state(control_shard, query);

@@ -66,8 +66,11 @@ bool adopt_returned_segments(partition_log& log) {
   if (s == nullptr || has_unplaced_segment(log)) return false;
   const auto before = s->compactions;
   for (segment& one : std::span(s->segments).first(s->segments.size() - 1)) {
-    if (!one.expects_no_gap()) continue;
-    const auto size = log_upkeep::disk_of(log).file_size(segment_path(log.directory(), one.base(), ".log"));
+    auto& d = log_upkeep::disk_of(log);
+    // Without its transaction index, the segment's aborted records would become visible.
+    const bool lacks_aborts = one.has_txn_index() && !d.exists(segment_path(log.directory(), one.base(), ".txnindex"));
+    if (!one.expects_no_gap() || lacks_aborts) continue;
+    const auto size = d.file_size(segment_path(log.directory(), one.base(), ".log"));
     if (size && *size > one.size_bytes() && *size <= UINT32_MAX) reset_segment(log, one, *size);
   }
   return s->compactions != before;

@@ -184,6 +184,13 @@ TEST_F(eligible_replicas, the_last_leader_waits_for_a_replica_that_left_the_elr_
   EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1U);
 }
 
+TEST_F(eligible_replicas, the_last_leader_does_not_wait_for_such_a_replica_after_its_disk_is_replaced) {
+  c_.broker(4);
+  c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).restart(2, false, 2).unfence(2).unfence(1);
+  EXPECT_EQ(now(), "leader -1 last 1 recovering");
+  EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1U);
+}
+
 TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_noticed_leads_no_more) {
   c_.restart(1, false);
   EXPECT_EQ(now(), "leader 2 isr 2,3");

@@ -88,6 +88,8 @@ task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_in
   for (const auto& t : answer->body.topic_partition_log_info_list) {
     for (const auto& p : t.partition_log_info) {
       const bool is_known = p.error_code == error_code::none;
+      // A broker that is starting or stopping can still have the longest log.
+      if (!is_known && p.error_code != error_code::kafka_storage_error) continue;
       const controller::superseded_prefix superseded{p.superseded_end_offset, p.superseded_leader_epoch};
       (*found)[{t.topic_id, p.partition}][replica] =
           is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset, superseded,

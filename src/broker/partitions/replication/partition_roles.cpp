@@ -89,13 +89,8 @@ task<> partition_roles::prepare(partition_key key) {
   co_await next_turn(shard_);
   auto retries = backoff::up_to(std::chrono::seconds(1));
   while (const auto* p = find_preparing()) {
-    const offset end = p->log().log_end_offset();
     co_await p->preparer()->prepare(key, p->epoch());
-    if (auto* attempted = find_preparing()) {
-      // The bucket may have replaced all that was lost.
-      if (attempted->log().log_end_offset() > end) attempted->health().tail = replica::health::tail_state::unverified;
-      take_role(*attempted);
-    }
+    if (auto* attempted = find_preparing()) take_role(*attempted);
     if (find_preparing() != nullptr) co_await pause(shard_, retries.next());
   }
   preparing_.erase(key);
