@@ -119,7 +119,7 @@ class OnlyReplica(unittest.TestCase):
 
 
 class SingleNode(unittest.TestCase):
-    """Its restart alone starts no new leader epoch."""
+    """Its graceful restart starts no new leader epoch."""
 
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -129,7 +129,8 @@ task<> lost_markers::check_suspects() {
       if (suspect.epoch != epoch) continue;
       auto* p = leader_of(key);
       if (p != nullptr && !is_known && suspect.has_failed) warn_of_unchecked_transactions(shard_, *p);
-      p != nullptr&& is_known&& is_replayed(*p) ? write_markers(*p, *known) : end_attempt(key, false);
+      const bool can_decide = p != nullptr && is_known && is_replayed(*p);
+      can_decide ? write_markers(*p, *known) : end_attempt(key, false);
     }
     const auto is_new = [](const auto& entry) { return entry.second.is_new && entry.second.markers_in_flight == 0; };
     if (is_last || suspects_.empty() || std::ranges::any_of(suspects_, is_new)) continue;
