@@ -6,6 +6,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
+#include "segment_recovery.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -76,7 +77,7 @@ result<void> log_opener::open() {
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
-  report.synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
+  report.synced_end = synced_end();
   if (content.has_removal_checkpoint) {
     const auto removed = remove_merged_segments(d, log.directory_, content.segments, report.synced_end);
     if (!removed) return removed.error();
@@ -104,8 +105,7 @@ result<void> log_opener::restore_lost_segments() {
   const auto& segments = content.segments;
   bool is_restored = false;
   // The first segments that replace_deleted_segments() has left empty are treated as deleted while the log was closed.
-  const offset synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
-  for (std::size_t i = 0; i + 1 < segments.size() && segments[i + 1] <= synced_end; ++i) {
+  for (std::size_t i = 0; i + 1 < segments.size() && segments[i + 1] <= synced_end(); ++i) {
     const auto path = segment_path(log.directory_, segments[i], ".log");
     if (std::ranges::binary_search(content.indexed, segments[i])) break;
     if (const auto size = d.file_size(path); !size || *size != 0) break;
@@ -328,36 +328,11 @@ result<void> log_opener::open_segments() {
   return finish_opening();
 }
 
-// A synced segment that has lost all its batches is left to a repair, so that the later segments stay in the log.
-result<bool> log_opener::is_emptied_segment(std::size_t index) {
-  auto& segments = state().segments;
-  segment& s = segments[index];
-  if (s.size_bytes() != 0 || index + 1 == segments.size() || imported || s.end() > options.recovery_point) return false;
-  const auto view = s.view(d, log.directory_);
-  const auto had_batches = view ? had_batch_from(*view, s.base(), wait_mode::may_wait) : view.error();
-  if (!had_batches) return had_batches.error();
-  if (!had_batches->value_or(false)) return false;
-  restore_epochs_from(s.base());
-  return true;
-}
-
-// Segments wholly below the recovery point are trusted; the last one is always walked, for its end.
 result<void> log_opener::recover_segments() {
-  auto& segments = state().segments;
-  for (std::size_t i = 0; i < segments.size(); ++i) {
-    // A segment that ends exactly at the recovery point may have unflushed bytes behind its end; an empty segment
-    // behind it doesn't tell where it ends.
-    const bool is_followed = i + 1 < segments.size() && segments[i + 1].size_bytes() != 0;
-    // A segment whose index is gone gets a new one.
-    const bool is_indexed = std::binary_search(content.indexed.begin(), content.indexed.end(), segments[i].base());
-    if (is_followed && is_indexed && segments[i].end() < options.recovery_point) continue;
-    const auto is_emptied = is_emptied_segment(i);
-    if (!is_emptied) return is_emptied.error();
-    if (*is_emptied) continue;
-    auto whole = recover(i);
-    if (!whole) return whole.error();
-    if (*whole) continue;
-    return put_aside_from(i + 1);
+  const expected_log expected{options.recovery_point, options.clean_shutdown, log.config_->cleanup_compact,
+                              options.keeps_corrupt_batches && !imported, imported};
+  for (std::size_t i = 0; i < state().segments.size(); ++i) {
+    if (auto recovered = segment_recovery(*this, i, expected).run(); !recovered) return recovered;
   }
   return {};
 }
@@ -374,27 +349,6 @@ void log_opener::drop_unsafe_snapshots() {
   }
 }
 
-// The base of the next segment with records.
-offset log_opener::next_records(std::size_t index) const {
-  const auto& segments = log.state_->segments;
-  for (std::size_t i = index + 1; i < segments.size(); ++i) {
-    if (segments[i].size_bytes() != 0) return segments[i].base();
-  }
-  return offset{INT64_MAX};
-}
-
-// A failed roll, or a roll before a truncation that a crash undid, may leave a segment without records whose base lies
-// inside the one before it.
-void log_opener::remove_overtaken(std::size_t index) {
-  auto& segments = state().segments;
-  const std::size_t next = index + 1;
-  while (next < segments.size() && segments[next].size_bytes() == 0 && segments[next].base() < segments[index].end()) {
-    for (const auto& name : segments[next].file_names(log.directory_)) (void)d.remove(name);
-    segments.erase(segments.begin() + static_cast<std::ptrdiff_t>(next));
-    state().names_changed();
-  }
-}
-
 result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
@@ -405,7 +359,7 @@ result<void> log_opener::finish_opening() {
   log.size_bytes_ = 0;
   for (const auto& one : s.segments) {
     log.size_bytes_ += one.size_bytes();
-    if (one.size_bytes() == 0 && one.expects_no_gap() && one.end() > log.log_start_)
+    if (one.is_missing() && one.end() > log.log_start_)
       report.corrupt_batches.push_back(one.base());  // a repair was interrupted
   }
   s.tail.restart(log.log_end_ - s.last().base());

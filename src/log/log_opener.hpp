@@ -26,7 +26,11 @@ struct log_opener {
   std::optional<imported_end> imported{};  // only at the first open after an import
 
   partition_log::state& state() { return *log.state_; }
+  leader_epochs& epochs() { return log.epochs_; }
   std::uint32_t interval() const { return static_cast<std::uint32_t>(log.config_->index_interval_bytes); }
+  offset synced_end() const {
+    return std::min(options.recovery_point, content.recovery_limit.value_or(offset{INT64_MAX}));
+  }
 
   result<void> open();
   result<void> check_metadata();
@@ -39,7 +43,6 @@ struct log_opener {
   result<void> load_imported_end();
   result<void> verify_imported_end(offset end);
   error incomplete_import(offset end, const std::string& cause) const;
-  bool drops_imported_records(offset end, const segment_check& checked) const;
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
@@ -49,24 +52,8 @@ struct log_opener {
   result<void> expect_no_gaps();
   result<void> find_segments();
   result<void> open_segments();
-  result<bool> is_emptied_segment(std::size_t index);
   result<void> recover_segments();
-  result<bool> recover(std::size_t index);
-  result<segment_check> check_batches(std::size_t index, std::uint64_t file_size);
-  result<bool> keep_complete_batches(std::size_t index, std::uint64_t position, std::uint64_t file_size,
-                                     bool corrects_epochs);
-  result<corrupt_range> complete_part(std::size_t index, corrupt_range range, std::uint64_t file_size);
-  offset_bounds bounds_of(std::size_t index) const;
-  result<void> note_intact_batches(std::size_t index, std::uint64_t end_position, bool corrects_epochs);
-  result<offset> last_indexed_offset(std::size_t index);
-  result<bool> keeps_gap(const segment& before, offset to, offset last_indexed);
-  void restore_epochs_from(offset start);
   void drop_unsafe_snapshots();
-  offset next_records(std::size_t index) const;
-  void remove_overtaken(std::size_t index);
-  result<void> cut(segment& s, std::uint64_t file_size, const segment_check& checked, bool is_last, bool continued);
-  result<void> copy_aside(segment& s, std::uint64_t from, std::uint64_t to);
-  result<void> put_aside_from(std::size_t index);
   result<void> finish_opening();
   void note_loss();
   void say(const std::string& what);

@@ -163,7 +163,7 @@ aborted_lookup partition_log::find_aborted(offset from) const {
   for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
     if (s.aborted_until() >= from) job.indexes_.push_back({s.base(), s.own_aborted()});
-    if (!s.expects_no_gap()) continue;
+    if (s.gap() == gap_state::none) continue;
     // run() looks for transactional batches in the first entry. An empty range of offsets needs no verification.
     const segment& first = state_->segments[state_->segment_of(from)];
     if (job.unverified_.empty() && &s != &first)

@@ -50,7 +50,7 @@ std::optional<bool> may_go(const partition_log& log, std::size_t index, offset e
   const segment& dated = dating_segment(segments, index);
   if (!dated.knows_times()) return std::nullopt;
   // The copies of lost records would be deleted too, although they can be as recent as the opening of this log.
-  const bool has_lost_records = s.expects_no_gap() || has_lost_start(log);
+  const bool has_lost_records = s.gap() != gap_state::none || has_lost_start(log);
   if (has_lost_records && log_upkeep::state_of(log)->may_have_copies &&
       now.value - s.last_arrival().value <= config.retention_ms)
     return false;
@@ -211,7 +211,7 @@ result<void> retention_job::run(disk& d) {
 
 offset gap_before_retention(const partition_log& log) noexcept {
   const auto* s = log_upkeep::state_of(log);
-  const bool has_gap = s != nullptr && s->segments.front().knows_times() && s->segments.front().expects_no_gap();
+  const bool has_gap = s != nullptr && s->segments.front().gap() == gap_state::confirmed;
   return has_gap && s->segments.front().end() > log.log_start_offset() ? s->segments.front().end() - 1 : no_offset;
 }
 

@@ -94,8 +94,7 @@ result<void> partition_log::truncate_to(offset end) {
     if (keep == 0) return log_upkeep::truncate_all(*this, new_end);
     // Appends to an empty segment would hide that its records are missing.
     const segment& previous = s.segments[keep - 1];
-    if (previous.size_bytes() == 0 && previous.expects_no_gap())
-      return log_upkeep::truncate_within(*this, keep, 0, previous.end());
+    if (previous.is_missing()) return log_upkeep::truncate_within(*this, keep, 0, previous.end());
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);
@@ -141,7 +140,7 @@ result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, 
   if (!checked || checked->damage.empty() || s.end() >= end) return checked;
   // A corrupt batch stays, with those after it, until a repair replaces it and rebuilds the indexes.
   s.note_batch({s.end(), end - 1, static_cast<std::uint32_t>(size - s.size_bytes()), timestamp_ms{-1}}, UINT32_MAX);
-  return segment_check{size, {}};
+  return segment_check{};
 }
 
 }  // namespace
@@ -159,7 +158,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   s.reserved_to = 0;
   JD_ASSERT(size <= kept.size_bytes() && kept.size_bytes() <= size_bytes_, size, kept.size_bytes(), size_bytes_,
             directory_);
-  const bool may_precede_gap = kept.expects_no_gap() && size == kept.size_bytes();
+  const bool may_precede_gap = kept.gap() != gap_state::none && size == kept.size_bytes();
   size_bytes_ -= kept.size_bytes() - size;
   kept.set_found(end, size);
   log_upkeep::end_at(*this, end);

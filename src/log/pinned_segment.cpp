@@ -46,7 +46,7 @@ result<upload_source> pinned_segment::locate() const {
     if (!batch) return batch.error();
     return (*batch)->position;
   };
-  if (auto verified = view_->expects_no_gap ? verify_end(*view_) : result<void>(); !verified) return verified.error();
+  if (auto verified = verify_gap(*view_); !verified) return verified.error();
   const auto first = position_of(known_.base);
   if (!first) return first.error();
   const auto last = position_of(known_.end);

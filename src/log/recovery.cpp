@@ -192,16 +192,18 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     auto step = batches.skim();
     if (!step) return step.error();
     const std::uint64_t at = s.size_bytes();
-    if (*step == scan_step::end) return segment_check{at, {}};
-    if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete"};
-    if (*step == scan_step::damaged) return segment_check{at, "invalid batch header (expected magic 2)"};
+    if (*step == scan_step::end) return segment_check{};
+    if (*step == scan_step::incomplete)
+      return segment_check{batch_fault::invalid_bytes, "the last batch is incomplete"};
+    if (*step == scan_step::damaged)
+      return segment_check{batch_fault::invalid_bytes, "invalid batch header (expected magic 2)"};
     const auto& batch = batches.batch();
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
     if (first) epochs.truncate_from_end(std::max(batch.base_offset(), s.end()));
     first = false;
-    if (auto valid = batches.validate(); !valid) return segment_check{at, valid.error().detail};
+    if (auto valid = batches.validate(); !valid) return segment_check{batch_fault::invalid_bytes, valid.error().detail};
     std::string why = why_not_next(batch, s.end(), bounds, allows_epoch_decrease ? std::nullopt : epochs.latest());
-    if (!why.empty()) return segment_check{at, std::move(why), true};
+    if (!why.empty()) return segment_check{batch_fault::invalid_offsets, std::move(why)};
     if (at != from) take_epochs_between(s.end(), batch, noted, epochs);
     s.note_batch({batch.base_offset(), batch.last_offset(), batches.size_bytes(), batch.max_timestamp()},
                  index_interval_bytes);

@@ -10,6 +10,7 @@
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_state.hpp"
+#include "recovery_rules.hpp"
 
 namespace jackdaw::log {
 
@@ -75,11 +76,10 @@ struct offset_bounds {
 };
 
 // Verifies and notes the batches from a segment's rewound end. Stops before the first that is corrupt or contradicts
-// `bounds`, and returns its position, or the file's size. `noted` has the epochs that began in compaction gaps.
+// `bounds`. `noted` has the epochs that began in compaction gaps.
 struct segment_check {
-  std::uint64_t valid_bytes = 0;
-  std::string damage;                // in words; empty if all is well
-  bool has_invalid_offsets = false;  // the batch is complete and has a correct CRC, so it is not a torn write
+  batch_fault fault = batch_fault::none;
+  std::string damage{};  // in words
 };
 result<segment_check> check_segment(disk& d, const std::string& directory, segment& s, std::uint64_t file_size,
                                     offset_bounds bounds, std::uint32_t index_interval_bytes, leader_epochs& epochs,

@@ -30,6 +30,13 @@ struct appended_batch {
   timestamp_ms max_timestamp;
 };
 
+// Whether records are missing between a segment's last batch and its end, for example because later segments are.
+enum class gap_state : std::uint8_t {
+  none,        // the last batch reaches the end, or compaction explains the gap
+  unverified,  // ends are verified on first use, so that opening a log reads only its last segment
+  confirmed,
+};
+
 class segment {
  public:
   segment(offset base, timestamp_ms created) noexcept
@@ -58,10 +65,15 @@ class segment {
 
   // The segment was found on the disk. Before note_batch it must be rewound.
   void set_found(offset end, std::uint64_t size_bytes) noexcept;
-  // The next segments may be missing: records are lost unless the last batch reaches end(). Until that is verified or
-  // the segment is truncated, any work that relies on end() must check it.
+  // Records are lost unless the last batch reaches end(). Reads of a view fail at such a gap; work that skips the
+  // segment's batches must use gap() or unverified_ends.
   void expect_no_gap() noexcept { expects_no_gap_ = true; }
-  bool expects_no_gap() const noexcept { return expects_no_gap_; }
+  gap_state gap() const noexcept {
+    if (!expects_no_gap_) return gap_state::none;
+    return times_known_ ? gap_state::confirmed : gap_state::unverified;
+  }
+  // The segment is an empty stand-in for lost records.
+  bool is_missing() const noexcept { return expects_no_gap_ && size_bytes_ == 0; }
   void end_verified() noexcept { expects_no_gap_ = false; }
   // errc::corrupt if the segment has lost its last batches. Waits for the disk.
   result<void> check_end(disk& d, const std::string& directory) const;
@@ -103,7 +115,7 @@ class segment {
   result<void> rewind(disk& d, const std::string& directory, offset limit, std::uint64_t size_bytes, bool trusted);
 
   // Largest timestamp and where it is; reads the end of the time index the first time for a segment found on disk.
-  // It also verifies the end, so that expects_no_gap() then means a loss.
+  // It also verifies the end, so that gap() is no longer `unverified`.
   result<std::optional<std::pair<timestamp_ms, offset>>> max_timestamp(disk& d, const std::string& directory);
 
   // Reads the first batch's timestamp, for a segment that was found on the disk.

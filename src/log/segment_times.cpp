@@ -30,7 +30,7 @@ result<std::optional<std::pair<timestamp_ms, offset>>> segment::max_timestamp(di
     } else if (auto scanned = scan_max_timestamp(d, directory); !scanned) {
       return scanned.error();
     }
-    const auto verified = expects_no_gap_ ? verify_end(*seen) : result<void>();
+    const auto verified = verify_gap(*seen);
     if (!verified && verified.error().code != errc::corrupt) return verified.error();
     expects_no_gap_ = !verified;
     times_known_ = true;

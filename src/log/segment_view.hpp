@@ -57,6 +57,8 @@ result<std::optional<bool>> had_batch_from(const segment_view& s, offset from, w
 result<std::optional<batch_place>> find_batch(const segment_view& s, offset target, wait_mode wait);
 // errc::corrupt if the segment has lost its last batches. Waits for the disk.
 result<void> verify_end(const segment_view& s);
+// The same, without any read if the segment is known to have no gap.
+inline result<void> verify_gap(const segment_view& s) { return s.expects_no_gap ? verify_end(s) : result<void>(); }
 // Where to start looking for the first record of `timestamp` or later.
 result<std::optional<std::uint64_t>> scan_start_for(const segment_view& s, timestamp_ms timestamp, wait_mode wait);
 // The last entry of the time index, if it has any.

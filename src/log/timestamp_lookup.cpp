@@ -23,7 +23,7 @@ void timestamp_lookup::candidates::take_from(const std::vector<segment>& all) {
   for (const segment& s : all) {
     if (s.base() >= upper_bound) break;
     const bool has_no_match = s.size_bytes() == 0 || (s.knows_times() && s.known_max_timestamp() < target);
-    if (s.end() > from && (!has_no_match || s.expects_no_gap())) segments.push_back(s);
+    if (s.end() > from && (!has_no_match || s.gap() != gap_state::none)) segments.push_back(s);
   }
 }
 
@@ -45,7 +45,7 @@ error damaged_segment(const segment_view& s, std::uint64_t position, const candi
 
 // Lost records can have any timestamp. segment::max_timestamp() must have tried to verify the end.
 result<void> check_for_gap(const segment& s, candidates& all) {
-  if (!s.expects_no_gap()) return {};
+  if (s.gap() == gap_state::none) return {};
   all.reached = s.end() - 1;
   return fail(errc::corrupt, all.directory + ": a segment is missing or truncated");
 }

@@ -34,9 +34,9 @@ compaction_job compaction_job::prepare(const partition_log& log, const cleanable
   r->config = log_upkeep::config_of(log);
   r->truncations = log.truncations();
   r->now = now;
+  r->unverified = unverified_ends(s->segments);
   for (const segment& one : s->segments) {
     if (one.has_txn_index()) r->txn_indexes.push_back(one.base());
-    if (one.expects_no_gap()) r->unverified.emplace_back(one).release_files();
     if (one.end() > range.to || &one == &s->last()) continue;
     r->sources.push_back(one);
     r->sources.back().release_files();

@@ -28,11 +28,9 @@ result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint
 
 // The markers of records in the range may lie in later segments.
 result<void> compaction_job::round::read_aborted(disk& d) {
-  for (const segment& one : unverified) {
-    auto verified = one.check_end(d, directory);
-    if (!verified && verified.error().code == errc::corrupt) corrupt_index = one.end() - 1;
-    if (!verified) return verified;
-  }
+  const auto ends = unverified.verify(d, directory);
+  if (ends.corrupt != nullptr) corrupt_index = ends.corrupt->end() - 1;
+  if (!ends.outcome) return ends.outcome;
   for (const offset base : txn_indexes) {
     auto entries = txn_index(d, directory, base).read();
     if (!entries && entries.error().code == errc::corrupt) corrupt_index = base;

@@ -10,6 +10,7 @@
 #include "newest_keys.hpp"
 #include "retention_filter.hpp"
 #include "segment_rewrite.hpp"
+#include "unverified_ends.hpp"
 
 namespace jackdaw::log {
 
@@ -27,7 +28,7 @@ struct compaction_job::round {
   std::vector<segment> sources;              // segments that may be cleaned, clean or not, oldest first
   offset corrupt_index = no_offset;          // in the segment whose index is corrupt, or whose end is lost
   std::vector<offset> txn_indexes;           // of these and of all later segments
-  std::vector<segment> unverified;           // the same, if segments with markers may be missing after them
+  unverified_ends unverified;                // the same
   std::vector<aborted_transaction> aborted;  // first those that no file has yet; then all
   batches_of_producers last_of_producers;
 

@@ -11,6 +11,7 @@
 #include "salvaging_reader.hpp"
 #include "segment_walk.hpp"
 #include "txn_index.hpp"
+#include "unverified_ends.hpp"
 
 namespace jackdaw::log {
 
@@ -221,18 +222,6 @@ result<std::vector<corrupt_range>> walk_segment(const segment_view& v, std::uint
   return std::move(walk.damage.ranges);
 }
 
-namespace {
-
-offset first_with_lost_end(disk& d, const std::string& directory, const std::vector<segment>& segments) {
-  for (const segment& one : segments) {
-    const auto verified = one.check_end(d, directory);
-    if (!verified && verified.error().code == errc::corrupt) return one.base();
-  }
-  return no_offset;
-}
-
-}  // namespace
-
 corruption_scan::corruption_scan(std::unique_ptr<segment_walk> prepared) noexcept : walk_(std::move(prepared)) {}
 corruption_scan::corruption_scan(corruption_scan&&) noexcept = default;
 corruption_scan& corruption_scan::operator=(corruption_scan&&) noexcept = default;
@@ -265,11 +254,10 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
     if (one.has_txn_index() && one.is_placed())
       walk->txn_indexes.emplace_back(one.base(), txn_index(d, log.directory(), one.base()));
   }
-  std::vector<segment> unverified;
-  std::ranges::copy_if(std::span(s->segments).subspan(index + 1), std::back_inserter(unverified),
-                       &segment::expects_no_gap);
-  walk->find_later_gap = [&d, directory = log.directory(), later = std::move(unverified)] {
-    return first_with_lost_end(d, directory, later);
+  walk->find_later_gap = [&d, directory = log.directory(),
+                          later = unverified_ends(std::span(s->segments).subspan(index + 1))] {
+    const auto* corrupt = later.verify(d, directory).corrupt;
+    return corrupt != nullptr ? corrupt->base() : no_offset;
   };
   return corruption_scan(std::move(walk));
 }

@@ -69,7 +69,7 @@ bool adopt_returned_segments(partition_log& log) {
     auto& d = log_upkeep::disk_of(log);
     // Without its transaction index, the segment's aborted records would become visible.
     const bool lacks_aborts = one.has_txn_index() && !d.exists(segment_path(log.directory(), one.base(), ".txnindex"));
-    if (!one.expects_no_gap() || lacks_aborts) continue;
+    if (one.gap() == gap_state::none || lacks_aborts) continue;
     const auto size = d.file_size(segment_path(log.directory(), one.base(), ".log"));
     if (size && *size > one.size_bytes() && *size <= UINT32_MAX) reset_segment(log, one, *size);
   }
