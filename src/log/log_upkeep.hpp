@@ -16,7 +16,8 @@ std::int64_t roll_age_ms(const partition_log& log, const segment& s);
 struct log_upkeep {
   using state = partition_log::state;
 
-  static state* state_of(const partition_log& log) noexcept { return log.state_.get(); }
+  static state* state_of(partition_log& log) noexcept { return log.state_.get(); }
+  static const state* state_of(const partition_log& log) noexcept { return log.state_.get(); }
   static disk& disk_of(const partition_log& log) noexcept { return log.disk_; }
   // Whether a truncation job has the log, or it needs a repair.
   static bool is_away(const partition_log& log) noexcept { return log.away_ || log.needs_repair(); }

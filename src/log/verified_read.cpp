@@ -42,19 +42,19 @@ result<read_outcome> read_verified(partition_log& log, timestamp_ms now, offset 
   return found;
 }
 
-void note_verified(const partition_log& log, const read_slice& slice) {
-  auto* s = log_upkeep::state_of(log);
-  if (s == nullptr || slice.empty() || !log.is_current(slice)) return;
+void read_cache::note_verified(const read_slice& slice) {
+  auto* s = log_upkeep::state_of(log_);
+  if (s == nullptr || slice.empty() || !log_.is_current(slice)) return;
   if (slice.content != slice_content::records || slice.compactions != s->compactions) return;
   if (slice.end <= s->segments.front().base()) return;  // retention has deleted the segment
   s->trusted.note_verified(range_of_slice(*s, slice));
 }
 
-void note_skipped(const partition_log& log, offset from, const read_slice& slice) {
-  auto* s = log_upkeep::state_of(log);
-  if (s == nullptr || !log.is_current(slice) || slice.compactions != s->compactions) return;
+void read_cache::note_skipped(offset from, const read_slice& slice) {
+  auto* s = log_upkeep::state_of(log_);
+  if (s == nullptr || !log_.is_current(slice) || slice.compactions != s->compactions) return;
   log_upkeep::state::skipped_run run{from, slice.end, slice.truncations, slice.compactions};
-  if (const auto* known = current_skipped_run(log); known != nullptr && known->end >= run.first) {
+  if (const auto* known = current_skipped_run(log_); known != nullptr && known->end >= run.first) {
     if (known->first > run.end) return;
     run.first = std::min(run.first, known->first);
     run.end = std::max(run.end, known->end);
@@ -67,17 +67,17 @@ offset end_of_skipped(const partition_log& log, offset from) noexcept {
   return run != nullptr && run->first <= from && from < run->end ? run->end : no_offset;
 }
 
-void note_verified(const partition_log& log, const aborted_lookup& lookup) {
-  auto* s = log_upkeep::state_of(log);
-  if (s == nullptr || !log.is_current(lookup)) return;
+void read_cache::note_verified(const aborted_lookup& lookup) {
+  auto* s = log_upkeep::state_of(log_);
+  if (s == nullptr || !log_.is_current(lookup)) return;
   for (const auto& verified : std::span(lookup.unverified_).first(lookup.verified_count_)) {
     segment& own = s->segments[s->segment_of(verified.base)];
     if (own.base() == verified.base) own.end_verified();
   }
 }
 
-void release_newest_batch(const partition_log& log) noexcept {
-  if (auto* s = log_upkeep::state_of(log)) s->tail.newest.release();
+void read_cache::release_newest_batch() noexcept {
+  if (auto* s = log_upkeep::state_of(log_)) s->tail.newest.release();
 }
 
 }  // namespace jackdaw::log

@@ -99,7 +99,7 @@ class aborted_lookup {
 
  private:
   friend class partition_log;
-  friend void note_verified(const partition_log& log, const aborted_lookup& lookup);
+  friend class read_cache;
   aborted_lookup(disk& d, std::string directory, offset from)
       : disk_(&d), directory_(std::move(directory)), from_(from) {}
 

@@ -11,8 +11,6 @@
 #include <array>
 #include <cstdint>
 #include <initializer_list>
-#include <optional>
-#include <vector>
 
 #include "jackdaw/base/ids.hpp"
 
@@ -135,49 +133,6 @@ class running_operations {
 
   operation_set running_;
   std::array<std::uint16_t, operation_count> counts_{};  // a cancelled move can overlap its successor
-};
-
-// Offsets that a replica cannot read until they are repaired.
-struct corrupt_records {
-  enum class copy_state : std::uint8_t { unknown, found, missing };
-
-  offset first;
-  offset end;
-  copy_state copy = copy_state::unknown;  // as of the last attempt
-};
-
-struct health {
-  enum class fault : std::uint8_t { none, unusable, lost_records };
-  // What is known about the end of the log, until a leader or the coordinator has decided (broker::lost_markers).
-  enum class tail_state : std::uint8_t {
-    complete,
-    unverified,  // after an unclean shutdown
-    truncated,   // records are lost
-  };
-
-  // A fault that the controller has not yet recorded. The replica must not lead meanwhile.
-  fault unreported = fault::none;
-  tail_state tail = tail_state::complete;
-  bool is_unwritable = false;            // the disk rejects writes, so other replicas take over where possible
-  bool has_lost_end = false;             // the only replica has lost synced records, and has not led since
-  bool is_move_announced = false;        // the metadata is to say that the log may be in any data directory
-  std::vector<corrupt_records> corrupt;  // in offset order
-  offset diverged_at = no_offset;        // the first batch that is intact, but differs from most other replicas
-  std::optional<offset> corrupt_at;      // the log is to be truncated here: an in-sync replica has the rest intact
-  // The log end offset before that truncation, until the records are copied again. An earlier fetch can still put the
-  // replica into the ISR, so it reports a loss if it is elected meanwhile.
-  offset discarded_end{0};
-
-  bool has_unreported_fault() const noexcept { return unreported != fault::none; }
-  // The first range that must not be served and ends after `from`.
-  std::optional<corrupt_records> next_corrupt(offset from) const noexcept {
-    std::optional<corrupt_records> next;
-    if (diverged_at >= from) next = {diverged_at, diverged_at + 1};
-    for (const auto& range : corrupt) {
-      if (range.end > from) return next && next->first < range.first ? next : range;
-    }
-    return next;
-  }
 };
 
 }  // namespace jackdaw::replica

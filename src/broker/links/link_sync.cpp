@@ -27,7 +27,7 @@ link::topic_lag total_lag(const metadata::image& image, const link::mirror_progr
   return total;
 }
 
-events::event health_event(const std::string& name, link::health state, const link::topic_lag& total) {
+events::event link_health_event(const std::string& name, link::health state, const link::topic_lag& total) {
   using events::event_type;
   if (state == link::health::failing)
     return events::event(event_type::link_failing).with("link", name).with("error", total.error);
@@ -177,7 +177,7 @@ task<> link_sync::watch_health() {
     auto total = total_lag(*shard_.image, progress.mirrors);
     if (!error().empty()) total.error = error();
     if (const auto state = health_.observe(total, shard_.now.steady))
-      shard_.report_event(health_event(link_.name, *state, total));
+      shard_.report_event(link_health_event(link_.name, *state, total));
   }
 }
 

@@ -18,7 +18,7 @@ std::string quarantine_directory(const partition& p, const log_truncation& wante
   };
   if (wanted.is_failback) return path_for(log::orphan_reason::failback);
   if (p.has_epoch_above(p.epoch())) return path_for(log::orphan_reason::older_copy);
-  if (p.health().corrupt_at) return {};
+  if (p.health().missing().has(missing_range::cause::refetch)) return {};
   // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
   const auto at = wanted.restarts ? end - 1 : std::max(wanted.to, start);
   const auto written_in = p.log().epochs().epoch_at(at).value_or(leader_epoch{});

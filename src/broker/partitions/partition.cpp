@@ -13,8 +13,6 @@
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/removals.hpp"
-#include "jackdaw/log/segment_insertion.hpp"
-#include "jackdaw/log/verified_read.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -120,9 +118,7 @@ void partition::after_replay() {
   const auto end = log_->log_end_offset();
   high_watermark_ = std::min(high_watermark_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
-  // Other records will get the truncated offsets.
-  std::erase_if(health_.corrupt, [end](const auto& range) { return range.end > end; });
-  if (health_.diverged_at >= end) health_.diverged_at = no_offset;
+  health_.missing().truncate(end);
   readers_.unseen.clear();
   readers_.unstable.clear();
   readers_.counted_stable = last_stable_offset();
@@ -180,9 +176,10 @@ deletion_limits partition::limits() const {
   return limits;
 }
 
-bool partition::has_unresolved_loss() const noexcept {
-  const bool must_abort = health_.tail == replica::health::tail_state::truncated && log::has_open_transaction(*log_);
-  return health_.has_lost_end || must_abort || log_->log_end_offset() < health_.discarded_end;
+std::optional<missing_range> partition::first_missing(offset from) const noexcept {
+  if (from < log_->local_log_start_offset() && log::has_lost_start(*log_))
+    return missing_range{log_->log_start_offset(), log_->local_log_start_offset(), missing_range::cause::lost_start};
+  return health_.missing().first_unreadable(from);
 }
 
 // ---- roles
@@ -211,7 +208,7 @@ void partition::start_following(broker_id leader, std::uint64_t number) {
     drop_unused_epoch();  // this broker may have led without appending anything
     high_watermark_ = initial_high_watermark(replica::role::following);
   }
-  health_.has_lost_end = false;
+  report(health_event::role_started);
   const replica::follower_log own{log_->log_start_offset(), log_->log_end_offset(), last_record_epoch()};
   const auto backoff_max = duration_of_ms(host_.shard.config().replica_fetch_backoff_ms);
   set_role(following{leader, replica::partition_follower(epoch_, own, high_watermark_, backoff_max), number});
@@ -229,7 +226,7 @@ void partition::start_leading(replica::partition_leader core) {
     log::limit_removals(*log_, end);
     if (log::needs_mark_id(*log_)) log::set_mark_id(*log_, static_cast<std::int64_t>(host_.shard.random.next() >> 1));
   }
-  health_.has_lost_end = false;
+  report(health_event::role_started);
   // A mirror's epoch history has only the source's epochs.
   is_mirror() ? drop_unused_epoch() : log_->assign_epoch(epoch_, end);
   log_->high_watermark_moved(high_watermark());
@@ -373,7 +370,7 @@ task<result<void>> partition::truncate(log_lease lease, log_truncation wanted) {
   auto& p = *lease;
   auto& shard = p.host_.shard;
   const auto quarantine = quarantine_directory(p, wanted, shard.now.wall);
-  const bool keeps_records = p.health_.corrupt_at.has_value();
+  const bool keeps_records = p.health_.missing().has(missing_range::cause::refetch);
   auto job = p.begin_truncation(wanted);
   result<std::string> saved = std::string();
   const auto outcome = co_await on_worker(shard, work_class::sync, [&] {
@@ -400,7 +397,7 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
                                        const log_truncation& wanted) {
   auto done = log_->truncation_done(std::move(job), outcome);
   if (outcome && wanted.restarts) {
-    health_.corrupt_at.reset();
+    resolve_missing(missing_range::cause::refetch);
     high_watermark_ = log_->log_end_offset();
   }
   if (wanted.is_failback) trail_.reset();  // it has the times of high watermarks that no longer exist
@@ -410,7 +407,6 @@ result<void> partition::end_truncation(log::truncation_job job, const result<voi
         fmt::format("Failed to truncate log (partition={}): {}", log::directory_name(name_), to_string(done.error())));
   }
   after_truncation(done);
-  if (health_.corrupt_at && log_->log_end_offset() <= *health_.corrupt_at) health_.corrupt_at.reset();
   // The truncation is retried, and succeeds once the repair has restored the batch headers.
   if (!done && done.error().code == errc::corrupt) {
     // At a segment's base, the truncation reads that segment and the one before it.

@@ -21,6 +21,8 @@
 #include "context/partition_key.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/verified_read.hpp"
+#include "jackdaw/replica/health.hpp"
 #include "log_lease.hpp"
 #include "log_truncation.hpp"
 #include "offset_trail.hpp"
@@ -30,6 +32,9 @@
 #include "partition_role_state.hpp"
 
 namespace jackdaw::broker {
+
+using replica::health_event;
+using replica::missing_range;
 
 // What a partition needs from the other components of its shard.
 class partition_host {
@@ -103,8 +108,7 @@ class partition {
   // As log::read_verified and partition_log::read_checked. Both may open files.
   result<log::read_outcome> read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
   result<log::read_outcome> read_checked(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
-  // The batch at that offset is corrupt or unreadable. The repair starts in a later turn.
-  void report_corrupt(offset at) { host_.on_corrupt(*this, at); }
+  log::read_cache read_cache() noexcept { return log::read_cache(*log_); }
   offset high_watermark() const noexcept {
     const auto* l = as_leading();
     return l != nullptr ? l->core.high_watermark() : high_watermark_;
@@ -123,8 +127,16 @@ class partition {
   // As OffsetForLeaderEpoch returns it.
   log::epoch_end end_of_epoch(leader_epoch requested) const noexcept;
   deletion_limits limits() const;
-  // Whether only this process knows that the log may be incomplete. Its shutdown must then not count as clean.
-  bool has_unresolved_loss() const noexcept;
+
+  // ---- health
+  const replica::health& health() const noexcept { return health_; }
+  // The first known range that ends after `from`, and must not be read.
+  std::optional<missing_range> first_missing(offset from) const noexcept;
+  // The batch at that offset is corrupt or unreadable. The repair starts in a later turn, and reports the range.
+  void report_corrupt(offset at) { host_.on_corrupt(*this, at); }
+  void report(health_event event) noexcept { health_.apply(event); }
+  void report_missing(const missing_range& range) { health_.missing().add(range); }
+  void resolve_missing(missing_range::cause why) { health_.missing().resolve(why); }
 
   // ---- roles, which only partition_roles and follower_steps change
   replica::role role() const noexcept { return static_cast<replica::role>(role_.index()); }
@@ -213,8 +225,6 @@ class partition {
   std::unique_ptr<log::partition_log> take_log() noexcept { return std::move(log_); }
 
   // ---- state of other components
-  replica::health& health() noexcept { return health_; }
-  const replica::health& health() const noexcept { return health_; }
   partition_readers& readers() noexcept { return readers_; }
   const partition_readers& readers() const noexcept { return readers_; }
   partition_notes& notes() noexcept { return notes_; }

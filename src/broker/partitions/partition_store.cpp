@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/jobs.hpp"
+#include "jackdaw/log/segment_insertion.hpp"
 
 namespace jackdaw::broker {
 
@@ -195,7 +196,8 @@ task<> partition_store::close_logs() {
   table_.for_each([&](partition& p) {
     p.recall_leases();
     flushes_.cancel_timer(p);
-    if (p.health().has_unreported_fault() || p.has_unresolved_loss()) events_.closed_uncleanly();
+    if (p.health().has_unresolved_loss(p.log().log_end_offset(), log::has_open_transaction(p.log())))
+      events_.closed_uncleanly();
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     rows.push_back({p.directory(), p.name(), p.topic_id(), {}, {}, p.high_watermark()});
     logs.push_back(p.take_log());

@@ -52,7 +52,7 @@ offset surviving_log_end(const shard_context& shard, const partition& p) {
 
 elected_log_state elected_state_of(const shard_context& shard, const partition& p) {
   if (has_backup_plan(p) || has_unfinished_backup_load(shard, p)) return elected_log_state::loading;
-  if (p.health().has_lost_end) return elected_log_state::missing;
+  if (p.health().needs_backup()) return elected_log_state::missing;
   if (p.log().size_bytes() != 0 || !p.log().epochs().empty()) return elected_log_state::has_records;
   return shard.storage().find(p.name()) == nullptr ? elected_log_state::missing : elected_log_state::empty;
 }
@@ -90,18 +90,18 @@ bool backup_recovery::is_needed(const shard_context& shard, const partition& p) 
   if (!shard.server().remote_store || image.remote_roots().empty() || p.is_placeholder() || p.is_mirror()) return false;
   const auto* state = image.find_partition(p.topic_id(), p.name().partition);
   if (state == nullptr) return false;
-  if (!state->leader_recovering && !p.health().has_lost_end && !has_unfinished_backup_load(shard, p)) return false;
+  if (!state->leader_recovering && !p.health().needs_backup() && !has_unfinished_backup_load(shard, p)) return false;
   const auto* load = p.find_attachment<backup_load>();
   if (load != nullptr && load->finished_in == p.epoch()) return false;
   const bool has_led = p.log().epochs().latest() >= p.epoch() && !has_backup_plan(p);
-  if (has_led && !p.health().has_lost_end) return false;
+  if (has_led && !p.health().needs_backup()) return false;
   if (!backup_wait_of(shard, p).searches) return false;
   return find_restored_tail(image, p.key()) == nullptr &&
          is_backed_up(image, shard.config(), *image.find_topic(p.topic_id()));
 }
 
 bool backup_recovery::must_report_loss(partition& p) {
-  return p.health().has_lost_end && !std::exchange(p.attachment<backup_load>().has_reported_loss, true);
+  return p.health().needs_backup() && !std::exchange(p.attachment<backup_load>().has_reported_loss, true);
 }
 
 task<> backup_recovery::take_step(partition_key key, leader_epoch epoch) {

@@ -45,7 +45,7 @@ result<log::upload_source_job> prepare_segment_copy(const partition* p, offset f
   if (p == nullptr || p->log().config().remote_log_copy_disable) return interrupted_upload();
   auto job = log::upload_source_job::prepare(p->log(), from, p->high_watermark());
   if (!job) return fail(errc::closed, job.error().detail);
-  const auto corrupt = p->health().next_corrupt(from);
+  const auto corrupt = p->first_missing(from);
   if (!corrupt || corrupt->first >= job->end()) return job;
   return fail(errc::corrupt,
               fmt::format("the local batch at offset {} is corrupt, and blocks uploads until it is repaired or "

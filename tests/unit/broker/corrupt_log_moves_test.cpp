@@ -31,8 +31,8 @@ class corrupt_log_moves : public damaged_replicas {
         << "the controller did not record the corrupt replica";
     ASSERT_TRUE(cluster.run_until([&] {
       const auto* p = at(n3);
-      return p != nullptr && !p->health().corrupt_at && p->directory() == directory && is_whole() &&
-             all_have(offset{1});
+      return p != nullptr && !p->health().missing().has(replica::missing_range::cause::refetch) &&
+             p->directory() == directory && is_whole() && all_have(offset{1});
     }));
     EXPECT_EQ(content_at(n3), std::vector<std::string>{"0/0:a"});
     expect_equal();
@@ -51,7 +51,7 @@ TEST_P(corrupt_log_moves, starting_a_move_keeps_the_corruption_report) {
 
 TEST_P(corrupt_log_moves, cancelling_a_move_keeps_the_corruption_report) {
   move_to(destination_);
-  ASSERT_TRUE(cluster.run_until([this] { return at(n3)->health().is_move_announced; }));
+  ASSERT_TRUE(cluster.run_until([this] { return at(n3)->health().is_move_announced(); }));
   report_corruption();
   move_to(source_);
   end_batch();
@@ -63,7 +63,7 @@ TEST_P(corrupt_log_moves, completing_a_move_keeps_the_corruption_report) {
   end_batch();
   // Appends are held while a worker copies the last records. The move completes when that worker returns.
   ASSERT_TRUE(cluster.run_until(
-      [this] { return at(n3)->health().is_move_announced && !at(n3)->may_start(broker::operation::append); }));
+      [this] { return at(n3)->health().is_move_announced() && !at(n3)->may_start(broker::operation::append); }));
   report_corruption();
   expect_report_and_repair_in(destination_);
 }

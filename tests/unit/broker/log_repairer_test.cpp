@@ -29,8 +29,8 @@ class corrupt_replicas : public damaged_replicas {
   void report(broker_id id, std::int64_t record) { at(id)->report_corrupt(offset{record}); }
   bool is_repaired(broker_id id) { return cluster.disk(id).exists(path) && cluster.disk(id).content(path) == original; }
   bool lacks_copy(broker_id id) {
-    const auto& ranges = at(id)->health().corrupt;
-    return !ranges.empty() && ranges[0].copy == replica::corrupt_records::copy_state::missing;
+    const auto ranges = at(id)->health().missing().all(replica::missing_range::cause::corrupt);
+    return !ranges.empty() && ranges[0].copy == replica::missing_range::copy_state::missing;
   }
   // Empty after a success.
   std::optional<errc> discard(broker_id id, std::int64_t first, std::int64_t end) {
@@ -100,7 +100,7 @@ TEST_P(corrupt_replicas, a_follower_that_receives_a_corrupt_batch_stays_writable
   protocol::mutable_batch(mutable_bytes(received)).set_base_offset(offset{4});
   received.back() ^= std::byte{1};
   EXPECT_FALSE(at(n3)->append(received, at(n3)->options_for(log::append_origin::replication)).ok());
-  EXPECT_FALSE(cluster.run_until([this] { return at(n3)->health().is_unwritable || !is_whole(); }, seconds(2)));
+  EXPECT_FALSE(cluster.run_until([this] { return at(n3)->health().is_unwritable() || !is_whole(); }, seconds(2)));
 }
 
 TEST_P(corrupt_replicas, only_a_corrupt_range_without_a_copy_is_discarded) {
@@ -131,7 +131,11 @@ TEST_P(corrupt_replicas, replication_continues_after_a_discard) {
   EXPECT_EQ(discard(n1, 1, 2), std::nullopt);
   EXPECT_EQ(discard(n1, 1, 2), std::nullopt);
   ASSERT_TRUE(cluster.run_until(
-      [this] { return is_whole() && all_have(offset{4}) && at(n2)->health().corrupt.empty(); }, seconds(60)));
+      [this] {
+        return is_whole() && all_have(offset{4}) &&
+               at(n2)->health().missing().all(replica::missing_range::cause::corrupt).empty();
+      },
+      seconds(60)));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "2/0:c", "3/0:d"));
   for (const auto id : {n1, n2}) EXPECT_TRUE(cluster.disk(id).exists("/data/t-0/00000000000000000001-1.quarantined"));
   EXPECT_THAT(cluster.said(n3), ::testing::Not(Contains(HasSubstr("copying the log again"))));
@@ -167,10 +171,15 @@ TEST_P(corrupt_replicas, an_unreadable_range_without_a_copy_stays_until_the_disk
   for (const auto id : {n2, n3}) corrupt(id, 1);
   fail_reads(n1, errc::io);
   report(n1, 1);
-  ASSERT_TRUE(cluster.run_until([this] { return !at(n1)->health().corrupt.empty(); }, seconds(60)));
+  ASSERT_TRUE(cluster.run_until(
+      [this] { return !at(n1)->health().missing().all(replica::missing_range::cause::corrupt).empty(); }, seconds(60)));
   cluster.run_for(seconds(5));
   cluster.disk(n1).set_fault_hook(nullptr);
-  EXPECT_TRUE(cluster.run_until([this] { return at(n1)->health().corrupt.empty() && is_repaired(n2); }, seconds(120)));
+  EXPECT_TRUE(cluster.run_until(
+      [this] {
+        return at(n1)->health().missing().all(replica::missing_range::cause::corrupt).empty() && is_repaired(n2);
+      },
+      seconds(120)));
   EXPECT_TRUE(is_repaired(n1));
 }
 
@@ -297,7 +306,7 @@ TEST_P(corrupt_replicas, a_lost_broker_that_is_being_decommissioned_does_not_blo
 TEST_P(corrupt_replicas, a_diverged_replica_keeps_its_log_while_no_other_has_it_intact) {
   ASSERT_NO_FATAL_FAILURE(fill());
   for (const auto id : {n1, n2}) corrupt(id, 3);
-  at(n3)->health().diverged_at = offset{1};
+  at(n3)->report_missing({offset{1}, offset{2}, replica::missing_range::cause::diverged});
   const auto truncations = at(n3)->log().truncations();
   report(n3, 1);
   cluster.run_for(seconds(1));

@@ -23,7 +23,7 @@ class empty_batches_test : public compaction_fixture {
     if (!out.cold) return out.slice;
     if (is_consumer) out.cold->omit_empty_batches();
     auto slice = out.cold->run().value();
-    note_verified(*log, slice);
+    read_cache(*log).note_verified(slice);
     return slice;
   }
   offsets bases_in(const read_slice& slice) {
@@ -52,9 +52,9 @@ TEST_F(empty_batches_test, a_consumer_gets_no_empty_batch_but_a_follower_gets_al
 
 TEST_F(empty_batches_test, skipped_offsets_are_remembered_until_a_truncation) {
   for (const int records : {1, 0, 0}) copy(1, records);
-  note_skipped(*log, offset{1}, fetch(1));
+  read_cache(*log).note_skipped(offset{1}, fetch(1));
   copy(1, 0);
-  note_skipped(*log, offset{3}, fetch(3));
+  read_cache(*log).note_skipped(offset{3}, fetch(3));
   EXPECT_EQ(end_of_skipped(*log, offset{0}), no_offset);
   EXPECT_EQ(end_of_skipped(*log, offset{1}), offset{4});
   EXPECT_EQ(end_of_skipped(*log, offset{4}), no_offset);
@@ -117,7 +117,7 @@ TEST_F(empty_batches_test, a_read_that_compaction_overtakes_verifies_nothing) {
   auto early = begin_fetch(0);
   ASSERT_TRUE(early.cold);
   compact();
-  note_verified(*log, early.cold->run().value());
+  read_cache(*log).note_verified(early.cold->run().value());
   EXPECT_EQ(bases_in(fetch(0)), (offsets{0, 2}));
 }
 

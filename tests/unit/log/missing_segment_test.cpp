@@ -92,7 +92,7 @@ TEST_F(missing_segment, later_segments_are_verified_only_once) {
   auto lookup = log->find_aborted(offset{6});
   EXPECT_TRUE(lookup.needs_disk());
   ASSERT_TRUE(lookup.run(offset{8}));
-  note_verified(*log, lookup);
+  read_cache(*log).note_verified(lookup);
   EXPECT_FALSE(log->find_aborted(offset{6}).needs_disk());
 }
 

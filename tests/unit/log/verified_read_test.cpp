@@ -12,7 +12,7 @@ class verified_read_test : public log_fixture {
     was_cold = out.cold.has_value();
     if (!was_cold) return out.slice;
     auto slice = out.cold->run().value();
-    note_verified(*log, slice);
+    read_cache(*log).note_verified(slice);
     return slice;
   }
   bool is_verified_by_fetch(std::int64_t from, std::uint32_t max_bytes = 1 << 20) {

@@ -26,10 +26,10 @@ activity_report report_of(shard_state& s) {
   r.slowest = s.activity.slowest.list(s.now.steady);
   r.pauses = s.activity.pauses.list(s.now.steady);
   if (s.disks) r.disks = s.disks->problems();
-  s.partitions.repairer().for_each_range([&r](const partition& p, const replica::corrupt_records& range) {
+  s.partitions.repairer().for_each_range([&r](const partition& p, const missing_range& range) {
     if (r.corrupt.size() == corrupt_ranges_per_shard) return;
     r.corrupt.push_back({p.name().topic, p.name().partition, range.first, range.end - 1, p.as_leading() != nullptr,
-                         range.copy == replica::corrupt_records::copy_state::missing});
+                         range.copy == missing_range::copy_state::missing});
   });
   for (const auto& feature : s.features) feature->describe_shard(r);
   return r;

@@ -58,8 +58,8 @@ task<> measure_log(shard_state& owner, log_question* q) {
   if (p == nullptr) co_return;
   // The controller trusts a comparison with the last leader's log, until the report of its loss arrives.
   const auto* state = owner.image->find_partition(q->topic_id, q->partition);
-  q->is_omitted = p->health().unreported == replica::health::fault::lost_records && state != nullptr &&
-                  state->last_known_elr.contains(owner.node_id());
+  q->is_omitted =
+      p->health().has_unreported_loss() && state != nullptr && state->last_known_elr.contains(owner.node_id());
   q->current = p->epoch();
   const auto superseded = prefix_superseded_by(owner, *p);
   if (!superseded) {
@@ -71,9 +71,10 @@ task<> measure_log(shard_state& owner, log_question* q) {
   if (const auto& epochs = p->log().epochs().entries(); owner.image->is_imported() && !epochs.empty())
     q->extent.last_epoch_start = std::max(epochs.back().start_offset, p->log().log_start_offset());
   // A replica with a corrupt leader epoch cannot lead, so it must also lose a tie.
-  if (const auto at = p->health().corrupt_at; at && p->has_epoch_above(p->epoch())) {
-    const offset end = std::min(std::max(*at - 1, offset{0}), q->extent.end);
-    q->extent = {p->log().epochs().epoch_at(*at - 1).value_or(leader_epoch{}), end, *superseded};
+  const auto refetch = p->health().missing().first(missing_range::cause::refetch);
+  if (refetch && p->has_epoch_above(p->epoch())) {
+    const offset end = std::min(std::max(refetch->first - 1, offset{0}), q->extent.end);
+    q->extent = {p->log().epochs().epoch_at(refetch->first - 1).value_or(leader_epoch{}), end, *superseded};
   }
   // As leader, this replica would discard its log, however recent its epoch is.
   const auto* remote = owner.image->find_remote_log(p->topic_id(), p->name().partition);

@@ -117,7 +117,7 @@ task<> follower_removals::store(partition* p, log::removal_checkpoint next) {
   }
   if (!lease) co_return;
   if (!stored) {
-    shard_.log(p->health().is_unwritable ? log_level::debug : log_level::error,
+    shard_.log(p->health().is_unwritable() ? log_level::debug : log_level::error,
                fmt::format("Failed to write the removal checkpoint (partition={}): {}", log::directory_name(p->name()),
                            to_string(stored.error())));
     co_return progress_.write_failed(p->key(), p->directory(), stored.error().code);

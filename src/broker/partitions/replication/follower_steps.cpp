@@ -42,10 +42,11 @@ replica::follower_log follower_steps::log_of(const partition& p) {
 
 void follower_steps::begin(partition& p, broker_id leader) {
   p.start_following(leader, ++last_role_);
-  auto& corrupt_at = p.health().corrupt_at;
-  if (corrupt_at && (*corrupt_at < log::required_start_offset(p.log()) || *corrupt_at >= p.log().log_end_offset()))
-    corrupt_at.reset();
-  if (corrupt_at) p.as_following()->core.damaged_from(*corrupt_at);
+  if (const auto refetch = p.health().missing().first(missing_range::cause::refetch)) {
+    const bool is_in_log =
+        refetch->first >= log::required_start_offset(p.log()) && refetch->first < p.log().log_end_offset();
+    is_in_log ? p.as_following()->core.damaged_from(refetch->first) : p.resolve_missing(refetch->why);
+  }
   resume_steps(p);
 }
 
@@ -289,11 +290,10 @@ void roll_after_gap(const shard_context& shard, partition& p, bytes_view records
 
 // The leader's log can be shorter, if the discarded records were not all committed.
 void note_copied_again(partition& p, const replica::fetch_result& result) {
-  offset& discarded_end = p.health().discarded_end;
-  if (discarded_end == offset{0} || result.what != fetch_outcome::records) return;
+  if (result.what != fetch_outcome::records || !p.health().missing().has(missing_range::cause::discarded)) return;
   const offset end = p.log().log_end_offset();
-  if (end < discarded_end && (result.records_end != no_offset || end < result.high_watermark)) return;
-  discarded_end = offset{0};
+  if (p.health().lacks_discarded(end) && (result.records_end != no_offset || end < result.high_watermark)) return;
+  p.resolve_missing(missing_range::cause::discarded);
 }
 
 void report_invalid_records(const shard_context& shard, const partition& p) {
@@ -307,7 +307,7 @@ void report_invalid_records(const shard_context& shard, const partition& p) {
 void report_failed_append(const shard_context& shard, const partition& p, const error& why) {
   if (why.code == errc::busy) return;  // old files are being removed
   const auto leader = p.leader_or(shard.node_id());
-  shard.log(p.health().is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
+  shard.log(p.health().is_unwritable() ? log_level::debug : log_level::error,  // once, not with every try
             fmt::format("Failed to append replicated records (leader={} partition={}): {}", leader.value(),
                         log::directory_name(p.name()), why.detail));
 }
@@ -443,11 +443,13 @@ namespace {
 
 constexpr int attempts_before_warning = 7;
 
+bool must_refetch(const partition& p) { return p.health().missing().has(missing_range::cause::refetch); }
+
 log_truncation truncation_for(const partition& p, const replica::follower_step& step) {
   const bool restarts = step.what != step_kind::cut;
-  const auto* reason = p.health().corrupt_at ? "corrupt batch"
-                       : restarts            ? "restarting at the leader's log start offset"
-                                             : "diverged from the leader";
+  const auto* reason = must_refetch(p) ? "corrupt batch"
+                       : restarts      ? "restarting at the leader's log start offset"
+                                       : "diverged from the leader";
   // Below the local start, the log becomes empty without waiting for the store, and the next fetch leads to a restart.
   const bool keeps_nothing = !restarts && step.at < p.log().local_log_start_offset();
   return {keeps_nothing ? p.log().log_start_offset() : step.at, restarts, reason};
@@ -478,8 +480,8 @@ task<> follower_steps::wait_for_intact_leader(partition_key key, std::uint64_t r
 }
 
 task<> follower_steps::truncate(partition_key key, std::uint64_t role, replica::follower_step step) {
-  // With `corrupt_at`, the repair has already found an intact replica.
-  if (const auto& p = *table_.find(key); step.what == step_kind::restart && !p.health().corrupt_at &&
+  // Before a refetch, the repair has already found an intact replica.
+  if (const auto& p = *table_.find(key); step.what == step_kind::restart && !must_refetch(p) &&
                                          p.log().size_bytes() != 0 && step.at < p.log().log_end_offset()) {
     co_await wait_for_intact_leader(key, role, step.at);
     if (role_numbered(key, role) == nullptr) co_return;
@@ -502,7 +504,8 @@ task<> follower_steps::truncate(partition_key key, std::uint64_t role, replica::
     co_return resume_steps(p);
   }
   if (!wanted) wanted = truncation_for(p, step);
-  if (p.health().corrupt_at) p.health().discarded_end = std::max(p.health().discarded_end, p.log().log_end_offset());
+  if (const offset end = p.log().log_end_offset(); must_refetch(p) && !p.health().lacks_discarded(end))
+    p.report_missing({std::min(wanted->to, end), end, missing_range::cause::discarded});
   f->core.log_start_moved(p.log().log_start_offset());
   const auto outcome = co_await partition::truncate(std::move(lease), std::move(*wanted));
   if (auto* still = role_numbered(key, role)) on_truncated(*table_.find(key), *still, outcome);

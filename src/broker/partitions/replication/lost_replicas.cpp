@@ -75,8 +75,8 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
 // An only replica isn't reported, because no other broker has more records, unless a feature can load its lost end.
 bool lost_replicas::lost_records(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || (state->replicas.size() < 2 && !p.health().has_lost_end)) return false;
-  p.health().unreported = replica::health::fault::lost_records;
+  if (state == nullptr || (state->replicas.size() < 2 && !p.health().needs_backup())) return false;
+  p.report(health_event::reported_loss);
   events_.replica_in(p.key(), metadata::damaged_directory);
   return true;
 }
@@ -98,7 +98,7 @@ bool lost_replicas::give_up(const partition_key& key) {
 
 bool lost_replicas::mark_unwritable(partition& p) {
   if (!give_up(p.key())) return false;
-  p.health().unreported = std::max(p.health().unreported, replica::health::fault::unusable);
+  p.report(health_event::reported_unusable);
   return true;
 }
 
@@ -123,9 +123,9 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
   const auto self = shard_.node_id();
   const bool has_other_leader = state.leader != broker_id{} && state.leader != self;
   if (has_other_leader && state.isr.contains(self) && !p.health().has_unreported_fault())
-    p.health().tail = replica::health::tail_state::complete;
+    p.report(health_event::tail_confirmed);
   // The controller first has to hear that records are lost: a later report takes the place of an earlier one.
-  if (!state.lost_replicas.contains(self) && !p.health().is_move_announced && !p.health().has_unreported_fault())
+  if (!state.lost_replicas.contains(self) && !p.health().is_move_announced() && !p.health().has_unreported_fault())
     is_in(p.key(), state, p.directory());
   // While the cluster's state has no lost replicas yet, this broker's absence from the ISR tells that the report was
   // heard.
@@ -133,12 +133,12 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
                         (!state.isr.contains(self) && !metadata::all_know_lost_replicas(*shard_.image));
   if (!is_heard) return;
   // A replica that was away, or took no writes, is lost in the state already, and still eligible.
-  if (p.health().unreported == replica::health::fault::lost_records && metadata::all_know_directories(*shard_.image) &&
+  if (p.health().has_unreported_loss() && metadata::all_know_directories(*shard_.image) &&
       !metadata::has_heard(state, self, metadata::damaged_directory))
     return events_.replica_in(p.key(), metadata::damaged_directory);
-  p.health().unreported = replica::health::fault::none;  // the controller knows: this replica may lead if it decides so
+  p.report(health_event::report_recorded);  // the controller knows: this replica may lead if it decides so
   // While there is no leader, a replica that can only be read is better than none.
-  const bool can_serve = !p.health().is_unwritable || state.leader == broker_id{};
+  const bool can_serve = !p.health().is_unwritable() || state.leader == broker_id{};
   if (!p.log().needs_repair() && can_serve) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory()));
 }
 

@@ -54,7 +54,7 @@ void partition_roles::follow(partition& p, const metadata::topic& topic) {
   resign(p, error_code::not_leader_or_follower, "another broker leads this partition now");
   p.set_epoch(state.leader_epoch);
   // The controller may still count on a corrupt replica.
-  if (p.health().corrupt_at && p.health().has_unreported_fault()) return;
+  if (p.health().missing().has(missing_range::cause::refetch) && p.health().has_unreported_fault()) return;
   if (state.leader.value() >= 0 && !defers_role(p)) steps_.begin(p, state.leader);
 }
 
@@ -100,8 +100,9 @@ task<> partition_roles::prepare(partition_key key) {
 void partition_roles::lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (p.health().has_unreported_fault()) return;
   // During the truncation, the log still has its old end, and the role is deferred.
-  const bool is_incomplete = p.may_start(operation::role_change) &&
-                             p.log().log_end_offset() < std::exchange(p.health().discarded_end, offset{0});
+  const bool is_settled = p.may_start(operation::role_change);
+  const bool is_incomplete = is_settled && p.health().lacks_discarded(p.log().log_end_offset());
+  if (is_settled) p.resolve_missing(missing_range::cause::discarded);
   if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
   if (l == nullptr || p.epoch() != state.leader_epoch) {
@@ -159,9 +160,7 @@ void partition_roles::brokers_changed() {
 
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (must_prepare(p, replica::role::leading, state)) return;
-  // Unless it returns from a crash, a replica that is elected uncleanly was out of sync.
-  if (state.leader_recovering && p.as_leading() == nullptr && p.health().tail == replica::health::tail_state::complete)
-    p.health().tail = replica::health::tail_state::truncated;
+  if (state.leader_recovering && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;
@@ -222,7 +221,7 @@ void partition_roles::log_was_recovered(partition& p, offset intact_end, offset 
   if (intact_end < end) {
     // With required syncs, the lost records were not acknowledged.
     if (const auto* l = p.as_leading(); l != nullptr && l->core.log_end() > intact_end)
-      p.health().tail = replica::health::tail_state::truncated;
+      p.report(health_event::tail_lost);
     shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
                                      " first_offset=" + std::to_string(intact_end.value()) + " last_offset=" +
                                      std::to_string(end.value() - 1) + "): the disk did not persist them");
@@ -243,13 +242,13 @@ void partition_roles::log_was_recovered(partition& p, offset intact_end, offset 
 }
 
 void partition_roles::mark_unwritable(partition& p) {
-  p.health().is_unwritable = true;
+  p.report(health_event::write_failed);
   give_way(p);
 }
 
 // The records of a sound log can be read until another broker leads.
 void partition_roles::give_way(partition& p) {
-  if (!p.health().is_unwritable || p.health().has_unreported_fault()) return;
+  if (!p.health().is_unwritable() || p.health().has_unreported_fault()) return;
   if (!p.log().needs_repair()) return lost_.cannot_write(p.key());
   if (lost_.mark_unwritable(p))
     resign(p, error_code::not_leader_or_follower,
@@ -257,11 +256,13 @@ void partition_roles::give_way(partition& p) {
 }
 
 void partition_roles::writable_again(partition& p) {
-  if (std::exchange(p.health().is_unwritable, false)) lost_.can_write_again(p);
+  if (!p.health().is_unwritable()) return;
+  p.report(health_event::write_succeeded);
+  lost_.can_write_again(p);
 }
 
 void partition_roles::fetch_again(partition& p, offset from) {
-  p.health().corrupt_at = from;
+  p.report_missing({from, offset{INT64_MAX}, missing_range::cause::refetch});
   replace_damaged(p);
 }
 
@@ -289,9 +290,9 @@ bool partition_roles::resign_as_corrupt(partition& p) {
 }
 
 void partition_roles::replace_damaged(partition& p) {
-  if (!p.health().corrupt_at || p.health().has_unreported_fault()) return;
-  if (*p.health().corrupt_at < log::required_start_offset(p.log()))
-    return p.health().corrupt_at.reset();  // the segment was deleted
+  const auto refetch = p.health().missing().first(missing_range::cause::refetch);
+  if (!refetch || p.health().has_unreported_fault()) return;
+  if (refetch->first < log::required_start_offset(p.log())) return p.resolve_missing(refetch->why);  // it was deleted
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   const auto* f = p.as_following();
   if (f != nullptr && state != nullptr && !state->isr.contains(shard_.node_id())) {

@@ -97,7 +97,8 @@ struct replica_comparisons::piece {
 // Internal topics are left out: brokers write them only when a client reads them, and this would look like one.
 const metadata::partition_state* replica_comparisons::state_of(const partition& p) const {
   const bool has_role = p.is_following() || p.as_leading() != nullptr;
-  if (!has_role || !p.may_start(operation::read) || p.health().corrupt_at) return nullptr;
+  if (!has_role || !p.may_start(operation::read) || p.health().missing().has(missing_range::cause::refetch))
+    return nullptr;
   if (p.high_watermark() <= p.log().local_log_start_offset() || controller::is_internal_topic(p.name().topic))
     return nullptr;
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
@@ -197,7 +198,7 @@ void replica_comparisons::settle(partition& p, const piece& mine) {
              fmt::format("Replica diverges from the majority (partition={} offset={}): {}fetching the records again",
                          log::directory_name(p.name()), from.value(),
                          p.as_leading() != nullptr ? "resigning leadership and " : ""));
-  p.health().diverged_at = from;
+  p.report_missing({from, from + 1, missing_range::cause::diverged});
   p.report_corrupt(from);
 }
 

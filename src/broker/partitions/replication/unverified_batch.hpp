@@ -1,5 +1,6 @@
 // A log that was opened with a gap before its last batch (log/last_batch.hpp). A fetch from the log end offset would
-// skip any records that the leader has in the gap, so a follower first fetches from the start of the gap.
+// skip any records that the leader has in the gap, so a follower first fetches from the start of the gap. It is
+// no missing_range, because it is served, and is verified by its checksum.
 #pragma once
 
 #include "jackdaw/log/last_batch.hpp"

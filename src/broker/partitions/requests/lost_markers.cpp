@@ -50,7 +50,7 @@ void warn_of_unchecked_transactions(shard_context& shard, const partition& p) {
 void lost_markers::check(partition& p) {
   // A mirror gets its markers from its source.
   if (p.is_mirror() || (!log::has_open_transaction(p.log()) && is_replayed(p))) {
-    p.health().tail = replica::health::tail_state::complete;
+    p.report(health_event::tail_confirmed);
     return;
   }
   auto& suspect = suspects_[p.key()];
@@ -151,7 +151,7 @@ void lost_markers::write_markers(partition& p, const fenced_transactions::transa
   auto& suspect = suspects_.at(key);
   const auto open = open_transactions(p, suspect);
   suspect.lacks_marker = suspect.is_new = false;
-  const bool has_lost_records = p.health().tail == replica::health::tail_state::truncated;
+  const bool has_lost_records = p.health().has_lost_tail();
   std::vector<append_job_ptr> markers;
   for (const auto& producer : open) {
     const auto listed = known.find({producer.id, key});
@@ -191,7 +191,7 @@ void lost_markers::on_marker_appended(const partition_key& key, bool is_written)
   if (--suspect.markers_in_flight != 0) return;
   auto* p = leader_of(key);
   const bool is_complete = p != nullptr && !suspect.lacks_marker;
-  if (is_complete) p->health().tail = replica::health::tail_state::complete;
+  if (is_complete) p->report(health_event::tail_confirmed);
   end_attempt(key, is_complete);
 }
 

@@ -40,9 +40,9 @@ error_code error_until_repaired(const shard_context& shard, const partition& p) 
   return has_source ? error_code::kafka_storage_error : error_code::corrupt_message;
 }
 
-std::nullopt_t reject_corrupt(const shard_context& shard, const partition& p, const replica::corrupt_records& range,
+std::nullopt_t reject_corrupt(const shard_context& shard, const partition& p, const missing_range& range,
                               const reader_identity& reader, read_item& item) {
-  const bool is_final = range.copy == replica::corrupt_records::copy_state::missing || reader.sees_all();
+  const bool is_final = range.copy == missing_range::copy_state::missing || reader.sees_all();
   item.error = is_final ? error_code::corrupt_message : error_until_repaired(shard, p);
   if (reader.sees_all() && !reader.is_replica()) {
     // Another replica's repair learns where the range ends. Older brokers always return their high watermark.
@@ -219,7 +219,8 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset bound = bound_of(p, job);
   if (read_offset(item) < p.log().local_log_start_offset()) {
-    if (log::has_lost_start(p.log())) {
+    const auto missing = p.first_missing(read_offset(item));
+    if (missing && missing->why == missing_range::cause::lost_start) {
       p.report_corrupt(read_offset(item));
       item.error = error_until_repaired(shard_, p);
       return std::nullopt;
@@ -230,7 +231,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
     item.skipped_to = std::max(item.skipped_to, log::end_of_skipped(p.log(), local_read_offset(p, item)));
   const offset from = local_read_offset(p, item);
   if (from >= bound) return read_at_end(p, item, job, bound);
-  const auto corrupt = p.health().next_corrupt(from);
+  const auto corrupt = p.first_missing(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
   auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
@@ -312,7 +313,7 @@ void partition_reads::name_aborted(partition& p, read_item& item, result<std::ve
   if (found.error().code == errc::corrupt) {
     // A known range may be the cause. Otherwise, the repair needs no other replica, so the client can always retry.
     const offset from = local_read_offset(p, item);
-    if (!p.health().next_corrupt(from)) p.report_corrupt(from);
+    if (!p.first_missing(from)) p.report_corrupt(from);
     item.error = error_code::kafka_storage_error;
   } else if (found.error().code != errc::busy) {
     refuse(p, item, found.error());
@@ -361,21 +362,21 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     refuse(*p, item, read.slice.error());
   } else if (must_skip(item, *read.slice)) {
     // If a corrupt batch follows, the next read reports it.
-    log::note_skipped(p->log(), read.from, *read.slice);
+    p->read_cache().note_skipped(read.from, *read.slice);
     item.skipped_to = read.slice->end;
     read.is_skipped = true;
   } else {
     if (read.slice->damaged_at != no_offset) found_damage(*p, item, read.slice->damaged_at);
     if (read.read.records) {
       item.removals = log::removals(p->log()).mark;  // for a cluster link: the cleaner may have raised it meanwhile
-      log::note_verified(p->log(), *read.slice);
+      p->read_cache().note_verified(*read.slice);
       take_slice(item, std::move(*read.slice), limit);
       count(*p, item, job);
     }
     if (item.records.size == 0 || !read.read.aborted) return true;
     const bool is_compacted = !p->log().is_current(*read.read.aborted);
     if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted during the read");
-    log::note_verified(p->log(), *read.read.aborted);
+    p->read_cache().note_verified(*read.read.aborted);
     name_aborted(*p, item, std::move(read.aborted));
     return !is_compacted;
   }
@@ -491,7 +492,7 @@ task<result<timestamp_match>> partition_reads::search(timestamp_query query) {
     // Compaction has replaced the files that were searched.
     if (p == nullptr || log::compactions(p->log()) != compactions) continue;
     const bool is_corrupt = !found && found.error().code == errc::corrupt && p->log().truncations() == truncations;
-    if (is_corrupt && !p->health().next_corrupt(lookup.failed_at())) p->report_corrupt(lookup.failed_at());
+    if (is_corrupt && !p->first_missing(lookup.failed_at())) p->report_corrupt(lookup.failed_at());
     if (!found || p->log().local_log_start_offset() == p->log().log_start_offset()) co_return found;
     if (log::has_lost_start(p->log())) co_return fail(errc::unreachable, "the first segments are missing");
     // The lookup skips segments that local retention deletes meanwhile.

@@ -8,8 +8,8 @@ namespace jackdaw::broker {
 namespace {
 
 // Followers and consumers that keep up have all read it by now.
-void release_committed_batch(const partition& p) {
-  if (p.high_watermark() >= p.log().log_end_offset()) log::release_newest_batch(p.log());
+void release_committed_batch(partition& p) {
+  if (p.high_watermark() >= p.log().log_end_offset()) p.read_cache().release_newest_batch();
 }
 
 }  // namespace
@@ -66,7 +66,7 @@ cursor_news& read_cursors::news_for(cursor_reader& reader) {
   return reader.news;
 }
 
-void read_cursors::note(const partition& p, const partition_news& news) {
+void read_cursors::note(partition& p, const partition_news& news) {
   p.readers().cursors.empty() ? release_committed_batch(p) : news_.push_back(news);
 }
 

@@ -56,7 +56,7 @@ class read_cursors {
   void close(fetch_key reader, const partition_key& key);
 
   // ---- news. Readers get it in end_of_batch(), because fetches must not end or start while a partition changes.
-  void note(const partition& p, const partition_news& news);
+  void note(partition& p, const partition_news& news);
   // Has these readers read again, as after a role change.
   void wake(cursor_list& cursors);
   void wake(partition& p) { wake(p.readers().cursors); }

@@ -188,7 +188,7 @@ task<bool> flush_rounds::try_recovery(partition* p) {
 
 void flush_rounds::recovered(partition& p) {
   shard_.log(log_level::info, fmt::format("Log accepts writes again (partition={})", log::directory_name(p.name())));
-  p.health().is_unwritable = false;
+  p.report(health_event::write_succeeded);
   progress_.recovery_point_moved(p);
   // Not at once: where the disk has no room for what a sync writes beside the log, that fails again.
   if (p.log().wants_flush()) {

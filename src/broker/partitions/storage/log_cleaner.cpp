@@ -139,7 +139,7 @@ task<bool> log_cleaner::clean_one() {
   if (is_closed_) co_return false;
   // Without a checkpoint, the next process would assume removals in the whole log.
   const auto needs_checkpoint = [](const partition& p) {
-    return !log::removals(p.log()).is_stored && p.log().segment_count() != 0 && !p.health().is_unwritable &&
+    return !log::removals(p.log()).is_stored && p.log().segment_count() != 0 && !p.health().is_unwritable() &&
            !is_busy(p);
   };
   std::vector<partition_key> unstored;

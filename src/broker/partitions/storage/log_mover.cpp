@@ -22,8 +22,9 @@ constexpr auto retry_pause = std::chrono::seconds(1);
 // Reports the log's directory in place of `moving_directory`. A report replaces any pending one, so a damaged replica
 // reports its directory only after the controller has recorded the damage (lost_replicas::follow).
 void end_move_announcement(shard_context& shard, partition_events& events, partition& p) {
-  if (std::exchange(p.health().is_move_announced, false) && !p.health().has_unreported_fault())
-    events.replica_in(p.key(), shard.storage().directory_id(p.directory()));
+  if (!p.health().is_move_announced()) return;
+  p.report(health_event::move_ended);
+  if (!p.health().has_unreported_fault()) events.replica_in(p.key(), shard.storage().directory_id(p.directory()));
 }
 
 // A closed segment can lack its last batches, which only the next read shows.
@@ -91,7 +92,7 @@ void log_mover::cancel(const partition_key& key) {
 }
 
 void log_mover::state_changed(const partition& p) {
-  const auto found = p.health().is_move_announced ? moves_.find(p.key()) : moves_.end();
+  const auto found = p.health().is_move_announced() ? moves_.find(p.key()) : moves_.end();
   if (found != moves_.end()) move_ptr(found->second)->news.wake_all();
 }
 
@@ -176,11 +177,10 @@ task<duration> log_mover::copy_piece(log_move* m) {
 duration log_mover::after_piece(log_move& m, const result<void>& outcome) {
   // A repair restarts the move. The last piece holds appends back, so it cannot wait for one.
   if (!outcome && outcome.error().code == errc::corrupt) {
-    if (m.source->health().corrupt.empty()) m.source->report_corrupt(m.next);
-    const auto lacks_copy = [](const auto& range) {
-      return range.copy == replica::corrupt_records::copy_state::missing;
-    };
-    if (!m.switching && std::ranges::none_of(m.source->health().corrupt, lacks_copy)) return retry_pause;
+    const auto corrupt = m.source->health().missing().all(missing_range::cause::corrupt);
+    if (corrupt.empty()) m.source->report_corrupt(m.next);
+    const auto lacks_copy = [](const auto& range) { return range.copy == missing_range::copy_state::missing; };
+    if (!m.switching && std::ranges::none_of(corrupt, lacks_copy)) return retry_pause;
   }
   if (!outcome) {
     shard_.log(log_level::error, fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m.name),
@@ -215,7 +215,7 @@ bool log_mover::is_announced(partition& p) {
     end_move_announcement(shard_, events_, p);
     return false;
   }
-  p.health().is_move_announced = true;
+  p.report(health_event::move_announced);
   events_.replica_in(p.key(), metadata::moving_directory);
   return false;
 }

@@ -12,7 +12,8 @@
 namespace jackdaw::broker {
 namespace {
 
-using copy_state = replica::corrupt_records::copy_state;
+using copy_state = missing_range::copy_state;
+using missing_cause = missing_range::cause;
 
 constexpr backoff repair_backoff(std::chrono::milliseconds(50), std::chrono::seconds(10));
 // About 20 seconds, so that a failover or a short outage does not give consumers CORRUPT_MESSAGE.
@@ -31,8 +32,8 @@ events::event corruption_event(events::event_type type, const partition& p, log:
 }
 
 void set_copy_state(partition& p, const log::corrupt_range& range, copy_state state) {
-  for (auto& known : p.health().corrupt) {
-    if (known.first == range.offsets.first) known.copy = state;
+  for (const auto& known : p.health().missing().all(missing_cause::corrupt)) {
+    if (known.first == range.offsets.first) p.report_missing({known.first, known.end, known.why, state});
   }
 }
 
@@ -43,12 +44,19 @@ std::vector<log::range_copy> empty_copies(const partition& p, const log::segment
   return copies;
 }
 
+// Forgets a diverged batch that has been deleted.
+offset find_divergence(partition& p) {
+  const auto diverged = p.health().missing().first(missing_cause::diverged);
+  if (diverged && diverged->first >= p.log().local_log_start_offset()) return diverged->first;
+  p.resolve_missing(missing_cause::diverged);
+  return no_offset;
+}
+
 // Whether a replay would get further than the last one.
 bool can_rebuild_producers(const partition& p) {
   const offset skipped = log::first_unreplayed(p.log());
-  const auto contains = [skipped](const auto& range) { return range.first <= skipped && skipped < range.end; };
   return skipped != no_offset && !log::has_lost_start(p.log()) &&
-         (log::is_replay_outdated(p.log()) || std::ranges::none_of(p.health().corrupt, contains));
+         (log::is_replay_outdated(p.log()) || !p.health().missing().contains(missing_cause::corrupt, skipped));
 }
 
 bool is_within(const log::corrupt_range& range, log::offset_range offsets) {
@@ -167,10 +175,11 @@ log_repairer::damaged_log& log_repairer::state_of(partition& p) {
 }
 
 void log_repairer::report(partition& p, offset at) {
-  const auto contains = [at](const auto& range) { return range.first <= at && at < range.end; };
-  if (is_closed_ || p.is_placeholder() || std::ranges::any_of(p.health().corrupt, contains)) return;
+  const auto& missing = p.health().missing();
+  if (is_closed_ || p.is_placeholder() || missing.contains(missing_cause::corrupt, at)) return;
   auto& state = state_of(p);
-  if (at == p.health().diverged_at || at < p.log().local_log_start_offset() || std::exchange(state.to_scan[at], true))
+  if (missing.contains(missing_cause::diverged, at) || at < p.log().local_log_start_offset() ||
+      std::exchange(state.to_scan[at], true))
     return;
   shard_.log(log_level::error, fmt::format("Corrupt log detected (partition={} offset={} path={}): the data on disk is "
                                            "unreadable or differs from what was written",
@@ -201,13 +210,14 @@ void log_repairer::note(partition& p, log::segment_damage damage) {
 }
 
 void log_repairer::publish(partition& p, const damaged_log& state) {
-  const auto before = std::exchange(p.health().corrupt, {});
+  const auto before = p.health().missing().all(missing_cause::corrupt);
+  p.resolve_missing(missing_cause::corrupt);
   const auto add = [&](log::offset_range offsets) {
     if (offsets.end <= std::max(offsets.first, log::required_start_offset(p.log()))) return;
     const auto known = std::ranges::find_if(
         before, [offsets](const auto& other) { return other.first < offsets.end && offsets.first < other.end; });
     const bool is_new = known == before.end();
-    p.health().corrupt.push_back({offsets.first, offsets.end, is_new ? copy_state::unknown : known->copy});
+    p.report_missing({offsets.first, offsets.end, missing_cause::corrupt, is_new ? copy_state::unknown : known->copy});
     if (!is_new) return;
     table_.activity().changes.add<metrics::metric::corrupt_ranges_found>();
     shard_.report_event(corruption_event(events::event_type::corrupt_records_found, p, offsets));
@@ -228,8 +238,7 @@ task<> log_repairer::run(partition_key key) {
     if (p == nullptr) break;
     check_returned_files(shard_, *p);
     const auto& state = state_of(*p);
-    if (p->health().diverged_at < p->log().local_log_start_offset()) p->health().diverged_at = no_offset;
-    const offset diverged_at = p->health().diverged_at;
+    const offset diverged_at = find_divergence(*p);
     if (state.to_scan.empty()) publish(*p, state);
     const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
     const bool has_records = state.to_scan.empty() && state.segments.empty() && !log::has_lost_start(p->log());
@@ -420,7 +429,7 @@ void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool c
   if (segment->second.failed_attempts > attempts_for_unavailable_source &&
       std::ranges::any_of(damage.ranges, &log::corrupt_range::is_unreadable))
     state.to_scan.emplace(std::max(damage.offsets.first, p.log().local_log_start_offset()), false);
-  const bool helps = std::ranges::any_of(p.health().corrupt, [&](const auto& range) {
+  const bool helps = std::ranges::any_of(p.health().missing().all(missing_cause::corrupt), [&](const auto& range) {
     return range.end > p.high_watermark() || (could_not_write && range.copy == copy_state::found);
   });
   const bool blocks_readers = could_not_write && damage.corrupt_txn_index == damage.offsets.first;
@@ -429,7 +438,7 @@ void log_repairer::on_failure(partition& p, const damaged_segment& tried, bool c
 
 // A follower of a compacted log may have to restart after a truncation, so then the whole log is verified.
 task<bool> log_repairer::fetch_again(const log_lease* lease, offset from) {
-  if ((*lease)->health().corrupt_at) co_return true;
+  if ((*lease)->health().missing().has(missing_cause::refetch)) co_return true;
   if (!state_of(**lease).verifications.try_attempt(shard_.now.steady)) co_return false;
   const auto start = log::required_start_offset((*lease)->log());
   const offset verified_from = (*lease)->log().config().cleanup_compact ? start : std::max(from, start);
@@ -502,7 +511,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   if (!rewritten) co_return rewritten;
   // A gap is restored in parts.
   const auto& last = damage->ranges.back();
-  const auto rest = (*lease)->health().next_corrupt(last.offsets.first);
+  const auto rest = (*lease)->first_missing(last.offsets.first);
   const bool has_rest = last.lacks_aborts && is_within(last, request->offsets) && rest &&
                         rest->first > last.offsets.first && rest->end == last.offsets.end;
   for (auto& event : discarded) shard_.report_event(event.with(request->from));

@@ -10,7 +10,7 @@
 //     is corrected without a copy.
 //   - A replica is truncated only if it has diverged or no copy can be written into its segment, and only after one
 //     in-sync replica has served all the records intact.
-//   - health::corrupt has the ranges of the latest scans. Nothing is stored: after a restart, reads find them again.
+//   - The partition's corrupt ranges (replica/missing_ranges.hpp) are those of the latest scans.
 //
 // The replica keeps its role, unless another leader would help.
 #pragma once
@@ -38,7 +38,7 @@ class log_repairer {
                segment_rewriter rewriter)
       : shard_(shard), table_(table), roles_(roles), fetcher_(fetcher), rewriter_(rewriter) {}
 
-  // The batch at that offset is corrupt, unreadable or missing, or `at` is health::diverged_at.
+  // The batch at that offset is corrupt, unreadable or missing, or it has been reported as diverged.
   void report(partition& p, offset at);
   // Replaces the corrupt ranges within the offsets, all of one segment, with empty batches, which the other replicas
   // then copy. A range that has a copy is repaired instead. Succeeds if the ranges were discarded before.
@@ -52,7 +52,7 @@ class log_repairer {
     for (const auto& entry : logs_) {
       const auto* p = table_.find(entry.first);
       if (p == nullptr) continue;
-      for (const auto& range : p->health().corrupt) f(*p, range);
+      for (const auto& range : p->health().missing().all(missing_range::cause::corrupt)) f(*p, range);
     }
   }
   void close();

@@ -285,10 +285,9 @@ void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const 
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !was_clean) lost.lost_records(p);
   if (o.may_have_lost_records(p.log().log_end_offset())) lost.lost_while_closed(p, o.has_lost_synced_records());
-  if (!was_clean) p.health().tail = replica::health::tail_state::unverified;
-  if (o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset())
-    p.health().tail = replica::health::tail_state::truncated;
-  p.health().has_lost_end = is_only_replica && o.has_lost_synced_records();
+  if (!was_clean) p.report(health_event::unclean_shutdown);
+  if (o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset()) p.report(health_event::tail_lost);
+  if (is_only_replica && o.has_lost_synced_records()) p.report(health_event::only_copy_truncated);
 }
 
 void start_repairs(partition& p, const log::recovery_report& report) {
@@ -437,7 +436,7 @@ void partition_opener::open_followed() {
     if (!found && state.replicas.contains(shard_.node_id()) && lost_.is_away(key, state)) lost_.report_away(key, state);
     if (!held_here(key)) return;
     if (const auto* p = table_.find(key)) {
-      if (!p->health().is_move_announced && !p->health().has_unreported_fault())
+      if (!p->health().is_move_announced() && !p->health().has_unreported_fault())
         lost_.is_in(key, state, p->directory());
     } else if (found && !state.lost_replicas.contains(shard_.node_id())) {
       // A lost replica is reported back when its log is open, and has shown what it has.

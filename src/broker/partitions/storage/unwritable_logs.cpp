@@ -56,7 +56,7 @@ task<> unwritable_logs::try_until_writable(std::size_t directory) {
       disk.pauses.took(shard_.now.steady);
       shard_.log(log_level::info, "Data directory is writable again (path=" + disk.next.directory + ")");
       for_each_in(directory, [this](partition& p) {
-        if (p.health().is_unwritable && !p.log().needs_repair()) change_.come_back(p);
+        if (p.health().is_unwritable() && !p.log().needs_repair()) change_.come_back(p);
       });
       // A log that cannot be opened on a writable disk would otherwise be retried without a pause.
       if (disk.pauses.pause() > trial_pauses::shortest) co_await pause(shard_, disk.pauses.pause());
@@ -65,7 +65,7 @@ task<> unwritable_logs::try_until_writable(std::size_t directory) {
     }
     if (verdict == disk_verdict::refuses_all && before != verdict) {
       for_each_in(directory, [this](partition& p) {
-        if (!p.health().is_unwritable && is_replicated(p.key())) change_.give_way(p);
+        if (!p.health().is_unwritable() && is_replicated(p.key())) change_.give_way(p);
       });
     }
     co_await pause(shard_, disk.pauses.pause());
