@@ -39,7 +39,10 @@ bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const met
   if (s.leader != broker_id{} || s.is_unallocated) return false;
   // Another replica that is fenced meanwhile may be gone for good.
   const auto is_stopping = [&](broker_id id) { return rules.is_stopping(id); };
-  if (compares_with_last_known_elr(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
+  if (compares_with_last_known_elr(rules, s)) {
+    if (std::ranges::any_of(s.replicas, is_stopping)) return false;
+    return !rules.has_restarting_replica(s) || rules.demands_of(topic).allows_unclean_election;
+  }
   const auto usable =
       std::count_if(s.replicas.begin(), s.replicas.end(), [&](broker_id id) { return rules.can_serve(s, id); });
   if (has_nobody_with_rights(s) && static_cast<std::size_t>(usable) == s.replicas.size()) return true;

@@ -144,7 +144,7 @@ TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_
 TEST_F(eligible_replicas, who_led_last_and_is_the_only_one_that_is_back_leads_and_recovers) {
   c_.broker(4);
   c_.config(metadata::config_resource::topic, "t", "min.insync.replicas", "1");
-  c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(1);
+  c_.fence(3).fence(2).fence(1).restart(1, false).unfence(1);
   EXPECT_EQ(now(), "leader 1 isr 1 recovering");
 }
 

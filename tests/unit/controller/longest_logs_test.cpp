@@ -8,6 +8,8 @@
 #include <random>
 #include <vector>
 
+#include "walk_support.hpp"
+
 namespace jackdaw::controller {
 namespace {
 
@@ -71,6 +73,21 @@ TEST(longest_log_choice, the_complete_log_wins_with_any_epoch_history) {
     extents[complete].superseded = {offset(INT64_MAX), leader_epoch(5)};
     ASSERT_EQ(longest_of_three(extents, {}), complete.value()) << "seed " << seed;
   }
+}
+
+TEST(longest_log_choice, the_last_leader_waits_for_a_replica_that_is_restarting_after_a_crash) {
+  walking_cluster c;
+  c.eligible_replicas().brokers(4).topic("t", 1, {broker_id(1), broker_id(2), broker_id(3)});
+  c.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(1);
+  EXPECT_EQ(text(c.state("t")), "leader -1 last 1 recovering");
+  EXPECT_TRUE(partitions_to_measure(c.image(), c.config_, 10).empty());
+  c.unfence(2);
+  const auto partitions = partitions_to_measure(c.image(), c.config_, 10);
+  ASSERT_EQ(partitions.size(), 1U);
+  log_extents found;
+  found[partitions[0]] = {{broker_id(1), {leader_epoch(3), offset(40)}}, {broker_id(2), {leader_epoch(3), offset(41)}}};
+  c.apply(elect_longest(c.image(), c.config_, found).records);
+  EXPECT_EQ(text(c.state("t")), "leader 2 isr 2 recovering");
 }
 
 }  // namespace
