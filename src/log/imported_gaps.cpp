@@ -1,5 +1,6 @@
-// The gaps that compaction left between the segments of an imported or moved log. Any other gap there is a loss.
-// Kafka's are recorded when the log is opened, not by the import, so that logs from earlier releases get the list too.
+// The gaps that compaction left between the segments of an imported, moved or truncated log. Any other gap there is a
+// loss. Kafka's are recorded when the log is opened, not by the import, so that logs from earlier releases get the list
+// too.
 #include <algorithm>
 
 #include "batch_scan.hpp"
@@ -34,7 +35,42 @@ result<void> write_gaps(disk& d, const std::string& directory, offset boundary, 
   return replace_file(d, directory + '/' + std::string(imported_gaps_name), as_bytes(text), true);
 }
 
+struct gap_list {
+  offset boundary{0};
+  std::vector<offset_range> gaps{};
+};
+
+std::optional<gap_list> decode_gaps(std::string_view text) {
+  text_lines lines(text);
+  const auto boundary = lines.next_number();
+  if (!boundary) return std::nullopt;
+  gap_list list{offset{*boundary}};
+  while (!lines.at_end()) {
+    text_words words(lines.next());
+    const offset first{words.next_number().value_or(INT64_MAX)};
+    list.gaps.push_back({first, offset{words.next_number().value_or(0)}});
+    if (first >= list.gaps.back().end) return std::nullopt;
+  }
+  return list;
+}
+
 }  // namespace
+
+void store_truncated_gap(disk& d, const partition_log& log, offset_range gap) {
+  const auto text = read_whole(d, log.directory() + '/' + std::string(imported_gaps_name));
+  auto list = text ? decode_gaps(as_text(*text)) : std::nullopt;
+  if (!text && text.error().code == errc::not_found && gap.first < gap.end) {
+    // The next opening of an imported log still has to list Kafka's gaps.
+    const auto boundary = find_import_boundary(d, log.directory(), log.topic_id());
+    if (boundary && *boundary <= log.local_log_start_offset()) list.emplace();
+  }
+  if (!list) return;
+  const auto before = list->gaps;
+  std::erase_if(list->gaps, [gap](const offset_range& one) { return one.first >= gap.first; });
+  if (!list->gaps.empty()) list->gaps.back().end = std::min(list->gaps.back().end, gap.first);
+  if (gap.first < gap.end) list->gaps.push_back(gap);
+  if (list->gaps != before) static_cast<void>(write_gaps(d, log.directory(), list->boundary, list->gaps));
+}
 
 result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap) {
   if (gap.first < gap.end) return write_gaps(d, directory, offset{0}, {&gap, 1});
@@ -48,16 +84,9 @@ result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(
     return std::optional(std::vector<offset_range>());
   const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
   if (!text && text.error().code != errc::not_found) return text.error();
-  text_lines lines(text ? as_text(*text) : std::string_view());
-  const auto listed = lines.next_number();
-  if (imported || (listed != boundary.value() && listed != 0)) return gaps;
-  for (gaps.emplace(); gaps && !lines.at_end();) {
-    text_words words(lines.next());
-    const offset first{words.next_number().value_or(INT64_MAX)};
-    gaps->push_back({first, offset{words.next_number().value_or(0)}});
-    if (first >= gaps->back().end) gaps.reset();
-  }
-  return gaps;
+  auto listed = decode_gaps(text ? as_text(*text) : std::string_view());
+  if (imported || !listed || (listed->boundary != boundary && listed->boundary != offset{0})) return gaps;
+  return std::optional(std::move(listed->gaps));
 }
 
 // Errors are ignored, because a log must open on a full or failing disk. The next opening tries again.

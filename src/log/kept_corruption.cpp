@@ -1,6 +1,7 @@
 // recovery_action::keep_corrupt_ranges. Corruption below the recovery point must not end the log.
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "repair/segment_walk.hpp"
 #include "segment_recovery.hpp"
@@ -89,8 +90,18 @@ result<corrupt_range> segment_recovery::complete_part(corrupt_range range) {
   if (range.position + range.size_bytes == file_size_)
     range.offsets.end = index_ + 1 < segments().size() ? segments()[index_ + 1].base() : offset{INT64_MAX};
   if (range.offsets.end != offset{INT64_MAX} && range.offsets.end <= expected_.complete_below) return range;
-  range.size_bytes = 0;
+  const auto size_bytes = std::exchange(range.size_bytes, 0);
   if (synced_end <= range.offsets.first) return range;
+  if (range.is_unreadable) {
+    // A truncation would need a copy of these bytes. After a clean shutdown, the log ends at the recovery point.
+    const auto& content = opener_.content;
+    const bool is_end_known = expected_.was_clean && !content.recovery_limit && !content.snapshots.empty() &&
+                              content.snapshots.back() == synced_end;
+    if (!is_end_known) return range;
+    range.offsets.end = synced_end;
+    range.size_bytes = size_bytes;
+    return range;
+  }
   const auto last =
       find_valid_batch(*own().open_log_file(), range.position, file_size_, range.offsets.first, synced_end);
   if (!last) return last.error();

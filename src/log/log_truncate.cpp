@@ -137,6 +137,7 @@ result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, 
   leader_epochs found;
   const auto interval = static_cast<std::uint32_t>(log.config().index_interval_bytes);
   auto checked = check_segment(d, log.directory(), s, size, {end}, interval, found, {}, true);
+  if (checked && checked->fault == batch_fault::unreadable) return fail(errc::io, checked->damage);
   if (!checked || checked->damage.empty() || s.end() >= end) return checked;
   // A corrupt batch stays, with those after it, until a repair replaces it and rebuilds the indexes.
   s.note_batch({s.end(), end - 1, static_cast<std::uint32_t>(size - s.size_bytes()), timestamp_ms{-1}}, UINT32_MAX);
@@ -159,6 +160,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   JD_ASSERT(size <= kept.size_bytes() && kept.size_bytes() <= size_bytes_, size, kept.size_bytes(), size_bytes_,
             directory_);
   const bool may_precede_gap = kept.gap() != gap_state::none && size == kept.size_bytes();
+  const offset required_end = may_precede_gap ? std::min(kept.end(), end) : no_offset;
   size_bytes_ -= kept.size_bytes() - size;
   kept.set_found(end, size);
   log_upkeep::end_at(*this, end);
@@ -179,7 +181,8 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   }
   s.forget_aborts_from(end);
   JD_ASSERT(kept.end() <= end && kept.size_bytes() == size, kept.end().value(), end.value(), size, directory_);
-  if (may_precede_gap && kept.end() < end) kept.expect_no_gap();
+  if (kept.end() < required_end) kept.expect_no_gap();
+  store_truncated_gap(disk_, *this, {kept.end() < required_end ? end : kept.end(), end});
   kept.set_end(end);
   s.must_sync(*f);
   for (auto& index : kept.index_files()) s.must_sync(std::move(index));

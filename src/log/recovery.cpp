@@ -190,6 +190,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
   bool has_space = true;  // otherwise the index entries stay in memory, as after an append
   for (bool first = true;;) {
     auto step = batches.skim();
+    if (!step && step.error().code == errc::io) return segment_check{batch_fault::unreadable, step.error().detail};
     if (!step) return step.error();
     const std::uint64_t at = s.size_bytes();
     if (*step == scan_step::end) return segment_check{};

@@ -54,6 +54,9 @@ inline constexpr std::string_view imported_gaps_name = "imported-gaps";
 // The copy of a move has its gaps inside segments, except for `gap` at the end, which can be empty. Its list has the
 // boundary 0, and is valid in any data directory. Only an imported log needs an empty list.
 result<void> store_moved_gap(disk& d, const std::string& directory, offset_range gap);
+// The log was truncated to the end of `gap`, which compaction has left and which can be empty. Replaces the later gaps
+// of the list. Errors are ignored, because without the entry a repair only finds that no record is missing.
+void store_truncated_gap(disk& d, const partition_log& log, offset_range gap);
 
 // An empty file that is named like a segment: a repair is restoring the missing segments before that offset.
 inline constexpr const char* restoring_suffix = ".restoring";

@@ -12,6 +12,9 @@ bool is_corrupt_batch(const segment_facts& s, const expected_log& log) {
   return s.fault != batch_fault::none && log.can_repair && !s.is_salvaged && intact_end < log.complete_below;
 }
 
+// The bytes may be the only copy, and readable later.
+bool is_unreadable(const segment_facts& s, const expected_log& /*log*/) { return s.fault == batch_fault::unreadable; }
+
 bool is_intact_segment(const segment_facts& s, const expected_log& /*log*/) {
   return s.fault == batch_fault::none && !s.has_gap();
 }
@@ -58,6 +61,7 @@ struct recovery_rule {
 // The first rule that applies decides.
 constexpr std::array recovery_rules{
     recovery_rule{is_corrupt_batch, {"corrupt batch", recovery_action::keep_corrupt_ranges}},
+    recovery_rule{is_unreadable, {"read error", recovery_action::fail}},
     recovery_rule{is_intact_segment, {"intact", recovery_action::keep}},
     recovery_rule{is_missing_segment, {"missing segment", recovery_action::keep}},
     recovery_rule{is_explained_gap, {"explained gap", recovery_action::keep}},

@@ -40,6 +40,7 @@ enum class batch_fault : std::uint8_t {
   none,
   invalid_bytes,    // the batch is incomplete, or fails its checksum
   invalid_offsets,  // it is intact, but its offsets or its epoch cannot follow the previous batch
+  unreadable,       // the disk returned an error
 };
 
 // A segment after its scan.
@@ -50,7 +51,7 @@ struct segment_facts {
   batch_fault fault = batch_fault::none;
   bool is_salvaged = false;  // keep_corrupt_ranges has been applied
 
-  // Only used if the next segment does not start at `end`.
+  // Only if the next segment does not start at `end`.
   bool must_reach_next = false;     // nothing could have left a gap after this segment
   offset last_indexed = no_offset;  // in the time index, before the scan
   bool is_imported_gap = false;     // Kafka may have left it
@@ -72,6 +73,7 @@ enum class recovery_action : std::uint8_t {
   quarantine,  // the bytes from the fault on, and after a gap all later segments
   reject_import,
   reject_format,
+  fail,  // with the read error
 };
 
 struct recovery_step {

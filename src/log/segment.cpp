@@ -207,8 +207,8 @@ result<std::size_t> segment::entries_that_hold(const std::vector<offset_entry>& 
   const offset indexed = base_ + all[kept - 1].relative_offset;
   while (true) {
     auto step = last.next();
-    if (!step) return step.error();
-    if (*step != scan_step::found || last.header().last_offset() > indexed) return std::size_t{0};
+    if (!step && step.error().code != errc::io) return step.error();
+    if (!step || *step != scan_step::found || last.header().last_offset() > indexed) return std::size_t{0};
     if (last.header().last_offset() == indexed) return kept;
   }
 }
@@ -252,9 +252,8 @@ result<void> segment::rewind(disk& d, const std::string& directory, offset limit
   first_timestamp_.reset();
   if (size_bytes_ == 0) return {};
   header_scanner first(*log_file_, 0, size_bytes, wait_mode::may_wait);
-  auto step = first.next();
-  if (!step) return step.error();
-  if (*step == scan_step::found) first_timestamp_ = first.header().max_timestamp();
+  const auto step = first.next();
+  if (step && *step == scan_step::found) first_timestamp_ = first.header().max_timestamp();
   return {};
 }
 

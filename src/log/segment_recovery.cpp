@@ -4,9 +4,13 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "marker.hpp"
+#include "txn_index.hpp"
 
 namespace jackdaw::log {
 namespace {
+
+constexpr std::uint32_t marker_bytes_max = 1 << 20;
 
 // A node must start on a full disk. The metadata log is read only by offset, so a short index only makes it slower.
 // Other logs need a complete time index for retention.
@@ -21,6 +25,21 @@ result<void> finish_recovered_index(disk& d, const partition_log& log, segment& 
 result<bool> is_preallocated(file& f, std::uint64_t from, std::uint64_t file_size, const log_config& config) {
   if (!config.preallocate && file_size % preallocation_alignment != 0) return false;
   return only_zeros(f, from, file_size);
+}
+
+// Stops at a corrupt header: the repair of that range also rebuilds the transaction index.
+result<bool> has_abort_marker(file& f, std::uint64_t file_size, offset below) {
+  protocol::record_reader reader;
+  std::vector<std::byte> bytes;
+  for (header_scanner headers(f, 0, file_size, wait_mode::may_wait);;) {
+    const auto step = headers.next();
+    if (!step) return step.error();
+    if (*step != scan_step::found || headers.header().base_offset() >= below) return false;
+    if (!headers.header().is_control() || headers.size_bytes() > marker_bytes_max) continue;
+    const auto batch = whole_batch(f, headers, bytes);
+    if (!batch) return batch.error();
+    if (const auto marker = parse_marker(*batch, reader); marker && *marker && !(*marker)->commit) return true;
+  }
 }
 
 error unsupported_format(const std::string& path) {
@@ -43,6 +62,7 @@ result<void> segment_recovery::run() {
     restore_epochs_from(own().base());
     return {};
   }
+  if (auto marked = mark_lost_txn_index(); !marked) return marked;
   const auto action = survey_and_decide();
   if (!action) return action.error();
   if (auto applied = apply(*action); !applied) return applied;
@@ -111,7 +131,7 @@ result<void> segment_recovery::scan() {
 // Only an intact batch shows at which offset the segment would end.
 result<void> segment_recovery::scan_from_intact_batch() {
   auto done = scan();
-  while (done && scanned_from_ != 0 && own().size_bytes() == scanned_from_) {
+  while (done && scanned_from_ != 0 && own().size_bytes() == scanned_from_ && facts_.fault != batch_fault::unreadable) {
     done = rewind_before(scanned_from_);
     opener_.epochs() = epochs_before_;
     if (done) done = scan();
@@ -129,6 +149,7 @@ result<void> segment_recovery::survey_gap() {
 }
 
 result<void> segment_recovery::survey_tail() {
+  if (facts_.fault == batch_fault::unreadable) return {};
   file& f = *own().open_log_file();
   const auto is_legacy = is_legacy_message(f, own().size_bytes());
   if (!is_legacy) return is_legacy.error();
@@ -173,6 +194,18 @@ void segment_recovery::remove_overtaken() {
 
 // ---- actions
 
+// A segment without its offset index may have lost its transaction index too, and reads would then return aborted
+// records. The mark comes first, because the rebuilt offset index removes the evidence.
+result<void> segment_recovery::mark_lost_txn_index() {
+  if (own().has_txn_index() || std::ranges::binary_search(opener_.content.indexed, own().base())) return {};
+  const auto f = own().log_file(opener_.d, directory());
+  const auto has_aborts = f ? has_abort_marker(**f, file_size_, expected_.complete_below) : f.error();
+  if (!has_aborts || !*has_aborts) return has_aborts ? result<void>() : has_aborts.error();
+  opener_.say("the transaction index of segment " + std::to_string(own().base().value()) + " is missing");
+  own().set_has_txn_index();
+  return txn_index(opener_.d, directory(), own().base()).mark_corrupt();
+}
+
 result<void> segment_recovery::apply(recovery_action action) {
   const bool has_fault = facts_.fault != batch_fault::none;
   switch (action) {
@@ -183,6 +216,7 @@ result<void> segment_recovery::apply(recovery_action action) {
     case recovery_action::reject_import:
       return opener_.incomplete_import(own().end(), has_fault ? fault_ : "gap between segments");
     case recovery_action::reject_format: return unsupported_format(segment_path(directory(), own().base(), ".log"));
+    case recovery_action::fail: return fail(errc::io, fault_);
     case recovery_action::quarantine: break;
   }
   if (has_fault) return remove_tail(true);

@@ -39,6 +39,7 @@ class segment_recovery {
   result<corrupt_range> complete_part(corrupt_range range);
 
   // ---- the other actions
+  result<void> mark_lost_txn_index();
   result<void> apply(recovery_action action);
   result<void> remove_tail(bool keeps_copy);
   result<void> quarantine_tail();

@@ -133,6 +133,11 @@ result<txn_index_files> txn_index::open() const {
   return txn_index_files{std::move(*entries), std::move(*checksums)};
 }
 
+result<void> txn_index::mark_corrupt() const {
+  const std::array<std::byte, checksum_bytes> checksum{std::byte{1}};
+  return replace_file(disk_, checksums_path_, checksum, true);
+}
+
 result<void> txn_index::write(std::span<const aborted_transaction> entries) const {
   const auto files = open();
   if (!files) return files.error();

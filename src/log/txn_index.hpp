@@ -36,6 +36,8 @@ class txn_index {
 
   // Creates missing files.
   result<txn_index_files> open() const;
+  // For a missing index: stores a checksum without an entry, so that readers fail until a repair has rebuilt it.
+  result<void> mark_corrupt() const;
   // Replaces all entries, durably.
   result<void> write(std::span<const aborted_transaction> entries) const;
   // Truncates at the first entry that is impossible, or whose marker is at or above `end`. From the marker at

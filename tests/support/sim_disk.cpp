@@ -23,6 +23,8 @@ std::vector<std::string> split(const std::string& path) {
 
 }  // namespace
 
+constexpr std::uint64_t sim_page_bytes = 4096;
+
 class sim_disk::open_file final : public log::file {
  public:
   open_file(sim_disk& d, node_ptr n, std::string path, bool writable)
@@ -35,6 +37,8 @@ class sim_disk::open_file final : public log::file {
     if (auto failed = check(disk_operation::read)) return *failed;
     if (position >= node_->now.size()) return std::size_t{0};
     const std::size_t size = std::min<std::size_t>(into.size(), node_->now.size() - position);
+    if (const auto bad = node_->bad_page; bad && position < *bad + sim_page_bytes && *bad < position + size)
+      return fail(errc::io, "cannot read " + path_ + ": bad sector");
     if (size != 0) std::memcpy(into.data(), node_->now.data() + position, size);
     return size;
   }
@@ -167,6 +171,10 @@ std::uint64_t sim_disk::used_bytes() const {
     for (const auto& [name, child] : n->names) left.push_back(child.get());
   }
   return sum;
+}
+
+void sim_disk::make_unreadable(const std::string& path, std::uint64_t position) {
+  find(path)->bad_page = position / sim_page_bytes * sim_page_bytes;
 }
 
 std::vector<std::byte> sim_disk::content(const std::string& path) {

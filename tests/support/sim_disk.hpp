@@ -59,6 +59,9 @@ class sim_disk final : public log::disk {
   // Turns one bit of a file over, on the disk and in memory.
   void flip_bit(const std::string& path, std::uint64_t position, unsigned bit);
 
+  // Reads of the file's page at that position fail from now on, as at a bad sector.
+  void make_unreadable(const std::string& path, std::uint64_t position);
+
   // For assertions.
   std::vector<std::byte> content(const std::string& path);
   std::uint64_t operations(disk_operation what) const noexcept { return counts_[static_cast<std::size_t>(what)]; }

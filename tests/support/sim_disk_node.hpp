@@ -25,6 +25,7 @@ struct sim_disk::node {
   bool is_directory = false;
   std::vector<std::byte> now;
   std::vector<std::byte> durable;
+  std::optional<std::uint64_t> bad_page;  // its position
   std::vector<file_change> unsynced;
   std::map<std::string, node_ptr> names;
   std::map<std::string, node_ptr> durable_names;

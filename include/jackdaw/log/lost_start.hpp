@@ -1,5 +1,5 @@
 // A log whose first segments are missing. Its log start offset does not follow, because the other replicas and the
-// backup would then delete their copies.
+// backup would then delete their copies. The range follows from the two start offsets, so nothing else stores it.
 #pragma once
 
 #include "jackdaw/log/partition_log.hpp"

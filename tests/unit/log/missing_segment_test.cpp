@@ -269,5 +269,46 @@ TEST_F(missing_segment, the_log_can_be_truncated_to_the_base_of_an_inserted_segm
   EXPECT_EQ(put(1), 6);
 }
 
+TEST_F(missing_segment, one_that_returns_without_its_indexes_exposes_no_aborted_record) {
+  const auto expected = contents();
+  close();
+  for (const std::int64_t base : {4, 6}) {
+    for (const auto* suffix : {".index", ".timeindex", ".txnindex", ".txncrc"})
+      static_cast<void>(disk.remove(segment_path(dir, offset{base}, suffix)));
+  }
+  ASSERT_TRUE(disk.sync_directory(dir));
+  for (int run = 0; run < 2; ++run) {
+    log.reset();
+    disk.crash(crash_kind::worst);
+    open(false, true, offset{11});
+    ASSERT_TRUE(is_corrupt(aborts_at_start()));
+  }
+  EXPECT_EQ(scan(6).corrupt_txn_index, no_offset) << "it has no abort marker";
+  segment_repair job(*log, scan(4), {});
+  ASSERT_TRUE(job.run(disk, UINT64_MAX).value() && job.put_into(*log, now) && place_segment());
+  EXPECT_EQ(contents(), expected);
+}
+
+TEST_F(missing_segment, a_truncation_inside_a_compaction_gap_leaves_no_loss) {
+  set_tiered(false);
+  ends_in_gap = true;
+  for (const char* key : {"kept", "x", "x", "x", "x"}) write({{key, "v"}});
+  ASSERT_NO_FATAL_FAILURE(compact());
+  ASSERT_TRUE(log->truncate_to(offset{14}));
+  write({{"later", "v"}});
+  const auto expected = contents();
+  restart_without(99);
+  EXPECT_TRUE(scan(11).ranges.empty());
+  EXPECT_EQ(contents(), expected);
+
+  // Records that replace the gap can be lost like any others.
+  ASSERT_TRUE(log->truncate_to(offset{12}));
+  for (const char* key : {"a", "b"}) write({{key, "v"}});
+  roll();
+  write({{"c", "v"}});
+  restart_without(12);
+  EXPECT_EQ(scan(11).ranges.at(0).offsets, (offset_range{offset{12}, offset{14}}));
+}
+
 }  // namespace
 }  // namespace jackdaw::log

@@ -51,6 +51,15 @@ TEST_F(recovery_rule_test, synced_corruption_is_kept_once_if_it_can_be_repaired)
   EXPECT_EQ(rule(), "torn write");
 }
 
+TEST_F(recovery_rule_test, unreadable_bytes_are_kept_or_fail_the_opening) {
+  facts.fault = batch_fault::unreadable;
+  EXPECT_EQ(rule(), "read error");
+  facts.end = offset{14};
+  EXPECT_EQ(rule(), "corrupt batch");
+  facts.is_salvaged = true;
+  EXPECT_EQ(rule(), "read error");
+}
+
 TEST_F(recovery_rule_test, a_gap_ends_the_log_unless_it_is_synced_or_imported) {
   facts.next_base = offset{30};
   EXPECT_EQ(rule(), "unexplained gap");

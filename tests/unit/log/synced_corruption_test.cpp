@@ -152,5 +152,42 @@ TEST_F(synced_corruption_test, a_corrupt_last_batch_with_an_index_entry_costs_on
   EXPECT_TRUE(report.damaged_below_recovery_point);
 }
 
+TEST_F(synced_corruption_test, an_unreadable_page_is_left_to_a_repair) {
+  for (const std::size_t batch : {0U, 5U, 6U, 7U}) {
+    SCOPED_TRACE(batch);
+    ASSERT_NO_FATAL_FAILURE(fill(9000));
+    close();
+    disk.make_unreadable(first_log_path(), batch * original.size() / 8 + (batch == 5 ? 9000 : 4096));
+    if (batch == 7) disk.make_unreadable(first_log_path(), original.size() - 1);
+    reopen(true);
+    EXPECT_EQ(log->log_end_offset(), offset{16});
+    EXPECT_EQ(disk.content(first_log_path()), original);
+    EXPECT_FALSE(report.has_truncated());
+    EXPECT_EQ(std::ranges::count(report.corrupt_batches, offset{14}), batch == 7 ? 1 : 0);
+  }
+}
+
+TEST_F(synced_corruption_test, an_unreadable_page_does_not_hide_the_producers) {
+  is_repairable = true;
+  for (int i = 0; i < 8; ++i)
+    ASSERT_TRUE(append(make_batch(1, std::string(3000, 'v'), 1000, from_producer(7, 0, i))).ok());
+  close();
+  disk.make_unreadable(first_log_path(), size_of(first_log_path()) - 1);
+  ASSERT_NO_FATAL_FAILURE(open(false, true, offset{8}));
+  EXPECT_EQ(report.corrupt_batches.size(), 1U);
+  EXPECT_EQ(append(make_batch(1, "v", 1000, from_producer(7, 0, 8))).base_offset, offset{8});
+}
+
+TEST_F(synced_corruption_test, unreadable_records_of_unknown_extent_are_never_truncated) {
+  is_repairable = true;
+  ASSERT_NO_FATAL_FAILURE(fill(9000));
+  log.reset();
+  disk.make_unreadable(first_log_path(), original.size() - 1);
+  for (const std::int64_t synced : {0, 16}) {
+    EXPECT_EQ(try_open(false, false, offset{synced}, offset{0}).error().code, errc::io);
+    EXPECT_EQ(disk.content(first_log_path()), original);
+  }
+}
+
 }  // namespace
 }  // namespace jackdaw::log
