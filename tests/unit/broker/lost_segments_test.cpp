@@ -270,6 +270,30 @@ TEST_P(lost_segments, a_replica_does_not_lead_before_it_has_copied_the_log_again
   expect_start_under_each_leader(0);
 }
 
+TEST_P(lost_segments, a_directory_move_continues_after_the_restore) {
+  cluster.set(n1, {"log.dirs=/data,/second"});
+  ASSERT_NO_FATAL_FAILURE(fill({{"min.insync.replicas", "1"}}));
+  decide([](auto& s) {
+    s.replicas = s.isr = broker_list{n1, n2};
+    ++s.leader_epoch;
+  });
+  const auto expected = content_at(n1);
+  const auto directory = at(n1)->log().directory();
+  const auto destination = 1 - at(n1)->directory();
+  for (const auto id : {n2, n1}) {
+    cluster.shut_down(id);
+    client.forget(id);
+  }
+  ASSERT_TRUE(cluster.disk(n1).remove(directory + "/0000000000000000000" + std::to_string(GetParam() % 3) + ".log"));
+  cluster.start(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }));
+  ASSERT_EQ(cluster.state(n1, shard_of(0)).partitions.move(*at(n1), destination), error_code::none);
+  cluster.run_for(seconds(60));
+  cluster.start(n2);
+  ASSERT_TRUE(cluster.run_until([&] { return at(n1)->directory() == destination; }, seconds(120)));
+  EXPECT_EQ(content_at(n1), expected);
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, lost_segments, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));
 
 }  // namespace

@@ -27,6 +27,10 @@ void end_move_announcement(shard_context& shard, partition_events& events, parti
   if (!p.health().has_unreported_fault()) events.replica_in(p.key(), shard.storage().directory_id(p.directory()));
 }
 
+struct suspended_move final : partition_attachment {
+  std::optional<std::size_t> directory;
+};
+
 // A closed segment can lack its last batches, which only the next read shows.
 bool is_last_piece(const log::partition_log& log, offset from, const log::read_outcome& piece) {
   if (piece.cold || piece.slice.more || piece.slice.size_bytes > last_piece_bytes_max) return false;
@@ -47,6 +51,7 @@ log_mover::log_mover(shard_context& shard, partition_events& events, topic_confi
 
 void log_mover::move(partition& p, std::size_t directory, std::string resumed) {
   if (is_closed_) return;
+  if (p.find_attachment<suspended_move>() != nullptr) p.attachment<suspended_move>().directory.reset();
   if (const auto running = find(p); running && running->directory == directory) return;
   cancel(p.key());
   if (p.directory() == directory) return;
@@ -91,6 +96,18 @@ void log_mover::cancel(const partition_key& key) {
   tasks_.spawn(run(m));  // an earlier run may have left a copy
 }
 
+void log_mover::suspend(partition& p) {
+  const auto running = find(p);
+  if (!running) return;
+  p.attachment<suspended_move>().directory = running->directory;
+  cancel(p.key());
+}
+
+void log_mover::resume(partition& p) {
+  const auto* suspended = p.find_attachment<suspended_move>();
+  if (suspended != nullptr && suspended->directory) move(p, *suspended->directory);
+}
+
 void log_mover::state_changed(const partition& p) {
   const auto found = p.health().is_move_announced() ? moves_.find(p.key()) : moves_.end();
   if (found != moves_.end()) move_ptr(found->second)->news.wake_all();
@@ -107,9 +124,11 @@ void log_mover::close() {
 
 std::optional<log_mover::progress> log_mover::find(const partition& p) const {
   const auto found = moves_.find(p.key());
-  if (found == moves_.end()) return std::nullopt;
-  const auto& m = *found->second;
-  return progress{m.to, m.size_bytes, p.log().log_end_offset() - m.next};
+  if (found != moves_.end())
+    return progress{found->second->to, found->second->size_bytes, p.log().log_end_offset() - found->second->next};
+  const auto* suspended = p.find_attachment<suspended_move>();
+  if (suspended == nullptr || !suspended->directory) return std::nullopt;
+  return progress{*suspended->directory, 0, p.log().log_end_offset() - p.log().log_start_offset()};
 }
 
 task<> log_mover::run(move_ptr m) {
@@ -175,14 +194,16 @@ task<duration> log_mover::copy_piece(log_move* m) {
 }
 
 duration log_mover::after_piece(log_move& m, const result<void>& outcome) {
-  // A repair restarts the move. The last piece holds appends back, so it cannot wait for one.
+  // The last piece holds appends back, so it cannot wait for one.
   if (!outcome && outcome.error().code == errc::corrupt) {
     const auto corrupt = m.source->health().missing().all(missing_range::cause::corrupt);
     if (corrupt.empty()) m.source->report_corrupt(m.next);
     const auto lacks_copy = [](const auto& range) { return range.copy == missing_range::copy_state::missing; };
     if (!m.switching && std::ranges::none_of(corrupt, lacks_copy)) return retry_pause;
-  }
-  if (!outcome) {
+    shard_.log(log_level::warning, fmt::format("Log move suspended until the log is repaired (partition={}): {}",
+                                               log::directory_name(m.name), to_string(outcome.error())));
+    suspend(*m.source);
+  } else if (!outcome) {
     shard_.log(log_level::error, fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m.name),
                                              shard_.storage().directory_path(m.to), to_string(outcome.error())));
     cancel(m.key);

@@ -257,6 +257,7 @@ task<> log_repairer::run(partition_key key) {
     co_await pause(shard_, retries.next());
   }
   logs_.erase(key);
+  if (auto* p = is_closed_ ? nullptr : table_.find(key)) rewriter_.resume_move(*p);
 }
 
 task<> log_repairer::scan_reported(const log_lease* lease) {
@@ -489,6 +490,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   auto copies = empty_copies(**lease, *damage);
   events::event_list discarded;
   std::string source;
+  bool has_accepted_copy = request->has_accepted_copy;
   for (std::size_t i = 0; i < copies.size(); ++i) {
     const auto& range = damage->ranges[i];
     const bool is_requested = is_within(range, request->offsets);
@@ -498,6 +500,7 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
     if (!is_requested && !(one.copy.is_complete() && one.copy.is_safe()))
       co_return other_range_at_risk(range.offsets, request->offsets);
     if (one.copy.may_expose_aborted() && !request->allows_partial_transactions) co_return aborts_at_risk(one.source);
+    has_accepted_copy = has_accepted_copy || (is_requested && !one.copy.is_safe());
     if (!one.copy.has_progress() || one.copy.hides_missing_aborts()) {
       if (auto allowed = check_discard(one, *damage, *request); !allowed) co_return allowed;
       one.copy.discard();
@@ -518,9 +521,10 @@ task<result<void>> log_repairer::discard_ranges(const log_lease* lease, const lo
   if (has_rest) {
     discard_request next = *request;
     next.offsets = {rest->first, rest->end};
+    next.has_accepted_copy = has_accepted_copy;
     co_return co_await discard(&**lease, std::move(next));
   }
-  if (discarded.empty())
+  if (discarded.empty() && !has_accepted_copy)
     co_return fail(errc::invalid_argument, source + " has records of this range; they were repaired, not discarded");
   co_await rebuild_producers(lease);
   co_return result<void>{};

@@ -30,6 +30,7 @@ struct discard_request {
   log::offset_range offsets;
   bool allows_partial_transactions = false;
   events::origin from{};
+  bool has_accepted_copy = false;  // for an earlier part of the range, and no repair would have used it
 };
 
 class log_repairer {
@@ -42,7 +43,7 @@ class log_repairer {
   void report(partition& p, offset at);
   // Replaces the corrupt ranges within the offsets, all of one segment, with empty batches, which the other replicas
   // then copy. A range that has a copy is repaired instead. Succeeds if the ranges were discarded before.
-  //   errc::invalid_argument  the offsets do not match the ranges, or all of these have a copy
+  //   errc::invalid_argument  the offsets do not match the ranges, or all of these have a safe copy
   //   errc::unreachable       a range may have a copy
   //   errc::unsupported       a range may contain a part of a transaction
   task<result<void>> discard(partition* p, discard_request request);

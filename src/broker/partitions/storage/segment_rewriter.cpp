@@ -95,31 +95,25 @@ task<result<void>> segment_rewriter::make_durable(const log_lease* lease, const 
 task<result<std::vector<log::segment_damage>>> segment_rewriter::rewrite(const log_lease* lease,
                                                                          const log::segment_damage* damage,
                                                                          std::vector<log::range_copy> copies) {
-  std::optional<std::size_t> cancelled_move;
   auto prepared = co_await make_durable(lease, damage);
   if (prepared && !copies.empty() && copies.back().range().lacks_aborts)
     prepared = co_await check_space(shard_, &**lease, &copies.back());
-  if (prepared) prepared = co_await prepare(lease, damage, &cancelled_move);
+  if (prepared) prepared = co_await prepare(lease, damage);
   result<std::vector<log::segment_damage>> remaining = prepared ? interrupted_repair() : prepared.error();
   if (prepared) remaining = co_await write(&**lease, damage, std::move(copies));
-  if (cancelled_move && *lease && !mover_.find(**lease)) mover_.move(**lease, *cancelled_move);
   co_return remaining;
 }
 
 // Polls instead of waiting for the lease, because a move that starts meanwhile would never end. `damage` is null if no
 // segment will be replaced.
-task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::segment_damage* damage,
-                                             std::optional<std::size_t>* cancelled_move) {
+task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::segment_damage* damage) {
   using enum log::repair_prerequisite;
   auto retries = backoff::up_to(std::chrono::milliseconds(100));
   const auto deadline = shard_.now.steady + prerequisite_timeout;
   while (may_continue(*lease) && shard_.now.steady < deadline) {
     auto& p = **lease;
     if (damage != nullptr && !log::is_current(p.log(), *damage)) break;
-    if (const auto moving = mover_.find(p)) {
-      *cancelled_move = moving->directory;
-      mover_.cancel(p.key());
-    }
+    mover_.suspend(p);
     const auto needed = damage != nullptr ? log::prerequisite_for(p.log(), *damage) : none;
     if (needed == none && p.may_start(operation::repair)) co_return result<void>{};
     if (needed == swap) co_await place_segment(p.key());
@@ -158,14 +152,12 @@ task<result<std::vector<log::segment_damage>>> segment_rewriter::write(partition
 task<result<void>> segment_rewriter::prepend_segment(const log_lease* lease, offset base) {
   // The opening has requested this flush. Recovery will trust everything before the present first segment.
   if ((*lease)->log().recovery_point() < (*lease)->log().local_log_start_offset()) co_return interrupted_repair();
-  std::optional<std::size_t> cancelled_move;
-  auto outcome = co_await prepare(lease, nullptr, &cancelled_move);
+  auto outcome = co_await prepare(lease, nullptr);
   if (outcome && !log::has_lost_start((*lease)->log())) outcome = interrupted_repair();
   if (outcome) {
     const log_lease repair(**lease, operation::repair);
     outcome = co_await insert_segment(&repair, base);
   }
-  if (cancelled_move && *lease && !mover_.find(**lease)) mover_.move(**lease, *cancelled_move);
   co_return outcome;
 }
 

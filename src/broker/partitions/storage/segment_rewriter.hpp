@@ -35,12 +35,13 @@ class segment_rewriter {
   task<result<void>> prepend_segment(const log_lease* lease, offset base);
   // Only if the log has unreplayed batches.
   task<result<void>> rebuild_producers(const log_lease* lease);
+  // A repair suspends the log's move to another data directory.
+  void resume_move(partition& p) { mover_.resume(p); }
   void close() { is_closed_ = true; }
   bool may_continue(const log_lease& lease) const { return !is_closed_ && lease.is_uncut(); }
 
  private:
-  task<result<void>> prepare(const log_lease* lease, const log::segment_damage* damage,
-                             std::optional<std::size_t>* cancelled_move);
+  task<result<void>> prepare(const log_lease* lease, const log::segment_damage* damage);
   task<result<std::vector<log::segment_damage>>> write(partition* p, const log::segment_damage* damage,
                                                        std::vector<log::range_copy> copies);
   task<result<void>> insert_segment(const log_lease* repair, offset base);
