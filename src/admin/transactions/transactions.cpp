@@ -213,6 +213,14 @@ void fence_producer(coordinators& directory, const std::string& transactional_id
 
 namespace {
 
+// The leader can fail after the append, while it waits for its followers or for the sync.
+std::string_view marker_outcome_after(error_code code) {
+  const bool is_unknown = code == error_code::kafka_storage_error || code == error_code::request_timed_out ||
+                          code == error_code::not_leader_or_follower ||
+                          code == error_code::not_enough_replicas_after_append;
+  return is_unknown ? "the marker may have taken effect. Check with jackdaw txn explain before you retry" : "";
+}
+
 void write_marker(net::client& client, const open_transaction& t, bool commits) {
   protocol::write_txn_markers_request request;
   auto& m = request.markers.emplace_back();
@@ -229,8 +237,9 @@ void write_marker(net::client& client, const open_transaction& t, bool commits) 
   for (const auto& marker : answered.body.markers) {
     for (const auto& row : marker.topics) {
       for (const auto& p : row.partitions) {
-        if (p.error_code != error_code::none)
-          throw refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code);
+        if (p.error_code == error_code::none) continue;
+        throw refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code,
+                      marker_outcome_after(p.error_code));
       }
     }
   }

@@ -7,6 +7,7 @@
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
+#include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 
 namespace jackdaw::admin {
@@ -45,6 +46,7 @@ struct fake_topic {
   std::optional<errc> produce_failure;
   int fetches = 0;
   int produces = 0;
+  protocol::error_code marker_error = protocol::error_code::none;
 };
 
 class fake_topic_transport final : public net::client_transport {
@@ -65,6 +67,7 @@ class fake_topic_transport final : public net::client_transport {
       case protocol::api_key::list_offsets: return serve<protocol::list_offsets_request>(request);
       case protocol::api_key::fetch: return serve<protocol::fetch_request>(request);
       case protocol::api_key::produce: return serve<protocol::produce_request>(request);
+      case protocol::api_key::write_txn_markers: return serve<protocol::write_txn_markers_request>(request);
       default: return request.done(fail(errc::unsupported, "not implemented"));
     }
   }
@@ -94,6 +97,12 @@ class fake_topic_transport final : public net::client_transport {
       topic.partitions.emplace_back().partition_index = partition_id{index++};
       topic.partitions.back().leader_id = log.leader;
     }
+    return out;
+  }
+
+  protocol::write_txn_markers_response respond(const protocol::write_txn_markers_request&) const {
+    protocol::write_txn_markers_response out;
+    out.markers.emplace_back().topics.emplace_back().partitions.emplace_back().error_code = topic_.marker_error;
     return out;
   }
 

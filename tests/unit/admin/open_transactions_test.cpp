@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "fake_topic.hpp"
+#include "jackdaw/admin/transactions.hpp"
+
 namespace jackdaw::admin {
 namespace {
 
@@ -47,6 +50,23 @@ TEST(open_transactions, that_no_coordinator_has_hang) {
 TEST(open_transactions, time_out_only_while_nothing_is_decided) {
   EXPECT_EQ(known_as("Ongoing").times_out_ms(), 1500);
   EXPECT_EQ(known_as("PrepareCommit").times_out_ms(), std::nullopt);
+}
+
+TEST(operator_abort, reports_an_unknown_outcome_if_the_leader_fails_after_the_append) {
+  fake_topic topic;
+  net::client client{{}, std::make_unique<fake_topic_transport>(topic)};
+  const auto is_unknown_after = [&](protocol::error_code code) {
+    topic.marker_error = code;
+    try {
+      write_abort_marker(client, open_in(0));
+    } catch (const failure& why) {
+      return why.reason().find("may have taken effect") != std::string::npos;
+    }
+    ADD_FAILURE() << "the error was not reported";
+    return false;
+  };
+  EXPECT_TRUE(is_unknown_after(protocol::error_code::kafka_storage_error));
+  EXPECT_FALSE(is_unknown_after(protocol::error_code::invalid_producer_epoch));
 }
 
 }  // namespace
