@@ -28,10 +28,7 @@ bool is_complete(transaction_state s) noexcept {
 // Partitions take the marker of a transaction that has an epoch of its own only with a later epoch than its records
 // have. A producer that adds partitions by writing to them may all the same end by the older protocol, which leaves the
 // epoch as it is; of such ends earlier versions stored the wrong one.
-std::int16_t marker_version(const stored_transaction& t) {
-  const bool has_risen = t.previous_id == t.producer_id && t.previous_epoch.value() + 1 == t.producer_epoch.value();
-  return has_risen ? t.version : std::int16_t{0};
-}
+std::int16_t marker_version(const stored_transaction& t) { return has_raised_epoch(t) ? t.version : std::int16_t{0}; }
 
 // A failback discards or aborts the records of the transactions that are open in its topics.
 bool has_lost_records_to_failback(const stored_transaction& t, const metadata::image& image) {

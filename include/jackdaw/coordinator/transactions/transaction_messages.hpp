@@ -22,6 +22,11 @@ struct producer_claim {
 // the group coordinator add partitions and groups to a transaction themselves, not the producer.
 inline constexpr std::int16_t epoch_per_transaction = 2;
 
+// Whether the end of the transaction has raised its producer's epoch.
+inline bool has_raised_epoch(const stored_transaction& t) noexcept {
+  return t.previous_id == t.producer_id && t.previous_epoch.value() + 1 == t.producer_epoch.value();
+}
+
 struct init_producer_request {
   // The id and epoch that the producer has, if it goes on after an error (KIP-360); -1: it begins.
   producer_claim claim;

@@ -17,9 +17,8 @@ fenced_transactions::transaction_set committable_in(const coordinator::transacti
       continue;
     const bool is_committing = t->state == prepare_commit;
     // A producer can add partitions with protocol 1, and commit with protocol 2.
-    const bool has_risen =
-        t->previous_id == t->producer_id && t->previous_epoch.value() + 1 == t->producer_epoch.value();
-    const bool raises_epoch = is_committing && (has_risen || t->version >= coordinator::epoch_per_transaction);
+    const bool raises_epoch =
+        is_committing && (coordinator::has_raised_epoch(*t) || t->version >= coordinator::epoch_per_transaction);
     const committable_transaction listed{t->producer_epoch,   is_committing, raises_epoch,
                                          t->transactional_id, t->timeout_ms, t->state == prepare_abort};
     for (const auto& p : t->partitions)
