@@ -71,7 +71,8 @@ class OnlyReplica(unittest.TestCase):
         with self.cluster.client(3) as client, self.assertRaisesRegex(kafka.Refused, '56'):   # KAFKA_STORAGE_ERROR
             client.fetch(topic.name, 0, 0)
         discard = ('log', 'discard-corrupt', 'compacted-0', '--broker', '3', '--first', '0', '--last', '1', '--yes')
-        self.assertIn('they were repaired', jackdaw('-b', self.cluster.servers(), *discard).stderr)
+        restored = jackdaw('-b', self.cluster.servers(), *discard)
+        self.assertEqual(restored.returncode, 0, restored.stderr)
         self.assertEqual(topic.read()[-2:], expected)
         self.cluster.wait_for()
 
@@ -82,6 +83,9 @@ class OnlyReplica(unittest.TestCase):
             with self.cluster.store_outage():
                 broker = self.restart_without(topic, bases)
                 broker.said(rf'Failed to load lost records from the backup \(partition={name}-0')
+                explained = jackdaw('-b', self.cluster.servers(), 'cluster', 'explain')
+                self.assertRegex(explained.stdout, rf'(?s)offline.*{name}:0')
+                self.assertIn('recovering from its backup', explained.stdout)
                 broker.kill()
             broker.launch()
             self.assertEqual(topic.write_tail().read(), topic.written)

@@ -12,6 +12,7 @@
 #include "jackdaw/base/corrupt_replica.hpp"
 #include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/store_problems.hpp"
+#include "jackdaw/base/unready_leader.hpp"
 
 namespace jackdaw::admin {
 
@@ -45,6 +46,7 @@ struct broker_activity {
   std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
   store_problems store;
   std::vector<corrupt_replica> corrupt;
+  std::vector<unready_leader> unready_leaders;
   std::int32_t pauses = 0;  // of at least a second, in the last 5 minutes
   std::int64_t longest_pause_ms = 0;
   std::vector<disk_problem> disks;

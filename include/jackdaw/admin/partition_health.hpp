@@ -27,6 +27,7 @@ struct partition_state {
   std::vector<broker_id> adding{};               // being copied to by a reassignment
   std::int32_t min_in_sync = 1;                  // min.insync.replicas
   std::optional<finding> corruption{};           // of the leader, without an intact copy
+  std::string obstacle{};                        // why the leader does not serve it yet
 };
 
 struct partition_finding : finding {

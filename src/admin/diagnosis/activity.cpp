@@ -36,6 +36,8 @@ broker_activity to_sample(const protocol::broker_activity& m) {
   for (const auto& c : m.certificates) a.certificates.emplace(c.listener, c.until_ms);
   for (const auto& c : m.corrupt)
     a.corrupt.push_back({std::string(c.topic), c.partition, c.first_offset, c.last_offset, c.is_leader, c.lacks_copy});
+  for (const auto& u : m.unready_leaders)
+    a.unready_leaders.push_back({std::string(u.topic), u.partition, std::string(u.obstacle)});
   for (const auto& d : m.disks) copy_disk_problem(d, a.disks.emplace_back());
   a.pauses = m.pauses;
   a.longest_pause_ms = m.longest_pause_ms;

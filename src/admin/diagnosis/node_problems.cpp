@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "balance_findings.hpp"
@@ -167,6 +168,17 @@ void add_slow_disks(const broker_activities& activities, std::vector<node_proble
   }
 }
 
+void note_unready_leaders(const broker_activities& activities, std::vector<partition_state>& partitions) {
+  std::map<std::tuple<broker_id, std::string_view, partition_id>, std::string_view> obstacles;
+  for (const auto& [id, activity] : activities) {
+    for (const auto& one : activity.unready_leaders) obstacles[{id, one.topic, one.partition}] = one.obstacle;
+  }
+  for (auto& p : partitions) {
+    if (const auto found = obstacles.find({p.leader, p.topic, p.id}); found != obstacles.end())
+      p.obstacle = found->second;
+  }
+}
+
 // DescribeLogDirs would time out on the others, because it needs the workers that wait for the disk.
 std::vector<broker_id> without_hung_disks(std::vector<broker_id> brokers, const broker_activities& activities) {
   for (const auto& [id, activity] : activities) {
@@ -290,6 +302,7 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
   const auto moves = can_query_controller ? list_moves(client) : std::vector<ongoing_move>();
   auto partitions = partition_states(client, selection, moves);
   if (!no_controller) note_corrupt_leaders(activities, partitions);
+  note_unready_leaders(activities, partitions);
   const auto quorum = can_query_controller ? try_read_quorum(client) : quorum_status{};
   const auto stale = stale_brokers_in(quorum);
   auto running = brokers_up(client);

@@ -214,6 +214,12 @@ std::vector<partition_finding> explain(const std::vector<partition_state>& parti
       explain_offline(p, up, out);
       continue;
     }
+    if (!p.obstacle.empty()) {
+      out.add(finding_kind::offline, p, named({p.leader}) + " was elected, but reports that " + p.obstacle,
+              "wait for the recovery; if this persists, see that broker's server log and run: jackdaw storage "
+              "check-remote");
+      continue;
+    }
     explain_in_sync(p, up, out);
     explain_leader(p, out);
   }

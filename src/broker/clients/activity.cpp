@@ -54,6 +54,7 @@ void activity_report::add(activity_report other) {
   received_bytes += other.received_bytes;
   sent_bytes += other.sent_bytes;
   corrupt.insert(corrupt.end(), other.corrupt.begin(), other.corrupt.end());
+  unready_leaders.insert(unready_leaders.end(), other.unready_leaders.begin(), other.unready_leaders.end());
   disks.insert(disks.end(), other.disks.begin(), other.disks.end());
   store.failing_uploads += other.store.failing_uploads;
   if (store.upload_error.empty()) store.upload_error = std::move(other.store.upload_error);

@@ -16,6 +16,7 @@
 #include "jackdaw/base/memory_use.hpp"
 #include "jackdaw/base/store_problems.hpp"
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/base/unready_leader.hpp"
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
@@ -120,6 +121,7 @@ struct activity_report {
   std::vector<shown_certificate> certificates;                  // of the process
   store_problems store;
   std::vector<corrupt_replica> corrupt;
+  std::vector<unready_leader> unready_leaders;
   std::vector<duration> pauses;
   std::vector<disk_problem> disks;
 

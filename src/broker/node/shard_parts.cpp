@@ -169,6 +169,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   } else {
     // The changes after this one are about this process. The state up to here is taken up whole (recover_found).
     is_in_service = is_let_in(*image);
+    if (is_in_service) partitions.roles().note_elections(*change);
     if (is_in_service) server().feed->allow_coalescing(id());
   }
   for (const auto& feature : features) feature->apply(*change);

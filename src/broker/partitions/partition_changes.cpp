@@ -42,6 +42,7 @@ void partition_changes::apply(const metadata::delta& change) {
     table_.activity().forget(t.id);
   }
   apply_settings(change);
+  roles_.note_elections(change);
   apply_partitions(change);
   if (!change.brokers.empty()) roles_.brokers_changed();
   if (is_registered_anew(change, shard_.node_id())) opener_.open_followed();

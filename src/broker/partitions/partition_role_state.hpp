@@ -22,6 +22,7 @@ struct offline {};
 struct preparing {
   partition_extension* by = nullptr;
   replica::role wanted = replica::role::following;  // as in partition_extension::obstacle_to()
+  std::string_view obstacle{};                      // its result, a literal
 };
 
 struct following {

@@ -107,6 +107,7 @@ class partition_store final : private partition_host {
     progress_.await_flush(p, std::move(job));
     flushes_.want(p);
   }
+  partition_roles& roles() noexcept { return roles_; }
   log_repairer& repairer() noexcept { return repairer_; }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.

@@ -58,3 +58,7 @@ fields
     longest_call_ms: int64
     bytes_per_second: int64
     unwritten_bytes: int64
+  unready_leaders: [unready_partition] tag 16
+    topic: string
+    partition: int32 as partition_id
+    obstacle: string

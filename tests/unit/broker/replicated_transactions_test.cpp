@@ -1,4 +1,5 @@
 // Transactions on three nodes, when somebody dies between the decision to end one and its markers.
+#include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "partitions/requests/lost_markers.hpp"
@@ -44,6 +45,17 @@ class replicated_transactions : public replication_test {
     const auto a = ask<protocol::init_producer_id_response>(leaders[0], 5, asked);
     ASSERT_EQ(a.error_code, error_code::none);
     who = {a.producer_id, a.producer_epoch, 0};
+  }
+  // Protocol 1.
+  void add_partition() {
+    protocol::add_partitions_to_txn_request request;
+    request.v3_and_below_transactional_id = "tx";
+    request.v3_and_below_producer_id = who.id.value();
+    request.v3_and_below_producer_epoch = who.epoch.value();
+    request.v3_and_below_topics.push_back({"t", {partition_id{0}}, {}});
+    const auto response = ask<protocol::add_partitions_to_txn_response>(leaders[0], 3, request);
+    ASSERT_EQ(response.results_by_topic_v3_and_below.at(0).results_by_partition.at(0).partition_error_code,
+              error_code::none);
   }
   void write_to(std::int32_t partition) { expect_write(*leader_of(partition), partition, 0, error_code::none); }
   void expect_write(broker_id to, std::int32_t partition, std::int32_t sequence, error_code expected) {
@@ -224,6 +236,33 @@ TEST_P(replicated_transactions, a_kill_of_all_nodes_aborts_no_ongoing_transactio
   ASSERT_NO_FATAL_FAILURE(expect_write(*leader_of(0), 0, 1, error_code::none));
   ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
   EXPECT_TRUE(aborted_below(offset{3}).empty());
+}
+
+// With protocol 1, consecutive transactions have the same epoch, so the coordinator cannot tell them apart.
+TEST_P(replicated_transactions, an_unclean_election_of_a_killed_replica_exposes_no_aborted_record) {
+  const auto leader = leaders[0];
+  const auto stale = leaders[1];
+  decide([&](auto& s) {
+    s.replicas = s.isr = broker_list{leader, stale};
+    ++s.leader_epoch;
+  });
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(add_partition());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  kill(stale);
+  ASSERT_EQ(ask<protocol::end_txn_response>(leader, 3, ending(false)).error_code, error_code::none);
+  ASSERT_TRUE(cluster.run_until([&] { return state_of_transaction() == transaction_state::complete_abort; }));
+  ASSERT_NO_FATAL_FAILURE(add_partition());
+  submit([](const metadata::image&, random_source&) {
+    return std::vector<metadata::record>{
+        metadata::config_changed{metadata::config_resource::topic, "t", "unclean.leader.election.enable", "true"}};
+  });
+  kill(leader);
+  cluster.start(stale);
+  ASSERT_TRUE(cluster.run_until([&] { return leader_of(0) == stale; }));
+  cluster.run_for(std::chrono::seconds(2));
+  EXPECT_NE(ask<protocol::end_txn_response>(stale, 3, ending(true)).error_code, error_code::none);
+  EXPECT_EQ(aborted_below(end_at(stale)), std::vector{offset{0}});
 }
 
 TEST(missing_marker, follows_only_the_transaction_that_the_records_belong_to) {

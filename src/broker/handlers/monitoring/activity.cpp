@@ -31,6 +31,9 @@ activity_report report_of(shard_state& s) {
     r.corrupt.push_back({p.name().topic, p.name().partition, range.first, range.end - 1, p.as_leading() != nullptr,
                          range.copy == missing_range::copy_state::missing});
   });
+  s.partitions.roles().for_each_unready_leader([&r](const partition& p) {
+    r.unready_leaders.push_back({p.name().topic, p.name().partition, std::string(p.as_preparing()->obstacle)});
+  });
   for (const auto& feature : s.features) feature->describe_shard(r);
   return r;
 }
@@ -75,6 +78,7 @@ protocol::broker_activity to_message(const activity_report& report) {
   for (const auto& c : report.certificates) m.certificates.push_back({c.listener, c.until.value, {}});
   for (const auto& c : report.corrupt)
     m.corrupt.push_back({c.topic, c.partition, c.first_offset, c.last_offset, c.is_leader, c.lacks_copy, {}});
+  for (const auto& u : report.unready_leaders) m.unready_leaders.push_back({u.topic, u.partition, u.obstacle, {}});
   for (const auto& d : report.disks) copy_disk_problem(d, m.disks.emplace_back());
   m.pauses = static_cast<std::int32_t>(report.pauses.size());
   if (!report.pauses.empty()) m.longest_pause_ms = to_ms(std::ranges::max(report.pauses));

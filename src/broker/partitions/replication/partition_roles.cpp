@@ -8,6 +8,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/lost_start.hpp"
+#include "jackdaw/metadata/replica_places.hpp"
 
 namespace jackdaw::broker {
 
@@ -29,7 +30,36 @@ bool is_outlived(const shard_context& shard, const partition& p, const metadata:
   return is_first_role && !shard.storage().kept_epoch_of_present() && p.log().epochs().latest() == state.leader_epoch;
 }
 
+// Whether the election compared the logs of all replicas that were last in sync.
+bool has_compared_last_isr(const metadata::image& image, const metadata::partition_state& before) {
+  const auto is_present = [&](broker_id id) {
+    const auto* broker = image.find_broker(id);
+    return broker != nullptr && !broker->fenced && metadata::has_its_directory(before, *broker);
+  };
+  const auto lists = {&before.isr, &before.elr, &before.last_known_elr};
+  return std::ranges::any_of(lists, [](const auto* list) { return !list->empty(); }) &&
+         std::ranges::all_of(lists, [&](const auto* list) { return std::ranges::all_of(*list, is_present); });
+}
+
 }  // namespace
+
+// After a kill, the replica's own state does not show whether it was in sync.
+void partition_roles::note_elections(const metadata::delta& change) {
+  for (const auto& [topic_id, partition] : change.allocated_partitions) {
+    if (shard_.owner_of(topic_id, partition) != shard_.id()) continue;
+    const auto* after = change.after->find_partition(topic_id, partition);
+    if (after == nullptr || !after->leader_recovering || after->leader != shard_.node_id()) continue;
+    const auto* before = change.before->find_partition(topic_id, partition);
+    if (before != nullptr && before->leader_epoch != after->leader_epoch &&
+        !has_compared_last_isr(*change.after, *before))
+      forced_.insert({topic_id, partition});
+  }
+}
+
+bool partition_roles::is_elected(const partition_key& key) const {
+  const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
+  return state != nullptr && state->leader == shard_.node_id();
+}
 
 void partition_roles::take_role(partition& p) {
   if (const auto* topic = shard_.image->find_topic(p.topic_id())) follow(p, *topic);
@@ -74,7 +104,7 @@ bool partition_roles::must_prepare(partition& p, replica::role role, const metad
     if (!obstacle) continue;
     resign(p, error_code::not_leader_or_follower, std::string(*obstacle));
     p.set_epoch(state.leader_epoch);
-    p.start_preparing({extension, role});
+    p.start_preparing({extension, role, *obstacle});
     if (preparing_.insert(p.key()).second) tasks_.spawn(prepare(p.key()));
     return true;
   }
@@ -161,6 +191,7 @@ void partition_roles::brokers_changed() {
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (must_prepare(p, replica::role::leading, state)) return;
   if (state.leader_recovering && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
+  if (forced_.erase(p.key()) != 0 && state.leader_recovering) p.report(health_event::tail_lost);
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;

@@ -52,7 +52,9 @@ class partition_roles {
 
   // The partition's state in the newest image, when its log was opened and when it changed.
   void follow(partition& p, const metadata::topic& topic);
-  // The same when an obstacle to the role has ended.
+  // Call it before follow() for each change, from the one that unfences this process on. The logs need not be open.
+  void note_elections(const metadata::delta& change);
+  // As follow(), when an obstacle to the role has ended.
   void take_role(partition& p);
   // A replica may be let into the ISR whose broker was fenced, and which has nothing to fetch that would make the
   // leader look.
@@ -89,12 +91,21 @@ class partition_roles {
   // The partition gives up its role, e.g. because its log is about to be closed. Requests that wait for it get `code`
   // and `why`.
   void resign(partition& p, protocol::error_code code, const std::string& why);
+  // Calls f(partition) for each one that this broker has been elected to lead, and still prepares.
+  template <class F>
+  void for_each_unready_leader(F f) const {
+    for (const auto& key : preparing_) {
+      const auto* p = table_.find(key);
+      if (p != nullptr && p->as_preparing() != nullptr && is_elected(key)) f(*p);
+    }
+  }
   // No preparation starts another attempt.
   void close() { is_closed_ = true; }
 
  private:
   void lead_on(partition& p, const metadata::topic& topic, const metadata::partition_state& state);
   void lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state);
+  bool is_elected(const partition_key& key) const;
   bool defers_role(partition& p);
   bool must_prepare(partition& p, replica::role role, const metadata::partition_state& state);
   task<> prepare(partition_key key);
@@ -117,6 +128,7 @@ class partition_roles {
   unique_function<void(partition&)> leads_;
   std::set<partition_key> not_in_sync_;  // led here, and some replica isn't in the ISR
   std::set<partition_key> preparing_;    // have a prepare() task
+  std::set<partition_key> forced_;       // elected without a replica that had all records, and not led since
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
 };
