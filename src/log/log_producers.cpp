@@ -174,8 +174,7 @@ result<void> partition_log::recall_batches(offset before) {
   if (const auto aborted = find_aborted(from).run(before)) state_->producers.recall_outcomes(from, *aborted);
   const auto tail = read_tail_headers([this](std::size_t i) { return state_->segments[i].view(disk_, directory_); },
                                       last, state_->producers.size());
-  // A repair must be possible.
-  if (!tail) return tail.error().code == errc::corrupt || tail.error().code == errc::io ? result<void>{} : tail.error();
+  if (!tail) return tail.error().code == errc::corrupt ? result<void>{} : tail.error();  // a repair must be possible
   for (const auto& stored : *tail) {
     const auto header = stored.view();
     if (header.last_offset() >= before) break;
@@ -186,8 +185,8 @@ result<void> partition_log::recall_batches(offset before) {
     const auto is_intact = protocol::is_later_sequence(next, header.last_sequence())
                                ? result<bool>(true)
                                : has_intact_batch(state_->segments[state_->segment_of(at)].view(disk_, directory_), at);
-    if (!is_intact && is_intact.error().code != errc::io) return is_intact.error();
-    if (is_intact && *is_intact) state_->producers.recall(header, config_->foreign);
+    if (!is_intact) return is_intact.error();
+    if (*is_intact) state_->producers.recall(header, config_->foreign);
   }
   return {};
 }

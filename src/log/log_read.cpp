@@ -221,11 +221,8 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
   };
   offset searched_to{INT64_MAX};
   for (const auto& i : indexes_) {
-    const txn_index index(*disk_, directory_, i.base);
-    auto entries = i.known ? result<std::vector<aborted_transaction>>(*i.known) : index.read();
+    auto entries = i.known ? *i.known : txn_index(*disk_, directory_, i.base).read_required();
     if (!entries) return entries.error();
-    if (!i.known && entries->empty() && !index.exists())
-      return fail(errc::busy, segment_path(directory_, i.base, ".txnindex") + " was deleted concurrently");
     if (std::ranges::any_of(*entries, add)) {
       searched_to = i.base;
       break;

@@ -203,6 +203,8 @@ result<void> segment_recovery::mark_lost_txn_index() {
   if (!has_aborts || !*has_aborts) return has_aborts ? result<void>() : has_aborts.error();
   opener_.say("the transaction index of segment " + std::to_string(own().base().value()) + " is missing");
   own().set_has_txn_index();
+  // The replay rebuilds that of the last segment.
+  if (index_ + 1 < segments().size()) opener_.report.corrupt_batches.push_back(own().base());
   return txn_index(opener_.d, directory(), own().base()).mark_corrupt();
 }
 

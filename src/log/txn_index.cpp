@@ -88,6 +88,7 @@ struct txn_index::content {
 
 txn_index::txn_index(disk& d, const std::string& directory, offset base, const char* suffix)
     : disk_(d),
+      log_path_(segment_path(directory, base, ".log") + suffix),
       entries_path_(segment_path(directory, base, ".txnindex") + suffix),
       checksums_path_(segment_path(directory, base, ".txncrc") + suffix) {}
 
@@ -113,6 +114,15 @@ result<std::vector<aborted_transaction>> txn_index::read() const {
   return fail(errc::corrupt, "entry " + std::to_string(intact) + " of " + entries_path_ + " is corrupt or missing");
 }
 
+// A deletion renames the segment's batches first.
+result<std::vector<aborted_transaction>> txn_index::read_required() const {
+  auto entries = read();
+  if (!entries || !entries->empty() || exists()) return entries;
+  if (const auto size = disk_.file_size(log_path_); size && *size != 0)
+    return fail(errc::corrupt, entries_path_ + " is missing");
+  return fail(errc::busy, entries_path_ + " was deleted concurrently");
+}
+
 result<std::vector<aborted_transaction>> txn_index::read_unchecked() const {
   const auto stored = load();
   if (!stored) return stored.error();
@@ -120,7 +130,7 @@ result<std::vector<aborted_transaction>> txn_index::read_unchecked() const {
 }
 
 bool txn_index::is_corrupt(offset end) const {
-  const auto entries = read();
+  const auto entries = read_required();
   if (!entries) return entries.error().code == errc::corrupt;
   return !entries->empty() && entries->back().last_offset >= end;
 }

@@ -29,9 +29,11 @@ class txn_index {
   // All entries, or none without a file. An incomplete entry at the end is ignored. errc::corrupt if an entry is
   // missing, impossible or fails its checksum, errc::busy if the segment is being deleted.
   result<std::vector<aborted_transaction>> read() const;
+  // The same for a segment that should have an index: errc::corrupt if only its batches are there.
+  result<std::vector<aborted_transaction>> read_required() const;
   // For a repair that has no better source.
   result<std::vector<aborted_transaction>> read_unchecked() const;
-  // Also true if a marker is at or above `end`.
+  // As read_required(). Also true if a marker is at or above `end`.
   bool is_corrupt(offset end = offset{INT64_MAX}) const;
 
   // Creates missing files.
@@ -50,6 +52,7 @@ class txn_index {
   result<content> load() const;
 
   disk& disk_;
+  std::string log_path_;
   std::string entries_path_;
   std::string checksums_path_;
 };

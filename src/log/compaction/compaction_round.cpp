@@ -32,7 +32,8 @@ result<void> compaction_job::round::read_aborted(disk& d) {
   if (ends.corrupt != nullptr) corrupt_index = ends.corrupt->end() - 1;
   if (!ends.outcome) return ends.outcome;
   for (const offset base : txn_indexes) {
-    auto entries = txn_index(d, directory, base).read();
+    auto entries = txn_index(d, directory, base).read_required();
+    if (!entries && entries.error().code == errc::busy) continue;  // retention has deleted the segment
     if (!entries && entries.error().code == errc::corrupt) corrupt_index = base;
     if (!entries) return entries.error();
     aborted.insert(aborted.end(), entries->begin(), entries->end());

@@ -13,10 +13,12 @@ void reset_segment(partition_log& log, segment& old, std::uint64_t size_bytes) {
   segment found(old.base(), old.last_arrival());
   found.set_found(old.end(), size_bytes);
   found.expect_no_gap();
-  if (old.has_txn_index()) found.set_has_txn_index();
+  auto& s = *log_upkeep::state_of(log);
+  // Batches can return without their transaction index, or before it. A repair then rebuilds the index.
+  const bool may_have_aborts = size_bytes != 0 && (s.gap || s.producers.transactions_end() > old.base());
+  if (old.has_txn_index() || may_have_aborts) found.set_has_txn_index();
   log_upkeep::replace_size(log, old.size_bytes(), size_bytes);
   old = std::move(found);
-  auto& s = *log_upkeep::state_of(log);
   s.trusted.restart_at(old.end());
   ++s.compactions;  // invalidates the jobs that read the old segment
 }
@@ -66,11 +68,8 @@ bool adopt_returned_segments(partition_log& log) {
   if (s == nullptr || has_unplaced_segment(log)) return false;
   const auto before = s->compactions;
   for (segment& one : std::span(s->segments).first(s->segments.size() - 1)) {
-    auto& d = log_upkeep::disk_of(log);
-    // Without its transaction index, the segment's aborted records would become visible.
-    const bool lacks_aborts = one.has_txn_index() && !d.exists(segment_path(log.directory(), one.base(), ".txnindex"));
-    if (one.gap() == gap_state::none || lacks_aborts) continue;
-    const auto size = d.file_size(segment_path(log.directory(), one.base(), ".log"));
+    if (one.gap() == gap_state::none) continue;
+    const auto size = log_upkeep::disk_of(log).file_size(segment_path(log.directory(), one.base(), ".log"));
     if (size && *size > one.size_bytes() && *size <= UINT32_MAX) reset_segment(log, one, *size);
   }
   return s->compactions != before;

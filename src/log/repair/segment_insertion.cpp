@@ -34,9 +34,15 @@ result<void> segment_insertion::put_into(partition_log& log, timestamp_ms now) {
   JD_ASSERT(next != s.segments.end() && is_first == (next == s.segments.begin()), base_.value(), directory_);
   if (is_first) s.restoring_until = std::max(s.restoring_until, first_base_);
   if (is_first && !has_lost_start(log)) return fail(errc::busy, directory_ + " has changed during the repair");
-  for (const char* suffix : {".index", ".timeindex", ".log"}) {
-    const auto created = log_upkeep::disk_of(log).open(segment_path(directory_, base_, suffix), open_mode::truncate);
-    if (!created) return created.error();
+  auto& d = log_upkeep::disk_of(log);
+  // An operator may have moved the files back. adopt_returned_segments() then finds them.
+  if (const auto size = d.file_size(segment_path(directory_, base_, ".log")); !size || *size == 0) {
+    for (const char* suffix : {".index", ".timeindex", ".log"}) {
+      const auto created = d.open(segment_path(directory_, base_, suffix), open_mode::truncate);
+      if (!created) return created.error();
+    }
+    // Recovery must scan a .log that an operator restores. It would delete a first segment without an index.
+    if (!is_first) static_cast<void>(d.remove(segment_path(directory_, base_, ".index")));
   }
   segment empty(base_, now);
   empty.set_found(next->base(), 0);

@@ -47,7 +47,8 @@ struct segment_repair::rewrite {
 result<void> segment_repair::rewrite::open(disk& d) {
   if (const auto free = d.free_bytes(directory); free && *free < source.size_bytes() + source.size_bytes() / 4)
     return fail(errc::no_space, "the disk has no space for a copy of the segment");
-  if (adds_aborts() || txn_index(d, directory, source.base()).is_corrupt(end)) expected = replacement_aborts;
+  if (adds_aborts() || (source.has_txn_index() && txn_index(d, directory, source.base()).is_corrupt(end)))
+    expected = replacement_aborts;
   if (auto loaded = expected ? expected->load(d) : result<void>(); !loaded) return loaded;
   auto opened = source.log_file(d, directory);
   if (!opened) return opened.error();
@@ -132,7 +133,9 @@ result<void> segment_repair::rewrite::finish(disk& d) {
     remaining.ranges.push_back({{next, end}, writer.size_bytes(), 0, copies.back().range().epoch_before});
     remaining.ranges.back().lacks_aborts = true;
   }
-  auto aborted = replayed != nullptr ? *replayed : txn_index(d, directory, source.base()).read();
+  const txn_index stored(d, directory, source.base());
+  const bool is_required = source.has_txn_index() && source.size_bytes() != 0;
+  auto aborted = replayed != nullptr ? *replayed : is_required ? stored.read_required() : stored.read();
   if (!aborted && aborted.error().code == errc::busy) return aborted.error();
   if (!aborted) return fail(errc::unsupported, "the transaction index is corrupt: " + aborted.error().detail);
   const bool has_txn_index = source.has_txn_index() || !aborted->empty();

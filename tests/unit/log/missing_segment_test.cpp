@@ -1,5 +1,6 @@
 // A log has lost a segment with all its files. No work may take the gap for deleted or compacted records.
 
+#include "jackdaw/log/deleted_segments.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/pinned_segment.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
@@ -287,6 +288,16 @@ TEST_F(missing_segment, one_that_returns_without_its_indexes_exposes_no_aborted_
   segment_repair job(*log, scan(4), {});
   ASSERT_TRUE(job.run(disk, UINT64_MAX).value() && job.put_into(*log, now) && place_segment());
   EXPECT_EQ(contents(), expected);
+}
+
+TEST_F(missing_segment, a_placeholder_does_not_overwrite_a_file_that_has_returned) {
+  const auto lost = segment_bytes(6);
+  restart_without(6);
+  ASSERT_TRUE(replace_file(disk, segment_path(dir, offset{6}, ".log"), lost, true));
+  insert(6);
+  EXPECT_TRUE(adopt_returned_segments(*log));
+  EXPECT_EQ(segment_bytes(6), lost);
+  EXPECT_EQ(records_in(bytes_of(read(6))).size(), 2U);
 }
 
 TEST_F(missing_segment, a_truncation_inside_a_compaction_gap_leaves_no_loss) {

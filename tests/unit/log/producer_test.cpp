@@ -324,6 +324,8 @@ TEST_F(producer_test, an_index_that_is_deleted_meanwhile_is_no_index_without_ent
   ASSERT_TRUE(end(false).ok());
   auto aborted = log->find_aborted(offset{0});
   ASSERT_TRUE(disk.remove(dir + "/00000000000000000000.txncrc") && disk.remove(dir + "/00000000000000000000.txnindex"));
+  EXPECT_EQ(aborted.run(offset{3}).error().code, errc::corrupt);
+  ASSERT_TRUE(disk.remove(first_log_path()));  // as retention does first
   EXPECT_EQ(aborted.run(offset{3}).error().code, errc::busy);
 }
 

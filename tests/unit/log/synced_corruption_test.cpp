@@ -178,6 +178,18 @@ TEST_F(synced_corruption_test, an_unreadable_page_does_not_hide_the_producers) {
   EXPECT_EQ(append(make_batch(1, "v", 1000, from_producer(7, 0, 8))).base_offset, offset{8});
 }
 
+TEST_F(synced_corruption_test, an_earlier_unreadable_page_does_not_hide_a_retry) {
+  const auto send = [this](int sequence) {
+    return append(make_batch(1, std::string(2000, 'v'), 1000, from_producer(7, 0, sequence))).base_offset;
+  };
+  for (int i = 0; i < 100; ++i) ASSERT_EQ(send(i), offset{i});
+  close();
+  disk.make_unreadable(first_log_path(), 20'000);
+  ASSERT_NO_FATAL_FAILURE(open(false, true, offset{100}));
+  EXPECT_EQ(send(96), offset{96});
+  EXPECT_EQ(log->log_end_offset(), offset{100});
+}
+
 TEST_F(synced_corruption_test, unreadable_records_of_unknown_extent_are_never_truncated) {
   is_repairable = true;
   ASSERT_NO_FATAL_FAILURE(fill(9000));
