@@ -32,13 +32,6 @@ bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partitio
   return std::find(excluded.begin(), excluded.end(), topic) != excluded.end();
 }
 
-bool cluster_rules::has_restarting_replica(const metadata::partition_state& state) const noexcept {
-  return std::ranges::any_of(state.replicas, [&](broker_id id) {
-    if (!has_unclean_end(id) || is_active(id) || state.lost_replicas.contains(id)) return false;
-    return !image_.find_broker(id)->shutting_down && has_log(state, id);
-  });
-}
-
 bool cluster_rules::has_log(const metadata::partition_state& state, broker_id id) const noexcept {
   if (state.directories.empty() && !has(incomplete_, id)) return true;
   const auto* broker = image_.find_broker(id);

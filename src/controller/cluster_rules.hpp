@@ -35,9 +35,6 @@ class cluster_rules {
   }
   // Whether the broker's last process ended without a clean shutdown, and the broker hasn't been unfenced since.
   bool has_unclean_end(broker_id id) const noexcept { return has(unclean_, id); }
-  // Whether a replica has registered after an unclean shutdown, and is about to be unfenced. Its log can be the
-  // longest.
-  bool has_restarting_replica(const metadata::partition_state& state) const noexcept;
   // `id` may lack records of the partition that it had acknowledged. A sole replica is trusted: no other one has more.
   bool is_distrusted(const metadata::partition_state& state, broker_id id) const noexcept {
     return may_lack_records(state, id) || (state.replicas.size() > 1 && state.lost_replicas.contains(id));

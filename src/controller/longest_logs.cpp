@@ -39,10 +39,7 @@ bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const met
   if (s.leader != broker_id{} || s.is_unallocated) return false;
   // Another replica that is fenced meanwhile may be gone for good.
   const auto is_stopping = [&](broker_id id) { return rules.is_stopping(id); };
-  if (compares_with_last_known_elr(rules, s)) {
-    if (std::ranges::any_of(s.replicas, is_stopping)) return false;
-    return !rules.has_restarting_replica(s) || rules.demands_of(topic).allows_unclean_election;
-  }
+  if (compares_with_last_known_elr(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
   const auto usable =
       std::count_if(s.replicas.begin(), s.replicas.end(), [&](broker_id id) { return rules.can_serve(s, id); });
   if (has_nobody_with_rights(s) && static_cast<std::size_t>(usable) == s.replicas.size()) return true;
@@ -86,15 +83,16 @@ broker_id first_silent(const cluster_rules& rules, const metadata::partition_sta
 }
 
 std::vector<partition_number> partitions_to_measure(const metadata::image& image, const broker_config& config,
-                                                    std::size_t most) {
+                                                    std::size_t most, std::span<const broker_id> restarting) {
   std::vector<partition_number> found;
   if (image.leaderless_count() == 0) return found;
   cluster_rules rules(image, config);
-  visit_allocated_partitions(image,
-                             [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
-                               if (found.size() < most && needs_longest(rules, topic, state))
-                                 found.emplace_back(topic.id(), p);
-                             });
+  const auto visit = [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
+    if (found.size() == most || !needs_longest(rules, topic, state)) return;
+    const bool waits = std::ranges::any_of(restarting, [&](broker_id id) { return state.replicas.contains(id); });
+    if (!waits || rules.demands_of(topic).allows_unclean_election) found.emplace_back(topic.id(), p);
+  };
+  visit_allocated_partitions(image, visit);
   return found;
 }
 

@@ -191,9 +191,12 @@ class partition_step {
       if (rules_.has_unclean_end(last) && rules_.has_log(next_, last)) next_.leader_recovering = true;
       return;
     }
-    const auto is_other = [&](broker_id id) { return id != last && rules_.can_serve(next_, id); };
+    // A broker with an unclean shutdown has registered again, and is about to be unfenced.
+    const auto is_other = [&](broker_id id) {
+      return id != last && (rules_.can_serve(next_, id) || rules_.has_unclean_end(id));
+    };
     const bool is_only_one = next_.elr.empty() && std::none_of(next_.replicas.begin(), next_.replicas.end(), is_other);
-    if (!is_only_one || rules_.has_restarting_replica(next_)) next_.leader_recovering = true;
+    if (!is_only_one) next_.leader_recovering = true;
   }
 
   // Whether the broker can lead, and has every acknowledged record.

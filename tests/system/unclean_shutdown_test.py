@@ -84,6 +84,30 @@ class Cluster(unittest.TestCase):
         cluster.write('orders', [b'plain'])
         wait_for(lambda: cluster.values('orders'), [b'plain'])
 
+    def test_nor_does_the_election_of_a_killed_replica_after_a_disk_failure(self):
+        cluster = ThreeNodes(['min.insync.replicas=1'], shape='apart')
+        leader = cluster.brokers[1]
+        second = leader.folder / 'second'
+        leader.arguments += ['--override', f'log.dirs={leader.data},{second}']
+        self.enterContext(cluster)
+        for name in 'a', 'b', 'c':
+            cluster.request('create_topics', 5, timeout_ms=30_000, topics=[
+                {'name': name, 'num_partitions': -1, 'replication_factor': -1,
+                 'assignments': [{'partition_index': 0, 'broker_ids': [1, 2]}]}])
+            cluster.write(name, [b'first'])
+        topic = next(name for name in 'abc' if (second / f'{name}-0').exists())
+        producer = Producer(cluster, 'app')
+        producer.send(topic, [b'aborted'])
+        cluster.brokers[2].kill()
+        producer.end(False)
+        producer.send(topic, [b'next'])
+        second.rename(leader.folder / 'unmounted')
+        wait_for(lambda: 'offline (no leader)' in cluster.run('cluster', 'explain', check=False).stdout)
+        cluster.brokers[2].start()
+        cluster.run('topic', 'elect', topic, '--unclean', '--yes')
+        cluster.write(topic, [b'plain'])
+        wait_for(lambda: cluster.values(topic), [b'first', b'plain'])
+
     def test_a_restored_copy_of_a_stopped_broker_leaves_no_transaction_hanging(self):
         cluster = self.start([1])
         producer, broker = Producer(cluster, 'app'), cluster.brokers[1]

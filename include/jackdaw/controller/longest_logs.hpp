@@ -5,6 +5,7 @@
 #include <compare>
 #include <cstddef>
 #include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -49,9 +50,10 @@ bool may_precede_deleted_decrease(broker_id id, const replica_extents& extents,
 
 // Partitions without a leader that would get one by an unclean election, as their topics allow it, and have several
 // replicas to choose from; or that have no replica left with a right to lead, though all replicas are there; or whose
-// last leader came back after an unclean end, as others did. At most so many.
+// last leader came back after an unclean end, as others did. At most so many. Unless its topic allows an unclean
+// election, a partition waits for the `restarting` brokers, whose logs can be the longest.
 std::vector<partition_number> partitions_to_measure(const metadata::image& image, const broker_config& config,
-                                                    std::size_t most);
+                                                    std::size_t most, std::span<const broker_id> restarting = {});
 
 // Elects the longest log in those of these partitions that still need it.
 decision<verdict> elect_longest(const metadata::image& image, const broker_config& config, const log_extents& found);

@@ -216,8 +216,7 @@ std::vector<partition_finding> explain(const std::vector<partition_state>& parti
     }
     if (!p.obstacle.empty()) {
       out.add(finding_kind::offline, p, named({p.leader}) + " was elected, but reports that " + p.obstacle,
-              "wait for the recovery; if this persists, see that broker's server log and run: jackdaw storage "
-              "check-remote");
+              "wait for the recovery; if this persists, see that broker's server log");
       continue;
     }
     explain_in_sync(p, up, out);

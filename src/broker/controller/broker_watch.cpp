@@ -279,11 +279,25 @@ void broker_watch::step() {
   for (auto& done : std::exchange(when_in_line_, {})) done();
 }
 
+// A broker is normally unfenced right after it has registered. It can also fail in between, and never return.
+void broker_watch::find_restarting(const metadata::image& image) {
+  const auto timeout = duration_of_ms(shard_.config().broker_session_timeout_ms);
+  const auto known = std::exchange(registered_at_, {});
+  restarting_.clear();
+  for (const auto& [id, broker] : image.brokers()) {
+    if (!broker->fenced || !broker->unclean_end) continue;
+    const auto since = known.contains(broker->epoch) ? known.at(broker->epoch) : shard_.now.steady;
+    registered_at_.emplace(broker->epoch, since);
+    if (shard_.now.steady < since + timeout) restarting_.push_back(id);
+  }
+}
+
 std::vector<controller::partition_number> broker_watch::partitions_to_measure(std::size_t most) {
   const auto& image = state_.committed();
   if (measured_ == image) return {};
-  auto found = controller::partitions_to_measure(*image, shard_.config(), most);
-  if (found.empty()) measured_ = image;
+  find_restarting(*image);
+  auto found = controller::partitions_to_measure(*image, shard_.config(), most, restarting_);
+  if (found.empty() && restarting_.empty()) measured_ = image;
   return found;
 }
 

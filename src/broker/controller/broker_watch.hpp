@@ -57,11 +57,14 @@ class broker_watch {
   bool is_walking() const noexcept { return walking_.has_value(); }
   // controller::partitions_to_measure, which looks at all partitions only after the cluster's state has changed.
   std::vector<controller::partition_number> partitions_to_measure(std::size_t most);
+  // Whether the last such call waited for a broker, so that the result can change without a new state.
+  bool awaits_restart() const noexcept { return !restarting_.empty(); }
   // How often the watch has begun to look at all partitions.
   std::uint64_t walks() const noexcept { return walks_; }
 
  private:
   void note_brokers();
+  void find_restarting(const metadata::image& image);
   void look();
   void look_later();
   void sample_metadata_lag(duration elapsed);
@@ -79,6 +82,8 @@ class broker_watch {
   active_controller& decides_;
   const std::set<broker_id>& down_;
   std::map<broker_id, time_point> known_since_;
+  std::map<broker_epoch, time_point> registered_at_;  // of fenced brokers, after an unclean shutdown
+  std::vector<broker_id> restarting_;
   time_point looked_at_;
   controller::metadata_lag lag_;
   std::set<broker_id> logged_as_stale_;

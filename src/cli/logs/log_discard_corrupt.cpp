@@ -39,7 +39,8 @@ void discard_corrupt(context& ctx, const discard_corrupt_options& o) {
     ctx.print(rows);
   }
   ctx.note("discarded the corrupt records at " + records +
-           ", and restored those that had a copy; any remaining bytes are in a .quarantined file in the partition's "
+           ", except those that were restored from a copy; any remaining bytes are in a .quarantined file in the "
+           "partition's "
            "directory");
 }
 

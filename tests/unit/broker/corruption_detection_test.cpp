@@ -74,7 +74,7 @@ TEST_F(corruption_detection, only_the_first_consumer_of_old_data_needs_a_worker)
   b.release_workers();
 }
 
-TEST_F(corruption_detection, a_directory_move_fails_at_a_corrupt_batch) {
+TEST_F(corruption_detection, a_directory_move_stops_at_a_corrupt_batch) {
   write_batches(3);
   restart();
   corrupt_batch(1);

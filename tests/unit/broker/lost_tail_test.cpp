@@ -139,6 +139,24 @@ TEST_P(lost_tail, complete_replicas_do_not_wait_for_an_offline_one) {
   EXPECT_LT(cluster.now() - started, seconds(2));
 }
 
+TEST_P(lost_tail, the_election_does_not_wait_forever_for_a_replica_that_failed_while_it_restarted) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches(GetParam() % 2 == 0 ? "1" : "2"));
+  kill(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2}); }));
+  submit([](const metadata::image& image, random_source&) {
+    auto registered = *image.find_broker(n3);
+    registered.epoch = broker_epoch{image.position().index.value() + 1};
+    registered.fenced = registered.unclean_end = true;
+    registered.shutting_down = registered.unreachable = false;
+    return std::vector<metadata::record>{registered};
+  });
+  for (const auto id : {n1, n2}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_two());
+  EXPECT_FALSE(cluster.run_until([this] { return leads(n1) || leads(n2); }, seconds(2)));
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1) || leads(n2); }, seconds(30)));
+  EXPECT_EQ(content_at(leads(n1) ? n1 : n2).size(), 2U);
+}
+
 TEST_P(lost_tail, a_comparison_of_logs_does_not_overtake_the_report_of_a_loss) {
   ASSERT_NO_FATAL_FAILURE(sync_two_batches());
   decide([](auto& s) {

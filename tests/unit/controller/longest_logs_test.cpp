@@ -80,7 +80,7 @@ TEST(longest_log_choice, the_last_leader_waits_for_a_replica_that_is_restarting_
   c.eligible_replicas().brokers(4).topic("t", 1, {broker_id(1), broker_id(2), broker_id(3)});
   c.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(1);
   EXPECT_EQ(text(c.state("t")), "leader -1 last 1 recovering");
-  EXPECT_TRUE(partitions_to_measure(c.image(), c.config_, 10).empty());
+  EXPECT_TRUE(partitions_to_measure(c.image(), c.config_, 10, std::vector{broker_id(2)}).empty());
   c.unfence(2);
   const auto partitions = partitions_to_measure(c.image(), c.config_, 10);
   ASSERT_EQ(partitions.size(), 1U);

@@ -177,7 +177,7 @@ task<> elect_longest_logs(shard_state& control_shard) {
     auto partitions = watch->partitions_to_measure(measured_max);
     if (partitions.empty()) {
       timeouts = 0;
-      co_await control_shard.next_image.wait();  // so that an idle node sleeps
+      if (!watch->awaits_restart()) co_await control_shard.next_image.wait();  // so that an idle node sleeps
     } else {
       const auto timeout = log_info_timeouts.after(timeouts + 1);
       const auto deadline = control_shard.now.steady + timeout;

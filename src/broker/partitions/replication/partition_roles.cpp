@@ -30,15 +30,18 @@ bool is_outlived(const shard_context& shard, const partition& p, const metadata:
   return is_first_role && !shard.storage().kept_epoch_of_present() && p.log().epochs().latest() == state.leader_epoch;
 }
 
-// Whether the election compared the logs of all replicas that were last in sync.
-bool has_compared_last_isr(const metadata::image& image, const metadata::partition_state& before) {
-  const auto is_present = [&](broker_id id) {
-    const auto* broker = image.find_broker(id);
-    return broker != nullptr && !broker->fenced && metadata::has_its_directory(before, *broker);
-  };
-  const auto lists = {&before.isr, &before.elr, &before.last_known_elr};
-  return std::ranges::any_of(lists, [](const auto* list) { return !list->empty(); }) &&
-         std::ranges::all_of(lists, [&](const auto* list) { return std::ranges::all_of(*list, is_present); });
+// Whether the new leader was out of sync, and its log was not compared with all that were last in sync.
+bool is_forced_election(const metadata::image& image, const metadata::partition_state& before,
+                        const metadata::partition_state& after) {
+  std::vector<broker_id> last(before.isr.begin(), before.isr.end());
+  last.insert(last.end(), before.elr.begin(), before.elr.end());
+  last.insert(last.end(), before.last_known_elr.begin(), before.last_known_elr.end());
+  if (std::ranges::count(last, after.leader) != 0) return false;
+  return last.empty() || std::ranges::any_of(last, [&](broker_id id) {
+           const auto* broker = image.find_broker(id);
+           return broker == nullptr || broker->fenced || broker->shutting_down || before.lost_replicas.contains(id) ||
+                  after.lost_replicas.contains(id) || !metadata::has_its_directory(before, *broker);
+         });
 }
 
 }  // namespace
@@ -51,7 +54,7 @@ void partition_roles::note_elections(const metadata::delta& change) {
     if (after == nullptr || !after->leader_recovering || after->leader != shard_.node_id()) continue;
     const auto* before = change.before->find_partition(topic_id, partition);
     if (before != nullptr && before->leader_epoch != after->leader_epoch &&
-        !has_compared_last_isr(*change.after, *before))
+        is_forced_election(*change.after, *before, *after))
       forced_.insert({topic_id, partition});
   }
 }

@@ -96,10 +96,15 @@ void log_mover::cancel(const partition_key& key) {
   tasks_.spawn(run(m));  // an earlier run may have left a copy
 }
 
-void log_mover::suspend(partition& p) {
-  const auto running = find(p);
-  if (!running) return;
-  p.attachment<suspended_move>().directory = running->directory;
+void log_mover::suspend(partition& p, const std::string& why) {
+  const auto running = moves_.find(p.key());
+  if (running == moves_.end()) return;
+  shard_.log(
+      log_level::warning,
+      fmt::format("Log move suspended until the log is repaired (partition={}): {}. If the broker restarts before "
+                  "then, request the move again",
+                  log::directory_name(p.name()), why));
+  p.attachment<suspended_move>().directory = running->second->to;
   cancel(p.key());
 }
 
@@ -200,9 +205,7 @@ duration log_mover::after_piece(log_move& m, const result<void>& outcome) {
     if (corrupt.empty()) m.source->report_corrupt(m.next);
     const auto lacks_copy = [](const auto& range) { return range.copy == missing_range::copy_state::missing; };
     if (!m.switching && std::ranges::none_of(corrupt, lacks_copy)) return retry_pause;
-    shard_.log(log_level::warning, fmt::format("Log move suspended until the log is repaired (partition={}): {}",
-                                               log::directory_name(m.name), to_string(outcome.error())));
-    suspend(*m.source);
+    suspend(*m.source, outcome.error().detail);
   } else if (!outcome) {
     shard_.log(log_level::error, fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m.name),
                                              shard_.storage().directory_path(m.to), to_string(outcome.error())));

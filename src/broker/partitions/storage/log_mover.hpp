@@ -42,7 +42,7 @@ class log_mover {
   // Ends the partition's move, if it has one. The move keeps its lease until its copy is put away.
   void cancel(const partition_key& key);
   // Ends it until resume(), because its lease would block the repair, or retention while no copy is available.
-  void suspend(partition& p);
+  void suspend(partition& p, const std::string& why);
   void resume(partition& p);
 
   // The cluster's state says something new of a partition, perhaps that its log may be in any directory.

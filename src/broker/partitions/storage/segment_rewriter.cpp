@@ -113,7 +113,7 @@ task<result<void>> segment_rewriter::prepare(const log_lease* lease, const log::
   while (may_continue(*lease) && shard_.now.steady < deadline) {
     auto& p = **lease;
     if (damage != nullptr && !log::is_current(p.log(), *damage)) break;
-    mover_.suspend(p);
+    mover_.suspend(p, "a segment is being rewritten");
     const auto needed = damage != nullptr ? log::prerequisite_for(p.log(), *damage) : none;
     if (needed == none && p.may_start(operation::repair)) co_return result<void>{};
     if (needed == swap) co_await place_segment(p.key());
