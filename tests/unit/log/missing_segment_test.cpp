@@ -2,6 +2,7 @@
 
 #include "jackdaw/log/deleted_segments.hpp"
 #include "jackdaw/log/lost_start.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/pinned_segment.hpp"
 #include "jackdaw/log/producer_rebuild.hpp"
 #include "jackdaw/log/verified_read.hpp"

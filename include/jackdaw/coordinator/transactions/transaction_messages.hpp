@@ -23,7 +23,7 @@ struct producer_claim {
 inline constexpr std::int16_t epoch_per_transaction = 2;
 
 // Whether the end of the transaction has raised its producer's epoch.
-inline bool has_raised_epoch(const stored_transaction& t) noexcept {
+inline bool has_raised_epoch(const metadata::transaction_stored& t) noexcept {
   return t.previous_id == t.producer_id && t.previous_epoch.value() + 1 == t.producer_epoch.value();
 }
 
