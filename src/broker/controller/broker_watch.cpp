@@ -279,15 +279,16 @@ void broker_watch::step() {
   for (auto& done : std::exchange(when_in_line_, {})) done();
 }
 
-// A broker is normally unfenced right after it has registered. It can also fail in between, and never return.
+// A broker is normally unfenced right after it has registered. It can also fail in between, once or in a loop,
+// so a new registration does not extend the wait.
 void broker_watch::find_restarting(const metadata::image& image) {
   const auto timeout = duration_of_ms(shard_.config().broker_session_timeout_ms);
   const auto known = std::exchange(registered_at_, {});
   restarting_.clear();
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker->fenced || !broker->unclean_end) continue;
-    const auto since = known.contains(broker->epoch) ? known.at(broker->epoch) : shard_.now.steady;
-    registered_at_.emplace(broker->epoch, since);
+    const auto since = known.contains(id) ? known.at(id) : shard_.now.steady;
+    registered_at_.emplace(id, since);
     if (shard_.now.steady < since + timeout) restarting_.push_back(id);
   }
 }

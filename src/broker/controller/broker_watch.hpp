@@ -82,7 +82,7 @@ class broker_watch {
   active_controller& decides_;
   const std::set<broker_id>& down_;
   std::map<broker_id, time_point> known_since_;
-  std::map<broker_epoch, time_point> registered_at_;  // of fenced brokers, after an unclean shutdown
+  std::map<broker_id, time_point> registered_at_;  // of fenced brokers, after an unclean shutdown
   std::vector<broker_id> restarting_;
   time_point looked_at_;
   controller::metadata_lag lag_;

@@ -143,17 +143,20 @@ TEST_P(lost_tail, the_election_does_not_wait_forever_for_a_replica_that_failed_w
   ASSERT_NO_FATAL_FAILURE(write_two_batches(GetParam() % 2 == 0 ? "1" : "2"));
   kill(n3);
   ASSERT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2}); }));
-  submit([](const metadata::image& image, random_source&) {
+  const auto register_again = [](const metadata::image& image, random_source&) {
     auto registered = *image.find_broker(n3);
     registered.epoch = broker_epoch{image.position().index.value() + 1};
     registered.fenced = registered.unclean_end = true;
     registered.shutting_down = registered.unreachable = false;
     return std::vector<metadata::record>{registered};
-  });
+  };
+  submit(register_again);
   for (const auto id : {n1, n2}) kill(id);
   ASSERT_NO_FATAL_FAILURE(start_two());
-  EXPECT_FALSE(cluster.run_until([this] { return leads(n1) || leads(n2); }, seconds(2)));
-  ASSERT_TRUE(cluster.run_until([this] { return leads(n1) || leads(n2); }, seconds(30)));
+  const auto has_leader = [this] { return leads(n1) || leads(n2); };
+  EXPECT_FALSE(cluster.run_until(has_leader, seconds(2)));
+  for (int crashes = 0; crashes < 6 && !cluster.run_until(has_leader, seconds(5)); ++crashes) submit(register_again);
+  ASSERT_TRUE(has_leader());
   EXPECT_EQ(content_at(leads(n1) ? n1 : n2).size(), 2U);
 }
 
