@@ -4,8 +4,9 @@ const path = require('node:path');
 
 const platformPackage = `jackdaw-kafka-linux-${process.arch}`;
 const unsupported = `\
-Jackdaw's programs are not installed. They run only on Linux.
-On Linux, install the file ${platformPackage}-VERSION.tgz, or set JACKDAW_BIN.
+Jackdaw's programs are not installed. They run only on Linux, on x64 and arm64.
+On Linux, reinstall with optional dependencies (npm install --include=optional), or set JACKDAW_BIN.
+For a local build, also install the file ${platformPackage}-VERSION.tgz.
 On other systems, run a cluster in the Docker image:
 
     docker run --rm -p 127.0.0.1:9092-9096:9092-9096 -p 127.0.0.1:8081:8081 -p 127.0.0.1:9680:9680 \\

@@ -4,6 +4,7 @@
     wheel_writer.py OUT VERSION [RUNTIME]
 
 RUNTIME is the directory with the programs and their libraries. Without it, this writes the fallback wheel for other systems.
+The project URLs are derived from JACKDAW_REPOSITORY_URL, if it is set.
 """
 from __future__ import annotations
 
@@ -24,13 +25,24 @@ Name: jackdaw-kafka
 Version: {version}
 Summary: A Kafka-compatible cluster with a schema registry for tests, without Docker or Java
 License: Apache-2.0. For the bundled libraries, see jackdaw_kafka/runtime/share/doc/jackdaw/copyright.
+Keywords: kafka,broker,schema-registry,testing
 Classifier: Framework :: Pytest
+Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
 Requires-Python: >=3.9
+Description-Content-Type: text/markdown
 """
+PROJECT_URLS = """\
+Project-URL: Homepage, {url}
+Project-URL: Documentation, {url}/blob/HEAD/docs/testing-with-jackdaw.md
+Project-URL: Changelog, {url}/blob/HEAD/CHANGELOG.md
+Project-URL: Issues, {url}/issues
+"""
+# uvx and pipx run the command that has the package's name.
 ENTRY_POINTS = """\
 [console_scripts]
 jackdaw = jackdaw_kafka._programs:jackdaw
+jackdaw-kafka = jackdaw_kafka._programs:jackdaw
 jackdawd = jackdaw_kafka._programs:jackdawd
 
 [pytest11]
@@ -53,6 +65,12 @@ def add(wheel: zipfile.ZipFile, name: str, content: bytes, executable: bool = Fa
     return f'{name},sha256={digest},{len(content)}\n'
 
 
+def metadata(version: str) -> str:
+    url = os.environ.get('JACKDAW_REPOSITORY_URL')
+    headers = METADATA.format(version=version) + (PROJECT_URLS.format(url=url) if url else '')
+    return headers + '\n' + (HERE / 'description.md').read_text(encoding='utf-8')
+
+
 def write_wheel(out: Path, version: str, runtime: Path | None = None) -> Path:
     version = re.sub(r'(?<=[.+])0+(?=\d+\b)', '', version)   # PEP 440 drops the leading zeros of the commit time
     # The programs bring their own libc, so they run on both glibc and musl systems.
@@ -63,7 +81,7 @@ def write_wheel(out: Path, version: str, runtime: Path | None = None) -> Path:
         files.update(files_below(runtime, 'jackdaw_kafka/runtime'))
     files[f'{info}/LICENSE'] = HERE.parents[1] / 'LICENSE'
     generated = {
-        'METADATA': METADATA.format(version=version),
+        'METADATA': metadata(version),
         'WHEEL': f'Wheel-Version: 1.0\nGenerator: jackdaw\nRoot-Is-Purelib: {"false" if runtime else "true"}\n'
                  + ''.join(f'Tag: py3-none-{name}\n' for name in platforms),
         'entry_points.txt': ENTRY_POINTS,

@@ -17,8 +17,8 @@ import zipfile
 
 from broker import BIN, ROOT
 
-# Without JACKDAW_BIN, the wrappers use the programs in the packages.
-ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ('JACKDAW_BIN', 'PYTHONPATH')}
+# Without JACKDAW_BIN, the wrappers use the programs in the packages. publication_test.py covers JACKDAW_REPOSITORY_URL.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ('JACKDAW_BIN', 'JACKDAW_REPOSITORY_URL', 'PYTHONPATH')}
 ENVIRONMENT |= {'JACKDAW_COMPRESSION_LEVEL': '1', 'PIP_DISABLE_PIP_VERSION_CHECK': '1', 'npm_config_audit': 'false',
                 'npm_config_update_notifier': 'false'}
 IMAGE_ADVICE = r'(?s)docker run .* dev --nodes 3'
@@ -90,6 +90,9 @@ class LanguagePackages(unittest.TestCase):
             self.assertEqual(wheel.read(f'jackdaw_kafka/runtime/{notices}'), (platform_package / notices).read_bytes())
         for library in ('glibc', 'openssl', 'fmtlib', 'spdlog', 'dtl', 'chart.js'):
             self.assertRegex((platform_package / notices).read_text(), rf'==\n(node-)?{library}\b')
+        sources = self.command(ROOT / 'packaging/library-sources', '--list', platform_package / notices)
+        for library in ('glibc', 'keyutils'):
+            self.assertRegex(sources, rf'(?m)^{library}=\d\S+$')
 
     def test_other_systems_install_the_fallback_wheel(self):
         target = self.work / 'macos-python'
