@@ -19,16 +19,19 @@ jobs:
           - {architecture: amd64, runner: ubuntu-24.04}
           - {architecture: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 180
+    timeout-minutes: 300  # three builds without a cache
     env:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Build the packages, and run the system tests on their programs
         run: |
           mkdir -p build/packages  # owned by the runner's user, which adds the image
-          docker run --rm --init --privileged --volume "$PWD:/src" --workdir /src debian:12 bash -ec '
-            apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          export JACKDAW_REPOSITORY_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+          docker run --rm --init --privileged --env JACKDAW_REPOSITORY_URL --volume "$PWD:/src" --workdir /src \
+            debian:12 bash -ec '
+            apt-get update && apt-get upgrade -y  # the mirrors may lack the sources of older library versions
+            apt-get install -y --no-install-recommends ca-certificates git
             git config --global --add safe.directory /src
             ./dev package --pgo
             CI=true JACKDAW_REQUIRE_NAMESPACES=1 JACKDAW_PRESET=pgo ./dev test "^system_"'
@@ -48,6 +51,7 @@ jobs:
         run: |
           packaging/smoke-test wheel build/packages/jackdaw_kafka-*linux*.whl
           packaging/smoke-test npm build/packages
+          packaging/smoke-test registries build/packages
       - name: Keep one copy of the packages that contain no programs
         if: matrix.architecture != 'amd64'
         run: rm build/packages/jackdaw_kafka-*-any.whl build/packages/jackdaw-kafka-[0-9]*.tgz
@@ -57,13 +61,20 @@ jobs:
           docker/build-image --tag "jackdaw:$version"
           packaging/smoke-test image "jackdaw:$version"
           docker save "jackdaw:$version" | gzip > "build/packages/jackdaw-$version-image-$ARCHITECTURE.tar.gz"
+      - name: Collect the sources of the libraries in the packages and the image
+        run: |
+          version=$(cmake/version number)
+          docker run --rm --entrypoint sh "jackdaw:$version" -c 'cat /var/lib/dpkg/status.d/*' > build/image-packages
+          docker run --rm --volume "$PWD:/src" --workdir /src debian:12 packaging/library-sources \
+            "build/packages/jackdaw-$version-library-sources-$ARCHITECTURE.tar" \
+            build/tarball/share/doc/jackdaw/copyright build/image-packages
       - name: Keep each unstripped jackdawd, to symbolize stack traces
         run: |
           name=build/packages/jackdawd-$(cmake/version number)-symbols
           gzip < build/pgo/bin/jackdawd > "$name-packages-$ARCHITECTURE.gz"
           docker/build-image --target build --tag jackdaw-build  # the cached stage that compiled the image's programs
           docker run --rm jackdaw-build cat build/release/bin/jackdawd | gzip > "$name-container-$ARCHITECTURE.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.architecture }}
           path: build/packages
@@ -75,5 +86,5 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: docker/build-image --platform linux/arm64

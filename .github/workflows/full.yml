@@ -13,7 +13,7 @@ jobs:
     outputs:
       stages: ${{ steps.list.outputs.stages }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - id: list
         shell: bash  # enables pipefail
         run: .ci/full --list | jq -Rnr '"stages=\([inputs])"' >> "$GITHUB_OUTPUT"
@@ -30,33 +30,48 @@ jobs:
       options: --init --privileged  # the network partition and full disk tests create namespaces
     env:
       JACKDAW_REQUIRE_NAMESPACES: 1  # those tests fail instead of skipping
-    timeout-minutes: 120
+      # The other stages build the release preset, as CI does. A cache for each would evict the useful ones.
+      CACHE: ${{ contains(fromJSON('["asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
+    timeout-minutes: 200
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # the linter compares with the previous release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/cache
         with:
-          # The other stages build the release preset, as CI does. A cache for each would evict the useful ones.
-          name: ${{ contains(fromJSON('["asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
-      - uses: azure/setup-helm@v4
+          step: restore
+          name: ${{ env.CACHE }}
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: .ci/full ${{ matrix.stage }}
+      - run: timeout --verbose --kill-after=1m 180m .ci/full ${{ matrix.stage }}  # leaves time to save the cache
+      - if: always() && (env.CACHE != 'ci' || matrix.stage == 'test')  # only that stage builds the whole release preset
+        uses: ./.github/actions/cache
+        with:
+          step: save
+          name: ${{ env.CACHE }}
 
   # The README's test command with the runner's own packages, as a user with sudo.
   ubuntu:
     if: github.event_name != 'push'  # it does not hold up a release
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: ./.github/actions/cache
+        with:
+          step: restore
       - run: ./dev test --quick
+        timeout-minutes: 75
       - run: ./dev build
+        timeout-minutes: 60
       - run: packaging/smoke-test programs build/release/bin
+      - if: always()
+        uses: ./.github/actions/cache
+        with:
+          step: save

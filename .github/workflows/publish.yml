@@ -20,7 +20,7 @@ jobs:
           gh release download "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" \
             --pattern SHA256SUMS --pattern '*-image-*' --pattern '*.tgz' --pattern '*.whl'
           diff <(sha256sum jackdaw* | sort) <(grep -E -- '-image-|\.(tgz|whl)$' SHA256SUMS | sort)
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: approved
           path: .
@@ -32,10 +32,10 @@ jobs:
     permissions:
       packages: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: approved
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
       - name: Authenticate with the repository's container registry
@@ -63,7 +63,7 @@ jobs:
     permissions:
       id-token: write  # trusted publishing
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: approved
       - run: mkdir dist && mv ./*.whl dist
@@ -76,18 +76,18 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     environment: npm
-    strategy:
-      fail-fast: false
-      matrix:  # a job for each, because npm rejects a second upload and only failed jobs are rerun
-        package: [jackdaw-kafka, jackdaw-kafka-linux-x64, jackdaw-kafka-linux-arm64]
+    permissions:
+      contents: read
+      id-token: write  # trusted publishing
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v8
         with:
           name: approved
-      - uses: actions/setup-node@v4
+          path: build/packages
+      - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 24  # trusted publishing needs npm 11.5.1, and Node.js 22 has npm 10
           registry-url: https://registry.npmjs.org
-      - run: npm publish "./${{ matrix.package }}-${GITHUB_REF_NAME#v}.tgz"
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+          package-manager-cache: false
+      - run: packaging/publish-npm build/packages/jackdaw-kafka{-linux-x64,-linux-arm64,}-"${GITHUB_REF_NAME#v}.tgz"
