@@ -4,6 +4,7 @@ project(jackdaw VERSION 0.4.0 LANGUAGES CXX)
 option(JACKDAW_TESTS "Configure the tests (needs GoogleTest and RapidCheck)" ON)
 option(JACKDAW_BENCHMARKS "Configure the benchmarks (needs Google Benchmark and librdkafka)" ON)
 option(JACKDAW_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
+option(JACKDAW_QUICK "Compile without optimization and in the fewest units, for the shortest cold build" OFF)
 set(JACKDAW_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, comma-separated (needs clang)")
 
 set(CMAKE_CXX_STANDARD 20)
@@ -17,6 +18,7 @@ enable_testing()
 include(cmake/toolbox.cmake)
 include(cmake/optimization.cmake)
 include(cmake/precompiled.cmake)
+include(cmake/quick.cmake)
 include(cmake/dependencies.cmake)
 
 # One library per module, and what it may link: the same arrows that tests/tidy reads.

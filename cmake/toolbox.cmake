@@ -52,7 +52,7 @@ elseif(MOLD)
   target_link_options(jackdaw_options INTERFACE -fuse-ld=mold)
 endif()
 
-# jackdaw_units(TARGET): divides its sources for a unity build, up to 60 neighbours a unit: those share most of what they
+# jackdaw_units(TARGET [60]): divides its sources for a unity build, up to 60 neighbours a unit: those share most of what they
 # include and instantiate. What build/PRESET/alone.txt names is compiled by itself: `./dev build` puts the work tree's
 # changed sources there, so that a further change of one takes seconds.
 set(alone ${CMAKE_BINARY_DIR}/alone.txt)
@@ -65,7 +65,9 @@ function(jackdaw_units TARGET)
   get_target_property(sources ${TARGET} SOURCES)
   list(FILTER sources EXCLUDE REGEX "/src/cli/tools/")  # see jackdaw_tools
   list(LENGTH sources count)
-  math(EXPR units "(${count} + 59) / 60")
+  set(size ${ARGN} 60)
+  list(GET size 0 size)
+  math(EXPR units "(${count} + ${size} - 1) / ${size}")
   set(position 0)
   foreach(source ${sources})
     math(EXPR unit "${position} * ${units} / ${count}")
@@ -100,7 +102,11 @@ endfunction()
 
 # jackdaw_folder(MODULE FOLDER LINKS libs... [PROTO file]): the library jackdaw_MODULE_FOLDER from src/MODULE/FOLDER.
 function(jackdaw_folder MODULE FOLDER)
-  jackdaw_library(${MODULE}_${FOLDER} ${MODULE}/${FOLDER} ${MODULE} ${ARGN})
+  set(name ${MODULE}_${FOLDER})
+  if(JACKDAW_QUICK)
+    jackdaw_merge_folder(name)
+  endif()
+  jackdaw_library(${name} ${MODULE}/${FOLDER} ${MODULE} ${ARGN})
 endfunction()
 
 # The library jackdaw_NAME of the sources below src/SOURCES, which find private headers from src/PRIVATE on.
@@ -111,7 +117,9 @@ function(jackdaw_library NAME SOURCES PRIVATE)
   if(ARG_WITHOUT)
     list(FILTER sources EXCLUDE REGEX "/src/${SOURCES}/${ARG_WITHOUT}(/|$)")
   endif()
-  if(NOT sources AND NOT ARG_PROTO)
+  if(TARGET jackdaw_${NAME})  # see jackdaw_merge_folder
+    set(kind PUBLIC)
+  elseif(NOT sources AND NOT ARG_PROTO)
     add_library(jackdaw_${NAME} INTERFACE)
     set(kind INTERFACE)
   else()

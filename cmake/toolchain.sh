@@ -35,7 +35,7 @@ activate_conda() {
 }
 if uses_conda; then activate_conda; fi
 
-# Prints the compiler that replaces Clang 22 in the presets release and dev, if any.
+# Prints the compiler that replaces Clang 22 in the presets release, quick and dev, if any.
 other_compiler() {
   if [[ -n ${JACKDAW_CXX:-} ]]; then echo "$JACKDAW_CXX"
   elif is_debian || uses_conda; then return

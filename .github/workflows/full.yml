@@ -31,7 +31,7 @@ jobs:
     env:
       JACKDAW_REQUIRE_NAMESPACES: 1  # those tests fail instead of skipping
       # The other stages build the release preset, as CI does. A cache for each would evict the useful ones.
-      CACHE: ${{ contains(fromJSON('["asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
+      CACHE: ${{ contains(fromJSON('["quick", "asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
     timeout-minutes: 200
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
@@ -68,9 +68,9 @@ jobs:
           step: restore
       - run: ./dev test --quick
         timeout-minutes: 75
-      - run: ./dev build
+      - run: ./dev build quick
         timeout-minutes: 60
-      - run: packaging/smoke-test programs build/release/bin
+      - run: packaging/smoke-test programs build/quick/bin
       - if: always()
         uses: ./.github/actions/cache
         with:

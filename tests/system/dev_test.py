@@ -101,6 +101,17 @@ class Dev(unittest.TestCase):
         self.assertNotRegex(' '.join(self.installed()), 'gtest|rapidcheck|benchmark|rdkafka|kdc|chromium')
         self.assertIn('-DJACKDAW_TESTS:BOOL=OFF -DJACKDAW_BENCHMARKS:BOOL=OFF', self.calls())
 
+    def test_the_quick_tests_use_the_build_that_exists(self):
+        write(self.root / 'build/quick/bin/jackdawd', '#!/bin/sh\necho "quick broker $*"\n')
+        self.assertRegex(self.dev('run', '--quick', 'my.properties'), r'(?s)unoptimized.*quick broker --override \S+ my.properties\n')
+        self.assertNotIn('build/release', self.calls())
+        self.dev('test', '--quick')
+        self.assertIn('ctest --test-dir build/release', self.calls())
+        self.assertNotIn('ctest --test-dir build/quick', self.calls())
+        (self.root / 'build/release/bin/jackdawd').unlink()
+        self.dev('test', '--quick')
+        self.assertIn('ctest --test-dir build/quick', self.calls())
+
     def test_installs_the_default_boost_on_debian_13(self):
         self.set_missing('*')
         self.set_debian_version('13.1')

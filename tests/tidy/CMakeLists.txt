@@ -39,6 +39,10 @@ foreach(module base metrics protocol events log raft replica schema metadata lin
   endif()
 endforeach()
 
+if(JACKDAW_QUICK)
+  return()  # it merges the libraries whose links are checked below
+endif()
+
 foreach(library base metrics protocol events log raft replica schema metadata tier migration registry controller coordinator security broker_context broker_partitions
     broker_clients broker_events broker_quorum broker_state broker_liveness broker_controller broker_coordinator broker_member
     broker_entry broker_handlers broker_metrics broker_node

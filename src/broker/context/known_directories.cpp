@@ -12,7 +12,7 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr const char* file_name = "/data-directories";
-constexpr std::uint64_t size_max = 1 << 20;
+constexpr std::uint64_t directories_file_max = 1 << 20;
 
 constexpr std::array<std::string_view, 3> state_names = {"in-use", "away", "given-up"};
 
@@ -45,7 +45,7 @@ result<known_directories> load_older(log::disk& d, const std::string& metadata_d
 constexpr std::string_view older_note = "see data-directories\n";
 
 void write_older_note(log::disk& d, const std::string& path) {
-  const auto bytes = log::read_whole(d, path, size_max);
+  const auto bytes = log::read_whole(d, path, directories_file_max);
   if (!bytes || as_text(*bytes) != older_note)
     static_cast<void>(log::replace_file(d, path, as_bytes(older_note), false));
 }
@@ -112,7 +112,7 @@ result<known_directories> known_directories::decode(std::string_view text) {
 
 result<known_directories> load_known_directories(log::disk& d, const std::string& metadata_directory) {
   const auto path = metadata_directory + file_name;
-  const auto bytes = log::read_whole(d, path, size_max);
+  const auto bytes = log::read_whole(d, path, directories_file_max);
   if (!bytes && bytes.error().code == errc::not_found) return load_older(d, metadata_directory);
   if (!bytes) return bytes.error();
   auto known = known_directories::decode(as_text(*bytes));
@@ -136,7 +136,7 @@ result<void> store_run(log::disk& d, const std::string& metadata_directory, brok
 }
 
 bool was_used_by_99aace6(log::disk& d, const std::string& directory) {
-  const auto bytes = log::read_whole(d, directory + older_registration, size_max);
+  const auto bytes = log::read_whole(d, directory + older_registration, directories_file_max);
   return bytes && as_text(*bytes) != older_note;
 }
 

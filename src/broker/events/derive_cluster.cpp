@@ -148,7 +148,8 @@ class cluster_event_builder {
     const auto* old = image_.find_broker(r.id);
     if (old != nullptr && old->epoch == r.epoch) return;  // the same process has updated its registration
     std::string listeners;
-    for (const auto& at : r.endpoints) append_item(listeners, fmt::format("{}://{}:{}", at.listener, at.host, at.port));
+    for (const auto& at : r.endpoints)
+      append_to_list(listeners, fmt::format("{}://{}:{}", at.listener, at.host, at.port));
     auto& e = add(event_type::broker_registered).with("broker", r.id.value()).with("broker_epoch", r.epoch.value());
     e.with("listeners", listeners).with_optional("rack", r.rack.value_or(""));
     if (old != nullptr && r.unclean_end) e.with("previous_shutdown", "unclean");

@@ -127,7 +127,7 @@ std::string all_reasons(const coordinator::rebalance_report& report) {
   std::string reasons;
   std::set<cause_kind> seen;
   for (const auto& cause : report.causes) {
-    if (seen.insert(cause.kind).second) append_item(reasons, rebalance_reason(cause.kind));
+    if (seen.insert(cause.kind).second) append_to_list(reasons, rebalance_reason(cause.kind));
   }
   return reasons;
 }

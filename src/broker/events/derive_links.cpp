@@ -17,7 +17,7 @@ std::string changed_link_keys(const metadata::config_map& before, const metadata
     if (const auto old = before.find(key); old == before.end() || old->second != value) keys.insert(key);
   }
   std::string list;
-  for (const auto key : keys) append_item(list, key);
+  for (const auto key : keys) append_to_list(list, key);
   return list;
 }
 

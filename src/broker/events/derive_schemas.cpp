@@ -20,7 +20,7 @@ struct schema_event_builder {
 
   void operator()(const metadata::subject_versions_deleted& r) {
     std::string versions;
-    for (const auto version : r.versions) append_item(versions, std::to_string(version));
+    for (const auto version : r.versions) append_to_list(versions, std::to_string(version));
     auto& e = add(event_type::schema_deleted, r.subject).with("versions", versions);
     e.with("deletion", r.is_permanent ? "permanent" : "soft");
   }

@@ -15,7 +15,7 @@ using metadata::broker_list;
 std::string list_brokers(const broker_list& brokers, const broker_list& except = {}) {
   std::string list;
   for (const broker_id id : brokers) {
-    if (id != broker_id{} && !except.contains(id)) append_item(list, std::to_string(id.value()));
+    if (id != broker_id{} && !except.contains(id)) append_to_list(list, std::to_string(id.value()));
   }
   return list;
 }
@@ -28,7 +28,7 @@ std::string list_ranges(std::vector<partition_id> partitions) {
   for (std::size_t first = 0, last = 0; first < partitions.size(); first = ++last) {
     if (list.size() > bytes_max) return list + ",...";
     while (last + 1 < partitions.size() && partitions[last + 1].value() == partitions[last].value() + 1) ++last;
-    append_item(list, std::to_string(partitions[first].value()));
+    append_to_list(list, std::to_string(partitions[first].value()));
     if (last != first) list += '-' + std::to_string(partitions[last].value());
   }
   return list;

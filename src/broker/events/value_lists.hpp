@@ -10,7 +10,7 @@
 namespace jackdaw::broker {
 
 // Stops growing at the size where the event truncates the value anyway.
-inline void append_item(std::string& list, std::string_view item) {
+inline void append_to_list(std::string& list, std::string_view item) {
   if (list.size() > events::value_bytes_max) return;
   if (!list.empty()) list += ',';
   list += item;
@@ -18,7 +18,7 @@ inline void append_item(std::string& list, std::string_view item) {
 
 // "0:120,1:98".
 inline void append_offset(std::string& list, partition_id partition, offset at) {
-  append_item(list, std::to_string(partition.value()) + ':' + std::to_string(at.value()));
+  append_to_list(list, std::to_string(partition.value()) + ':' + std::to_string(at.value()));
 }
 
 }  // namespace jackdaw::broker

@@ -132,7 +132,8 @@ result<void> read_records(bytes_view bytes, loaded_snapshot& s, std::vector<meta
 }
 
 // Returns the size of the file.
-result<std::uint64_t> read_batches(log::file& file, loaded_snapshot& s, std::vector<metadata::record>& records) {
+result<std::uint64_t> read_snapshot_batches(log::file& file, loaded_snapshot& s,
+                                            std::vector<metadata::record>& records) {
   auto size = file.size();
   if (!size) return size;
   std::array<std::byte, sizeof(std::int64_t) + sizeof(std::int32_t)> head{};
@@ -198,7 +199,7 @@ result<loaded_snapshot> load_snapshot(log::disk& d, const std::string& path, con
   loaded_snapshot s;
   s.info.position = position;
   std::vector<metadata::record> records;
-  const auto size = read_batches(**file, s, records);
+  const auto size = read_snapshot_batches(**file, s, records);
   if (!size) return fail(size.error().code, path + ": " + size.error().detail);
   s.size_bytes = *size;
   if (s.info.voters.voters.empty()) return fail(errc::corrupt, path + ": the snapshot lists no voters");

@@ -8,7 +8,7 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr std::string_view head = "version=0\nentries=";
-constexpr std::size_t size_max = 1024;
+constexpr std::size_t mark_bytes_max = 1024;
 
 // The text always has the same length, so that it can be written over the last one.
 std::string encode(raft_index index) { return fmt::format("{}{:020}\n", head, index.value()); }
@@ -26,7 +26,7 @@ raft_index decode(std::string_view text) {
 }  // namespace
 
 void synced_mark::load() {
-  const auto bytes = log::read_whole(disk_, path_, size_max);
+  const auto bytes = log::read_whole(disk_, path_, mark_bytes_max);
   at_ = bytes ? decode(as_text(*bytes)) : raft_index{};
 }
 

@@ -47,18 +47,18 @@ struct letter_content {
 };
 
 // Records that were read to be copied into letters.
-struct read_records {
+struct copied_records {
   std::map<offset, letter_content> contents;  // an offset before `end` that is missing here has no record
   offset end;                                 // records from here on are read for the next batch
 };
 
 // Copies the slice's records from `first` to `last`.
-result<read_records> records_in(const file_slice& slice, offset first, offset last) {
+result<copied_records> records_in(const file_slice& slice, offset first, offset last) {
   std::vector<std::byte> bytes(slice.size);
   const auto got = slice.size == 0 ? result<std::size_t>(0) : slice.file->read_at(bytes, slice.position);
   if (!got) return got.error();
   bytes.resize(*got);
-  read_records found{{}, first};
+  copied_records found{{}, first};
   protocol::batch_iterator batches(bytes);
   protocol::record_reader reader;
   for (;;) {
@@ -126,7 +126,7 @@ class letter_writer {
   const std::string source_;  // the topic's name
   const share_config config_;
   dead_records dead_;                             // records that have no letter yet
-  std::optional<read_records> records_;           // only where letters have copies of them
+  std::optional<copied_records> records_;         // only where letters have copies of them
   std::int64_t records_max_ = batch_records_max;  // of a batch
   int tries_ = 0;
 };

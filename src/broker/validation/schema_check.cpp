@@ -31,9 +31,9 @@ protocol::new_record copy_of(const protocol::record_view& record, std::vector<pr
 
 // Packs letters, many to a batch, by the codec that their records came with: so a record that was small enough for the
 // topic is small enough for the queue.
-class letter_writer {
+class rejected_record_writer {
  public:
-  letter_writer(const schema_check::place& from, protocol::codec codec)
+  rejected_record_writer(const schema_check::place& from, protocol::codec codec)
       : topic_(from.topic), partition_(std::to_string(from.partition.value())) {
     options_.compression.type = codec;
     builder_.reset(options_);
@@ -118,7 +118,7 @@ void schema_check::run(const known_schemas& known, bool is_newest) {
 result<void> schema_check::divide(const protocol::batch_view& batch, protocol::record_reader& reader) {
   const bool leaves_none = refused_.size() == static_cast<std::size_t>(batch.record_count());
   auto rest = builder_of_rest(batch, leaves_none);
-  letter_writer letters(where_, *batch.compressed_by());
+  rejected_record_writer letters(where_, *batch.compressed_by());
   std::vector<protocol::record_header> headers;
   if (auto opened = reader.open(batch); !opened) return opened;
   auto next_refused = refused_.begin();

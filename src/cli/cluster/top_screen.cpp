@@ -25,7 +25,7 @@ cell shown(const rate& r, bool with_sign = false) {
 
 cell id_of(broker_id id) { return id.value() < 0 ? cell{} : cell{std::int64_t{id.value()}}; }
 cell exact(const rate& r) { return r ? cell{*r} : cell{}; }
-double to_ms(std::int64_t us) { return static_cast<double>(us) / 1000; }
+double us_as_ms(std::int64_t us) { return static_cast<double>(us) / 1000; }
 
 rate rate_in(const cell& c) { return std::holds_alternative<double>(c) ? rate(std::get<double>(c)) : rate(); }
 cell as_rate(const cell& c) { return shown(rate_in(c)); }
@@ -112,7 +112,7 @@ listing<top_view::slow_request> slow_fields() {
           {"client_id", "", [](row r) { return r.request.client_id.empty() ? cell{} : cell{r.request.client_id}; }},
           {"", "client_id", [](row r) { return r.request.client_id; }},
           {"from", "from", [](row r) { return r.request.peer_address; }},
-          {"ms", "ms", [](row r) { return to_ms(r.request.took_us); }},
+          {"ms", "ms", [](row r) { return us_as_ms(r.request.took_us); }},
           {"", "request_bytes", [](row r) { return r.request.request_bytes; }},
           {"", "answer_bytes", [](row r) { return r.request.answer_bytes; }}};
 }
