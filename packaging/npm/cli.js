@@ -3,7 +3,7 @@
 'use strict';
 const { spawn } = require('node:child_process');
 const { constants } = require('node:os');
-const { bundledCli } = require('./programs.js');
+const { bundledCli, explainSpawnError } = require('./programs.js');
 
 /** @param {unknown} error */
 function fail(error) {
@@ -17,7 +17,7 @@ try {
   for (const signal of /** @type {const} */ (['SIGHUP', 'SIGINT', 'SIGTERM'])) {
     process.on(signal, () => child.kill(signal));
   }
-  child.on('error', fail);
+  child.on('error', (error) => fail(explainSpawnError(bundledCli(), error)));
   child.on('exit', (status, signal) => process.exit(signal ? 128 + constants.signals[signal] : status ?? 1));
 } catch (error) {
   fail(error);

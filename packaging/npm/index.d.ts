@@ -3,8 +3,10 @@
 export interface ClusterOptions {
   /** The number of nodes. Default: 1. */
   nodes?: number;
-  /** Topics to create, with their partition counts. */
-  topics?: Record<string, number>;
+  /** Topics to create, by name or with their partition counts. */
+  topics?: string[] | Record<string, number>;
+  /** Additional listeners, such as `SASL_SSL://localhost` or `DOCKER://host.docker.internal`. */
+  listeners?: string[];
   /** Broker settings. */
   overrides?: Record<string, string | number | boolean>;
   /** Keeps the data and the server logs in this directory. By default, they are deleted when the cluster stops. */
@@ -24,6 +26,8 @@ export interface Cluster extends AsyncDisposable {
   readonly bootstrapServers: string;
   /** The same addresses as an array, for KafkaJS. */
   readonly brokers: string[];
+  /** The bootstrap servers of each additional listener, by its name in upper case. */
+  readonly listeners: Record<string, string>;
   /** The URL of the first running node, so it can change after a node command. */
   readonly schemaRegistryUrl: string;
   /** The URL of the first running node. */

@@ -4,7 +4,7 @@ const { execFile, spawn } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const readline = require('node:readline');
-const { bundledCli } = require('./programs.js');
+const { bundledCli, explainSpawnError } = require('./programs.js');
 
 /** @import { Socket } from 'node:net' */
 /** @import { Cluster, ClusterOptions } from './index.js' */
@@ -23,10 +23,12 @@ function findCli() {
  * @param {ClusterOptions} options
  * @returns {string[]}
  */
-function flagsFor({ nodes = 1, topics = {}, overrides = {}, dir }) {
+function flagsFor({ nodes = 1, topics = {}, overrides = {}, listeners = [], dir }) {
+  const topicSpecs = Array.isArray(topics) ? topics : Object.entries(topics).map(([name, count]) => `${name}:${count}`);
   return [
     '--port', '0', '--control-stdin', '--nodes', `${nodes}`,
-    ...Object.entries(topics).flatMap(([name, partitions]) => ['--topic', `${name}:${partitions}`]),
+    ...topicSpecs.flatMap((topic) => ['--topic', topic]),
+    ...listeners.flatMap((listener) => ['--listener', listener]),
     ...Object.entries(overrides).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
     ...(dir === undefined ? [] : ['--dir', path.resolve(dir)]),
   ];
@@ -43,7 +45,7 @@ async function supervise(program, flags) {
   const child = spawn(program, ['-o', 'json', 'dev', ...flags], { detached: true });
   let errors = '';
   child.stderr.setEncoding('utf8').on('data', (text) => { errors += text; });
-  child.on('error', (error) => { errors += error.message; });
+  child.on('error', (error) => { errors += explainSpawnError(program, error); });
   const exited = new Promise((resolve) => child.on('close', (status, signal) => resolve(status ?? signal)));
 
   const statusLine = await new Promise((resolve, reject) => {
@@ -86,9 +88,13 @@ async function startCluster(options = {}) {
     status = JSON.parse(await run('status'));
   };
 
+  /** @type {{ listener: string, bootstrap_servers: string }[]} */
+  const listeners = status.listeners ?? [];
+
   return {
     bootstrapServers: status.bootstrap_servers,
     brokers: status.bootstrap_servers.split(','),
+    listeners: Object.fromEntries(listeners.map((each) => [each.listener, each.bootstrap_servers])),
     get schemaRegistryUrl() { return status.schema_registry_url; },
     get consoleUrl() { return status.console_url; },
     dir: status.dir,

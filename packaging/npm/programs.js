@@ -1,5 +1,6 @@
 // Locates the programs in the platform package.
 'use strict';
+const fs = require('node:fs');
 const path = require('node:path');
 
 const platformPackage = `jackdaw-kafka-linux-${process.arch}`;
@@ -24,4 +25,15 @@ function bundledCli() {
   }
 }
 
-module.exports = { bundledCli };
+/**
+ * @param {string} program
+ * @param {NodeJS.ErrnoException} error from spawning it
+ * @returns {string}
+ */
+function explainSpawnError(program, error) {
+  const mode = error.code === 'EACCES' ? fs.statSync(program, { throwIfNoEntry: false })?.mode ?? 0 : 0;
+  if ((mode & 0o111) !== 0o111) return error.message;
+  return `Cannot run ${program}: its file system is probably mounted with noexec. Install it on another file system`;
+}
+
+module.exports = { bundledCli, explainSpawnError };

@@ -6,6 +6,7 @@ import pathlib
 import pty
 import re
 import select
+import shlex
 import shutil
 import signal
 import socket
@@ -20,6 +21,7 @@ from broker import BIN, ROOT, Broker, free_port
 from namespaces import skip_reason
 
 JACKDAW = BIN.resolve() / 'jackdaw'
+AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 RECORDS = [f'record-{i}' for i in range(30)]
 PRINT_ENVIRONMENT = [sys.executable, '-c', 'import json, os; print(json.dumps(dict(os.environ)))']
 
@@ -54,7 +56,8 @@ class Case(unittest.TestCase):
 
     def launch(self, *arguments, program=(JACKDAW,)):
         process = subprocess.Popen([str(word) for word in (*program, '-o', 'json', 'dev', *arguments)], env=self.env, text=True,
-                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
+                                   cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                   start_new_session=True)
         self.enterContext(process)
         self.addCleanup(process.terminate)
         return process
@@ -141,7 +144,6 @@ class Supervisor(Case):
         self.assertIn('Stopped', (directory / 'node-1.log').read_text())
         self.assertIn('no cluster is running', self.dev('status', '--dir', directory, status=4).stderr)
         self.assertIn('--nodes 1, not 3', self.dev('--dir', directory, '--nodes', 3, status=2).stderr)
-        self.assertIn('not 20000', self.dev('--dir', directory, '--port', 20000, status=2).stderr)
         self.assertIn('count of 2, not 5', self.dev('--dir', directory, '--topic', 'orders:5', '--', 'true', status=5).stderr)
         self.assertEqual((directory / 'notes').read_text(), 'mine')
 
@@ -181,7 +183,14 @@ class Supervisor(Case):
                 (['--nodes', 0], 2, '--nodes'), (['--topic', 'a:b'], 2, "'a:b'"), (['--override', 'x'], 2, 'x'),
                 (['--override', 'log.dirs=elsewhere'], 2, 'cannot override log.dirs'), (['--dir', 'a,b'], 2, 'comma'),
                 (['--override', 'num.partitions=x'], 1, 'num.partitions'), (['--topic', 'a/b'], 1, 'INVALID_TOPIC'),
-                (['pytest'], 2, 'pytest'), (['--dir', ''], 2, '--dir is empty')]:
+                (['pytest'], 2, 'pytest'), (['--dir', ''], 2, '--dir is empty'), (['--detach'], 2, 'cannot be combined'),
+                (['--port', ''], 2, '--port'), (['--port', '20000,0'], 2, '20000,0'), (['--port', '20000,20000'], 2, 'used twice'),
+                (['--port', '20000,20002', '--nodes', 3], 2, 'has 2 ports'), (['--port', 65535, '--nodes', 2], 2, '65537'),
+                *((['--listener', text], 2, text) for text in
+                  ('SSL', 'SSL://', 'SSL://:1', 'SSL://0.0.0.0', 'SSL://a,b', 'SSL://a:', 'SSL://a:65536', 'A,B://a', 'plaintext://a')),
+                (['--listener', 'A://a', '--listener', 'a://b'], 2, 'twice'),
+                (['--override', 'listener.security.protocol.map=A:TLS'], 2, 'A:TLS'),
+                (['--override', 'listener.security.protocol.map=PLAINTEXT:SSL'], 2, 'manages that listener')]:
             with self.subTest(arguments):
                 self.assertIn(message, self.dev(*arguments, '--', 'true', status=status).stderr)
         self.assertIn('requires a command', self.dev('--port', 0, '--', status=2).stderr)
@@ -189,11 +198,111 @@ class Supervisor(Case):
         self.assertIn('is closed', self.call('sh', '-c', 'jackdaw dev --port 0 --control-stdin <&-', status=2).stderr)
         self.assertEqual([*self.folder.rglob('*')], [self.tmp])
 
-    def test_a_registry_port_in_use_fails_startup(self):
+    def test_only_a_broker_needs_its_port(self):
         port = free_port(beside=(1, 8081 - 9092, 9644 - 9092, 9680 - 9092))
-        with socket.create_server(('127.0.0.1', port + 8081 - 9092)):
-            self.assertIn('for the schema registry of node 1', self.dev('--port', port, status=1).stderr)
-        self.assertIn(f'localhost:{port}\n', self.dev('--port', port, '--', 'true').stderr)
+        registry, options = port + 8081 - 9092, ('--port', port, '--dir', 'kept', '--')
+        with socket.create_server(('127.0.0.1', registry)), socket.create_server(('127.0.0.1', port + 1)):
+            done = self.dev(*options, 'sh', '-ec', 'echo $KAFKA_BOOTSTRAP_SERVERS; jackdaw -o json schema list')
+        self.assertEqual(done.stdout.split(), [f'localhost:{port}', '[]'])
+        self.assertIn(f'port {registry} is not available, so the schema registry of node 1 uses', done.stderr)
+        self.assertEqual(self.dev(*options, 'printenv', 'SCHEMA_REGISTRY_URL').stdout, f'http://localhost:{registry}\n')
+        with socket.create_server(('127.0.0.1', port)):
+            self.assertIn('for the broker of node 1', self.dev(*options, 'true', status=1).stderr)
+
+    def test_the_data_of_a_directory_moves_to_other_ports(self):
+        directory = self.folder / 'kept'
+        process, first = self.start('--dir', directory, '--nodes', 3, '--topic', 'orders:3')
+        self.produce(first['bootstrap_servers'], RECORDS)
+        process.communicate(timeout=60)
+        with socket.create_server(('127.0.0.1', int(first['nodes'][0]['address'].rpartition(':')[2]))):
+            process, second = self.start('--dir', directory)
+        self.assertEqual([a['address'] == b['address'] for a, b in zip(first['nodes'], second['nodes'], strict=True)], [False, True, True])
+        self.assert_records(second['bootstrap_servers'], RECORDS)
+        process.communicate(timeout=60)
+        ports = [free_port() for _ in range(3)]
+        third = json.loads(self.launch('--dir', directory, '--port', ','.join(map(str, ports))).stdout.readline())
+        self.assertEqual(third['bootstrap_servers'], ','.join(f'localhost:{port}' for port in ports))
+        self.assert_records(third['bootstrap_servers'], RECORDS)
+
+    def test_a_detached_cluster_runs_until_it_is_stopped(self):
+        self.assertIn('num.partitions', self.dev('--detach', '--port', 0, '--override', 'num.partitions=x', status=1).stderr)
+        self.addCleanup(subprocess.run, [JACKDAW, 'dev', 'stop'], env=self.env, capture_output=True, check=False)
+        cluster = json.loads(self.dev('-o', 'json', '--detach', '--port', 0, '--topic', 'orders').stdout)
+        self.produce(cluster['bootstrap_servers'], RECORDS)
+        self.dev('stop', 1)
+        self.dev('start', 1)
+        self.assert_records(cluster['bootstrap_servers'], RECORDS)
+        self.dev('stop')
+        self.assertTrue(self.is_cleaned_up(cluster))
+        self.dev('stop', status=4)
+
+    def test_a_detached_cluster_logs_an_unexpected_exit(self):
+        cluster = json.loads(self.dev('-o', 'json', '--detach', '--port', 0, '--dir', 'kept').stdout)
+        os.kill(cluster['nodes'][0]['pid'], signal.SIGKILL)
+        self.wait_for('the supervisor exits', lambda: not process_state(cluster['pid']))
+        self.assertIn('kept/dev.log', self.dev('stop', '--dir', 'kept', status=4).stderr)
+        self.assertIn('node 1 exited unexpectedly', (self.folder / 'kept/dev.log').read_text())
+
+
+class Listeners(Case):
+    def start_example(self, title, *more):
+        """Runs the manual's commands under this bold title, on free ports."""
+        manual = (ROOT / 'docs/testing-with-jackdaw.md').read_text().replace('\\\n', '').replace(':9192', '')
+        *preparations, command = re.search(rf'(?s)\*\*{title}\.\*\*.*?\n\n(.*?)\n\n', manual)[1].splitlines()
+        for preparation in preparations:
+            self.call(*shlex.split(preparation))
+        cluster = self.start(*shlex.split(command.partition(' -- ')[0])[2:], '--topic', 'orders', *more)[1]
+        return cluster, cluster['listeners'][0]['bootstrap_servers']
+
+    def client(self, servers, properties, *arguments, **options):
+        (self.folder / 'client').write_text(f'bootstrap.servers={servers}\n{properties}')
+        return self.call(JACKDAW, '--config', './client', '--timeout', '20s', *arguments, **options)
+
+    def test_sasl_with_acls(self):
+        cluster, servers = self.start_example('SASL', '--override', f'authorizer.class.name={AUTHORIZER}',
+                                              '--override', 'super.users=User:ANONYMOUS')
+        login = 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n' \
+                'sasl.jaas.config=PlainLoginModule required username=app password='
+        self.assertIn('AUTHORIZATION', self.client(servers, login + 'secret;', 'produce', 'orders', text='no\n', status=2).stderr)
+        self.call(JACKDAW, '-b', cluster['bootstrap_servers'], 'acl', 'add', 'app', 'produce', '--topic', 'orders')
+        self.assertIn('uthentication', self.client(servers, login + 'wrong;', 'produce', 'orders', text='no\n', status=2).stderr)
+        self.client(servers, login + 'secret;', 'produce', 'orders', text='yes\n')
+        self.assert_records(cluster['bootstrap_servers'], ['yes'])
+        self.assertEqual(http_get(cluster['schema_registry_url'] + '/subjects'), '[]')
+
+    def test_acls_apply_to_anonymous_http(self):
+        _, cluster = self.start('--override', f'authorizer.class.name={AUTHORIZER}', '--override', 'allow.everyone.if.no.acl.found=true')
+        (self.folder / 'order.avsc').write_text('"string"')
+        register = JACKDAW, '--registry', cluster['schema_registry_url'], 'schema', 'register'
+        self.call(JACKDAW, '-b', cluster['bootstrap_servers'], 'acl', 'add', 'app', 'produce', '--topic', 'secret')
+        self.call(*register, 'orders-value', 'order.avsc')
+        self.call(*register, 'secret-value', 'order.avsc', status=1)
+        self.assertNotIn('secret-value', http_get(cluster['schema_registry_url'] + '/subjects'))
+
+    def test_tls_survives_a_killed_node(self):
+        cluster, servers = self.start_example('TLS', '--nodes', 3)
+        self.dev('kill', 1)
+        self.assertEqual(self.status()['listeners'], [{'listener': 'SSL', 'protocol': 'SSL', 'bootstrap_servers': servers}])
+        self.client(servers, 'security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=tls/ca.pem',
+                    'produce', 'orders', text='hello\n')
+        self.assert_records(cluster['bootstrap_servers'], ['hello'])
+
+    def test_only_a_host_name_binds_all_interfaces(self):
+        cluster, servers = self.start_example('Containers', '--listener', 'local://127.0.0.3', '--listener', 'LOGIN://localhost',
+                                              '--override', 'listener.security.protocol.map=login:SASL_PLAINTEXT',
+                                              '--override', 'sasl.enabled.mechanisms=SCRAM-SHA-512')
+        self.assertEqual([each['protocol'] for each in cluster['listeners']], ['PLAINTEXT', 'PLAINTEXT', 'SASL_PLAINTEXT'])
+        addresses = [cluster['bootstrap_servers'], *(each['bootstrap_servers'] for each in cluster['listeners'])]
+        for address, is_open in zip(addresses, (False, True, False, False), strict=True):
+            with socket.socket() as client:
+                self.assertEqual(client.connect_ex(('127.0.0.2', int(address.rpartition(':')[2]))) == 0, is_open, address)
+        self.assertRegex(servers, r'^host\.docker\.internal:\d+$')
+        self.assertIn('127.0.0.3', self.call(JACKDAW, '-b', addresses[2], 'cluster', 'describe').stdout)
+
+    def test_the_command_gets_the_addresses(self):
+        port = free_port(beside=(2,))
+        done = self.dev('--nodes', 2, '--listener', f'docker://localhost:{port}', '--', 'printenv', 'JACKDAW_LISTENER_DOCKER')
+        self.assertEqual(done.stdout, f'localhost:{port},localhost:{port + 2}\n')
 
 
 class Command(Case):

@@ -5,7 +5,7 @@ import json
 import os
 import subprocess
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Literal
@@ -26,21 +26,26 @@ class Node:
 class Cluster:
     """A running cluster on free loopback ports. It stops at `close`, at the end of a `with` block, or when this process exits.
 
-    `topics` maps topic names to partition counts, and `overrides` contains broker settings. The data and the server logs are
-    deleted when the cluster stops, unless you pass `dir`.
+    `topics` lists topic names, or maps them to partition counts. `overrides` contains broker settings, and `listeners` additional
+    listeners such as `SASL_SSL://localhost`. The data and the server logs are deleted when the cluster stops, unless you pass `dir`.
     """
 
     bootstrap_servers: str
     schema_registry_url: str   # of the first running node, so it can change after a node command
     console_url: str   # likewise
+    listeners: dict[str, str]   # the bootstrap servers of each additional listener, by its name in upper case
     dir: Path
 
-    def __init__(self, *, nodes: int = 1, topics: Mapping[str, int] | None = None, overrides: Mapping[str, str | int | bool] | None = None,
+    def __init__(self, *, nodes: int = 1, topics: Mapping[str, int] | Iterable[str] | None = None,
+                 overrides: Mapping[str, str | int | bool] | None = None, listeners: Iterable[str] | None = None,
                  dir: str | os.PathLike[str] | None = None) -> None:
         self._command = [str(find_cli()), '-o', 'json', 'dev']
         options = ['--port', '0', '--control-stdin', '--nodes', str(nodes)]
-        for name, partitions in (topics or {}).items():
-            options += ['--topic', f'{name}:{partitions}']
+        if isinstance(topics, Mapping):
+            topics = [f'{name}:{partitions}' for name, partitions in topics.items()]
+        for option, values in ('--topic', topics), ('--listener', listeners):
+            for item in [values] if isinstance(values, str) else values or ():
+                options += [option, item]
         for key, value in (overrides or {}).items():
             options += ['--override', f'{key}={json.dumps(value) if isinstance(value, bool) else value}']
         if dir is not None:
@@ -102,6 +107,7 @@ class Cluster:
         self.bootstrap_servers = status['bootstrap_servers']
         self.schema_registry_url = status['schema_registry_url']
         self.console_url = status['console_url']
+        self.listeners = {listener['listener']: listener['bootstrap_servers'] for listener in status.get('listeners', ())}
         self.dir = Path(status['dir'])
 
     def _node_command(self, action: str, node_id: int) -> None:

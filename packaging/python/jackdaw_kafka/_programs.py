@@ -18,16 +18,22 @@ class JackdawError(Exception):
     """A cluster failed to start, a node exited unexpectedly, or a node command failed."""
 
 
+def executable(program: Path) -> Path:
+    if os.statvfs(program).f_flag & os.ST_NOEXEC:
+        raise JackdawError(f'Cannot run {program}: its file system is mounted with noexec. Install it on another file system')
+    return program
+
+
 def find_cli() -> Path:
     selected = os.environ.get('JACKDAW_BIN')
     if not selected:
         if not BUNDLED.exists():
             raise JackdawError(UNSUPPORTED)
-        return BUNDLED / 'jackdaw'
+        return executable(BUNDLED / 'jackdaw')
     program = Path(selected, 'jackdaw') if os.path.isdir(selected) else Path(selected)
     if not program.is_file():
         raise JackdawError(f'Invalid JACKDAW_BIN "{selected}": expected the jackdaw program or its directory')
-    return program.absolute()
+    return executable(program.absolute())
 
 
 def execute(name: str) -> None:
@@ -37,7 +43,10 @@ def execute(name: str) -> None:
     # Python ignores these signals, and the program would inherit that.
     for number in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
-    os.execv(BUNDLED / name, [str(BUNDLED / name), *sys.argv[1:]])
+    try:
+        os.execv(executable(BUNDLED / name), [str(BUNDLED / name), *sys.argv[1:]])
+    except JackdawError as error:
+        sys.exit(str(error))
 
 
 def jackdaw() -> None:

@@ -36,8 +36,9 @@ std::optional<std::string> receive_message(int fd, std::chrono::milliseconds tim
   pollfd readable{fd, POLLIN, 0};
   if (::poll(&readable, 1, static_cast<int>(std::min<std::int64_t>(timeout.count(), INT_MAX))) <= 0)
     return std::nullopt;
-  char message[4096];
-  return std::string(message, std::max<ssize_t>(::recv(fd, message, sizeof message, 0), 0));
+  std::string message(std::max<ssize_t>(::recv(fd, nullptr, 0, MSG_PEEK | MSG_TRUNC), 0), '\0');
+  message.resize(std::max<ssize_t>(::recv(fd, message.data(), message.size(), 0), 0));
+  return message;
 }
 
 }  // namespace

@@ -13,6 +13,8 @@
 
 namespace jackdaw::cli::dev {
 
+inline constexpr const char* stop_cluster_request = "stop";
+
 class control_server {
  public:
   // The caller holds the directory's lock. Only this user can connect.

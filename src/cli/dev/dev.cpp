@@ -2,6 +2,8 @@
 
 #include <cstdio>
 
+#include "detach.hpp"
+#include "directory.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "node_commands.hpp"
 #include "supervisor.hpp"
@@ -13,10 +15,10 @@ namespace {
 constexpr const char* dev_footer =
     "jackdaw dev [OPTIONS] -- COMMAND... runs COMMAND once the cluster is ready, then stops the cluster and exits\n"
     "with the status of COMMAND. It sets KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS,\n"
-    "SCHEMA_REGISTRY_URL, JACKDAW_BOOTSTRAP, JACKDAW_REGISTRY and JACKDAW_DEV_DIR.";
+    "SCHEMA_REGISTRY_URL, JACKDAW_BOOTSTRAP, JACKDAW_REGISTRY, JACKDAW_DEV_DIR and JACKDAW_LISTENER_<NAME>.";
 
 constexpr std::pair<const char*, const char*> node_actions[] = {
-    {"stop", "Shut down a node gracefully"},
+    {"stop", "Shut down a node gracefully, or without one, the whole cluster"},
     {"kill", "Kill a node with SIGKILL"},
     {"start", "Start a stopped node and wait until it is in sync"},
     {"pause", "Suspend a node with SIGSTOP, so that requests to it time out"},
@@ -26,6 +28,8 @@ constexpr std::pair<const char*, const char*> node_actions[] = {
 // Subcommands share these with `dev`, so that --dir can come before or after the subcommand.
 struct dev_arguments : cluster_options {
   bool has_dir = false;
+  bool detach = false;
+  bool has_node = false;
   std::int32_t node_id = 0;
 };
 
@@ -48,6 +52,12 @@ table node_table(const cluster& c) {
   return rows;
 }
 
+table listener_table(const cluster& c) {
+  table rows({{"listener"}, {"protocol"}, {"bootstrap_servers"}});
+  for (const listener& l : c.listeners) rows.add({l.name, l.protocol, bootstrap_servers(l)});
+  return rows;
+}
+
 std::string describe_cluster(const context& ctx, const cluster& c, const std::string& dir) {
   const node_ports& first = first_running(c).ports;
   const struct {
@@ -63,6 +73,7 @@ std::string describe_cluster(const context& ctx, const cluster& c, const std::st
   if (!ctx.is_json()) {
     std::string text;
     for (const auto& field : fields) text += field.label + to_text(field.value) + '\n';
+    if (!c.listeners.empty()) text += '\n' + listener_table(c).text(0);
     return text + '\n' + node_table(c).text(0);
   }
   protocol::json_printer json;
@@ -73,30 +84,44 @@ std::string describe_cluster(const context& ctx, const cluster& c, const std::st
   }
   json.key("nodes");
   node_table(c).print(json);
+  json.key("listeners");
+  listener_table(c).print(json);
   json.end_object();
   return json.text() + '\n';
 }
 
 void run_cluster(const context& ctx, const dev_arguments& options) {
   check_dir_option(options);
+  if (options.detach && (options.control_stdin || !options.command.empty()))
+    throw usage("--detach cannot be combined with --control-stdin or a command");
   std::FILE* const out = options.command.empty() ? stdout : stderr;  // standard output belongs to the command
-  const int status = supervise(options, timeout_option(ctx), [&](const cluster& c, const std::string& dir) {
-    std::fputs(describe_cluster(ctx, c, dir).c_str(), out);
-    if (std::fflush(stdout) != 0) throw output_lost();
-  });
+  const auto run = [&](const detach_callback& detach) {
+    return supervise(options, timeout_option(ctx), [&](const cluster& c, const std::string& dir, const auto& notices) {
+      if (!ctx.is_json()) {
+        for (const std::string& notice : notices) std::fprintf(stderr, "jackdaw: %s\n", notice.c_str());
+      }
+      std::fputs(describe_cluster(ctx, c, dir).c_str(), out);
+      if (std::fflush(stdout) != 0) throw output_lost();
+      if (detach) detach(supervisor_log_in(dir));
+    });
+  };
+  const int status = options.detach ? run_in_background(run) : run(nullptr);
   if (status != 0) throw failure(static_cast<exit_status>(status), "");
 }
 
 void add_cluster_options(command noun, dev_arguments& o) {
   noun.add_option("--nodes", o.nodes, "Number of nodes (default: 1)").within(1, max_nodes);
-  noun.add_option("--port", o.port,
-                  "Port of the first broker; all other ports move with it. 0 picks free ports (default: 9092, or 0 "
-                  "with COMMAND)")
-      .within(0, UINT16_MAX);
+  noun.add_option("--port", o.ports,
+                  "Port of the first broker, or of each one, separated by commas; all other ports move with it. 0 "
+                  "picks free ports (default: 9092, or 0 with COMMAND)");
+  noun.add_option("--listener", o.listeners,
+                  "Add and advertise a listener on all nodes: NAME://HOST[:PORT], such as SASL_SSL://localhost:9192")
+      .repeatable();
   noun.add_option("--dir", o.dir, "Keep data, logs and ports in this directory (default: a temporary one)")
       .notes_given(o.has_dir);
   noun.add_option("--topic", o.topics, "Create a topic unless it exists: NAME[:PARTITIONS]").repeatable();
   noun.add_option("--override", o.overrides, "Set a broker setting on all nodes: KEY=VALUE").repeatable();
+  noun.add_flag("--detach", o.detach, "Return once the cluster is ready; 'jackdaw dev stop' stops it");
   noun.add_flag("--control-stdin", o.control_stdin, "Stop at the end of standard input");
   noun.add_flag("--all-interfaces", o.all_interfaces,
                 "Accept unauthenticated connections on all interfaces, but advertise localhost (for containers)");
@@ -139,9 +164,15 @@ void add_dev(command app, context& ctx, std::vector<std::string> user_command) {
                            });
   for (const auto& [name, help] : dev::node_actions) {
     const auto run = [&ctx, o, action = name](const std::string& dir) {
-      dev::change_node(dir, action, o->node_id, dev::timeout_option(ctx));
+      if (o->has_node) {
+        dev::change_node(dir, action, o->node_id, dev::timeout_option(ctx));
+      } else {
+        dev::stop_cluster(dir, dev::timeout_option(ctx));
+      }
     };
-    dev::add_control_command(noun, ctx, *o, name, help, run).add_option("node", o->node_id, "Node ID").required();
+    const command verb = dev::add_control_command(noun, ctx, *o, name, help, run);
+    const option node = verb.add_option("node", o->node_id, "Node ID").notes_given(o->has_node);
+    if (std::string_view(name) != "stop") node.required();
   }
 }
 

@@ -101,11 +101,14 @@ std::optional<cluster> cluster_directory::load() const {
   return from_properties(need(disk::whole_file(file)), file);
 }
 
-void cluster_directory::save_new(const cluster& c) const {
+void cluster_directory::check_unused(const cluster& c) const {
   for (const node& n : c.nodes) {
     if (::access(data_of(n).c_str(), F_OK) == 0)
       throw usage(data_of(n) + " exists, but was not created by jackdaw dev; use another --dir");
   }
+}
+
+void cluster_directory::save(const cluster& c) const {
   const std::string file = path_ + cluster_file;
   const std::string draft = file + ".tmp";
   const std::string text = "# Ports: broker, controller, schema registry, metrics, console.\n" + to_properties(c);
@@ -113,6 +116,14 @@ void cluster_directory::save_new(const cluster& c) const {
   if (!fd || ::write(fd.get(), text.data(), text.size()) != std::ssize(text) || ::fsync(fd.get()) != 0 ||
       ::rename(draft.c_str(), file.c_str()) != 0)
     throw system_failure("cannot write " + file);
+}
+
+std::string supervisor_log_in(const std::string& dir) { return dir + "/dev.log"; }
+
+bool is_directory_locked(int fd) {
+  if (::flock(fd, LOCK_SH | LOCK_NB) != 0) return true;
+  ::flock(fd, LOCK_UN);
+  return false;
 }
 
 std::vector<std::string> temporary_directories() {

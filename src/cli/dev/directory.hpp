@@ -1,7 +1,8 @@
 // A cluster's directory:
 //
-//   dev-cluster.properties   the cluster ID and the ports
+//   dev-cluster.properties   the cluster ID and the preferred ports
 //   control.sock             see control.hpp
+//   dev.log                  the errors of a detached supervisor
 //   N/, node-N.log           the data and the server log of node N
 #pragma once
 
@@ -32,13 +33,20 @@ class cluster_directory {
 
   // Nothing if no cluster has been created here.
   std::optional<cluster> load() const;
-  void save_new(const cluster& c) const;
+  // Throws if the nodes of a new cluster would use directories that exist.
+  void check_unused(const cluster& c) const;
+  void save(const cluster& c) const;
 
  private:
   std::string path_;  // absolute
   net::unique_fd lock_;
   int cleaner_pid_ = 0;
 };
+
+std::string supervisor_log_in(const std::string& dir);
+
+// Whether a supervisor or one of its nodes still runs in the directory that `fd` refers to.
+bool is_directory_locked(int fd);
 
 // The temporary directories of this user's clusters.
 std::vector<std::string> temporary_directories();

@@ -1,5 +1,7 @@
 #include "node_commands.hpp"
 
+#include <fcntl.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <thread>
@@ -14,8 +16,11 @@ namespace {
 
 cluster request_state(const std::string& dir, const std::string& request, std::chrono::milliseconds timeout) {
   if (auto state = send_control_request(dir, request, timeout)) return std::move(*state);
+  std::error_code ignored;
+  const std::string log = supervisor_log_in(dir);
+  const std::string output = std::filesystem::exists(log, ignored) ? log : "its output";
   throw failure(exit_status::not_found, "no cluster is running in " + dir,
-                "start one with jackdaw dev, or see its output if it has exited");
+                "start one with jackdaw dev, or see " + output + " if it has exited");
 }
 
 // Why the action has not taken effect yet, or nothing if it has. `before` is the node at the time of the request.
@@ -57,6 +62,18 @@ std::string find_cluster_directory(const std::string& given, std::chrono::millis
 
 cluster cluster_status(const std::string& dir, std::chrono::milliseconds timeout) {
   return request_state(dir, "status", timeout);
+}
+
+void stop_cluster(const std::string& dir, std::chrono::milliseconds timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  // Opened first, because a temporary directory is about to be deleted.
+  const net::unique_fd directory(::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  request_state(dir, stop_cluster_request, timeout);
+  while (is_directory_locked(directory.get())) {
+    if (std::chrono::steady_clock::now() > deadline)
+      throw failure(exit_status::failed, "stop timed out: the cluster is still running", "see the logs in " + dir);
+    std::this_thread::sleep_for(poll_interval);
+  }
 }
 
 void change_node(const std::string& dir, const std::string& action, int id, std::chrono::milliseconds timeout) {

@@ -30,9 +30,18 @@ struct node {
   int pid = 0;  // 0 while stopped
 };
 
+// A listener that --listener adds to every node.
+struct listener {
+  std::string name;
+  std::string protocol;
+  std::string host;        // as advertised; an IPv6 address has its brackets
+  std::vector<int> ports;  // one for each node
+};
+
 struct cluster {
   std::string id;
   std::vector<node> nodes;
+  std::vector<listener> listeners = {};
   int supervisor_pid = 0;
 };
 
@@ -44,8 +53,9 @@ struct topic_spec {
 // The arguments of `jackdaw dev`.
 struct cluster_options {
   std::optional<std::int64_t> nodes;
-  std::optional<std::int64_t> port;  // 0: free ports
+  std::optional<std::string> ports;  // the first broker's or each broker's; 0: free ports
   std::string dir;                   // empty: a temporary directory
+  std::vector<std::string> listeners;
   std::vector<std::string> topics;
   std::vector<std::string> overrides;
   bool control_stdin = false;
@@ -55,10 +65,15 @@ struct cluster_options {
 
 using environment = std::vector<std::pair<std::string, std::string>>;
 
+// 0 unless the whole text is a positive integer.
+int positive_integer(std::string_view text);
+std::optional<int> parse_port(std::string_view text);
+
 std::string_view name_of(node_state state);
 std::string address_of(int port);
 std::string url_of(int port);
 std::string bootstrap_servers(const cluster& c);
+std::string bootstrap_servers(const listener& l);
 // The node whose registry and console are announced: the first one that is running. HTTP clients take only one URL.
 const node& first_running(const cluster& c);
 bool has_majority(const cluster& c);
@@ -66,9 +81,10 @@ bool has_majority(const cluster& c);
 // These throw a failure that names the invalid argument.
 topic_spec parse_topic(const std::string& text);
 void check_override(const std::string& setting);
-void check_matches_saved(const cluster_options& options, const cluster& saved);
-// Ports that the system is to choose are 0.
-cluster plan_cluster(const cluster_options& options, std::string id);
+// Ports that the system is to choose are 0. A saved cluster contributes its ID and its number of nodes.
+cluster plan_cluster(const cluster_options& options, const std::optional<cluster>& saved, std::string new_id);
+// False if the options ask for other broker ports.
+bool prefers_saved_ports(const cluster_options& options, const cluster& planned, const cluster& saved);
 
 // For the cluster's directory, and for the responses of the control socket.
 std::string to_properties(const cluster& c);

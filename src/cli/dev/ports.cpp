@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -15,10 +16,23 @@
 namespace jackdaw::cli::dev {
 namespace {
 
+constexpr std::pair<int node_ports::*, const char*> internal_ports[] = {{&node_ports::controller, "controller"},
+                                                                        {&node_ports::registry, "schema registry"},
+                                                                        {&node_ports::metrics, "metrics"},
+                                                                        {&node_ports::console, "console"}};
+
+struct port_request {
+  int& port;
+  int& preferred;
+  std::vector<int> candidates;
+  std::string purpose;
+  bool is_reserved = false;
+};
+
 failure bind_failure(int port, const std::string& purpose) {
   const std::string cause = std::strerror(errno);
   return {exit_status::failed, "cannot bind port " + std::to_string(port) + " for " + purpose + ": " + cause,
-          "stop the process or cluster that uses it, or create a new cluster with --port 0"};
+          "stop the process or cluster that uses it, or specify another port; 0 picks a free one"};
 }
 
 // Binds the wildcard address, which covers every address of localhost.
@@ -53,23 +67,58 @@ net::unique_fd lock_port(int port, const std::string& purpose) {
   return fd;
 }
 
+// In the order of precedence: a port for Kafka clients displaces another one's preference.
+std::vector<port_request> port_requests(cluster& planned, std::vector<node>& preferred) {
+  const auto purpose = [](const std::string& what, const node& n) {
+    return "the " + what + " of node " + std::to_string(n.id);
+  };
+  std::vector<port_request> requests;
+  for (listener& l : planned.listeners) {
+    for (const node& n : planned.nodes) {
+      int& port = l.ports[n.id - 1];
+      requests.push_back({port, port, {port}, purpose("listener " + l.name, n)});
+    }
+  }
+  for (node& n : planned.nodes) {
+    int& first = preferred[n.id - 1].ports.broker;
+    requests.push_back({n.ports.broker, first, {first, n.ports.broker}, purpose("broker", n)});
+  }
+  for (node& n : planned.nodes) {
+    for (const auto& [field, name] : internal_ports) {
+      int& first = preferred[n.id - 1].ports.*field;
+      requests.push_back({n.ports.*field, first, {first, n.ports.*field, 0}, purpose(name, n)});
+    }
+  }
+  return requests;
+}
+
+void reserve_candidate(port_request& request, int port, port_reservation& reservation) {
+  auto socket = reserve_port(port, request.purpose);
+  reservation.sockets.push_back(lock_port(port, request.purpose));
+  reservation.sockets.push_back(std::move(socket));
+  if (request.preferred == 0) request.preferred = port;
+  if (request.preferred != port) {
+    reservation.notices.push_back("port " + std::to_string(request.preferred) + " is not available, so " +
+                                  request.purpose + " uses port " + std::to_string(port));
+  }
+  request.port = port;
+  request.is_reserved = true;
+}
+
 }  // namespace
 
-std::vector<net::unique_fd> reserve_ports(cluster& c) {
-  std::vector<net::unique_fd> sockets;
-  for (node& n : c.nodes) {
-    const auto reserve = [&](int& port, const std::string& listener) {
-      const std::string purpose = "the " + listener + " of node " + std::to_string(n.id);
-      sockets.push_back(reserve_port(port, purpose));
-      sockets.push_back(lock_port(port, purpose));
-    };
-    reserve(n.ports.broker, "broker");
-    reserve(n.ports.controller, "controller");
-    reserve(n.ports.registry, "schema registry");
-    reserve(n.ports.metrics, "metrics");
-    reserve(n.ports.console, "console");
+port_reservation reserve_ports(cluster& planned, std::vector<node>& preferred) {
+  port_reservation reservation;
+  auto requests = port_requests(planned, preferred);
+  // In rounds, so that no fallback takes the first choice of a later request.
+  for (std::size_t round = 0; !std::ranges::all_of(requests, &port_request::is_reserved); ++round) {
+    for (port_request& request : requests) {
+      if (request.is_reserved) continue;
+      const auto reserved = attempt([&] { reserve_candidate(request, request.candidates[round], reservation); });
+      if (!reserved && round + 1 == request.candidates.size()) throw failure(reserved.error());
+    }
   }
-  return sockets;
+  return reservation;
 }
 
 }  // namespace jackdaw::cli::dev

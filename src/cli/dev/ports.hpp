@@ -1,6 +1,7 @@
 // Keeps a cluster's ports from other processes, also while a node is down.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "jackdaw/net/unique_fd.hpp"
@@ -8,7 +9,13 @@
 
 namespace jackdaw::cli::dev {
 
-// Replaces each port 0 with a free port. The ports are reserved until the returned sockets are closed.
-std::vector<net::unique_fd> reserve_ports(cluster& c);
+struct port_reservation {
+  std::vector<net::unique_fd> sockets;  // the ports are reserved until these are closed
+  std::vector<std::string> notices;     // one for each port that is not the preferred one
+};
+
+// Gives `planned` its final ports. Each is the first available one of: the port in `preferred`, its own and, unless
+// Kafka clients connect to it, any free port. Port 0 stands for any free port, and is also replaced in `preferred`.
+port_reservation reserve_ports(cluster& planned, std::vector<node>& preferred);
 
 }  // namespace jackdaw::cli::dev

@@ -55,7 +55,7 @@ class supervisor {
   cluster_directory directory_;
   control_server control_;
   cluster cluster_;
-  std::vector<net::unique_fd> reserved_ports_;
+  port_reservation ports_;
   std::set<int> stopping_pids_;
   int command_pid_ = 0;
   int exit_status_ = 0;
@@ -70,11 +70,14 @@ class supervisor {
 supervisor::supervisor(const cluster_options& options)
     : options_(options), directory_(options.dir), control_(directory_.path()), watches_stdin_(options.control_stdin) {
   const auto saved = directory_.load();
-  if (saved) check_matches_saved(options, *saved);
   auto random = seeded_random();
-  cluster_ = saved ? *saved : plan_cluster(options, to_string(random_uuid(random)));
-  reserved_ports_ = reserve_ports(cluster_);
-  if (!saved) directory_.save_new(cluster_);
+  cluster_ = plan_cluster(options, saved, to_string(random_uuid(random)));
+  if (!saved) directory_.check_unused(cluster_);
+  const bool keeps_saved = saved && prefers_saved_ports(options, cluster_, *saved);
+  // The preferred ports are saved, so that a conflict in one run does not move a port for good.
+  cluster preferred{.id = cluster_.id, .nodes = keeps_saved ? saved->nodes : cluster_.nodes};
+  ports_ = reserve_ports(cluster_, preferred.nodes);
+  if (!keeps_saved) directory_.save(preferred);
   cluster_.supervisor_pid = ::getpid();
   // A command that never gets to run must not appear to have succeeded.
   if (!options.command.empty()) exit_status_ = static_cast<int>(exit_status::failed);
@@ -89,7 +92,7 @@ void supervisor::run(const std::vector<topic_spec>& topics, std::chrono::millise
   for (const auto& topic : topics) create_topic(cluster_, topic, timeout);
   if (!topics.empty() && !wait_until_ready(topics, deadline)) return;
   is_ready_ = true;
-  on_ready(cluster_, directory_.path());
+  on_ready(cluster_, directory_.path(), ports_.notices);
   if (!options_.command.empty()) {
     command_pid_ = spawn({.arguments = options_.command,
                           .variables = command_environment(user_environment(), cluster_, directory_.path()),
@@ -193,6 +196,7 @@ void supervisor::handle_child(const child_event& event) {
 }
 
 void supervisor::handle_request(const std::string& request) {
+  if (request == stop_cluster_request) should_stop_ = true;
   for (node& n : cluster_.nodes) {
     const auto is = [&](const std::string& action) { return request == action + ' ' + std::to_string(n.id); };
     if (n.pid == 0) {

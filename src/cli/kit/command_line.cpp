@@ -81,6 +81,7 @@ template option command::add_option(std::string_view, std::int16_t&, std::string
 template option command::add_option(std::string_view, std::int32_t&, std::string_view) const;
 template option command::add_option(std::string_view, std::int64_t&, std::string_view) const;
 template option command::add_option(std::string_view, std::optional<std::int64_t>&, std::string_view) const;
+template option command::add_option(std::string_view, std::optional<std::string>&, std::string_view) const;
 template option command::add_option(std::string_view, std::uint64_t&, std::string_view) const;
 template option command::add_option(std::string_view, double&, std::string_view) const;
 

@@ -42,6 +42,13 @@ test('options and node commands', async (t) => {
   assert.ok(fs.existsSync(path.join(dir, 'node-1.log')));
 });
 
+test('topic names and listeners', async () => {
+  const cluster = await startCluster({ topics: ['events'], listeners: ['other://127.0.0.2'] });
+  assert.match(cluster.listeners.OTHER, /^127\.0\.0\.2:/);
+  assert.match(cli({ bootstrapServers: cluster.listeners.OTHER }, 'topic list'), /events/);
+  await cluster.close();
+});
+
 test('a startup error names the cause', async () => {
   await assert.rejects(startCluster({ overrides: { 'num.partitions': 'many' } }), /failed to start.*num\.partitions/s);
 });

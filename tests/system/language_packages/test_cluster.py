@@ -71,6 +71,30 @@ def test_dir_keeps_the_data(tmp_path):
         assert cli(cluster, 'consume', 'events', '--from', 'beginning', '--until', 'end') == 'one\n'
 
 
+def test_topic_names_and_listeners():
+    with Cluster(topics=['events', 'orders'], listeners=['other://127.0.0.2']) as cluster:
+        assert cluster.listeners['OTHER'].startswith('127.0.0.2:')
+        topics = subprocess.check_output([JACKDAW, '-b', cluster.listeners['OTHER'], 'topic', 'list'], text=True).split()
+    assert {'events', 'orders'} <= set(topics)
+
+
+def test_a_failure_shows_the_server_log(tmp_path):
+    (tmp_path / 'test_failure.py').write_text('def test_failure(jackdaw_cluster): assert False')
+    result = subprocess.run([sys.executable, '-m', 'pytest', '-q'], cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 1
+    assert 'Kafka Server started' in result.stdout.partition('node-1.log')[2]
+
+
+@pytest.mark.parametrize('package', RUNNERS)
+def test_a_noexec_mount_is_named(package, tmp_path):
+    script = 'mount -t tmpfs -o noexec none "$JACKDAW_BIN"; install /bin/true "$JACKDAW_BIN/jackdaw"; echo mounted; exec "$@"'
+    result = subprocess.run(['unshare', '--mount', '--map-root-user', 'sh', '-ec', script, '-', *RUNNERS[package]], text=True,
+                            stdin=subprocess.DEVNULL, capture_output=True, env={**os.environ, 'JACKDAW_BIN': str(tmp_path)})
+    if 'mounted' not in result.stdout:
+        pytest.skip('cannot create a mount namespace')
+    assert 'mounted with noexec' in result.stderr
+
+
 def test_close_does_not_wait_for_another_holder_of_the_pipe():
     cluster = Cluster()
     with os.fdopen(os.dup(cluster._process.stdin.fileno()), 'wb'):   # as after a fork
