@@ -51,7 +51,6 @@ jobs:
         run: |
           packaging/smoke-test wheel build/packages/jackdaw_kafka-*linux*.whl
           packaging/smoke-test npm build/packages
-          packaging/smoke-test registries build/packages
       - name: Keep one copy of the packages that contain no programs
         if: matrix.architecture != 'amd64'
         run: rm build/packages/jackdaw_kafka-*-any.whl build/packages/jackdaw-kafka-[0-9]*.tgz
@@ -80,6 +79,19 @@ jobs:
           path: build/packages
           if-no-files-found: error
           retention-days: 7
+
+  # A job of its own, because it runs the newest versions of third-party tools, which must not reach the release's files.
+  registries:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v8
+        with:
+          name: packages-amd64
+          path: build/packages
+      - run: packaging/smoke-test registries build/packages
 
   cross-compile:
     if: github.ref_type != 'tag'  # a release is compiled natively

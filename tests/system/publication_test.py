@@ -31,12 +31,12 @@ class Packages(unittest.TestCase):
         self.assertEqual(result.returncode, status, result.stdout)
         return result.stdout
 
-    def manifest(self, *cpu, url=URL):
-        self.script('npm/describe.py', self.work, '1.2.3', *cpu, url=url)
+    def manifest(self, *cpu, url=URL, version='1.2.3'):
+        self.script('npm/describe.py', self.work, version, *cpu, url=url)
         return json.loads((self.work / 'package.json').read_text())
 
-    def npm_package(self, *cpu, url=URL):
-        path = self.work / f'{self.manifest(*cpu, url=url)["name"]}.tgz'
+    def npm_package(self, *cpu, **options):
+        path = self.work / f'{self.manifest(*cpu, **options)["name"]}.tgz'
         with tarfile.open(path, 'w:gz') as archive:
             archive.add(self.work / 'package.json', 'package/package.json')
         return path
@@ -74,16 +74,21 @@ class Packages(unittest.TestCase):
             self.assertEqual(entry_points['console_scripts'][metadata['Name']], entry_points['console_scripts']['jackdaw'])
 
     def test_publication_skips_only_an_identical_package(self):
-        platform, main = self.npm_package('x64'), self.npm_package()
+        platform, other, main = self.npm_package('x64'), self.npm_package('arm64'), self.npm_package()
         published = self.work / 'jackdaw-kafka-linux-x64@1.2.3'
         published.write_text(hashlib.sha1(platform.read_bytes()).hexdigest())
-        self.assertEqual(self.publish(platform, main), f'Already published: {published.name}\nuploaded {main.name}\n')
+        self.assertEqual(self.publish(platform, other, main),
+                         f'Already published: {published.name}\nuploaded {other.name}\nuploaded {main.name}\n')
         published.write_text('0' * 40)
-        self.assertRegex(self.publish(platform, main, status=1), r'\ACannot publish.*different contents.*\n\Z')
+        self.assertRegex(self.publish(platform, other, main, status=1), r'\ACannot publish.*different contents.*\n\Z')
 
     def test_publication_rejects_a_local_build_before_any_upload(self):
         output = self.publish(self.npm_package('x64'), self.npm_package(url=''), status=1)
         self.assertRegex(output, r'\ACannot publish.*JACKDAW_REPOSITORY_URL')
+
+    def test_publication_rejects_an_untagged_build_and_a_missing_platform(self):
+        self.assertRegex(self.publish(self.npm_package('x64'), self.npm_package(), status=1), r'\ACannot publish.*linux-arm64 before it')
+        self.assertRegex(self.publish(self.npm_package('x64', version='1.2.3+g0'), status=1), r'\ACannot publish.*not built from a tag')
 
     def test_library_sources_of_an_image(self):
         (self.work / 'records').write_text('Package: bash\nSource: bash (5.2-2)\nVersion: 5.2-2+b8\n'
