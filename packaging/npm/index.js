@@ -24,11 +24,12 @@ function findCli() {
  * @returns {string[]}
  */
 function flagsFor({ nodes = 1, topics = {}, overrides = {}, listeners = [], dir }) {
-  const topicSpecs = Array.isArray(topics) ? topics : Object.entries(topics).map(([name, count]) => `${name}:${count}`);
+  const topicSpecs = typeof topics === 'string' || Array.isArray(topics)
+    ? [topics].flat() : Object.entries(topics).map(([name, count]) => `${name}:${count}`);
   return [
     '--port', '0', '--control-stdin', '--nodes', `${nodes}`,
     ...topicSpecs.flatMap((topic) => ['--topic', topic]),
-    ...listeners.flatMap((listener) => ['--listener', listener]),
+    ...[listeners].flat().flatMap((listener) => ['--listener', listener]),
     ...Object.entries(overrides).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
     ...(dir === undefined ? [] : ['--dir', path.resolve(dir)]),
   ];

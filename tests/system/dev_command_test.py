@@ -188,6 +188,9 @@ class Supervisor(Case):
                 (['--port', '20000,20002', '--nodes', 3], 2, 'has 2 ports'), (['--port', 65535, '--nodes', 2], 2, '65537'),
                 *((['--listener', text], 2, text) for text in
                   ('SSL', 'SSL://', 'SSL://:1', 'SSL://0.0.0.0', 'SSL://a,b', 'SSL://a:', 'SSL://a:65536', 'A,B://a', 'plaintext://a')),
+                (['--listener', 'SASL_DOCKER://localhost'], 2, 'protocol of listener SASL_DOCKER'),
+                (['--listener', 'A://localhost', '--override', 'listener.name.a.ssl.client.auth=required'], 2, 'protocol of listener A'),
+                (['--listener', 'A://localhost', '--override', 'listener.security.protocol.map=B:SSL'], 2, 'entry for B'),
                 (['--listener', 'A://a', '--listener', 'a://b'], 2, 'twice'),
                 (['--override', 'listener.security.protocol.map=A:TLS'], 2, 'A:TLS'),
                 (['--override', 'listener.security.protocol.map=PLAINTEXT:SSL'], 2, 'manages that listener')]:
@@ -227,7 +230,7 @@ class Supervisor(Case):
     def test_a_detached_cluster_runs_until_it_is_stopped(self):
         self.assertIn('num.partitions', self.dev('--detach', '--port', 0, '--override', 'num.partitions=x', status=1).stderr)
         self.addCleanup(subprocess.run, [JACKDAW, 'dev', 'stop'], env=self.env, capture_output=True, check=False)
-        cluster = json.loads(self.dev('-o', 'json', '--detach', '--port', 0, '--topic', 'orders').stdout)
+        cluster = json.loads(self.call('sh', '-c', 'jackdaw -o json dev --detach --port 0 --topic orders 3>&1 7>&1').stdout)
         self.produce(cluster['bootstrap_servers'], RECORDS)
         self.dev('stop', 1)
         self.dev('start', 1)
@@ -235,6 +238,19 @@ class Supervisor(Case):
         self.dev('stop')
         self.assertTrue(self.is_cleaned_up(cluster))
         self.dev('stop', status=4)
+
+    def test_stop_needs_the_directory_of_a_cluster_that_has_an_owner(self):
+        process, cluster = self.start()
+        self.assertIn('belongs to', self.dev('stop', status=2).stderr)
+        self.assertEqual(self.status(), cluster)
+        self.dev('stop', '--dir', cluster['dir'])
+        self.assertEqual(process.wait(60), 0)
+
+    def test_stop_reports_a_node_that_crashes_meanwhile(self):
+        cluster = json.loads(self.dev('-o', 'json', '--detach', '--port', 0, '--dir', 'kept').stdout)
+        self.dev('pause', 1, '--dir', 'kept')
+        os.kill(cluster['nodes'][0]['pid'], signal.SIGUSR2)   # delivered when the stop resumes the node
+        self.assertIn('node 1 exited unexpectedly', self.dev('stop', '--dir', 'kept', status=1).stderr)
 
     def test_a_detached_cluster_logs_an_unexpected_exit(self):
         cluster = json.loads(self.dev('-o', 'json', '--detach', '--port', 0, '--dir', 'kept').stdout)

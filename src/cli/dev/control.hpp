@@ -14,6 +14,8 @@
 namespace jackdaw::cli::dev {
 
 inline constexpr const char* stop_cluster_request = "stop";
+// Ignored by a cluster that belongs to a command or, with --control-stdin, to a test fixture.
+inline constexpr const char* stop_unowned_request = "stop-unowned";
 
 class control_server {
  public:

@@ -1,6 +1,7 @@
 #include "detach.hpp"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -13,12 +14,23 @@
 namespace jackdaw::cli::dev {
 namespace {
 
-// Also opens the standard descriptors that are closed, so that redirecting them later replaces no socket.
-net::unique_fd open_null_device() {
+constexpr int ready_fd = STDERR_FILENO + 1;
+
+// So that redirecting them later replaces no socket.
+void open_standard_descriptors() {
   int fd = 0;
   while (fd >= 0 && fd <= STDERR_FILENO) fd = ::open("/dev/null", O_RDWR);
-  if (fd < 0 || ::fcntl(fd, F_SETFD, FD_CLOEXEC) != 0) throw system_failure("cannot open /dev/null");
-  return net::unique_fd(fd);
+  if (fd < 0) throw system_failure("cannot open /dev/null");
+  ::close(fd);
+}
+
+void detach_from_caller(const std::string& log_file) {
+  const net::unique_fd log(::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
+  if (!log || ::flock(log.get(), LOCK_EX) != 0) throw system_failure("cannot open " + log_file);
+  ::dup2(STDIN_FILENO, STDOUT_FILENO);
+  ::dup2(log.get(), STDERR_FILENO);
+  ::prctl(PR_SET_PDEATHSIG, 0);
+  std::ignore = ::write(ready_fd, "", 1);
 }
 
 int wait_for_detach(int pid, int reader) {
@@ -33,32 +45,24 @@ int wait_for_detach(int pid, int reader) {
 }  // namespace
 
 int run_in_background(const std::function<int(const detach_callback&)>& work) {
-  const net::unique_fd null = open_null_device();
+  open_standard_descriptors();
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) throw system_failure("cannot create a pipe");
-  net::unique_fd reader(ends[0]);
-  net::unique_fd writer(ends[1]);
   std::signal(SIGCHLD, SIG_DFL);  // if the parent ignores it, the status would be lost
   const int parent = ::getpid();
   const int pid = ::fork();
   if (pid < 0) throw system_failure("cannot create a process");
   if (pid > 0) {
-    writer.reset();
-    return wait_for_detach(pid, reader.get());
+    ::close(ends[1]);
+    return wait_for_detach(pid, net::unique_fd(ends[0]).get());
   }
-  reader.reset();
   ::setsid();
   if (::prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || ::getppid() != parent) return static_cast<int>(exit_status::failed);
-  ::dup2(null.get(), STDIN_FILENO);
-  return work([&](const std::string& log_file) {
-    const net::unique_fd log(::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
-    if (!log) throw system_failure("cannot open " + log_file);
-    // A CI step or a command substitution ends only when these are closed.
-    ::dup2(null.get(), STDOUT_FILENO);
-    ::dup2(log.get(), STDERR_FILENO);
-    ::prctl(PR_SET_PDEATHSIG, 0);
-    std::ignore = ::write(writer.get(), "", 1);
-  });
+  // A CI step or a pipeline ends only when the cluster has none of the caller's descriptors.
+  ::dup2(::open("/dev/null", O_RDWR), STDIN_FILENO);
+  ::dup3(ends[1], ready_fd, O_CLOEXEC);
+  ::closefrom(ready_fd + 1);
+  return work(detach_from_caller);
 }
 
 }  // namespace jackdaw::cli::dev

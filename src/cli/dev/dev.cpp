@@ -167,7 +167,7 @@ void add_dev(command app, context& ctx, std::vector<std::string> user_command) {
       if (o->has_node) {
         dev::change_node(dir, action, o->node_id, dev::timeout_option(ctx));
       } else {
-        dev::stop_cluster(dir, dev::timeout_option(ctx));
+        dev::stop_cluster(dir, o->has_dir, dev::timeout_option(ctx));
       }
     };
     const command verb = dev::add_control_command(noun, ctx, *o, name, help, run);

@@ -120,7 +120,7 @@ void cluster_directory::save(const cluster& c) const {
 
 std::string supervisor_log_in(const std::string& dir) { return dir + "/dev.log"; }
 
-bool is_directory_locked(int fd) {
+bool is_locked(int fd) {
   if (::flock(fd, LOCK_SH | LOCK_NB) != 0) return true;
   ::flock(fd, LOCK_UN);
   return false;

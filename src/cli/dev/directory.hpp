@@ -45,8 +45,8 @@ class cluster_directory {
 
 std::string supervisor_log_in(const std::string& dir);
 
-// Whether a supervisor or one of its nodes still runs in the directory that `fd` refers to.
-bool is_directory_locked(int fd);
+// A cluster's directory is locked until its nodes have exited, and its dev.log until the supervisor has.
+bool is_locked(int fd);
 
 // The temporary directories of this user's clusters.
 std::vector<std::string> temporary_directories();

@@ -67,6 +67,22 @@ std::map<std::string, std::string> overridden_protocols(const std::vector<std::s
   return protocols;
 }
 
+// A listener that was meant to be secured must not silently accept every client.
+std::string default_protocol(const std::string& name, const std::vector<std::string>& overrides) {
+  if (is_security_protocol(name)) return name;
+  std::string hints = to_lower(name);
+  const std::string prefix = "listener.name." + hints + '.';
+  for (const auto& setting : overrides) {
+    if (trim(setting).starts_with(prefix)) hints += setting.substr(0, setting.find('='));
+  }
+  for (const char* word : {"sasl", "ssl", "tls"}) {
+    if (hints.find(word) == std::string::npos) continue;
+    throw usage("the security protocol of listener " + name + " is unknown; add, for example, --override " +
+                std::string(protocol_map_key) + '=' + name + ":SASL_SSL");
+  }
+  return "PLAINTEXT";
+}
+
 listener parse_listener_option(const std::string& text, int node_count) {
   const auto invalid = [&text](const std::string& why) { return usage("invalid --listener '" + text + "': " + why); };
   const auto scheme_end = text.find("://");
@@ -98,8 +114,12 @@ std::vector<listener> parse_listeners(const cluster_options& options, int node_c
     listener l = parse_listener_option(text, node_count);
     if (std::ranges::count(listeners, l.name, &listener::name) != 0)
       throw usage("--listener " + l.name + " is specified twice; use different names");
-    l.protocol = protocols.try_emplace(l.name, is_security_protocol(l.name) ? l.name : "PLAINTEXT").first->second;
+    l.protocol = protocols.contains(l.name) ? protocols[l.name] : default_protocol(l.name, options.overrides);
     listeners.push_back(std::move(l));
+  }
+  for (const auto& [name, protocol] : protocols) {
+    if (name != protocol && !is_built_in_listener(name) && std::ranges::count(listeners, name, &listener::name) == 0)
+      throw usage(std::string(protocol_map_key) + " has an entry for " + name + ", but no --listener has that name");
   }
   return listeners;
 }

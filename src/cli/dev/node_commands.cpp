@@ -1,6 +1,7 @@
 #include "node_commands.hpp"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -64,16 +65,25 @@ cluster cluster_status(const std::string& dir, std::chrono::milliseconds timeout
   return request_state(dir, "status", timeout);
 }
 
-void stop_cluster(const std::string& dir, std::chrono::milliseconds timeout) {
+void stop_cluster(const std::string& dir, bool is_dir_specified, std::chrono::milliseconds timeout) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   // Opened first, because a temporary directory is about to be deleted.
   const net::unique_fd directory(::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  request_state(dir, stop_cluster_request, timeout);
-  while (is_directory_locked(directory.get())) {
+  const net::unique_fd log(::open(supervisor_log_in(dir).c_str(), O_RDONLY | O_CLOEXEC));
+  if (log) ::lseek(log.get(), 0, SEEK_END);
+  const cluster state = request_state(dir, is_dir_specified ? stop_cluster_request : stop_unowned_request, timeout);
+  if (!state.is_stopping) {
+    throw usage("the cluster in " + dir + " belongs to a command, a test or an older release; specify a node or " +
+                "--dir, or send SIGTERM to process " + std::to_string(state.supervisor_pid));
+  }
+  while (is_locked(directory.get()) || (log && is_locked(log.get()))) {
     if (std::chrono::steady_clock::now() > deadline)
       throw failure(exit_status::failed, "stop timed out: the cluster is still running", "see the logs in " + dir);
     std::this_thread::sleep_for(poll_interval);
   }
+  char errors[8192];
+  if (const auto size = log ? ::read(log.get(), errors, sizeof errors) : 0; size > 0)
+    throw failure(exit_status::failed, "the cluster stopped with an error:\n" + std::string(errors, size - 1));
 }
 
 void change_node(const std::string& dir, const std::string& action, int id, std::chrono::milliseconds timeout) {

@@ -52,7 +52,8 @@ node_ports preferred_ports(const std::vector<int>& brokers, int index) {
           .console = valid(9680 + shift)};
 }
 
-void check_distinct_client_ports(const cluster& c) {
+// A controller gives way to a port for Kafka clients.
+void resolve_port_collisions(cluster& c) {
   std::vector<int> ports;
   for (const node& n : c.nodes) ports.push_back(n.ports.broker);
   for (const listener& l : c.listeners) ports.insert(ports.end(), l.ports.begin(), l.ports.end());
@@ -61,6 +62,9 @@ void check_distinct_client_ports(const cluster& c) {
       throw usage("port " + std::to_string(port) +
                   " would be used twice; change --port or --listener. Each further node adds 2 to a single port");
     }
+  }
+  for (node& n : c.nodes) {
+    if (std::ranges::count(ports, n.ports.controller) != 0) n.ports.controller = 0;
   }
 }
 
@@ -152,7 +156,7 @@ cluster plan_cluster(const cluster_options& options, const std::optional<cluster
   for (int index = 0; index < count; ++index)
     c.nodes.push_back({.id = index + 1, .ports = preferred_ports(brokers, index)});
   c.listeners = parse_listeners(options, static_cast<int>(count));
-  check_distinct_client_ports(c);
+  resolve_port_collisions(c);
   return c;
 }
 
@@ -165,6 +169,7 @@ bool prefers_saved_ports(const cluster_options& options, const cluster& planned,
 std::string to_properties(const cluster& c) {
   std::string text = "cluster.id=" + c.id + '\n';
   if (c.supervisor_pid != 0) text += "pid=" + std::to_string(c.supervisor_pid) + '\n';
+  if (c.is_stopping) text += "stopping=true\n";
   for (const node& n : c.nodes) {
     text += "node." + std::to_string(n.id) + '=' + std::to_string(n.ports.broker);
     for (const int port : {n.ports.controller, n.ports.registry, n.ports.metrics, n.ports.console})
@@ -184,6 +189,8 @@ cluster from_properties(std::string_view text, const std::string& origin) {
       c.id = trim(line.value);
     } else if (line.key == "pid") {
       c.supervisor_pid = positive_integer(line.value);
+    } else if (line.key == "stopping") {
+      c.is_stopping = true;
     } else if (const auto l = line.key == "listener" ? from_property(line.value) : std::nullopt) {
       c.listeners.push_back(*l);
     } else if (const auto n = parse_node(next_id, line.value); n && line.key == "node." + std::to_string(next_id)) {

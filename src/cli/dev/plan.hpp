@@ -43,6 +43,7 @@ struct cluster {
   std::vector<node> nodes;
   std::vector<listener> listeners = {};
   int supervisor_pid = 0;
+  bool is_stopping = false;
 };
 
 struct topic_spec {

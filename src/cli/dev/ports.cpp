@@ -81,7 +81,8 @@ std::vector<port_request> port_requests(cluster& planned, std::vector<node>& pre
   }
   for (node& n : planned.nodes) {
     int& first = preferred[n.id - 1].ports.broker;
-    requests.push_back({n.ports.broker, first, {first, n.ports.broker}, purpose("broker", n)});
+    requests.push_back({n.ports.broker, first, {first}, purpose("broker", n)});
+    if (first != n.ports.broker) requests.back().candidates.push_back(0);
   }
   for (node& n : planned.nodes) {
     for (const auto& [field, name] : internal_ports) {

@@ -14,8 +14,9 @@ struct port_reservation {
   std::vector<std::string> notices;     // one for each port that is not the preferred one
 };
 
-// Gives `planned` its final ports. Each is the first available one of: the port in `preferred`, its own and, unless
-// Kafka clients connect to it, any free port. Port 0 stands for any free port, and is also replaced in `preferred`.
+// Gives `planned` its final ports. The first choice is the one in `preferred`, and the last is any free port. A port
+// for Kafka clients has no alternative if `planned` names it. Port 0 means any free port, and is also replaced in
+// `preferred`.
 port_reservation reserve_ports(cluster& planned, std::vector<node>& preferred);
 
 }  // namespace jackdaw::cli::dev

@@ -196,7 +196,9 @@ void supervisor::handle_child(const child_event& event) {
 }
 
 void supervisor::handle_request(const std::string& request) {
-  if (request == stop_cluster_request) should_stop_ = true;
+  const bool has_owner = options_.control_stdin || !options_.command.empty();
+  if (request == stop_cluster_request || (request == stop_unowned_request && !has_owner))
+    should_stop_ = cluster_.is_stopping = true;
   for (node& n : cluster_.nodes) {
     const auto is = [&](const std::string& action) { return request == action + ' ' + std::to_string(n.id); };
     if (n.pid == 0) {
