@@ -190,6 +190,7 @@ class Supervisor(Case):
                   ('SSL', 'SSL://', 'SSL://:1', 'SSL://0.0.0.0', 'SSL://a,b', 'SSL://a:', 'SSL://a:65536', 'A,B://a', 'plaintext://a')),
                 (['--listener', 'SASL_DOCKER://localhost'], 2, 'protocol of listener SASL_DOCKER'),
                 (['--listener', 'A://localhost', '--override', 'listener.name.a.ssl.client.auth=required'], 2, 'protocol of listener A'),
+                (['--listener', 'A://localhost', '--override', 'sasl.enabled.mechanisms=PLAIN'], 2, 'protocol of listener A'),
                 (['--listener', 'A://localhost', '--override', 'listener.security.protocol.map=B:SSL'], 2, 'entry for B'),
                 (['--listener', 'A://a', '--listener', 'a://b'], 2, 'twice'),
                 (['--override', 'listener.security.protocol.map=A:TLS'], 2, 'A:TLS'),

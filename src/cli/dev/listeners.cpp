@@ -67,20 +67,20 @@ std::map<std::string, std::string> overridden_protocols(const std::vector<std::s
   return protocols;
 }
 
-// A listener that was meant to be secured must not silently accept every client.
-std::string default_protocol(const std::string& name, const std::vector<std::string>& overrides) {
-  if (is_security_protocol(name)) return name;
+// A listener that was meant to be secured must not silently accept every client. Without any secured listener, every
+// security setting shows such an intention.
+void check_meant_as_plaintext(const std::string& name, const std::vector<std::string>& overrides, bool has_secured) {
   std::string hints = to_lower(name);
-  const std::string prefix = "listener.name." + hints + '.';
+  const std::string prefix = has_secured ? "listener.name." + hints + '.' : "";
   for (const auto& setting : overrides) {
-    if (trim(setting).starts_with(prefix)) hints += setting.substr(0, setting.find('='));
+    if (const auto key = to_lower(trim(setting.substr(0, setting.find('=')))); key.starts_with(prefix))
+      hints += ' ' + key;
   }
   for (const char* word : {"sasl", "ssl", "tls"}) {
     if (hints.find(word) == std::string::npos) continue;
     throw usage("the security protocol of listener " + name + " is unknown; add, for example, --override " +
                 std::string(protocol_map_key) + '=' + name + ":SASL_SSL");
   }
-  return "PLAINTEXT";
 }
 
 listener parse_listener_option(const std::string& text, int node_count) {
@@ -114,8 +114,13 @@ std::vector<listener> parse_listeners(const cluster_options& options, int node_c
     listener l = parse_listener_option(text, node_count);
     if (std::ranges::count(listeners, l.name, &listener::name) != 0)
       throw usage("--listener " + l.name + " is specified twice; use different names");
-    l.protocol = protocols.contains(l.name) ? protocols[l.name] : default_protocol(l.name, options.overrides);
+    l.protocol = protocols.contains(l.name) ? protocols[l.name] : is_security_protocol(l.name) ? l.name : "PLAINTEXT";
     listeners.push_back(std::move(l));
+  }
+  const bool has_secured = std::ranges::any_of(listeners, [](const listener& l) { return l.protocol != "PLAINTEXT"; });
+  for (const listener& l : listeners) {
+    if (l.protocol == "PLAINTEXT" && !protocols.contains(l.name))
+      check_meant_as_plaintext(l.name, options.overrides, has_secured);
   }
   for (const auto& [name, protocol] : protocols) {
     if (name != protocol && !is_built_in_listener(name) && std::ranges::count(listeners, name, &listener::name) == 0)
