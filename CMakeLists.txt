@@ -110,6 +110,10 @@ jackdaw_link_hot_first(jackdawd)
 jackdaw_program(jackdaw cli)
 include(cmake/install.cmake)
 
+# With mold 1.10, about one link in 256 of a program without initialized thread-local data does not start: its RELRO range
+# begins on an unmapped page. The programs above have such data, but small tests and benchmarks do not.
+add_link_options(LINKER:-z,norelro)
+
 # Neither option may change a compile command of the programs: `./dev test` after `./dev run` reuses their objects.
 if(JACKDAW_TESTS)
   add_subdirectory(tests)
