@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/audit/ocsf.hpp"
+#include "jackdaw/base/streams_topics.hpp"
 
 namespace jackdaw::audit {
 namespace {
@@ -17,7 +18,7 @@ bool is_attempt(const record& entry) noexcept {
 // Each thread of a Kafka Streams application deletes the records that it has processed every 30 seconds.
 bool is_streams_purge(const record& entry) noexcept {
   return (entry.operation == "DeleteRecords" || entry.operation == "records_deleted") &&
-         std::ranges::all_of(entry.resources, [](const resource& one) { return one.name.ends_with("-repartition"); });
+         std::ranges::all_of(entry.resources, [](const resource& one) { return is_repartition_topic(one.name); });
 }
 
 series series_of_success(const record& entry) noexcept {

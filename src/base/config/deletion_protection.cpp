@@ -2,16 +2,10 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/config_topic.hpp"
+#include "jackdaw/base/streams_topics.hpp"
 
 namespace jackdaw {
 namespace {
-
-// Kafka Streams marks its repartition topics only by name. Those of foreign-key joins have names of their own.
-bool is_repartition_topic(std::string_view name) {
-  return name.ends_with("-repartition") || name.ends_with("-subscription-registration-topic") ||
-         name.ends_with("-subscription-response-topic") ||
-         (name.ends_with("-topic") && name.find("-KTABLE-FK-JOIN-SUBSCRIPTION-") != std::string_view::npos);
-}
 
 // A negative limit means no limit.
 bool is_lower_limit(std::int64_t before, std::int64_t after) { return after >= 0 && (before < 0 || after < before); }

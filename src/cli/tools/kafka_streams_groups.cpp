@@ -7,6 +7,7 @@
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/streams_groups.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/base/streams_topics.hpp"
 
 namespace jackdaw::cli::kafka_streams_groups {
 namespace {
@@ -144,11 +145,7 @@ void describe(context& ctx, const given_flags& given) {
 
 // A topology may name any topic its changelog; only those with the names that Streams makes up are deleted.
 bool has_made_up_name(std::string_view topic, const std::string& group) {
-  const auto ends = names_in("-changelog -repartition -subscription-registration-topic -subscription-response-topic");
-  const bool is_of_join =
-      topic.find("-KTABLE-FK-JOIN-SUBSCRIPTION-") != std::string_view::npos && topic.ends_with("-topic");
-  return topic.starts_with(group + '-') &&
-         (is_of_join || std::ranges::any_of(ends, [topic](auto end) { return topic.ends_with(end); }));
+  return topic.starts_with(group + '-') && is_streams_internal_topic(topic);
 }
 
 // By group, the internal topics that the flags ask to delete. They can't be asked for once the group is gone.

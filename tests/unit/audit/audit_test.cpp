@@ -179,7 +179,8 @@ TEST(audit_queue, purges_by_kafka_streams_are_not_changes) {
   record_queue queue(16 << 10);
   for (const char* operation : {"DeleteRecords", "records_deleted", "DeleteTopics"}) {
     record entry{.who = {.principal = "User:app"}, .operation = operation};
-    for (const char* topic : {"app-join-repartition", "orders"}) {
+    for (const char* topic :
+         {operation[0] == 'r' ? "app-join-subscription-response-topic" : "app-join-repartition", "orders"}) {
       entry.resources.push_back({"topic", topic});
       queue.push(entry);
     }
