@@ -67,7 +67,7 @@ class config_changer {
     if (auto checked = check_topic_config(without_imported(r, config_scope::topic, after.configs), layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
     if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;
-    if (auto v = protection_.accept(config_resource::topic, r.name, after.configs, r.replaces_all); !v.ok()) return v;
+    if (auto v = protection_.accept(config_resource::topic, r.name, after.configs); !v.ok()) return v;
     keep(r, config_scope::topic, after.configs, row);
     add_tiering_records(image_, image_.find_topic(r.name)->id(), after.configs, out_.records);
     if (changes_min_insync_replicas(r, after.configs)) {
@@ -93,7 +93,7 @@ class config_changer {
     if (auto v = check_tiered_defaults(image_, r.name, after.configs, layers_); !v.ok()) return v;
     if (has_cordon(changed) && row.name != std::to_string(std::stoi(row.name)))
       return refuse(error_code::invalid_request, "Invalid broker ID " + row.name + ": remove the leading zeros");
-    if (auto v = protection_.accept(config_resource::broker, r.name, after.configs, r.replaces_all); !v.ok()) return v;
+    if (auto v = protection_.accept(config_resource::broker, r.name, after.configs); !v.ok()) return v;
     keep(r, config_scope::broker, after.configs, row);
     if (has_cordon(before(r)) && !has_cordon(after.configs)) {
       // The broker has missed new partitions, and a cancelled decommission may have emptied it.

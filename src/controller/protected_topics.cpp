@@ -87,17 +87,17 @@ verdict keep_protected_configs(const metadata::image& image, const broker_config
   return first;
 }
 
-verdict protection_guard::accept(config_resource type, std::string_view name, const config_map& after,
-                                 bool replaces_all) {
+verdict protection_guard::accept(config_resource type, std::string_view name, const config_map& after) {
   const bool is_topic = type == config_resource::topic;
   const auto key = is_topic ? topic_protection_key : default_protection_key;
   const auto& before = image_.configs(type, name);
   if (!is_topic && name != metadata::default_broker_resource && after.contains(key) && !before.contains(key))
     return refuse(error_code::invalid_config, fmt::format("{} can be set only for all brokers.", key));
-  if (replaces_all && enables_protection(before) && !after.contains(key)) {
+  // Tools that reconcile topics delete the configs that they do not know.
+  if (enables_protection(before) && !after.contains(key)) {
     return refuse(error_code::policy_violation,
-                  fmt::format("Deletion protection is enabled, and AlterConfigs would remove it. Include {0}=true in "
-                              "the request to keep it, or {0}=false to lift it.",
+                  fmt::format("Deletion protection is enabled, and the request would remove it. Set {0}=true to "
+                              "keep it, or {0}=false to lift it.",
                               key));
   }
   if (auto v = check_protection_support(image_, before, after); !v.ok()) return v;

@@ -31,7 +31,7 @@ class protection_guard {
   protection_guard(const metadata::image& image, const broker_config& config) : image_(image), config_(config) {}
 
   // `after` has all configs of a topic or broker resource. Later calls assume that an accepted change is applied.
-  verdict accept(metadata::config_resource type, std::string_view name, const config_map& after, bool replaces_all);
+  verdict accept(metadata::config_resource type, std::string_view name, const config_map& after);
 
  private:
   using resource = std::pair<metadata::config_resource, std::string>;

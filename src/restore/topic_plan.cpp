@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "group_plan.hpp"
+#include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
@@ -96,6 +97,9 @@ class topic_planner {
     out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
     out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
     std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
+    // A mistake on a protected topic begins with lifting the protection.
+    if (const auto protection = out_.configs.find(topic_protection_key); protection != out_.configs.end())
+      protection->second = "true";
     const auto& first = topic_.partition(partition_id{0});
     out_.replication_factor = static_cast<std::int16_t>(first.replicas.size() - first.removing_replicas.size());
     for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {

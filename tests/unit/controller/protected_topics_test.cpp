@@ -86,7 +86,8 @@ TEST_F(protected_topics, need_a_separate_and_explicit_request_to_lift_the_protec
   ASSERT_TRUE(alter({{key_, "true"}, {"retention.ms", "-1"}}).ok());
   expect_violation(alter({{key_, "false"}, {"retention.ms", "1"}}), "retention.ms");
   expect_violation(replace({{key_, "true"}}), "retention.ms");
-  expect_violation(replace({{"retention.ms", "-1"}}), "AlterConfigs would remove it");
+  expect_violation(replace({{"retention.ms", "-1"}}), "would remove it");
+  expect_violation(change({{kind::topic, "t", {{key_, std::nullopt}}}}), "would remove it");
   EXPECT_TRUE(replace({{key_, "false"}, {"retention.ms", "-1"}}).ok());
   EXPECT_TRUE(alter({{"retention.ms", "1"}}).ok());
 }

@@ -37,6 +37,7 @@ TEST_F(topic_restore_plan, restores_the_topic_that_had_the_name_at_that_time) {
   store.now = timestamp_ms{10};
   commit(dated(upload(0, 10, 7)));
   add(metadata::config_changed{metadata::config_resource::topic, "orders", "retention.ms", "-1"});
+  add(metadata::config_changed{metadata::config_resource::topic, "orders", "jackdaw.deletion.protection", "false"});
   others = {metadata::offsets_committed{"billing", {{"orders", orders, p0, offset{4}, {}, "", {}}}}};
   checkpoint_at(100, 10);
   add(metadata::topic_deleted{orders});
@@ -50,6 +51,7 @@ TEST_F(topic_restore_plan, restores_the_topic_that_had_the_name_at_that_time) {
   EXPECT_EQ(planned.partitions[0].size_bytes(), 10);
   EXPECT_EQ(planned.first_epoch.value(), 8);
   EXPECT_EQ(planned.configs.at("retention.ms"), "-1");
+  EXPECT_EQ(planned.configs.at("jackdaw.deletion.protection"), "true");
   ASSERT_EQ(planned.offsets.size(), 1U);
   EXPECT_EQ(planned.offsets[0].committed.value(), 4);
   EXPECT_TRUE(planned.losses.empty());
