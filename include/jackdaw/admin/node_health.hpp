@@ -29,6 +29,10 @@ inline constexpr double disk_share_warning = 0.8;
 // `is_partial`: other brokers have an active controller.
 node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
 node_problem broker_down(broker_id broker);
+// `broker` is unset if no single broker is the cause.
+node_problem not_checked(broker_id broker, const std::string& reason);
+// Nothing if it has caught up with the metadata log recently.
+std::optional<node_problem> voter_behind(broker_id voter, std::optional<std::int64_t> caught_up_ms_ago);
 node_problem broker_metadata_stale(broker_id broker);
 // `pauses`: in the last 5 minutes. Nothing for one or two, which a VM migration or snapshot can cause.
 std::optional<node_problem> broker_pausing(broker_id broker, std::int32_t pauses, std::int64_t longest_ms);

@@ -26,13 +26,12 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
                                                         omissions& omitted);
 
 struct cluster_explanation {
-  bool has_controller = true;
   std::size_t partition_count = 0;
   std::vector<partition_finding> partitions;
   std::vector<node_problem> nodes;
 };
 // Lists every affected partition, and works with any Kafka cluster. Brokers and cluster links are checked only if
-// `selection` is empty. Checks that fail or are denied are skipped.
+// `selection` is empty. A check that fails or is denied is a finding.
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection);
 
 }  // namespace jackdaw::admin

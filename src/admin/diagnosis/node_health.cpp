@@ -36,6 +36,26 @@ node_problem broker_down(broker_id broker) {
                broker.value())}};
 }
 
+node_problem not_checked(broker_id broker, const std::string& reason) {
+  const auto subject = broker == broker_id{} ? "The cluster" : fmt::format("Broker {}", broker.value());
+  return {"not_checked",
+          {fmt::format("{} could not be checked ({})", subject, reason),
+           "its state is unknown. If this command cannot connect, other clients probably cannot either",
+           "check the broker's advertised.listeners and the host names in its certificate. If a request was denied, "
+           "run the command as a user with DESCRIBE and DESCRIBE_CONFIGS on the cluster"},
+          false,
+          broker};
+}
+
+std::optional<node_problem> voter_behind(broker_id voter, std::optional<std::int64_t> caught_up_ms_ago) {
+  constexpr std::int64_t behind_after_ms = 5'000;
+  if (caught_up_ms_ago && *caught_up_ms_ago < behind_after_ms) return std::nullopt;
+  return node_problem{"voter_behind",
+                      {fmt::format("Controller {} is down or behind", voter.value()),
+                       "it is not replicating the metadata log, so the quorum tolerates one failure less",
+                       "check its server log and its connection to the active controller"}};
+}
+
 node_problem broker_metadata_stale(broker_id broker) {
   return {
       "broker_metadata_stale",

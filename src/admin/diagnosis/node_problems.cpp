@@ -36,17 +36,20 @@ std::set<broker_id> stale_brokers_in(const quorum_status& quorum) {
 
 // Returns those that serve.
 std::vector<broker_id> find_brokers_down(net::client& client, const std::set<broker_id>& stale,
-                                         std::vector<node_problem>& out) {
+                                         std::vector<node_problem>& out, omissions& omitted) {
   std::vector<broker_id> up;
   protocol::describe_cluster_request request;
   request.include_fenced_brokers = true;
   const auto answered = client.call<protocol::describe_cluster_response>(request);
-  if (!answered) return up;
+  if (!answered) {
+    omitted.push_back({broker_id{}, answered.error().detail});
+    return up;
+  }
   for (const auto& b : answered->body.brokers) {
     if (stale.contains(b.broker_id)) {
       out.push_back(broker_metadata_stale(b.broker_id));
     } else if (b.is_fenced) {
-      out.push_back(broker_down(b.broker_id));
+      out.emplace_back(broker_down(b.broker_id)).broker = b.broker_id;
     } else {
       up.push_back(b.broker_id);
     }
@@ -54,8 +57,7 @@ std::vector<broker_id> find_brokers_down(net::client& client, const std::set<bro
   return up;
 }
 
-// Empty if the request fails or is denied.
-std::map<std::string, std::string> read_settings_of_broker(net::client& client, broker_id broker) {
+std::map<std::string, std::string> read_settings_of_broker(net::client& client, broker_id broker, omissions& omitted) {
   std::map<std::string, std::string> out;
   protocol::describe_configs_request request;
   const auto number = std::to_string(broker.value());
@@ -63,17 +65,24 @@ std::map<std::string, std::string> read_settings_of_broker(net::client& client, 
   resource.resource_type = 4;  // a broker
   resource.resource_name = number;
   const auto answered = client.call<protocol::describe_configs_response>(request, broker);
-  if (!answered || answered->body.results.size() != 1) return out;
-  for (const auto& c : answered->body.results.front().configs) out[std::string(c.name)] = c.value.value_or("");
+  if (!answered) {
+    omitted.push_back({broker, answered.error().detail});
+    return out;
+  }
+  for (const auto& described : answered->body.results) {
+    if (described.error_code != protocol::error_code::none)
+      omitted.push_back({broker, std::string(refused("configs", described.error_code).reason())});
+    for (const auto& c : described.configs) out[std::string(c.name)] = c.value.value_or("");
+  }
   return out;
 }
 
-void check_node_passwords(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
-  omissions ignored;
+void check_node_passwords(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
+                          omissions& omitted) {
   const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
-  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, ignored)) {
+  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
     if (!is_from_release_0_1(response.body)) continue;
-    if (auto problem = node_password_exposed(id, read_settings_of_broker(client, id)))
+    if (auto problem = node_password_exposed(id, read_settings_of_broker(client, id, omitted)))
       out.emplace_back(std::move(*problem)).broker = id;
   }
 }
@@ -93,13 +102,13 @@ void check_placement(net::client& client, const std::vector<broker_id>& brokers,
 
 // The status comes from events, because clients cannot reach a dedicated controller. All brokers have these events,
 // except that a restarted broker lacks the older ones, so a few brokers are enough.
-void check_self_healing(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+void check_self_healing(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
+                        omissions& omitted) {
   if (brokers.empty()) return;
-  auto settings = read_settings_of_broker(client, brokers.front());
+  auto settings = read_settings_of_broker(client, brokers.front(), omitted);
   if (!settings.empty() && settings["jackdaw.self.healing.enable"] != "true") return;
   const std::set<broker_id> some{brokers.front(), brokers[brokers.size() / 2], brokers.back()};
-  omissions ignored;
-  const auto history = attempt([&] { return read_events_from(client, some, {.limit = 100'000}, ignored); });
+  const auto history = attempt([&] { return read_events_from(client, some, {.limit = 100'000}, omitted); });
   if (!history) return;
   if (auto problem = self_healing_problem(*history)) out.push_back(std::move(*problem));
 }
@@ -118,10 +127,11 @@ void check_disk_balance(net::client& client, const std::vector<broker_id>& broke
   if (auto problem = disks_uneven(read(std::nullopt))) out.push_back(std::move(*problem));
 }
 
-void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
+                      omissions& omitted) {
   std::map<std::string, std::map<broker_id, std::string>> all;
   for (const broker_id b : brokers) {
-    for (const auto& [name, value] : read_settings_of_broker(client, b)) {
+    for (const auto& [name, value] : read_settings_of_broker(client, b, omitted)) {
       const auto* key = find_key(config_scope::broker, name);
       if (key != nullptr && is_for_coordinator(*key)) all[name][b] = value;
     }
@@ -212,20 +222,37 @@ bool has_hung_metadata_disk(const broker_activities::value_type& broker) {
 }
 
 // Empty if the request fails or is denied.
-quorum_status try_read_quorum(net::client& client) {
+quorum_status try_read_quorum(net::client& client, omissions& omitted) {
   const auto quorum = attempt([&client] { return read_quorum(client); });
+  // A Kafka cluster with ZooKeeper has no quorum.
+  if (!quorum && quorum.error().code != protocol::error_code::unsupported_version)
+    omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
   return quorum ? *quorum : quorum_status{};
 }
 
+// A voter that is also a broker has been reported as down.
+void add_voters_behind(const quorum_status& quorum, std::vector<node_problem>& out) {
+  for (const auto& member : quorum.members) {
+    if (member.role != "voter" || std::ranges::count(out, member.id, &node_problem::broker) != 0) continue;
+    if (auto problem = voter_behind(member.id, member.caught_up_ms_ago)) out.push_back(std::move(*problem));
+  }
+}
+
+// One finding for each broker, because its failures usually have one cause.
+void add_failed_checks(const omissions& omitted, std::vector<node_problem>& out) {
+  std::map<broker_id, std::string> reasons;
+  for (const auto& [node, reason] : omitted) reasons.try_emplace(node, reason);
+  for (const auto& [node, reason] : reasons) out.push_back(not_checked(node, reason));
+}
+
 void check_cluster_wide(net::client& client, const std::vector<broker_id>& up, const broker_activities& activities,
-                        std::vector<node_problem>& out) {
-  compare_settings(client, up, out);
-  check_node_passwords(client, up, out);
+                        std::vector<node_problem>& out, omissions& omitted) {
+  compare_settings(client, up, out, omitted);
+  check_node_passwords(client, up, out, omitted);
   check_placement(client, up, out);
-  check_self_healing(client, up, out);
+  check_self_healing(client, up, out, omitted);
   if (without_hung_disks(up, activities) == up) check_disk_balance(client, up, out);
-  omissions ignored;
-  for (auto& problem : check_links(client, ignored))
+  for (auto& problem : check_links(client, omitted))
     out.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
 }
 
@@ -291,35 +318,39 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
 }
 
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection) {
-  omissions ignored;
+  omissions omitted;
   need(client.refresh_metadata(std::vector<std::string>()));
   const auto serving = brokers_up(client);
-  const auto statuses = read_controller_statuses(client, {serving.begin(), serving.end()}, ignored);
+  const auto statuses = read_controller_statuses(client, {serving.begin(), serving.end()}, omitted);
   const auto no_controller = controller_problem_in(statuses);
-  const auto activities = read_activity(client, brokers_past_startup(statuses), ignored);
+  const auto activities = read_activity(client, brokers_past_startup(statuses), omitted);
   // Requests to the active controller can queue behind the writes that a hung disk blocks.
   const bool can_query_controller = !no_controller && std::ranges::none_of(activities, has_hung_metadata_disk);
   const auto moves = can_query_controller ? list_moves(client) : std::vector<ongoing_move>();
   auto partitions = partition_states(client, selection, moves);
   if (!no_controller) note_corrupt_leaders(activities, partitions);
   note_unready_leaders(activities, partitions);
-  const auto quorum = can_query_controller ? try_read_quorum(client) : quorum_status{};
+  const auto quorum = can_query_controller ? try_read_quorum(client, omitted) : quorum_status{};
   const auto stale = stale_brokers_in(quorum);
   auto running = brokers_up(client);
   running.insert(stale.begin(), stale.end());
-  cluster_explanation out{!no_controller, partitions.size(), explain(partitions, running), {}};
+  cluster_explanation out{partitions.size(), explain(partitions, running), {}};
   if (no_controller) {
     // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
     out.nodes.push_back(*no_controller);
     add_slow_disks(activities, out.nodes);
-  } else if (selection.empty()) {
-    const auto up = find_brokers_down(client, stale, out.nodes);
-    for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
+    return out;
+  }
+  if (selection.empty()) {
+    const auto up = find_brokers_down(client, stale, out.nodes, omitted);
+    add_voters_behind(quorum, out.nodes);
+    for (auto& problem : disk_and_certificate_problems(client, up, omitted)) out.nodes.push_back(std::move(problem));
     for (const auto& disk : quorum.leader_disks) {
       if (!contains(up, quorum.leader)) out.nodes.push_back(disk_slow_or_saturated(quorum.leader, disk, "controller"));
     }
-    if (can_query_controller) check_cluster_wide(client, up, activities, out.nodes);
+    if (can_query_controller) check_cluster_wide(client, up, activities, out.nodes, omitted);
   }
+  add_failed_checks(omitted, out.nodes);
   return out;
 }
 

@@ -55,7 +55,6 @@ std::vector<Row> overview_top(std::vector<Row> rows, const Rank& rank) {
 
 // A dedicated controller that is down shows up nowhere else.
 void add_voter_findings(net::client& client, const cluster_summary& cluster, health_findings& out, omissions& omitted) {
-  constexpr std::int64_t behind_after_ms = 5'000;
   const auto quorum = attempt([&client] { return read_quorum(client); });
   if (!quorum) return omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
   if (!cluster.up.contains(quorum->leader)) {
@@ -72,11 +71,8 @@ void add_voter_findings(net::client& client, const cluster_summary& cluster, hea
     }
     if (member.role != "voter" || cluster.down.contains(member.id) || cluster.unresponsive.contains(member.id))
       continue;
-    if (member.caught_up_ms_ago && *member.caught_up_ms_ago < behind_after_ms) continue;
-    const finding found{fmt::format("Controller {} is down or behind", member.id.value()),
-                        "it is not replicating the metadata log, so the quorum tolerates one failure less",
-                        "check its server log and its connection to the active controller"};
-    out.push_back({"voter_behind", finding_severity::warning, found, affected_type::quorum, {}});
+    if (const auto problem = voter_behind(member.id, member.caught_up_ms_ago))
+      out.push_back({problem->name, finding_severity::warning, problem->found, affected_type::quorum, {}});
   }
 }
 

@@ -40,7 +40,7 @@ namespace {
 
 void explain_cluster(context& ctx, const explain_cluster_options& o) {
   const auto selection = parse_selection(o.topics);
-  auto [has_controller, count, found, of_nodes] = diagnose_cluster(ctx.client(), selection);
+  auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection);
   for (const auto& problem : of_nodes) {
     if (problem.is_hint) ctx.note(problem.found.what + ": " + problem.found.way_out);
   }
@@ -51,7 +51,7 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
     ctx.print(rows);
     return;
   }
-  if (found.empty() && has_controller) {
+  if (found.empty() && of_nodes.empty()) {
     ctx.note(counted(count, "partition") + (count == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
   } else {

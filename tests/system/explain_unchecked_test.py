@@ -1,0 +1,61 @@
+#!/usr/bin/env python3
+"""`cluster explain` never says healthy while something that it relies on is broken."""
+import signal
+import unittest
+
+from broker import free_port
+from links import OneNode, ThreeNodes
+from tiered import wait_for
+
+AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+
+def advertise_a_wrong_port(cluster):
+    broker = cluster.brokers[3]
+    broker.stop()
+    broker.arguments += ['--override', f'advertised.listeners=PLAINTEXT://127.0.0.1:{free_port()}']
+    broker.start()
+
+
+def kill_a_standby_controller(cluster):
+    active = cluster.controller()
+    standby = next(node for node in cluster.controllers if node != active)
+    cluster.controllers[standby].kill()
+
+
+def pause_a_broker(cluster):
+    cluster.brokers[3].process.send_signal(signal.SIGSTOP)
+
+
+def kill_the_quorum(cluster):
+    for controller in cluster.controllers.values():
+        controller.kill()
+
+
+FAULTS = [(advertise_a_wrong_port, 'not_checked'), (kill_a_standby_controller, 'voter_behind'), (pause_a_broker, 'not_checked'),
+          (lambda cluster: cluster.brokers[3].kill(), 'broker_down'), (kill_the_quorum, 'no_active_controller')]
+
+
+class Explain(unittest.TestCase):
+    def assert_finds(self, site, problem, servers):
+        def explain(*options):
+            return site.run('--timeout', '1s', *options, 'cluster', 'explain', check=False, servers=servers)
+        wait_for(lambda: f'"{problem}"' in explain('-o', 'json').stdout)
+        self.assertNotIn('healthy', explain().stderr)
+
+    def test_each_fault_is_a_finding(self):
+        for fault, problem in FAULTS:
+            with self.subTest(fault.__name__), ThreeNodes(['broker.session.timeout.ms=60000'], shape='apart') as cluster:
+                wait_for(lambda cluster=cluster: 'healthy' in cluster.run('cluster', 'explain').stderr)
+                fault(cluster)
+                self.assert_finds(cluster, problem, f'127.0.0.1:{cluster.ports[1]}')
+
+    def test_a_denied_check_is_a_finding(self):
+        with OneNode([AUTHORIZER, 'allow.everyone.if.no.acl.found=true']) as site:
+            self.assertIn('healthy', site.run('cluster', 'explain').stderr)
+            site.run('acl', 'add', 'ANONYMOUS', 'describe', '--cluster')   # which ends its permission to describe configs
+            self.assert_finds(site, 'not_checked', None)
+
+
+if __name__ == '__main__':
+    unittest.main()
