@@ -167,6 +167,8 @@ class Records(unittest.TestCase):
             self.assertEqual('already' in self.jackdaw('record', 'resend', self.topic, '--yes', *options).stderr, value != 'a')
         self.assertEqual([row['value'] for row in self.contents(self.copy)], list('ababc'))
         self.jackdaw('record', 'resend', self.topic, '--to', self.copy, '--skip-resent', '--yes', status=USAGE)
+        self.jackdaw('record', 'resend', self.topic, '--where', 'value = a', '--skip-resent', '--yes', status=USAGE)
+        self.assertEqual(len(self.contents(self.copy)), 5)
 
     def test_a_resend_reports_undecodable_records(self):
         self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')

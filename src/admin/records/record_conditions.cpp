@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "condition_operand.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "value_condition.hpp"
 
@@ -15,9 +17,10 @@ constexpr std::array<std::string_view, 6> record_section_names{"value",     "key
                                                                "timestamp", "partition", "offset"};
 
 // A symbol precedes the symbols that are its prefixes.
-constexpr std::array<std::pair<std::string_view, comparison>, 12> comparison_spellings{
+constexpr std::array<std::pair<std::string_view, comparison>, 13> comparison_spellings{
     {{"==", comparison::equals},
      {"=", comparison::equals},
+     {"<>", comparison::not_equals},
      {"!=", comparison::not_equals},
      {"<=", comparison::less_or_equal},
      {"<", comparison::less},
@@ -33,13 +36,14 @@ auto invalid_search_input(std::string_view what, std::string_view text, std::str
   return fail(errc::invalid_argument, fmt::format("Invalid {} \"{}\": {}", what, utf8_prefix(text, 100), why));
 }
 
-std::string_view without_outer_spaces(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-  return text.substr(0, text.find_last_not_of(' ') + 1);
-}
-
-std::string_view without_outer_quotes(std::string_view text) {
-  return text.size() >= 2 && text.starts_with('"') && text.ends_with('"') ? text.substr(1, text.size() - 2) : text;
+// Removes the field from the start of `text`.
+std::string_view take_field_name(std::string_view& text) {
+  const auto closing =
+      text.starts_with('"') || text.starts_with('\'') ? text.find(text.front(), 1) : std::string_view::npos;
+  const bool is_quoted = closing != std::string_view::npos;
+  const auto name = is_quoted ? text.substr(1, closing - 1) : text.substr(0, text.find_first_of(" \t\r\n=!<>"));
+  text = trim(text.substr(name.size() + (is_quoted ? 2 : 0)));
+  return name;
 }
 
 // "1,000", "1 000", "$5", "5 EUR" or "01/02/2024". As text, these have an order that looks right and is not. Versions,
@@ -107,26 +111,29 @@ void merge_tested_conditions(std::vector<tested_condition>& total, const std::ve
   }
 }
 
-result<record_condition> parse_record_condition(std::string_view text) {
-  auto rest = without_outer_spaces(text);
-  const auto quote = rest.starts_with('"') ? rest.find('"', 1) : 0;
-  const auto name = rest.substr(0, rest.find_first_of(" =!<>", quote));
-  auto field = parse_record_field(without_outer_quotes(name));
+result<record_condition> parse_record_condition(std::string_view text, std::vector<std::string>* warnings) {
+  auto rest = trim(text);
+  auto field = parse_record_field(take_field_name(rest));
   if (!field) return field.error();
-  rest = without_outer_spaces(rest.substr(name.size()));
   for (const auto& [spelling, op] : comparison_spellings) {
     const bool is_word = spelling.size() > 2;
-    if (is_word ? rest.substr(0, rest.find(' ')) != spelling : !rest.starts_with(spelling)) continue;
-    const auto value = without_outer_spaces(rest.substr(spelling.size()));
-    if (value.empty() && op != comparison::exists && op != comparison::missing)
+    if (is_word ? rest.substr(0, rest.find_first_of(" \t\r\n\"'")) != spelling : !rest.starts_with(spelling)) continue;
+    rest.remove_prefix(spelling.size());
+    if (rest.empty() && op != comparison::exists && op != comparison::missing)
       return invalid_search_input("condition", text, "the value is missing. Write \"\" for an empty string.");
-    record_condition condition{std::move(*field), op, std::string(without_outer_quotes(value))};
+    const auto operand = parse_condition_operand(rest);
+    if (!operand) return invalid_search_input("condition", text, operand.error().detail);
+    if (operand->is_rest_of_line && warnings != nullptr) {
+      warnings->push_back(fmt::format("The condition on {} has the single value \"{}\". If that is intended, quote it.",
+                                      to_string(*field), utf8_prefix(operand->text, 100)));
+    }
+    record_condition condition{std::move(*field), op, std::string(operand->text)};
     if (const auto valid = check_record_condition(condition); !valid) return valid.error();
     return condition;
   }
   return invalid_search_input(
       "condition", text,
-      "expected =, !=, <, <=, >, >=, contains, not_contains, starts_with, exists or missing after the field");
+      "expected =, !=, <>, <, <=, >, >=, contains, not_contains, starts_with, exists or missing after the field");
 }
 
 result<void> check_record_condition(const record_condition& condition) {

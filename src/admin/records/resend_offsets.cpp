@@ -53,6 +53,11 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   const bool excludes = request.skips_resent;
   if (request.destination && excludes)
     throw usage("Only a resend to the original topics can skip resent records. Omit the destination topic.");
+  if (!request.search.filter.is_empty() && excludes) {
+    throw usage(
+        "A resend with a filter records no progress, so it cannot skip resent records. Omit skip_resent "
+        "(--skip-resent), and start the search after the records that were resent.");
+  }
   if (request.destination || ranges.empty()) return std::nullopt;
   const auto group = resend_group_of(request);
   auto directory = resend_coordinators(client, request);
@@ -76,7 +81,7 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   const auto covered = counted(resent, "offset") + " that an earlier resend already covered (group '" + group + "').";
   if (excludes) return "Skipped " + covered;
   return "Records may be delivered twice: this range has " + covered +
-         " To skip them, set skip_resent (--skip-resent).";
+         (request.search.filter.is_empty() ? " To skip them, set skip_resent (--skip-resent)." : "");
 }
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,

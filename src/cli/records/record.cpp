@@ -58,7 +58,8 @@ void declare_record_search(command verb, record_search_options& o) {
   declare_formats(verb, o.formats, readable_style_help);
 }
 
-scan_request scan_request_of(const record_search_options& o, const registry_client& registry, record_order order) {
+scan_request scan_request_of(const context& ctx, const record_search_options& o, const registry_client& registry,
+                             record_order order) {
   const auto& f = o.filter;
   scan_request request{o.topic};
   request.start = {.order = order, .is_read_committed = !o.is_uncommitted};
@@ -66,10 +67,12 @@ scan_request scan_request_of(const record_search_options& o, const registry_clie
   if (!f.text.empty()) request.filter.text = f.text;
   request.filter.is_malformed = f.is_malformed;
   if (f.matches_any && f.where.size() > 1) request.filter.match = condition_match::any;
+  std::vector<std::string> warnings;
   for (const auto& text : f.where) {
-    auto& condition = request.filter.conditions.emplace_back(need(parse_record_condition(text)));
+    auto& condition = request.filter.conditions.emplace_back(need(parse_record_condition(text, &warnings)));
     condition.ignores_case = f.ignores_case;
   }
+  for (const auto& warning : warnings) ctx.note(warning);
   add_search_bounds(request, f);
   request.formats = record_formats_of(o.formats);
   request.formats.registry = &registry;

@@ -1,5 +1,8 @@
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <random>
+
 #include "records/scan_cursor.hpp"
 #include "records/value_condition.hpp"
 
@@ -100,6 +103,54 @@ TEST(record_conditions, parse_and_reject_text) {
   for (const auto* text : {"", "amount > 1", "value. = 1", "value", "value =", "value like x", "key exists x",
                            "header = x", "offset.a = 1", "offset > x", "offset contains 1", "timestamp > soon"})
     EXPECT_FALSE(parse_record_condition(text)) << text;
+}
+
+TEST(record_conditions, reject_or_warn_about_more_than_a_value) {
+  for (const auto* test : {"= 1 or value.a = 2", "!= a AND value != b", "!=a&&value!=b", R"(= "a" or value = "b")",
+                           "='a'or'b'", "=< 5", "=> 5", "=== 1", "!== 1", "= 'a", "= 'a', 'b'", "= \u201ca\u201d"})
+    EXPECT_FALSE(parse_record_condition(std::string("value ") + test)) << test;
+  for (const auto& [test, value, has_warning] : {std::tuple{"= John Smith", "John Smith", true},
+                                                 {"=1,value.b=2", "1,value.b=2", true},
+                                                 {R"(= "a "b"")", R"(a "b")", true},
+                                                 {"= O'Brien", "O'Brien", false},
+                                                 {"=YQ==", "YQ==", false},
+                                                 {"= OR", "OR", false}}) {
+    std::vector<std::string> warnings;
+    EXPECT_EQ(need(parse_record_condition(std::string("value ") + test, &warnings)).value, value);
+    EXPECT_EQ(!warnings.empty(), has_warning) << test;
+  }
+}
+
+TEST(record_conditions, typed_conditions_select_what_they_say_or_are_rejected) {
+  using test = std::function<bool(const std::string&, const std::string&)>;
+  const std::vector<std::pair<std::string, test>> operators{
+      {"=", std::equal_to{}}, {"==", std::equal_to{}},   {"!=", std::not_equal_to{}}, {"<>", std::not_equal_to{}},
+      {"<", std::less{}},     {"<=", std::less_equal{}}, {">", std::greater{}},       {">=", std::greater_equal{}}};
+  const std::vector<std::string> values{"FAILED", "PAID", "a or b", "it's", "x = y", "<z>"};
+  const std::vector<std::string> spaces{"", " ", "  ", "\t"};
+  const std::vector<std::string> connectives{" or ", " AND ", "&&", " || "};
+  std::mt19937 random(129);  // NOLINT(cert-msc32-c,cert-msc51-cpp)
+  const auto pick = [&random](const auto& from) { return from[random() % from.size()]; };
+  for (int round = 0; round < 2000; ++round) {
+    const auto [spelling, holds] = pick(operators);
+    const auto value = pick(values);
+    std::vector<std::string> quotes{"\""};
+    if (value != "it's") quotes.emplace_back("'");
+    if (value.find_first_of(" <") == std::string::npos) quotes.emplace_back();
+    const auto quote = pick(quotes);
+    std::string text = "value.s";
+    for (const auto& part : {pick(spaces), spelling, pick(spaces), quote, value, quote}) text += part;
+    std::vector<std::string> warnings;
+    const auto condition = need(parse_record_condition(text, &warnings));
+    EXPECT_TRUE(warnings.empty()) << text;
+    const value_condition prepared(condition, 0);
+    for (const auto& stored : values) {
+      const bool is_selected = prepared.accepts({token_kind::string, stored}) != prepared.is_negated();
+      EXPECT_EQ(is_selected, holds(stored, value)) << text << " on " << stored;
+    }
+    const auto both = std::string(text).append(pick(connectives)).append(text);
+    EXPECT_FALSE(parse_record_condition(both)) << both;
+  }
 }
 
 TEST(record_conditions, relative_times_stay_fixed_between_steps) {
