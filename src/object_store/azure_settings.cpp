@@ -153,8 +153,9 @@ result<std::string> request_managed_token(http_pool& http, backoff_rule retries)
   return fetch_credentials(http, *server, {"GET", target, {{"metadata", "true"}}}, 5 * metadata_timeout, {}, retries);
 }
 
-// The environment can have credentials that are meant for another program, so unusable ones do not prevent the use of
-// the managed identity. They are always reported.
+// The environment can have credentials that are meant for another program, so incomplete or unsupported ones do not
+// prevent the use of the managed identity. They are always reported. Complete ones select the identity, even if they
+// fail.
 result<access_token> load_azure_token(http_pool& http, const notice_function& notice, backoff_rule retries) {
   const auto& environment = http.settings().environment;
   if (const auto file = variable(environment, {"AZURE_FEDERATED_TOKEN_FILE"}); !file.empty())
@@ -163,7 +164,8 @@ result<access_token> load_azure_token(http_pool& http, const notice_function& no
   if (const auto secret = variable(environment, {"AZURE_CLIENT_SECRET"}); !secret.empty()) {
     const auto body = request_client_token(http, "AZURE_CLIENT_SECRET", {{"client_secret", secret}}, secret);
     auto token = parse_access_token(body, "AZURE_CLIENT_SECRET");
-    if (token || token.error().code == errc::closed) return token;
+    if (!variable(environment, {"AZURE_TENANT_ID"}).empty() && !variable(environment, {"AZURE_CLIENT_ID"}).empty())
+      return token;
     skipped = token.error().detail + ". ";
   }
   for (const auto* name : {"AZURE_CLIENT_CERTIFICATE_PATH", "IDENTITY_ENDPOINT"}) {

@@ -114,9 +114,8 @@ class Azure(CloudCase):
         self.assertEqual([path for _, path, _ in self.identity.requests], ['/t/oauth2/v2.0/token'])
         self.assertEqual([self.identity.forms[0][name] for name in ('client_id', 'client_secret')], ['c', 'pod-token'])
         self.identity.choose_fault = lambda _, path: 'invalid_client' if path.startswith('/t/') else None
-        self.check('Azure credentials ignored', 'invalid_client', 'from the managed identity', **environment)
-        self.identity.choose_fault = lambda *_: 'invalid_client'
-        self.check('Failed to get an access token from AZURE_CLIENT_SECRET', status=1, **environment)
+        self.check('Failed to get an access token from AZURE_CLIENT_SECRET', 'invalid_client', status=1, **environment)
+        self.assertEqual({path for _, path, _ in self.identity.requests}, {'/t/oauth2/v2.0/token'})
 
     def test_reports_credentials_that_it_ignores(self):
         self.check('requires AZURE_TENANT_ID', 'IDENTITY_ENDPOINT is not supported', 'from the managed identity',
