@@ -12,12 +12,24 @@
 namespace jackdaw::net {
 namespace {
 
-// Hosts and ports that were last reached through an optional proxy. They try it first, because a firewall that drops
-// packets would otherwise delay every connection by a timeout.
-guarded<std::set<std::pair<std::string, std::string>>>& proxied_servers() {
+// Servers that were last reached directly in spite of a proxy. They try that first, because a firewall that drops the
+// proxy's packets would otherwise delay every connection by a timeout.
+guarded<std::set<std::string>>& direct_servers() {
   // Never destroyed, because a request's thread can outlive main().
-  static auto* const servers = new guarded<std::set<std::pair<std::string, std::string>>>();
+  static auto* const servers = new guarded<std::set<std::string>>();
   return *servers;
+}
+
+void remember_route(const web_address& server, bool is_direct) {
+  if (is_direct) {
+    direct_servers().lock()->insert(host_and_port(server));
+  } else {
+    direct_servers().lock()->erase(host_and_port(server));
+  }
+}
+
+std::string bracketed_host(const web_address& server) {
+  return server.host.find(':') == std::string::npos ? server.host : '[' + server.host + ']';
 }
 
 }  // namespace
@@ -42,6 +54,7 @@ result<web_address> parse_web_address(std::string_view url) {
   const bool has_port = colon != std::string_view::npos && place.find(']', colon) == std::string_view::npos;
   out.host = place.substr(0, has_port ? colon : place.size());
   out.port = has_port ? std::string(place.substr(colon + 1)) : out.is_secure ? "443" : "80";
+  out.is_port_explicit = has_port;
   // Otherwise connection errors would log the start of the password as the port.
   const bool is_port_a_number = !out.port.empty() && out.port.find_first_not_of("0123456789") == std::string::npos;
   if (!is_port_a_number && url.find('@', path) != std::string_view::npos)
@@ -49,6 +62,12 @@ result<web_address> parse_web_address(std::string_view url) {
   if (out.host.size() > 1 && out.host.front() == '[') out.host = out.host.substr(1, out.host.size() - 2);
   if (out.host.empty()) return fail(errc::invalid_argument, "the URL has no host");
   return out;
+}
+
+std::string host_and_port(const web_address& server) { return bracketed_host(server) + ':' + server.port; }
+
+std::string authority_of(const web_address& server) {
+  return server.port == (server.is_secure ? "443" : "80") ? bracketed_host(server) : host_and_port(server);
 }
 
 std::string http_answer::header(std::string_view name) const {
@@ -75,32 +94,38 @@ result<http_answer> http_client::ask(const http_question& question) {
     if (auto connected = connect(); !connected) return connected.error();
   }
   auto response = connection_->exchange(question, options_.body_bytes_max);
-  // The server may reject the proxy's address, so the next connection is direct if it can be.
-  if (!response || (response->status >= 400 && response->status != 404))
-    proxied_servers().lock()->erase({server_.host, server_.port});
+  if (!response || response->status != 403 || question.choose_sink) return response;
+  // The server may admit only one route's address. It has rejected the request, so a second attempt is safe.
+  const auto proxy = optional_proxy();
+  if (!proxy || !connect_through(is_direct_ ? proxy : std::nullopt)) return response;
+  auto second = connection_->exchange(question, options_.body_bytes_max);
+  if (second && second->status != 403) {
+    remember_route(server_, is_direct_);
+    return second;
+  }
+  connection_.reset();
   return response;
+}
+
+std::optional<web_address> http_client::optional_proxy() const {
+  return options_.proxy.is_required ? std::nullopt : options_.proxy.address_for(server_);
 }
 
 // No request has been sent yet, so the other route is safe for every method. Each route has the whole timeout.
 result<void> http_client::connect() {
-  const auto proxy = options_.proxy.address_for(server_);
-  if (!proxy || options_.proxy.is_required) {
-    auto connected = connect_through(proxy);
+  const auto proxy = optional_proxy();
+  if (!proxy) {
+    auto connected = connect_through(options_.proxy.address_for(server_));
     const auto valid = options_.proxy.check(server_);
     if (connected || valid) return connected;
     return fail(connected.error().code, connected.error().detail + ". " + valid.error().detail);
   }
-  const std::pair server(server_.host, server_.port);
-  const bool was_proxied = proxied_servers().lock()->contains(server);
-  const auto first = connect_through(was_proxied ? proxy : std::nullopt);
+  const bool was_direct = direct_servers().lock()->contains(host_and_port(server_));
+  const auto first = connect_through(was_direct ? std::nullopt : proxy);
   if (first) return {};
-  if (const auto second = connect_through(was_proxied ? std::nullopt : proxy); !second)
+  if (const auto second = connect_through(was_direct ? proxy : std::nullopt); !second)
     return fail(first.error().code, first.error().detail + "; " + second.error().detail);
-  if (was_proxied) {
-    proxied_servers().lock()->erase(server);
-  } else {
-    proxied_servers().lock()->insert(server);
-  }
+  remember_route(server_, is_direct_);
   return {};
 }
 
@@ -112,6 +137,7 @@ result<void> http_client::connect_through(const std::optional<web_address>& prox
   auto fresh = std::make_unique<http_connection>(std::move(*socket), server_, budget);
   if (auto established = fresh->establish(proxy, options_.tls); !established) return established;
   connection_ = std::move(fresh);
+  is_direct_ = !proxy;
   return {};
 }
 

@@ -16,16 +16,14 @@ constexpr std::uint64_t http_block_bytes = 256 * 1024;
 
 std::string basic_authorization(const std::string& login) { return "Basic " + to_base64(login); }
 
-std::string host_header(const web_address& server) {
-  const bool is_ipv6 = server.host.find(':') != std::string::npos;
-  return (is_ipv6 ? '[' + server.host + ']' : server.host) + ':' + server.port;
-}
-
 beast_http::request<beast_http::string_body> written(const http_question& question, const web_address& server) {
   beast_http::request<beast_http::string_body> out;
   out.method_string(question.method);
   out.target(question.target);
-  out.set(beast_http::field::host, host_header(server));
+  // Some identity providers build their issuer from this header, and it must equal the URL that the user has
+  // configured.
+  const bool names_port = server.is_port_explicit || question.method == "CONNECT";
+  out.set(beast_http::field::host, names_port ? host_and_port(server) : authority_of(server));
   out.set(beast_http::field::user_agent, "jackdaw");
   if (!server.login.empty() && question.method != "CONNECT")
     out.set(beast_http::field::authorization, basic_authorization(server.login));
@@ -41,11 +39,11 @@ beast_http::request<beast_http::string_body> written(const http_question& questi
 result<void> http_connection::establish(const std::optional<web_address>& proxy,
                                         const std::shared_ptr<const tls_context>& tls) {
   if (proxy) {
-    http_question request{.method = "CONNECT", .target = host_header(server_)};
+    http_question request{.method = "CONNECT", .target = host_and_port(server_)};
     if (!proxy->login.empty()) request.headers.emplace_back("Proxy-Authorization", basic_authorization(proxy->login));
     const auto response = exchange(request, 0);
     if (!response || response->status / 100 != 2) {
-      return fail(errc::unreachable, "proxy " + host_header(*proxy) + " did not connect to " +
+      return fail(errc::unreachable, "proxy " + host_and_port(*proxy) + " did not connect to " +
                                          (response ? request.target + ": HTTP " + std::to_string(response->status)
                                                    : response.error().detail));
     }
@@ -88,7 +86,7 @@ result<http_answer> http_connection::exchange(const http_question& request, std:
   http_answer response{static_cast<int>(parser.get().result_int()), {}};
   // A server can reject a request early, but it cannot have executed it.
   if (!*is_sent && response.status < 300)
-    return fail(errc::unreachable, host_header(server_) + ": the server responded before the request was complete");
+    return fail(errc::unreachable, host_and_port(server_) + ": the server responded before the request was complete");
   for (const auto& field : parser.get()) response.headers.emplace_back(field.name_string(), field.value());
 
   auto sink = request.choose_sink ? request.choose_sink(response) : http_body_sink();

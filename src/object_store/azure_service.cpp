@@ -76,7 +76,6 @@ result<signed_request> azure_service::prepare(const rest_call& call) {
   request.target = settings_.endpoint.path + '/';
   if (resource == call.query.end() || resource->second != "service") request.target += settings_.container;
   if (!call.key.empty()) request.target += '/' + uri_encode(settings_.prefix + call.key, "/");
-  request.headers.emplace_back("host", authority_of(settings_.endpoint));
   request.headers.emplace_back(
       "x-ms-date", fmt::format("{:%a, %d %b %Y %T} GMT", fmt::gmtime(host_time().time_since_epoch().count())));
   request.headers.emplace_back("x-ms-version", "2021-08-06");

@@ -44,11 +44,6 @@ result<net::web_address> parse_endpoint(std::string_view name, const std::string
   return address;
 }
 
-std::string authority_of(const net::web_address& server) {
-  const auto host = server.host.find(':') == std::string::npos ? server.host : '[' + server.host + ']';
-  return server.port == (server.is_secure ? "443" : "80") ? host : host + ':' + server.port;
-}
-
 std::string encode_query(const query_parameters& parameters) {
   std::string query;
   for (const auto& [name, value] : parameters) query += (query.empty() ? "" : "&") + name + '=' + uri_encode(value);

@@ -30,8 +30,6 @@ result<bucket_location> parse_store_url(std::string_view url);
 error invalid_setting(std::string_view name, std::string_view expected);
 // `name` is the setting or variable, for errors. The result's path has no trailing '/'.
 result<net::web_address> parse_endpoint(std::string_view name, const std::string& url);
-// The Host header. It omits a default port, which some load balancers would remove after it was signed.
-std::string authority_of(const net::web_address& server);
 
 using query_parameters = std::map<std::string, std::string>;
 // Sorted and encoded, as a signature requires. It also encodes a form.

@@ -30,8 +30,6 @@ rest_error provider_error(const net::http_answer& response) {
 
 result<std::string> fetch_credentials(http_pool& http, const net::web_address& server, net::http_question request,
                                       duration timeout, std::string_view secret, backoff_rule retries) {
-  if (std::ranges::none_of(request.headers, [](const auto& header) { return header.first == "host"; }))
-    request.headers.emplace_back("host", authority_of(server));
   auto response = http.send(server, request, timeout);
   for (int failures = 1; response && retries != nullptr; ++failures) {
     const auto backoff = retries(response->status, failures);

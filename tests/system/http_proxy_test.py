@@ -20,10 +20,24 @@ class Tunnel(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         provider = self.server.provider.server
         with provider.socket.context.wrap_socket(self.connection.dup(), server_side=True) as inner:
-            provider.finish_request(inner, self.client_address)
+            self.respond(inner)
+
+    def respond(self, connection):
+        self.server.provider.server.finish_request(connection, self.client_address)
 
     def log_message(self, *_):
         pass
+
+
+class RejectedTunnel(Tunnel):
+    def respond(self, connection):
+        connection.recv(65536)
+        connection.sendall(b'HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n')
+
+
+class RecordingTunnel(Tunnel):
+    def respond(self, connection):
+        self.server.targets += [line for line in connection.recv(65536).decode().splitlines() if line.startswith('Host')]
 
 
 class Firewall(socketserver.BaseRequestHandler):
@@ -50,20 +64,29 @@ class Proxy(unittest.TestCase):
         self.broker = self.enterContext(Broker(settings(self.provider.issuer, *more), environment=environment))
         return Browser(types.SimpleNamespace(console_ports={1: port}), self.provider)
 
-    def test_a_reachable_provider_is_contacted_directly(self):
-        for proxy in self.proxy.address, 'socks5://' + self.proxy.address:
-            self.assertEqual(self.browser(proxy).sign_in(), '#/topics')
-        self.assertEqual(self.proxy.targets, [])
-
-    def test_a_blocked_provider_is_tried_directly_only_once(self):
-        self.provider.issuer = 'https://' + self.firewall.address
+    def test_the_proxy_is_tried_first(self):
         self.assertEqual(self.browser(self.proxy.address).sign_in(), '#/topics')
-        self.assertEqual(self.proxy.targets[:2], [self.firewall.address] * 2)
-        self.assertEqual(len(self.firewall.targets), 1)
+        self.assertGreaterEqual(len(self.proxy.targets), 3)   # discovery, token and keys
+
+    def test_a_provider_that_the_proxy_cannot_reach_is_contacted_directly(self):
+        for proxy in self.firewall.address, 'socks5://' + self.proxy.address:
+            self.assertEqual(self.browser(proxy).sign_in(), '#/topics')
+        self.assertEqual((len(self.firewall.targets), self.proxy.targets), (1, []))
+
+    def test_a_provider_that_rejects_the_proxy_is_contacted_directly(self):
+        proxy = self.serve(RejectedTunnel)
+        self.assertEqual(self.browser(proxy.address).sign_in(), '#/topics')
+        self.assertEqual(len(proxy.targets), 1)
+
+    def test_the_host_header_has_a_default_port_only_if_the_url_has_it(self):
+        for host in 'localhost', 'localhost:443':
+            self.provider.issuer, proxy = f'https://{host}', self.serve(RecordingTunnel)
+            self.browser(proxy.address).start()
+            self.assertEqual(proxy.targets[:2], ['localhost:443', f'Host: {host}'])
 
     def test_an_unusable_proxy_is_reported(self):
         self.provider.issuer = 'https://' + self.firewall.address
-        for proxy, message in ((self.firewall.address, f'; proxy {self.firewall.address} did not connect'),
+        for proxy, message in ((self.firewall.address, f'proxy {self.firewall.address} did not connect'),
                                ('socks5://' + self.proxy.address, 'Invalid value for HTTPS_PROXY')):
             self.assertNotEqual(self.browser(proxy).start().status, 200)
             self.broker.said(message)

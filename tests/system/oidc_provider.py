@@ -73,7 +73,7 @@ class Provider:
         self.server.provider = self
         self.server.handle_error = lambda *_: None   # the broker closes connections after a timeout
         if tls:
-            openssl('req', '-x509', '-key', self.key, '-subj', '/CN=provider', '-addext', 'subjectAltName=IP:127.0.0.1',
+            openssl('req', '-x509', '-key', self.key, '-subj', '/CN=provider', '-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost',
                     '-out', self.ca_file)
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(self.ca_file, self.key)

@@ -27,7 +27,12 @@ struct web_address {
   std::string port;
   std::string path = "/";  // with the query, if there is one
   std::string login = {};  // "user:password"; empty: none
+  bool is_port_explicit = false;
 };
+
+std::string host_and_port(const web_address& server);
+// The same without a default port (RFC 9112, 3.2).
+std::string authority_of(const web_address& server);
 
 // errc::invalid_argument unless `url` begins with http:// or https:// and names a host. Errors don't tell the password.
 result<web_address> parse_web_address(std::string_view url);
@@ -36,8 +41,8 @@ result<web_address> parse_web_address(std::string_view url);
 struct proxy_settings {
   std::string url = {};
   std::string no_proxy = {};
-  // If false, the proxy is used only for a server that is not reachable directly. HTTPS_PROXY is often set for the
-  // object store alone, and such a proxy need not reach internal servers.
+  // If false, a server that the proxy cannot reach is contacted directly. HTTPS_PROXY is often set for the object store
+  // alone, and such a proxy need not reach internal servers.
   bool is_required = false;
 
   static proxy_settings of(const std::vector<std::pair<std::string, std::string>>& environment);
@@ -101,12 +106,14 @@ class http_client {
   const web_address& server() const noexcept { return server_; }
 
  private:
+  std::optional<web_address> optional_proxy() const;
   result<void> connect();
   result<void> connect_through(const std::optional<web_address>& proxy);
 
   web_address server_;
   http_client_options options_;
   std::unique_ptr<http_connection> connection_;
+  bool is_direct_ = true;  // of that connection
 };
 
 }  // namespace jackdaw::net
