@@ -129,7 +129,7 @@ result<security::oidc_endpoints> oidc_provider::fetch_endpoints() const {
 result<std::string> oidc_provider::fetch_userinfo(const std::string& url, const std::string& access_token) const {
   const auto unknown = [](std::string_view why) {
     return fail(errc::unreachable,
-                fmt::format("the user's groups are unknown, because the ID token lacks the groups claim and the "
+                fmt::format("the user's name or groups are unknown, because the ID token lacks that claim and the "
                             "UserInfo request failed: {}",
                             why));
   };

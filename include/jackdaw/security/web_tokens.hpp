@@ -75,7 +75,7 @@ struct token_rules {
   // For an OpenID Connect ID token. Empty: not checked.
   std::string nonce{};
   std::string authorized_party{};  // the client ID; `azp` may be absent only if the token has a single audience
-  // Returns the UserInfo response, and can block. Called only for a valid token that lacks groups or names.
+  // Returns the UserInfo response, and can block. Called only for a valid token that lacks a claim.
   std::function<result<std::string>()> fetch_userinfo{};
   std::int64_t skew_ms = 30'000;
   std::shared_ptr<key_source> source = std::make_shared<key_source>();

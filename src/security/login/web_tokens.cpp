@@ -119,55 +119,44 @@ result<json::object> read_userinfo(const json::object& claims, const token_rules
     info = object_in(parts[1]);
   }
   if (!info) return fail(errc::corrupt, "the UserInfo response is neither a JSON object nor a signed JWT");
-  if (text_in(*info, "sub") != text_in(claims, "sub"))
+  if (text_in(claims, "sub").empty() || text_in(*info, "sub") != text_in(claims, "sub"))
     return fail(errc::corrupt, "the UserInfo response has a different sub claim than the ID token");
   return std::move(*info);
 }
 
-// `from` has the claim. The other members of its parent objects in `to` remain.
-void copy_claim(const json::object& from, const claim_path& path, json::object& to) {
-  const auto steps = from.contains(path.text) ? std::vector<std::string>{path.text} : path.steps;
-  auto* parent = &to;
-  for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
-    auto& next = (*parent)[steps[i]];
-    parent = next.is_object() ? &next.as_object() : &next.emplace_object();
-  }
-  (*parent)[steps.back()] = *find_claim(from, path);
-}
-
-// If it requests the UserInfo response, it stores that in `info`, and adds its groups to `claims` for the claim check.
-result<std::vector<std::string>> read_groups(json::object& claims, const token_rules& rules,
-                                             std::optional<json::object>& info) {
-  const auto& path = rules.groups_claim;
-  auto groups = groups_in(claims, path);
-  if (!groups || !path.is_set() || find_claim(claims, path) != nullptr) return groups;
-  if (rules.fetch_userinfo) {
-    auto fetched = read_userinfo(claims, rules);
-    if (!fetched) return fetched.error();
-    info = std::move(*fetched);
-    const auto* found = find_claim(*info, path);
-    if (found == nullptr || !found->is_null()) groups = groups_in(*info, path);  // null: the user has no groups
-    if (found != nullptr && !found->is_null()) {
-      copy_claim(*info, path, claims);
-      return groups;
+void add_absent_claims(const json::object& from, json::object& to) {
+  for (const auto& [name, value] : from) {
+    if (value.is_null()) continue;
+    auto* own = to.if_contains(name);
+    if (own == nullptr) {
+      to.emplace(name, value);
+    } else if (own->is_object() && value.is_object()) {
+      add_absent_claims(value.as_object(), own->as_object());
     }
   }
-  if (groups && rules.requires_groups)
-    return wrong("missing groups claim " + path.text + " (jackdaw.oauth.groups.claim.required=true)");
-  return groups;
 }
 
-// The names grant no access, so a failed UserInfo request does not reject the token.
-token_profile read_profile(const json::object& claims, const token_rules& rules, std::optional<json::object> info) {
-  const auto claim = [&](std::string_view name) {
-    const auto text = text_in(claims, name);
-    return text.empty() && info ? text_in(*info, name) : text;
-  };
-  if (!info && rules.fetch_userinfo && claim("name").empty() && claim("email").empty() &&
-      claim("preferred_username").empty()) {
-    if (auto fetched = read_userinfo(claims, rules)) info = std::move(*fetched);
-  }
-  return {claim("name"), claim("email"), claim("preferred_username"), claim("oid")};
+bool lacks_groups(const json::object& claims, const token_rules& rules) {
+  return rules.groups_claim.is_set() && find_claim(claims, rules.groups_claim) == nullptr;
+}
+
+token_profile profile_in(const json::object& claims) {
+  return {text_in(claims, "name"), text_in(claims, "email"), text_in(claims, "preferred_username"),
+          text_in(claims, "oid")};
+}
+
+// Requests UserInfo if the token lacks something. A failure matters only if the user's identity then remains unknown.
+result<void> complete_from_userinfo(json::object& claims, const token_rules& rules) {
+  if (!rules.fetch_userinfo || !groups_in(claims, rules.groups_claim)) return {};
+  const bool is_required = !principal_in(claims, rules) || lacks_groups(claims, rules);
+  const auto profile = profile_in(claims);
+  const bool lacks_names = profile.name.empty() && profile.email.empty() && profile.preferred_username.empty();
+  if (!is_required && !lacks_names && (!rules.claim_check || rules.claim_check->accepts(claims))) return {};
+  auto info = read_userinfo(claims, rules);
+  if (!info) return is_required ? result<void>(info.error()) : result<void>();
+  if (!lacks_groups(claims, rules)) info->erase("_claim_names");  // it would invalidate the token's own groups
+  add_absent_claims(*info, claims);
+  return {};
 }
 
 // A claim's text for the log: bounded, and on one line.
@@ -240,9 +229,6 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!header || !claims) return wrong("malformed JWT: the header or claims are not valid JSON");
   if (auto checked = check_signature(token.substr(0, second), token.substr(second + 1), *header, rules); !checked)
     return checked.error();
-  auto principal = principal_in(*claims, rules);
-  if (!principal) return principal.error();
-  verified_token out{std::move(*principal)};
   const auto expires = time_of(*claims, "exp");
   if (!expires || expires->value + rules.skew_ms <= now.value) return wrong("the token has expired");
   const auto begins = time_of(*claims, "nbf");
@@ -253,14 +239,15 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   if (!rules.audiences.empty() && !has_audience(*claims, rules))
     return wrong("the audience does not match sasl.oauthbearer.expected.audience");
   if (auto checked = check_id_token(*claims, rules); !checked) return checked.error();
-  std::optional<json::object> userinfo;
-  auto groups = read_groups(*claims, rules, userinfo);
+  if (auto completed = complete_from_userinfo(*claims, rules); !completed) return completed.error();
+  auto principal = principal_in(*claims, rules);
+  if (!principal) return principal.error();
+  auto groups = groups_in(*claims, rules.groups_claim);
   if (!groups) return groups.error();
+  if (rules.requires_groups && lacks_groups(*claims, rules))
+    return wrong("missing groups claim " + rules.groups_claim.text + " (jackdaw.oauth.groups.claim.required=true)");
   if (auto checked = check_strimzi_claims(*claims, rules); !checked) return checked.error();
-  out.groups = std::move(*groups);
-  out.expires = *expires;
-  out.profile = read_profile(*claims, rules, std::move(userinfo));
-  return out;
+  return verified_token{std::move(*principal), *expires, std::move(*groups), profile_in(*claims)};
 }
 
 std::unique_ptr<sasl_exchange> make_oauth_exchange(const token_rules& rules, timestamp_ms now) {

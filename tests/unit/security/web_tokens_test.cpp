@@ -218,6 +218,27 @@ TEST(web_tokens, missing_groups_come_from_userinfo) {
   EXPECT_EQ(groups(R"(,"r":{"n":1})", std::string(R"({"sub":"a","r":{"g":["y"],"n":2}})")), "y");
 }
 
+TEST(web_tokens, a_missing_principal_comes_from_userinfo_of_the_same_subject) {
+  int requests = 0;
+  const auto principal = [&requests](const std::string& members, const std::string& userinfo) {
+    token_rules rules;
+    rules.subject_claim = "email";
+    rules.groups_claim = claim_path::parse("g").value();
+    rules.fetch_userinfo = [&]() -> result<std::string> {
+      ++requests;
+      return userinfo;
+    };
+    const auto claims = base64url(R"({"exp":1800000060)" + members + '}');
+    const auto token = verify_token(base64url(R"({"alg":"none"})") + '.' + claims + '.', rules, now);
+    return token ? token->subject : "rejected";
+  };
+  EXPECT_EQ(principal(R"(,"sub":"a")", R"({"sub":"a","email":"ann@x","g":[]})"), "ann@x");
+  EXPECT_EQ(requests, 1);
+  EXPECT_EQ(principal(R"(,"sub":"a","email":"own@x")", R"({"sub":"a","email":"ann@x"})"), "own@x");
+  EXPECT_EQ(principal(R"(,"sub":"a")", R"({"sub":"b","email":"bob@x"})"), "rejected");
+  EXPECT_EQ(principal("", R"({"email":"bob@x"})"), "rejected");
+}
+
 TEST(web_tokens, missing_names_come_from_userinfo_if_it_responds) {
   const auto name = [](const std::string& members, const result<std::string>& userinfo) {
     token_rules rules;
