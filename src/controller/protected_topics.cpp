@@ -94,7 +94,9 @@ verdict protection_guard::accept(config_resource type, std::string_view name, co
   if (!is_topic && name != metadata::default_broker_resource && after.contains(key) && !before.contains(key))
     return refuse(error_code::invalid_config, fmt::format("{} can be set only for all brokers.", key));
   // Tools that reconcile topics delete the configs that they do not know.
-  if (enables_protection(before) && !after.contains(key)) {
+  const bool inherits =
+      is_topic && enables_protection(configs_after(config_resource::broker, metadata::default_broker_resource));
+  if (enables_protection(before) && !after.contains(key) && !inherits) {
     return refuse(error_code::policy_violation,
                   fmt::format("Deletion protection is enabled, and the request would remove it. Set {0}=true to "
                               "keep it, or {0}=false to lift it.",

@@ -28,6 +28,12 @@ void remember_route(const web_address& server, bool is_direct) {
   }
 }
 
+// A server may admit only one route's address, and a proxy that terminates TLS reports its own errors as responses.
+bool may_depend_on_route(const result<http_answer>& response) {
+  if (!response) return true;
+  return response->status == 400 || response->status == 401 || response->status == 403 || response->status >= 500;
+}
+
 std::string bracketed_host(const web_address& server) {
   return server.host.find(':') == std::string::npos ? server.host : '[' + server.host + ']';
 }
@@ -94,17 +100,23 @@ result<http_answer> http_client::ask(const http_question& question) {
     if (auto connected = connect(); !connected) return connected.error();
   }
   auto response = connection_->exchange(question, options_.body_bytes_max);
-  if (!response || response->status != 403 || question.choose_sink) return response;
-  // The server may admit only one route's address. It has rejected the request, so a second attempt is safe.
   const auto proxy = optional_proxy();
-  if (!proxy || !connect_through(is_direct_ ? proxy : std::nullopt)) return response;
-  auto second = connection_->exchange(question, options_.body_bytes_max);
-  if (second && second->status != 403) {
-    remember_route(server_, is_direct_);
-    return second;
-  }
+  if (!proxy || !may_depend_on_route(response)) return response;
+  const bool was_direct = is_direct_;
   connection_.reset();
-  return response;
+  const bool is_rejected = response && (response->status == 401 || response->status == 403);
+  if (question.choose_sink || (question.method != "GET" && !is_rejected)) {
+    remember_route(server_, !was_direct);  // the request may have taken effect, so only the next one changes its route
+    return response;
+  }
+  if (!connect_through(was_direct ? proxy : std::nullopt)) return response;
+  auto second = connection_->exchange(question, options_.body_bytes_max);
+  if (may_depend_on_route(second)) {
+    connection_.reset();
+    return response;
+  }
+  remember_route(server_, is_direct_);
+  return second;
 }
 
 std::optional<web_address> http_client::optional_proxy() const {

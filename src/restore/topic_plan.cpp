@@ -9,6 +9,8 @@
 
 #include "group_plan.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
+#include "jackdaw/base/streams_topics.hpp"
+#include "jackdaw/base/text.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
@@ -97,9 +99,7 @@ class topic_planner {
     out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
     out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
     std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
-    // A mistake on a protected topic begins with lifting the protection.
-    if (const auto protection = out_.configs.find(topic_protection_key); protection != out_.configs.end())
-      protection->second = "true";
+    protect_again();
     const auto& first = topic_.partition(partition_id{0});
     out_.replication_factor = static_cast<std::int16_t>(first.replicas.size() - first.removing_replicas.size());
     for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {
@@ -121,6 +121,18 @@ class topic_planner {
     bucket_ = std::move(*surveyed);
     if (auto cut = apply_checkpoint(store_, image, runner, bucket_); !cut || bucket_.checkpoint) return cut;
     return find_transactional_uploads(store_, source_, runner, bucket_);
+  }
+
+  // A mistake on a protected topic begins with lifting the protection.
+  void protect_again() {
+    const auto protection = out_.configs.find(topic_protection_key);
+    if (protection == out_.configs.end() || to_lower(trim(protection->second)) == "true") return;
+    if (is_repartition_topic(topic_.name())) {
+      out_.configs.erase(protection);  // its own `true` would reject the purges of Kafka Streams
+      return;
+    }
+    protection->second = "true";
+    out_.warnings.push_back(fmt::format("{} was false, and is true on the restored topic", topic_protection_key));
   }
 
   result<void> add_partition(partition_id p) {

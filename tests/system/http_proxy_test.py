@@ -32,7 +32,8 @@ class Tunnel(http.server.BaseHTTPRequestHandler):
 class RejectedTunnel(Tunnel):
     def respond(self, connection):
         connection.recv(65536)
-        connection.sendall(b'HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n')
+        if self.server.status:
+            connection.sendall(b'HTTP/1.1 %d No\r\nContent-Length: 0\r\n\r\n' % self.server.status)
 
 
 class RecordingTunnel(Tunnel):
@@ -74,9 +75,11 @@ class Proxy(unittest.TestCase):
         self.assertEqual((len(self.firewall.targets), self.proxy.targets), (1, []))
 
     def test_a_provider_that_rejects_the_proxy_is_contacted_directly(self):
-        proxy = self.serve(RejectedTunnel)
-        self.assertEqual(self.browser(proxy.address).sign_in(), '#/topics')
-        self.assertEqual(len(proxy.targets), 1)
+        for status in 401, 403, 503, None:
+            proxy = self.serve(RejectedTunnel)
+            proxy.status = status
+            self.assertEqual(self.browser(proxy.address).sign_in(), '#/topics')
+            self.assertEqual(len(proxy.targets), 1)
 
     def test_the_host_header_has_a_default_port_only_if_the_url_has_it(self):
         for host in 'localhost', 'localhost:443':

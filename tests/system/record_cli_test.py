@@ -168,7 +168,9 @@ class Records(unittest.TestCase):
         self.assertEqual([row['value'] for row in self.contents(self.copy)], list('ababc'))
         self.jackdaw('record', 'resend', self.topic, '--to', self.copy, '--skip-resent', '--yes', status=USAGE)
         self.jackdaw('record', 'resend', self.topic, '--where', 'value = a', '--skip-resent', '--yes', status=USAGE)
+        self.jackdaw('record', 'resend', self.topic, '--from', '1', '--skip-resent', '--yes', status=USAGE)
         self.assertEqual(len(self.contents(self.copy)), 5)
+        self.assertIn('single value', self.jackdaw('-o', 'json', 'record', 'search', self.topic, '--where', 'value != a,b').stderr)
 
     def test_a_resend_reports_undecodable_records(self):
         self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')

@@ -42,7 +42,7 @@ std::vector<broker_id> find_brokers_down(net::client& client, const std::set<bro
   request.include_fenced_brokers = true;
   const auto answered = client.call<protocol::describe_cluster_response>(request);
   if (!answered) {
-    omitted.push_back({broker_id{}, answered.error().detail});
+    if (answered.error().code != errc::unsupported) omitted.push_back({broker_id{}, answered.error().detail});
     return up;
   }
   for (const auto& b : answered->body.brokers) {
@@ -221,12 +221,10 @@ bool has_hung_metadata_disk(const broker_activities::value_type& broker) {
   return std::ranges::any_of(broker.second.disks, [](const auto& d) { return d.is_hung && d.has_metadata_log; });
 }
 
-// Empty if the request fails or is denied.
-quorum_status try_read_quorum(net::client& client, omissions& omitted) {
+// Empty if the request fails or is denied. A Kafka cluster can have ZooKeeper instead of a quorum.
+quorum_status try_read_quorum(net::client& client, bool is_jackdaw, omissions& omitted) {
   const auto quorum = attempt([&client] { return read_quorum(client); });
-  // A Kafka cluster with ZooKeeper has no quorum.
-  if (!quorum && quorum.error().code != protocol::error_code::unsupported_version)
-    omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
+  if (!quorum && is_jackdaw) omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
   return quorum ? *quorum : quorum_status{};
 }
 
@@ -330,7 +328,7 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
   auto partitions = partition_states(client, selection, moves);
   if (!no_controller) note_corrupt_leaders(activities, partitions);
   note_unready_leaders(activities, partitions);
-  const auto quorum = can_query_controller ? try_read_quorum(client, omitted) : quorum_status{};
+  const auto quorum = can_query_controller ? try_read_quorum(client, !statuses.empty(), omitted) : quorum_status{};
   const auto stale = stale_brokers_in(quorum);
   auto running = brokers_up(client);
   running.insert(stale.begin(), stale.end());

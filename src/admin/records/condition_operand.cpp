@@ -8,24 +8,25 @@
 namespace jackdaw::admin {
 namespace {
 
-constexpr std::string_view operand_spaces = " \t\r\n";
 // Word processors and chat programs substitute the last four.
 constexpr std::array<std::string_view, 7> opening_quotes{"\"", "'", "`", "\u2018", "\u201a", "\u201c", "\u201e"};
 
 bool has_connective(std::string_view text) {
   if (text.find("&&") != std::string_view::npos || text.find("||") != std::string_view::npos) return true;
-  if (text.find_first_of(" \t\r\n\"'") == std::string_view::npos) return false;
-  while (!text.empty()) {
-    const auto word = text.substr(0, text.find_first_of(" \t\r\n\"'()"));
-    if (const auto lower = to_lower(word); lower == "and" || lower == "or") return true;
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
+  constexpr std::string_view separators = " \t\r\n\"'()";
+  text = trim(text, separators);
+  // The last word connects nothing.
+  for (auto end = text.find_first_of(separators); end != std::string_view::npos; end = text.find_first_of(separators)) {
+    if (const auto word = to_lower(text.substr(0, end)); word == "and" || word == "or") return true;
+    text.remove_prefix(end + 1);
   }
   return false;
 }
 
-// Base64 ends with equals signs.
-bool has_comparison_symbol(std::string_view text) {
-  return text.substr(0, text.find_last_not_of('=') + 1).find_first_of("=<>") != std::string_view::npos;
+// Such as a phrase, a list or another comparison. Base64 ends with equals signs.
+bool may_be_several_values(std::string_view text) {
+  if (text.starts_with('(') || text.starts_with('[') || text.starts_with('"')) return true;
+  return text.substr(0, text.find_last_not_of('=') + 1).find_first_of(" \t\r\n=<>,;|&") != std::string_view::npos;
 }
 
 }  // namespace
@@ -44,10 +45,11 @@ result<condition_operand> parse_condition_operand(std::string_view text) {
   }
   if (text.size() > 2 && text.starts_with('"') && text.ends_with('"'))
     return condition_operand{text.substr(1, text.size() - 2), true};
-  if (std::ranges::any_of(opening_quotes, [text](std::string_view quote) { return text.starts_with(quote); }))
+  const bool is_json_member = text.starts_with('"') && text.find("\":") != std::string_view::npos;
+  const auto is_opening = [text](std::string_view quote) { return text.starts_with(quote); };
+  if (!is_json_member && std::ranges::any_of(opening_quotes, is_opening))
     return fail(errc::invalid_argument, R"(expected one value in straight quotes, such as 'a "b"' or "it's".)");
-  return condition_operand{text,
-                           text.find_first_of(operand_spaces) != std::string_view::npos || has_comparison_symbol(text)};
+  return condition_operand{text, may_be_several_values(text)};
 }
 
 }  // namespace jackdaw::admin

@@ -40,12 +40,15 @@ void commit_resend_position(coordinators& directory, const resend_request& resen
     throw refused(group_named(group), code);
 }
 
+bool is_partial_search(const scan_request& search) {
+  return !search.filter.is_empty() || search.start.at || search.start.timestamp;
+}
+
 }  // namespace
 
 bool is_whole_queue_resend(const resend_request& request) {
   const auto& search = request.search;
-  return !request.destination && request.selection.empty() && search.filter.is_empty() && search.cursor.empty() &&
-         !search.start.at && !search.start.timestamp;
+  return !request.destination && request.selection.empty() && search.cursor.empty() && !is_partial_search(search);
 }
 
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
@@ -53,10 +56,11 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   const bool excludes = request.skips_resent;
   if (request.destination && excludes)
     throw usage("Only a resend to the original topics can skip resent records. Omit the destination topic.");
-  if (!request.search.filter.is_empty() && excludes) {
+  const bool is_partial = is_partial_search(request.search);
+  if (is_partial && excludes) {
     throw usage(
-        "A resend with a filter records no progress, so it cannot skip resent records. Omit skip_resent "
-        "(--skip-resent), and start the search after the records that were resent.");
+        "A resend with a filter or a start position records no progress, so it cannot skip resent records. Omit "
+        "skip_resent (--skip-resent), and start after the records that were resent.");
   }
   if (request.destination || ranges.empty()) return std::nullopt;
   const auto group = resend_group_of(request);
@@ -81,7 +85,7 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   const auto covered = counted(resent, "offset") + " that an earlier resend already covered (group '" + group + "').";
   if (excludes) return "Skipped " + covered;
   return "Records may be delivered twice: this range has " + covered +
-         (request.search.filter.is_empty() ? " To skip them, set skip_resent (--skip-resent)." : "");
+         (is_partial ? "" : " To skip them, set skip_resent (--skip-resent).");
 }
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,

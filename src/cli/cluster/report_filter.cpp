@@ -91,6 +91,8 @@ events::named_event filter_event(events::named_event event) {
 }
 
 std::string filter_finding(const admin::node_problem& problem) {
+  if (std::string_view(problem.name) == "not_checked")
+    return "A check failed or was denied";  // its cause can name hosts
   return is_in_allow_list(reported_findings, problem.name) ? problem.found.what : redacted_text;
 }
 

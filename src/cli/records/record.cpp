@@ -58,8 +58,7 @@ void declare_record_search(command verb, record_search_options& o) {
   declare_formats(verb, o.formats, readable_style_help);
 }
 
-scan_request scan_request_of(const context& ctx, const record_search_options& o, const registry_client& registry,
-                             record_order order) {
+scan_request scan_request_of(const record_search_options& o, const registry_client& registry, record_order order) {
   const auto& f = o.filter;
   scan_request request{o.topic};
   request.start = {.order = order, .is_read_committed = !o.is_uncommitted};
@@ -72,7 +71,7 @@ scan_request scan_request_of(const context& ctx, const record_search_options& o,
     auto& condition = request.filter.conditions.emplace_back(need(parse_record_condition(text, &warnings)));
     condition.ignores_case = f.ignores_case;
   }
-  for (const auto& warning : warnings) ctx.note(warning);
+  for (const auto& warning : warnings) warn_about_records(warning);
   add_search_bounds(request, f);
   request.formats = record_formats_of(o.formats);
   request.formats.registry = &registry;

@@ -31,7 +31,7 @@ struct record_search_options {
 
 void declare_record_search(command verb, record_search_options& o);
 // `registry` must outlive the result.
-scan_request scan_request_of(const context& ctx, const record_search_options& o, const registry_client& registry,
+scan_request scan_request_of(const record_search_options& o, const registry_client& registry,
                              record_order order = record_order::oldest_first);
 void declare_record_columns(command verb, std::vector<std::string>& columns, std::string_view help);
 std::vector<record_field> parse_record_columns(const std::vector<std::string>& columns);

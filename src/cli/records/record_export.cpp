@@ -61,7 +61,7 @@ void run_record_export(context& ctx, const export_command_options& o) {
   const bool is_csv = o.format.empty() ? boost::algorithm::iends_with(o.file, ".csv") : o.format == "csv";
   if (!is_csv && !o.columns.empty()) throw usage("--columns requires the format csv");
   const auto registry = connect_optional_registry(ctx);
-  auto request = scan_request_of(ctx, o.search, registry);
+  auto request = scan_request_of(o.search, registry);
   request.columns = parse_record_columns(o.columns);
   catch_interrupts();
   std::optional<staged_file> file;

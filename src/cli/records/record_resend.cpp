@@ -202,12 +202,12 @@ void resend_edited_record(context& ctx, const resend_command_options& o, const r
   if (ctx.is_json()) context::print("{\"written\":1,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
 }
 
-resend_request resend_request_of(const context& ctx, const resend_command_options& o, const registry_client& registry) {
+resend_request resend_request_of(const resend_command_options& o, const registry_client& registry) {
   if (!o.selection.empty() && o.search.filter != search_filter_options{})
     throw usage("--record cannot be used with the options of a search");
   if ((o.has_key || o.has_value) && (o.selection.size() != 1 || !o.resume.state.empty()))
     throw usage("--set-key and --set-value require exactly one --record, and cannot be used with --state");
-  resend_request request{scan_request_of(ctx, o.search, registry)};
+  resend_request request{scan_request_of(o.search, registry)};
   for (const auto& text : o.selection) request.selection.push_back(parse_resend_position(text));
   if (!o.to.empty()) request.destination = o.to;
   request.removes_dead_letter_headers = o.removes_headers;
@@ -219,7 +219,7 @@ resend_request resend_request_of(const context& ctx, const resend_command_option
 
 void run_record_resend(context& ctx, const resend_command_options& o) {
   const auto registry = connect_optional_registry(ctx);
-  auto request = resend_request_of(ctx, o, registry);
+  auto request = resend_request_of(o, registry);
   state_file state(o.is_dry_run ? "" : o.resume.state, resend_identity(o));
   resend_notices notices;
   if (!state.saved()) {

@@ -97,8 +97,8 @@ void run_record_search(context& ctx, const search_command_options& o) {
   constexpr std::uint64_t page_records = 1000;
   ctx.use = "consume " + word_for_shell(o.search.topic);
   const auto registry = connect_optional_registry(ctx);
-  auto request = scan_request_of(ctx, o.search, registry,
-                                 o.is_newest_first ? record_order::newest_first : record_order::oldest_first);
+  auto request =
+      scan_request_of(o.search, registry, o.is_newest_first ? record_order::newest_first : record_order::oldest_first);
   request.columns = parse_record_columns(o.columns);
   catch_interrupts();
   scan_gaps gaps;

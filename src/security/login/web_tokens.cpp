@@ -128,8 +128,8 @@ void add_absent_claims(const json::object& from, json::object& to) {
   for (const auto& [name, value] : from) {
     if (value.is_null()) continue;
     auto* own = to.if_contains(name);
-    if (own == nullptr) {
-      to.emplace(name, value);
+    if (own == nullptr || own->is_null() || *own == "") {
+      to.insert_or_assign(name, value);
     } else if (own->is_object() && value.is_object()) {
       add_absent_claims(value.as_object(), own->as_object());
     }
@@ -154,7 +154,12 @@ result<void> complete_from_userinfo(json::object& claims, const token_rules& rul
   if (!is_required && !lacks_names && (!rules.claim_check || rules.claim_check->accepts(claims))) return {};
   auto info = read_userinfo(claims, rules);
   if (!info) return is_required ? result<void>(info.error()) : result<void>();
-  if (!lacks_groups(claims, rules)) info->erase("_claim_names");  // it would invalidate the token's own groups
+  // These would replace or invalidate the token's own groups, or vouch for another address.
+  if (!lacks_groups(claims, rules)) {
+    for (const auto& name : {rules.groups_claim.text, std::string("_claim_names"), std::string("hasgroups")})
+      info->erase(name);
+  }
+  if (!profile.email.empty() && profile.email != text_in(*info, "email")) info->erase("email_verified");
   add_absent_claims(*info, claims);
   return {};
 }

@@ -112,6 +112,9 @@ TEST(record_conditions, reject_or_warn_about_more_than_a_value) {
   for (const auto& [test, value, has_warning] : {std::tuple{"= John Smith", "John Smith", true},
                                                  {"=1,value.b=2", "1,value.b=2", true},
                                                  {R"(= "a "b"")", R"(a "b")", true},
+                                                 {"!= A,B", "A,B", true},
+                                                 {"!= (A)", "(A)", true},
+                                                 {R"(contains "n":5)", R"("n":5)", true},
                                                  {"= O'Brien", "O'Brien", false},
                                                  {"=YQ==", "YQ==", false},
                                                  {"= OR", "OR", false}}) {

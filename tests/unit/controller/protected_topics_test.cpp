@@ -92,6 +92,14 @@ TEST_F(protected_topics, need_a_separate_and_explicit_request_to_lift_the_protec
   EXPECT_TRUE(alter({{"retention.ms", "1"}}).ok());
 }
 
+TEST_F(protected_topics, can_return_to_a_default_that_protects_them) {
+  ASSERT_TRUE(alter({{key_, "true"}}).ok());
+  ASSERT_TRUE(alter({{default_key_, "true"}}, "", kind::broker).ok());
+  EXPECT_TRUE(change({{kind::topic, "t", {{key_, std::nullopt}}}}).ok());
+  expect_violation(change({{kind::broker, "", {{default_key_, std::nullopt}}}}), "would remove it");
+  expect_violation(delete_topic(), "cannot be deleted");
+}
+
 TEST_F(protected_topics, reject_lower_defaults_that_they_inherit) {
   ASSERT_TRUE(alter({{key_, "true"}}).ok());
   expect_violation(alter({{"log.retention.ms", "1000"}}, "", kind::broker), "topic t: changing retention.ms");

@@ -19,8 +19,11 @@ import { TestedConditions } from './tested.js';
  */
 
 const destinationsMax = 100;
-// A resend with one of these records no progress.
-const filters = ['text', 'key', 'header', 'field', 'malformed', 'conditions', 'from_time', 'to_time'];
+
+/** Any other resend records no progress. @param {Source['search']} search */
+const isWholeQueue = (search) => [
+  'text', 'key', 'header', 'field', 'malformed', 'conditions', 'from_time', 'to_time', 'offset', 'time',
+].every((name) => search[name] == null);
 
 /** The fields that every request repeats. @param {Source} source @param {Values} values */
 const requestOf = ({ search, selection }, values) => ({
@@ -157,7 +160,7 @@ function optionFields({ search, selection, sample }) {
     }),
     when(({ target }) => hasDeadLetters || target === 'original',
       field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })),
-    selection.length === 0 && !filters.some((name) => search[name]) && when(({ target }) => target === 'original', field({
+    selection.length === 0 && isWholeQueue(search) && when(({ target }) => target === 'original', field({
       name: 'skip', label: 'Skip records that were already resent', type: 'checkbox', value: true,
       hint: 'Starts where the last resend of the whole queue ended.',
     })),
