@@ -5,7 +5,8 @@
 # plain header in cmake/precompiled, so clones still share their objects.
 #
 # A change of one of these headers recompiles all its users, so list only what nearly all of them include anyway.
-set(JACKDAW_USERS_OF_handler_headers "broker_(entry|handlers|metrics|statistics|node|audit|validation|shares|views|tiering|links|features|merged)")
+set(JACKDAW_USERS_OF_handler_headers
+  "broker_(entry|handlers|metrics|statistics|node|audit|validation|shares|views|tiering|links|features|merged)")
 set(JACKDAW_USERS_OF_partition_headers "sim|broker_partitions")
 set(JACKDAW_USERS_OF_metadata_headers
   "metadata|tier|link|controller|restore|coordinator|security|migration|broker.*|admin|console|app|cli|sim")

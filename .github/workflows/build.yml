@@ -80,7 +80,7 @@ jobs:
           if-no-files-found: error
           retention-days: 7
 
-  # A job of its own, because it runs the newest versions of third-party tools, which must not reach the release's files.
+  # A job of its own, because its unpinned third-party tools must not reach the release's files.
   registries:
     needs: build
     runs-on: ubuntu-24.04

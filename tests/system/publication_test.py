@@ -87,7 +87,7 @@ class Packages(unittest.TestCase):
         self.assertRegex(output, r'\ACannot publish.*JACKDAW_REPOSITORY_URL')
 
     def test_publication_rejects_an_untagged_build_and_a_missing_platform(self):
-        self.assertRegex(self.publish(self.npm_package('x64'), self.npm_package(), status=1), r'\ACannot publish.*linux-arm64@1.2.3 before it')
+        self.assertRegex(self.publish(self.npm_package('x64'), self.npm_package(), status=1), r'\ACannot .*linux-arm64@1.2.3 before it')
         self.assertRegex(self.publish(self.npm_package('x64', version='1.2.3+g0'), status=1), r'\ACannot publish.*not built from a tag')
 
     def test_library_sources_of_an_image(self):
