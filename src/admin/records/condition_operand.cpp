@@ -13,10 +13,10 @@ constexpr std::array<std::string_view, 7> opening_quotes{"\"", "'", "`", "\u2018
 
 bool has_connective(std::string_view text) {
   if (text.find("&&") != std::string_view::npos || text.find("||") != std::string_view::npos) return true;
-  constexpr std::string_view separators = " \t\r\n\"'()";
-  text = trim(text, separators);
+  constexpr std::string_view word_ends = " \t\r\n\"'()";
+  text = trim(text, word_ends);
   // The last word connects nothing.
-  for (auto end = text.find_first_of(separators); end != std::string_view::npos; end = text.find_first_of(separators)) {
+  for (auto end = text.find_first_of(word_ends); end != std::string_view::npos; end = text.find_first_of(word_ends)) {
     if (const auto word = to_lower(text.substr(0, end)); word == "and" || word == "or") return true;
     text.remove_prefix(end + 1);
   }
