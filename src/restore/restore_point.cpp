@@ -15,12 +15,14 @@ using tier::remote_range;
 class partition_survey {
  public:
   partition_survey(tier::object_store& store, const tier::log_location& where, const metadata::remote_log& known,
-                   leader_epoch snapshot_epoch, std::span<const tier::object_info> listed)
+                   leader_epoch snapshot_epoch, std::span<const tier::object_info> listed,
+                   tier::expired_segments expired)
       : store_(store),
         where_(where),
         known_(known),
         snapshot_epoch_(snapshot_epoch),
         listed_(listed),
+        expired_(expired),
         start_(known.start),
         end_(known.end) {}
 
@@ -36,7 +38,7 @@ class partition_survey {
     if (!rolled) return rolled.error();
     include_last_upload(own);
     std::erase_if(segments_, [this](const remote_range& segment) { return segment.end <= start_; });
-    skip_expired_offsets(own);
+    if (expired_ == tier::expired_segments::omit) skip_expired_offsets(own);
     if (const auto checked = drop_unusable_tail(); !checked) return checked.error();
     return restore_point{build_log(), missing_spans(), highest_epoch()};
   }
@@ -92,7 +94,7 @@ class partition_survey {
                         const std::function<bool(const tier::object_info&)>& filter) {
     std::vector<tier::object_info> candidates;
     std::ranges::copy_if(listed_, std::back_inserter(candidates), filter);
-    const auto found = tier::discover_segments(store_, where_, before, candidates);
+    const auto found = tier::discover_segments(store_, where_, before, candidates, expired_);
     if (!found) return found.error();
     segments_.insert(segments_.end(), found->segments.begin(), found->segments.end());
     start_ = std::max(start_, found->log_start);
@@ -189,6 +191,7 @@ class partition_survey {
   const metadata::remote_log& known_;
   leader_epoch snapshot_epoch_;
   std::span<const tier::object_info> listed_;
+  tier::expired_segments expired_;
   offset start_;  // the offsets that the bucket should contain
   offset end_;
   std::vector<remote_range> segments_;   // those that exist, ascending
@@ -199,8 +202,8 @@ class partition_survey {
 
 result<restore_point> find_restore_point(tier::object_store& store, const tier::log_location& where,
                                          const metadata::remote_log& known, leader_epoch snapshot_epoch,
-                                         std::span<const tier::object_info> listed) {
-  return partition_survey(store, where, known, snapshot_epoch, listed).run();
+                                         std::span<const tier::object_info> listed, tier::expired_segments expired) {
+  return partition_survey(store, where, known, snapshot_epoch, listed, expired).run();
 }
 
 }  // namespace jackdaw::restore

@@ -261,6 +261,16 @@ result<std::vector<stored_checkpoint>> list_checkpoints(tier::object_store& stor
   return found;
 }
 
+result<std::vector<tier::object_info>> list_snapshot_objects(tier::object_store& store, const std::string& root) {
+  auto existing = list_snapshots(store, root);
+  if (!existing) return existing.error();
+  std::vector<tier::object_info> found;
+  for (auto listed = existing->rbegin(); listed != existing->rend(); ++listed) {
+    if (!listed->object.key.empty()) found.push_back(std::move(listed->object));
+  }
+  return found;
+}
+
 result<snapshot> load_snapshot(tier::object_store& store, const std::string& root, const tier::object_info& object) {
   const auto name = parse_snapshot_name(root, object.key);
   if (!name) return fail(errc::invalid_argument, object.key + " is not a metadata snapshot of root " + root);

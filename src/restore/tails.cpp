@@ -37,10 +37,6 @@ void replace_records(restore_point& point, tier::tail_plan tail) {
   point.tail = std::move(tail);
 }
 
-leader_epoch epoch_before(const tier::segment_index& index, offset end) {
-  return index.epochs.empty() ? index.range.last_epoch : log::epoch_at(index.epochs, end - 1).value_or(leader_epoch{});
-}
-
 // `index` contains the sample's last offset. After an unclean election, other records can have that offset.
 bool matches_sampled_epoch(const tier::segment_index& index, const tier::log_sample& sample) {
   return epoch_before(index, sample.end) == sample.last_epoch();
@@ -255,6 +251,10 @@ class remote_log_cutter {
 };
 
 }  // namespace
+
+leader_epoch epoch_before(const tier::segment_index& index, offset end) {
+  return index.epochs.empty() ? index.range.last_epoch : log::epoch_at(index.epochs, end - 1).value_or(leader_epoch{});
+}
 
 void add_source(tier::tail_plan& tail, const std::string& key, std::span<const tier::chunk> chunks) {
   if (tail.start >= tail.end) return;

@@ -9,6 +9,9 @@
 
 namespace jackdaw::restore {
 
+// The leader epoch of offset `end - 1`, which the segment contains.
+leader_epoch epoch_before(const tier::segment_index& index, offset end);
+
 // Appends the chunks of an object that overlap the tail.
 void add_source(tier::tail_plan& tail, const std::string& key, std::span<const tier::chunk> chunks);
 

@@ -7,11 +7,13 @@
 #include <set>
 #include <utility>
 
+#include "expired_records.hpp"
 #include "group_plan.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/base/streams_topics.hpp"
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/restore/deleted_topics.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
@@ -91,13 +93,15 @@ result<std::vector<producer_id>> committed_at_end_of(tier::object_store& store, 
 
 class topic_planner {
  public:
-  topic_planner(tier::object_store& store, const snapshot& source, const metadata::topic& topic)
-      : store_(store), source_(source), topic_(topic) {}
+  topic_planner(tier::object_store& store, const snapshot& source, const uuid& topic, const earlier_state* earlier)
+      : store_(store), source_(source), topic_(*source.image->find_topic(topic)), earlier_(earlier) {}
 
   result<topic_plan> run(const job_runner& runner) {
     if (const auto done = survey_topic(runner); !done) return done.error();
     out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
-    out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
+    out_.source = topic_.id();
+    out_.configs = (earlier_ != nullptr ? earlier_->source : source_)
+                       .image->configs(metadata::config_resource::topic, topic_.name());
     std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
     protect_again();
     const auto& first = topic_.partition(partition_id{0});
@@ -105,8 +109,8 @@ class topic_planner {
     for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {
       if (const auto added = add_partition(partition_id{p}); !added) return added.error();
     }
-    add_offsets();
     report_checkpoint();
+    add_offsets();
     return std::move(out_);
   }
 
@@ -119,8 +123,10 @@ class topic_planner {
     auto surveyed = survey_bucket(store_, image, runner);
     if (!surveyed) return surveyed.error();
     bucket_ = std::move(*surveyed);
-    if (auto cut = apply_checkpoint(store_, image, runner, bucket_); !cut || bucket_.checkpoint) return cut;
-    return find_transactional_uploads(store_, source_, runner, bucket_);
+    auto done = earlier_ != nullptr ? add_expired_segments(store_, image, *earlier_, bucket_) : result<void>();
+    if (done) done = apply_checkpoint(store_, image, runner, bucket_);
+    if (done && !bucket_.checkpoint) done = find_transactional_uploads(store_, source_, runner, bucket_);
+    return done && earlier_ != nullptr ? add_expired_backups(store_, image, *earlier_, bucket_) : done;
   }
 
   // A mistake on a protected topic begins with lifting the protection.
@@ -156,9 +162,13 @@ class topic_planner {
 
   void report_partition(partition_id p, const restore_point& point) {
     const auto* sample = newest_.find(topic_.id(), p);
-    for (const auto& span : lost_spans_of(point, sample)) {
-      out_.losses.push_back(fmt::format("The objects of offsets {} to {} of {}-{} are deleted or corrupt",
-                                        span.base.value(), span.end.value() - 1, topic_.name(), p.value()));
+    if (earlier_ != nullptr) {
+      report_unrestored_deletions(p, point, sample);
+    } else {
+      for (const auto& span : lost_spans_of(point, sample)) {
+        out_.losses.push_back(fmt::format("The objects of offsets {} to {} of {}-{} are deleted or corrupt",
+                                          span.base.value(), span.end.value() - 1, topic_.name(), p.value()));
+      }
     }
     has_records_ = has_records_ || point.start() < point.end();
     if (sample == nullptr || sample->is_missing) return;
@@ -166,8 +176,28 @@ class topic_planner {
     omitted_offsets_ += std::max<std::int64_t>(sample->end - std::max(sample->start, point.end()), 0);
   }
 
+  void report_unrestored_deletions(partition_id p, const restore_point& point, const tier::log_sample* newest) {
+    auto spans = lost_spans_of(point, newest);
+    const offset start = earlier_->start_of({topic_.id(), p});
+    const offset accounted_from = spans.empty() ? point.start() : std::min(point.start(), spans.front().base);
+    if (start < accounted_from) spans.insert(spans.begin(), {start, accounted_from});
+    const offset accounted_to = std::max(start, spans.empty() ? point.end() : std::max(point.end(), spans.back().end));
+    if (newest != nullptr && !newest->is_missing && newest->start > accounted_to)
+      spans.push_back({accounted_to, newest->start});
+    for (const auto& span : spans) {
+      const bool is_gap = span.base > point.start() && span.base < point.end();
+      out_.losses.push_back(
+          fmt::format("Offsets {} to {} of {}-{} were not uploaded before the checkpoint, or their objects are deleted "
+                      "or corrupt{}",
+                      span.base.value(), span.end.value() - 1, topic_.name(), p.value(),
+                      is_gap ? ". A transaction that ended in this gap can be restored with the wrong outcome" : ""));
+    }
+  }
+
   void add_offsets() {
     plan groups;
+    // A group can have skipped the deleted records since then.
+    if (earlier_ != nullptr) bucket_.checkpoint = earlier_->source;
     plan_groups(source_, bucket_, producer_id{0}, source_.taken_at, groups);
     // A later record replaces an earlier one.
     std::map<std::pair<std::string, partition_id>, offset> offsets;
@@ -188,9 +218,11 @@ class topic_planner {
           "The bucket has no records of the topic from that time: it was neither tiered nor backed up, or nothing was "
           "uploaded yet");
     } else if (omitted_offsets_ > 0) {
-      out_.warnings.push_back(fmt::format(
-          "{} offsets at the end of the last checkpoint before that time are not restored", omitted_offsets_));
+      out_.warnings.push_back(
+          fmt::format("{} offsets at the end of the last checkpoint are not restored", omitted_offsets_));
     }
+    if (!has_records_ && out_.losses.empty())
+      out_.warnings.emplace_back("The topic had no records at that checkpoint, so the restored topic is empty");
     if (bucket_.is_checkpoint_damaged && out_.losses.empty())
       out_.losses.emplace_back("Objects that the checkpoint needs are deleted or corrupt");
     for (const auto& name : bucket_.torn_partitions)
@@ -202,6 +234,7 @@ class topic_planner {
   tier::object_store& store_;
   const snapshot& source_;
   const metadata::topic& topic_;
+  const earlier_state* earlier_;  // null: only the records that existed at the restore point
   survey bucket_;
   tier::checkpoint newest_;
   topic_plan out_;
@@ -209,6 +242,51 @@ class topic_planner {
   bool is_sampled_ = false;
   std::int64_t omitted_offsets_ = 0;
 };
+
+result<uuid> find_topic_id(const snapshot& source, std::string_view name, timestamp_ms at) {
+  if (const auto* named = source.image->find_topic(name)) return named->id();
+  return fail(errc::not_found,
+              fmt::format("The last metadata snapshot before that time has no topic {}. It is {} s older. Choose a "
+                          "time before the deletion, and within jackdaw.remote.storage.undo.ms",
+                          name, std::max<std::int64_t>(at.value - source.taken_at.value, 0) / 1000));
+}
+
+// `source` is the last snapshot before `at`, and has the topic.
+result<topic_plan> plan_from_snapshot(tier::object_store& store, snapshot source, const uuid& topic, timestamp_ms at,
+                                      const earlier_state* before, const job_runner& run) {
+  auto image = image_with_only(source.image, topic);
+  if (!image) return image.error();
+  source.image = std::move(*image);
+  tier::earlier_store earlier(store, at);
+  topic_store objects(earlier, topic);
+  return topic_planner(objects, source, topic, before).run(run);
+}
+
+// The subjects of a new name do not exist, so validation would reject every record.
+void disable_subject_validation(topic_plan& plan) {
+  const auto has = [&plan](const std::string& key, std::string_view ending) {
+    const auto found = plan.configs.find(key);
+    return found != plan.configs.end() && to_lower(trim(found->second)).ends_with(ending);
+  };
+  const auto uses_topic_name = [&has](std::string_view part) {
+    return !has(fmt::format("confluent.{}.subject.name.strategy", part), ".recordnamestrategy");
+  };
+  const auto drop = [&plan](const std::string& key) {
+    plan.configs.erase(key);
+    plan.warnings.push_back(key +
+                            " is not restored, because the topic's name selects the subject. Register schemas "
+                            "for the new name, and set it again");
+  };
+  bool is_validated = false;
+  for (const std::string_view part : {"key", "value"}) {
+    const auto key = fmt::format("confluent.{}.schema.validation", part);
+    if (has(key, "true") && uses_topic_name(part)) drop(key);
+    is_validated = is_validated || has(key, "true");
+  }
+  // On its own, this config applies to values.
+  const std::string depth = "jackdaw.schema.validation";
+  if (!is_validated && has(depth, "payload") && uses_topic_name("value")) drop(depth);
+}
 
 }  // namespace
 
@@ -243,20 +321,35 @@ result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::st
                               timestamp_ms at, const job_runner& run) {
   auto source = load_snapshot_before(store, roots, at);
   if (!source) return source.error();
-  const auto* named = source->image->find_topic(name);
-  if (named == nullptr) {
-    return fail(errc::not_found,
-                fmt::format("The last metadata snapshot before that time has no topic {}. It is {} s older. Choose a "
-                            "time before the deletion, and within jackdaw.remote.storage.undo.ms",
-                            name, std::max<std::int64_t>(at.value - source->taken_at.value, 0) / 1000));
-  }
-  const auto id = named->id();
-  auto image = image_with_only(source->image, id);
-  if (!image) return image.error();
-  source->image = std::move(*image);
-  tier::earlier_store earlier(store, at);
-  topic_store objects(earlier, id);
-  return topic_planner(objects, *source, *source->image->find_topic(id)).run(run);
+  const auto id = find_topic_id(*source, name, at);
+  if (!id) return id.error();
+  return plan_from_snapshot(store, std::move(*source), *id, at, nullptr, run);
+}
+
+result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const std::string> roots,
+                                    std::string_view name, timestamp_ms since, const job_runner& run) {
+  auto first = load_snapshot_before(store, roots, since);
+  const auto id = first ? find_topic_id(*first, name, since) : first.error();
+  if (!id) return id.error();
+  tier::earlier_store earlier(store, since);
+  auto samples = load_newest_checkpoint(earlier, first->image->remote_roots().back());
+  if (!samples) return samples.error();
+  const earlier_state before{std::move(*first), std::move(*samples)};
+  const auto deleted_at = find_deletion_time(store, roots, *id, since);
+  if (!deleted_at) return deleted_at.error();
+  const auto until = deleted_at->value_or(timestamp_ms{INT64_MAX});
+  auto last = load_snapshot_before(store, roots, until);
+  if (!last) return last.error();
+  if (last->image->find_topic(*id) == nullptr)
+    return fail(errc::not_found, "The topic was deleted while the restore was planned. Repeat the command");
+  return plan_from_snapshot(store, std::move(*last), *id, until, &before, run);
+}
+
+void name_restored_topic(topic_plan& plan, std::string_view original_name, std::string_view new_name) {
+  if (new_name != original_name) return disable_subject_validation(plan);
+  plan.warnings.emplace_back(
+      "Records after the checkpoint are not restored, and new records reuse their offsets. Reset consumers that store "
+      "offsets outside the cluster");
 }
 
 std::vector<metadata::committed_offset> group_offsets_in(const snapshot& state, std::string_view group) {

@@ -63,9 +63,11 @@ struct listed_backup_segment {
   }
 };
 
-// In key order, without those under a range mark. Also notes the chains and leader epochs of all objects in `summary`.
+// In key order. A range mark covers expired segments. Also notes the chains and leader epochs of all objects in
+// `summary`.
 result<std::vector<listed_backup_segment>> list_backup_segments(object_store& store, const log_location& where,
-                                                                backup_listing& summary) {
+                                                                backup_listing& summary,
+                                                                expired_segments expired = expired_segments::omit) {
   std::vector<listed_backup_segment> found;
   std::map<std::string, std::uint64_t> log_sizes;
   std::vector<backup_object> range_marks;
@@ -94,6 +96,7 @@ result<std::vector<listed_backup_segment>> list_backup_segments(object_store& st
   };
   const auto listed = for_each_object(store, backup_prefix(where.roots.back(), where.topic, where.partition), visit);
   if (!listed) return listed.error();
+  if (expired == expired_segments::include) range_marks.clear();
   std::erase_if(found, [&](const auto& segment) {
     return !log_sizes.contains(stem(segment.index.key)) ||
            std::ranges::any_of(range_marks, [&](const auto& mark) { return mark.covers(segment.parsed); });
@@ -173,9 +176,10 @@ std::string range_mark_key(const log_location& where, std::string_view chain, of
                      range_mark_name(base, end));
 }
 
-result<std::vector<backup_chain>> load_backup_chains(object_store& store, const log_location& where) {
+result<std::vector<backup_chain>> load_backup_chains(object_store& store, const log_location& where,
+                                                     expired_segments expired) {
   backup_listing summary;
-  const auto listed = list_backup_segments(store, where, summary);
+  const auto listed = list_backup_segments(store, where, summary, expired);
   if (!listed) return listed.error();
   std::map<std::string, std::vector<segment_index>> by_chain;
   for (const auto& segment : *listed) {

@@ -56,6 +56,22 @@ result<void> load_indexes_in_root(object_store& store, const log_location& where
   return load_complete_indexes(store, where, from, listed, found);
 }
 
+// An index names no previous epoch if all earlier ranges had expired. Any segment of an earlier epoch can precede it.
+void link_to_expired(const metadata::remote_log& known, std::span<segment_index> found) {
+  std::multimap<offset, leader_epoch> last_epochs;
+  for (const auto& index : found) last_epochs.emplace(index.range.end, index.range.last_epoch);
+  for (auto& index : found) {
+    index.log_start = known.start;
+    if (index.previous_epoch != leader_epoch{} || index.range.base <= known.end) continue;
+    const auto first_epoch = log::epoch_at(index.epochs, index.range.base).value_or(index.range.last_epoch);
+    const auto [first, last] = last_epochs.equal_range(index.range.base);
+    for (auto it = first; it != last; ++it) {
+      if (it->second <= first_epoch) index.previous_epoch = std::max(index.previous_epoch, it->second);
+    }
+    if (index.previous_epoch == leader_epoch{}) index.previous_epoch = first_epoch;
+  }
+}
+
 // In a chain, only linked segments are adjacent.
 void drop_untrusted(std::vector<remote_range>& segments, search_scope scope) {
   const auto is_trusted = [scope](const remote_range& r) { return r.root.value() >= scope.first_trusted.value(); };
@@ -138,9 +154,11 @@ discovered_segments chain_segments(const metadata::remote_log& known, std::span<
 }
 
 result<discovered_segments> discover_segments(object_store& store, const log_location& where,
-                                              const metadata::remote_log& known, std::span<const object_info> listed) {
+                                              const metadata::remote_log& known, std::span<const object_info> listed,
+                                              expired_segments expired) {
   std::vector<segment_index> found;
   if (const auto loaded = load_complete_indexes(store, where, known.end, listed, found); !loaded) return loaded.error();
+  if (expired == expired_segments::include) link_to_expired(known, found);
   return chain_segments(known, found);
 }
 

@@ -83,6 +83,20 @@ class CommandLine(unittest.TestCase):
             self.assertEqual(self.rows('config', 'describe', 'topic', self.name, 'retention.ms')[0]['value'], retention)
         self.assertIn(b'Warning: retention.ms: records older than', os.read(keyboard, 65536))
         self.assertNotIn('Warning', self.jackdaw('topic', 'alter', self.name, '--set', 'retention.ms=4000')[1])
+        self.assertIn('Warning', self.jackdaw('topic', 'alter', self.name, '--set', 'retention.ms=3000', '--dry-run')[1])
+
+    def test_a_deletion_needs_confirmation_on_a_terminal(self) -> None:
+        self.topic_with(['kept'])
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        for typed, status, described in (b'no\n', FAILED, OK), (b'yes\n', OK, NOT_FOUND), (b'', NOT_FOUND, NOT_FOUND):
+            os.write(keyboard, typed)
+            done = subprocess.run([BIN / 'jackdaw', 'topic', 'delete', self.name], stdin=terminal, stderr=terminal, timeout=60,
+                                  check=False, env=self.environment)
+            self.assertEqual(done.returncode, status, typed)
+            self.jackdaw('topic', 'describe', self.name, status=described)
+        self.assertRegex(os.read(keyboard, 65536), b'its 1 record, .* This is permanent: no undo period')
 
     def test_selecting_backups_without_an_object_store_warns(self):
         warning = 'brokers without an object store upload no backups'

@@ -19,6 +19,7 @@ struct topic_restore_order {
   std::vector<std::string> groups{};
   bool all_groups = false;
   bool allow_incomplete = false;
+  bool through_newest = false;  // also the records after `at_ms`, deleted or not, up to the newest checkpoint
 };
 
 struct restored_partition {
@@ -46,6 +47,16 @@ struct topic_restore {
   std::vector<std::string> warnings;
   std::vector<std::string> failures;  // of offset commits, after the topic was created
 };
+
+struct deleted_topic {
+  std::string topic;
+  uuid id;
+  std::int32_t partitions = 0;
+  std::int64_t deleted_ms = 0;  // as `at_ms`, it selects the topic's last checkpoint
+};
+
+// Those that the bucket can restore and the caller can describe, the latest deletion first.
+std::vector<deleted_topic> list_deleted_topics(net::client& client);
 
 topic_restore preview_topic_restore(net::client& client, const std::string& topic, const topic_restore_order& order);
 // Creates the topic and commits the offsets. The leaders then load the records without the caller. Changes nothing if a

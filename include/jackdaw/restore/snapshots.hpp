@@ -93,6 +93,9 @@ struct stored_checkpoint {
 // The root's snapshots that have a checkpoint, newest first.
 result<std::vector<stored_checkpoint>> list_checkpoints(tier::object_store& store, const std::string& root);
 
+// All snapshots of the root, oldest first, including those that only the undo period keeps.
+result<std::vector<tier::object_info>> list_snapshot_objects(tier::object_store& store, const std::string& root);
+
 // One listed snapshot. tier::is_lost() tells a missing or corrupt object from a failure of the store.
 result<snapshot> load_snapshot(tier::object_store& store, const std::string& root, const tier::object_info& object);
 

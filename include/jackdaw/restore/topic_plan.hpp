@@ -28,6 +28,7 @@ struct planned_offset {
 };
 
 struct topic_plan {
+  uuid source;
   timestamp_ms restore_point;  // when the checkpoint was taken, or the snapshot if none is complete
   metadata::config_map configs;
   std::int16_t replication_factor = 0;
@@ -44,6 +45,14 @@ result<snapshot> load_snapshot_before(tier::object_store& store, std::span<const
 // For the topic that had this name in that snapshot. errc::not_found if there was none.
 result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::string> roots, std::string_view name,
                               timestamp_ms at, const job_runner& run);
+
+// Like plan_topic(), with the configs and offsets from before `since`. The records continue to the topic's newest
+// checkpoint, and include those that were deleted after `since`.
+result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const std::string> roots,
+                                    std::string_view name, timestamp_ms since, const job_runner& run);
+
+// Adapts the configs and the warnings to the name that the topic gets.
+void name_restored_topic(topic_plan& plan, std::string_view original_name, std::string_view new_name);
 
 // The offsets that the group had committed in `state`, including those of transactions that were decided. Each has its
 // topic ID.

@@ -50,7 +50,8 @@ std::string range_mark_key(const log_location& where, std::string_view chain, of
 
 // The partition's chains under the last root of `where`, the most recently written first. None is empty. The first can
 // be a copy that was never completed. Blocks on the store.
-result<std::vector<backup_chain>> load_backup_chains(object_store& store, const log_location& where);
+result<std::vector<backup_chain>> load_backup_chains(object_store& store, const log_location& where,
+                                                     expired_segments expired = expired_segments::omit);
 
 // The segments that give the partition's exact contents in [start, end). Nothing if there is a gap, or if compaction
 // has removed a record from them because of one at or after `end`.

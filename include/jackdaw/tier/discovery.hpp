@@ -50,7 +50,8 @@ discovered_segments chain_segments(const metadata::remote_log& known, std::span<
 
 // Blocks on the store. `listed` has the partition's objects under the last root, at least those above `known.end`.
 result<discovered_segments> discover_segments(object_store& store, const log_location& where,
-                                              const metadata::remote_log& known, std::span<const object_info> listed);
+                                              const metadata::remote_log& known, std::span<const object_info> listed,
+                                              expired_segments expired = expired_segments::omit);
 
 // Another cluster can have continued the log in a root that this cluster has left. The segments there count only if the
 // index of a later root links to them, or if they start below `gap_end`, and their log start offsets are ignored.

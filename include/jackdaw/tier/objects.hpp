@@ -20,6 +20,9 @@ namespace jackdaw::tier {
 // A chunk ends with the batch that reaches this size.
 inline constexpr std::uint32_t chunk_target_bytes = 4U << 20U;
 
+// Whether a search also returns the segments below the log start offset, which an undo period keeps.
+enum class expired_segments : bool { omit, include };
+
 // Whole batches of a segment: the unit of downloading and caching.
 struct chunk {
   offset end;  // after the last batch

@@ -1,11 +1,16 @@
 #include "jackdaw/admin/topic_restore.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "common/required_release.hpp"
 #include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/protocol/messages/list_deleted_topics.hpp"
 #include "jackdaw/protocol/messages/restore_topic.hpp"
 
 namespace jackdaw::admin {
@@ -29,6 +34,29 @@ topic_restore topic_restore_of(std::string name, const protocol::restore_topic_r
   return out;
 }
 
+// Retention can delete records after the newest checkpoint, which then are in neither topic.
+void report_later_deletions(net::client& client, const std::string& topic, const uuid& source, topic_restore& plan) {
+  const auto starts = attempt([&] {
+    need(client.refresh_metadata(std::vector{topic}));
+    const auto* live = client.metadata().topic(topic);
+    if (live == nullptr || live->id != source) return std::map<partition_id, offset>();
+    return list_offsets(client, topic, all_partitions(*live), earliest_offset);
+  });
+  if (!starts) {
+    return plan.warnings.push_back("Cannot check whether records were deleted after the newest checkpoint: " +
+                                   std::string(starts.error().reason()));
+  }
+  for (const auto& [p, start] : *starts) {
+    const auto index = static_cast<std::size_t>(p.value());
+    const offset end = index < plan.partitions.size() ? plan.partitions[index].end : offset{0};
+    if (start <= end) continue;
+    plan.losses.push_back(fmt::format(
+        "Offsets {} to {} of {}-{} are deleted, and in no checkpoint yet. Correct the retention, and try again after "
+        "the next checkpoint",
+        end.value(), start.value() - 1, topic, p.value()));
+  }
+}
+
 topic_restore send_topic_restore(net::client& client, const std::string& topic, const topic_restore_order& order,
                                  bool validate_only) {
   const auto name = order.new_name.value_or(topic);
@@ -42,21 +70,40 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
   request.all_groups = order.all_groups;
   request.allow_incomplete = order.allow_incomplete;
   request.validate_only = validate_only;
-  const auto response =
-      need_release_after("0.3.0", "restoring a topic", client.call<protocol::restore_topic_response>(request));
+  request.through_newest = order.through_newest;
+  auto sent = client.call<protocol::restore_topic_response>(request);
+  const auto response = order.through_newest
+                            ? need_release_after("0.4.0", "restoring up to the newest checkpoint", std::move(sent))
+                            : need_release_after("0.3.0", "restoring a topic", std::move(sent));
   const auto code = response.body.error_code;
   if (code == protocol::error_code::topic_already_exists) {
     failure exists(failure_kind::already_exists, topic_named(name) + " exists, and a restore never overwrites a topic",
-                   "choose another name with --as");
+                   "choose another name with --as. If a producer has created the topic again, it has records that the "
+                   "restore lacks: see docs/operations/undoing-mistakes.md before you delete it");
     exists.code = code;
     throw failure(exists);
   }
   if (code != protocol::error_code::none)
     throw refused("failed to restore " + topic_named(topic), code, response.body.error_message);
-  return topic_restore_of(name, response.body);
+  auto plan = topic_restore_of(name, response.body);
+  if (validate_only && order.through_newest) report_later_deletions(client, topic, response.body.source_topic_id, plan);
+  return plan;
 }
 
 }  // namespace
+
+std::vector<deleted_topic> list_deleted_topics(net::client& client) {
+  const auto response =
+      need_release_after("0.4.0", "listing deleted topics",
+                         client.call<protocol::list_deleted_topics_response>(protocol::list_deleted_topics_request{}));
+  if (response.body.error_code != protocol::error_code::none)
+    throw refused("failed to list deleted topics", response.body.error_code, response.body.error_message);
+  std::vector<deleted_topic> topics;
+  for (const auto& t : response.body.topics)
+    topics.push_back({std::string(t.name), t.topic_id, t.partition_count, t.deleted_ms});
+  std::ranges::stable_sort(topics, std::greater{}, &deleted_topic::deleted_ms);
+  return topics;
+}
 
 topic_restore preview_topic_restore(net::client& client, const std::string& topic, const topic_restore_order& order) {
   return send_topic_restore(client, topic, order, true);
@@ -64,9 +111,15 @@ topic_restore preview_topic_restore(net::client& client, const std::string& topi
 
 topic_restore start_topic_restore(coordinators& directory, const std::string& topic, const topic_restore_order& order) {
   std::set<std::string> groups(order.groups.begin(), order.groups.end());
-  if (order.all_groups) {
+  if (order.all_groups || order.through_newest) {
     const auto preview = preview_topic_restore(directory.client(), topic, order);
     for (const auto& entry : preview.offsets) groups.insert(entry.group);
+    // The broker does not know of the losses that report_later_deletions() finds.
+    if (!preview.losses.empty() && !order.allow_incomplete && order.through_newest) {
+      throw refused("failed to restore " + topic_named(topic), protocol::error_code::invalid_request,
+                    "The restore would be incomplete, so nothing was changed. " + preview.losses.front() +
+                        ". The preview lists all losses. To accept them, allow an incomplete restore");
+    }
   }
   for (const auto& name : groups) {
     const auto group = describe_group_or_none(directory, name);

@@ -53,6 +53,7 @@ constexpr protocol::api_key reads[] = {
     describe_statistics,
     describe_cluster_links,
     fetch_checkpoint_offsets,
+    list_deleted_topics,
 };
 // Each must cause a cluster event that has the caller's principal.
 constexpr protocol::api_key changes[] = {

@@ -39,12 +39,14 @@ namespace api_notation {
 constexpr api_entry tiering_apis[] = {
     repeatable(by_controller(node_row(api_key::alter_remote_logs, 0, 0, handle_alter_remote_logs))),
     node_row(api_key::sample_logs, 0, 0, spawned<handle_sample_logs>),
-    only_for(audience::tools, row(api_key::restore_topic, 0, 0, spawned<handle_restore_topic>,
+    only_for(audience::tools, row(api_key::restore_topic, 0, 1, spawned<handle_restore_topic>,
                                   {{read, topic}, {read, group}, {create, topic}, {describe_configs, topic}})),
     only_for(audience::parts, by_controller(row(api_key::create_restored_topic, 0, 0, handle_create_restored_topic,
                                                 {or_on_cluster(create, {create, topic})}))),
     only_for(audience::tools, row(api_key::fetch_checkpoint_offsets, 0, 0, spawned<handle_fetch_checkpoint_offsets>,
                                   {{describe, group}, {describe, topic}})),
+    only_for(audience::tools,
+             row(api_key::list_deleted_topics, 0, 0, spawned<handle_list_deleted_topics>, {{describe, topic}})),
 };
 
 }  // namespace api_notation

@@ -49,6 +49,7 @@ void handle_alter_remote_logs(request_ptr r);
 task<> handle_sample_logs(request_ptr r);
 task<> handle_restore_topic(request_ptr r);
 void handle_create_restored_topic(request_ptr r);
+task<> handle_list_deleted_topics(request_ptr r);
 task<> handle_fetch_checkpoint_offsets(request_ptr r);
 
 }  // namespace jackdaw::broker

@@ -1,4 +1,4 @@
-// RestoreTopic, CreateRestoredTopic and FetchCheckpointOffsets (docs/development/tiered-storage.md).
+// RestoreTopic, CreateRestoredTopic, ListDeletedTopics and FetchCheckpointOffsets (docs/development/tiered-storage.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,9 @@
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/controller/restored_topics.hpp"
 #include "jackdaw/protocol/messages/fetch_checkpoint_offsets.hpp"
+#include "jackdaw/protocol/messages/list_deleted_topics.hpp"
 #include "jackdaw/protocol/messages/restore_topic.hpp"
+#include "jackdaw/restore/deleted_topics.hpp"
 #include "jackdaw/restore/topic_plan.hpp"
 #include "partitions/topic_settings.hpp"
 #include "store_jobs.hpp"
@@ -60,7 +62,8 @@ class topic_restorer {
       const restore::job_runner in_order = [](std::size_t count, const std::function<void(std::size_t)>& job) {
         for (std::size_t i = 0; i < count; ++i) job(i);
       };
-      auto planned = restore::plan_topic(store, roots, message_.topic, timestamp_ms{message_.at_ms}, in_order);
+      const auto plan = message_.through_newest ? restore::plan_topic_since : restore::plan_topic;
+      auto planned = plan(store, roots, message_.topic, timestamp_ms{message_.at_ms}, in_order);
       if (!planned) return planned.error();
       plan_ = std::move(*planned);
       return {};
@@ -80,6 +83,7 @@ class topic_restorer {
   // The response has views into this object.
   void describe(protocol::restore_topic_response& out) const {
     out.topic_id = created_;
+    out.source_topic_id = plan_.source;
     out.restore_point_ms = plan_.restore_point.value;
     out.replication_factor = plan_.replication_factor;
     for (const auto& [key, value] : plan_.configs) out.configs.push_back({key, value, {}});
@@ -116,6 +120,7 @@ class topic_restorer {
   }
 
   controller::verdict complete_plan() {
+    restore::name_restored_topic(plan_, message_.topic, message_.new_name);
     if (message_.replication_factor != -1) plan_.replication_factor = message_.replication_factor;
     for (const auto& entry : message_.configs) plan_.configs[std::string(entry.name)] = entry.value;
     for (const auto& [key, value] : plan_.configs) {
@@ -268,6 +273,32 @@ void handle_create_restored_topic(request_ptr r) {
         response.topic_id = it.reply.id;
         it.r->respond(response);
       });
+}
+
+task<> handle_list_deleted_topics(request_ptr r) {
+  protocol::list_deleted_topics_request message;
+  if (!r->decode(message)) co_return;
+  auto& shard = r->home();
+  std::vector<restore::deleted_topic> topics;
+  const store_job list = [&topics, image = shard.image](tier::object_store& store) -> result<void> {
+    auto found = restore::list_deleted_topics(store, *image);
+    if (!found) return found.error();
+    topics = std::move(*found);
+    return {};
+  };
+  controller::verdict verdict;
+  if (is_allowed_anywhere(*r, acl_operation::describe, resource_type::topic))
+    verdict = co_await read_checkpoints(shard, list);
+  protocol::list_deleted_topics_response response;
+  response.error_code = verdict.code;
+  response.error_message = sentence_of(*r, verdict);
+  for (const auto& t : topics) {
+    // This broker's image can be older than the bucket.
+    if (shard.image->find_topic(t.id) != nullptr) continue;
+    if (is_allowed(*r, acl_operation::describe, resource_type::topic, t.name))
+      response.topics.push_back({t.name, t.id, t.partition_count, t.deleted_at.value_or(shard.now.wall).value, {}});
+  }
+  r->respond(response);
 }
 
 task<> handle_fetch_checkpoint_offsets(request_ptr r) {

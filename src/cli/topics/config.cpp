@@ -133,8 +133,8 @@ void warn_of_backup_without_store(net::client& client, std::string_view key, std
 
 void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
                                 bool validate_only, bool is_confirmed) {
-  const auto warnings =
-      is_interactive() ? admin::data_loss_warnings(ctx.client(), of, changes) : std::vector<std::string>();
+  const auto warnings = is_interactive() || validate_only ? admin::data_loss_warnings(ctx.client(), of, changes)
+                                                          : std::vector<std::string>();
   for (const auto& warning : warnings) fmt::print(stderr, "Warning: {}\n", warning);
   if (!warnings.empty() && !validate_only && !is_confirmed && !confirm("Change " + of.describe() + '?').value_or(false))
     throw failure{exit_status::failed, "cancelled; nothing was changed"};

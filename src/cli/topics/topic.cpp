@@ -12,7 +12,9 @@
 #include "jackdaw/admin/links.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/admin/topic_safeguards.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
 
@@ -60,6 +62,7 @@ void create(context& ctx, const create_options& o) {
 struct delete_topics_options {
   std::vector<std::string> names;
   bool if_exists = false;
+  bool yes = false;
 };
 
 // A deleted mirror returns with the source's offsets, which can be far behind those of consumers that have moved here.
@@ -86,9 +89,35 @@ void warn_of_mirror_offsets(net::client& client, const std::vector<std::string>&
   }
 }
 
+std::string describe_records(net::client& client, const net::topic_metadata& topic) {
+  const auto partitions = all_partitions(topic);
+  const auto name = topic.name;
+  auto starts = list_offsets(client, name, partitions, earliest_offset);
+  std::int64_t records = 0;
+  for (const auto& [p, end] : list_offsets(client, name, partitions, latest_offset)) records += end - starts[p];
+  return counted(static_cast<std::uint64_t>(std::max<std::int64_t>(records, 0)), "record");
+}
+
+// The broker reports the topics that do not exist or are protected.
+void confirm_deletion(net::client& client, const std::vector<std::string>& names) {
+  bool is_needed = false;
+  for (const auto& name : names) {
+    const auto records = attempt([&] { return describe_records(client, *find_topic(client, name)); });
+    if (!records && records.error().status == exit_status::not_found) continue;
+    const auto safeguards = attempt([&] { return read_topic_safeguards(client, name); });
+    if (safeguards && safeguards->is_protected == true) continue;
+    is_needed = true;
+    fmt::print(stderr, "Warning: this deletes {}, its {}, and its groups' offsets. {}\n", topic_named(name),
+               records ? *records : "records", describe_undo(safeguards ? *safeguards : topic_safeguards{}));
+  }
+  if (is_needed && !confirm("Delete " + counted(names.size(), "topic") + '?').value_or(false))
+    throw failure{exit_status::failed, "cancelled; nothing was changed"};
+}
+
 void remove(context& ctx, const delete_topics_options& o) {
   // The cluster may not support links, and the user may not be allowed to describe them.
   static_cast<void>(attempt([&] { warn_of_mirror_offsets(ctx.client(), o.names); }));
+  if (is_interactive() && !o.yes) confirm_deletion(ctx.client(), o.names);
   const auto answered = delete_topics(ctx.client(), o.names);
   std::optional<failure> failed;
   for (const auto& t : answered.body.responses) {
@@ -171,6 +200,7 @@ void add_topic(command app, context& ctx) {
       [](command verb, delete_topics_options& o) {
         verb.add_option("names", o.names, "Topic names").required();
         verb.add_flag("--if-exists", o.if_exists, "Do not fail if the topic does not exist");
+        verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
       },
       remove);
   add_verb<partitions_options>(

@@ -16,6 +16,7 @@ namespace {
 struct topic_restore_options {
   std::string name;
   std::string at;
+  std::string since;
   std::string new_name;
   std::int16_t replicas = -1;
   std::vector<std::string> configs;
@@ -24,10 +25,37 @@ struct topic_restore_options {
   bool allow_incomplete = false;
   bool execute = false;
   bool no_wait = false;
+  bool list = false;
 };
 
-topic_restore_order restore_order_of(const topic_restore_options& o) {
-  topic_restore_order order{need(parse_time_ms(o.at, wall_clock_ms()))};
+void print_deleted_topics(context& ctx) {
+  table rows({{"topic"}, {"deleted"}, {"partitions"}, {"id"}});
+  for (const auto& t : list_deleted_topics(ctx.client()))
+    rows.add({t.topic, format_time(t.deleted_ms), std::int64_t{t.partitions}, to_string(t.id)});
+  if (rows.empty()) ctx.note("no deleted topic can be restored");
+  if (!rows.empty() || ctx.is_json()) ctx.print(rows);
+}
+
+std::int64_t deletion_time_of(context& ctx, const std::string& topic) {
+  auto deleted = list_deleted_topics(ctx.client());
+  std::erase_if(deleted, [&topic](const deleted_topic& t) { return t.topic != topic; });
+  if (deleted.size() == 1) return deleted.front().deleted_ms;
+  if (deleted.empty()) {
+    throw failure{exit_status::usage, "the bucket has no deleted " + topic_named(topic),
+                  "see --list. For a topic that still exists, specify --since or --at"};
+  }
+  std::vector<std::string> times;
+  for (const auto& t : deleted) times.push_back(format_time(t.deleted_ms));
+  throw failure{exit_status::usage, topic_named(topic) + " was deleted more than once",
+                fmt::format("specify one of these times with --at: {}", fmt::join(times, ", "))};
+}
+
+topic_restore_order restore_order_of(context& ctx, const topic_restore_options& o) {
+  if (o.name.empty()) throw usage("specify the topic's name, or --list");
+  if (!o.at.empty() && !o.since.empty()) throw usage("specify only one of --at and --since");
+  const auto& time = o.since.empty() ? o.at : o.since;
+  topic_restore_order order{time.empty() ? deletion_time_of(ctx, o.name) : need(parse_time_ms(time, wall_clock_ms()))};
+  order.through_newest = !o.since.empty();
   if (!o.new_name.empty()) order.new_name = o.new_name;
   if (o.replicas > 0) order.replication_factor = o.replicas;
   for (const auto& text : o.configs) {
@@ -120,9 +148,11 @@ void wait_for_restored_topic(context& ctx, const topic_restore& started) {
 }
 
 void run_topic_restore(context& ctx, const topic_restore_options& o) {
-  const auto order = restore_order_of(o);
   // The broker reads the index of each backup object before it responds.
   if (ctx.timeout == context().timeout) ctx.timeout = "15m";
+  if (o.list && (o.execute || !o.name.empty())) throw usage("--list takes neither a topic nor --execute");
+  if (o.list) return print_deleted_topics(ctx);
+  const auto order = restore_order_of(ctx, o);
   if (!o.execute) {
     const auto plan = preview_topic_restore(ctx.client(), o.name, order);
     print_topic_restore(ctx, plan);
@@ -143,8 +173,12 @@ void run_topic_restore(context& ctx, const topic_restore_options& o) {
 }
 
 void declare_topic_restore(command verb, topic_restore_options& o) {
-  verb.add_option("name", o.name, "Name that the topic had at that time").required();
-  verb.add_option("--at", o.at, "A time before the mistake: 2026-05-01T10:20:30Z, epoch milliseconds, -1h").required();
+  verb.add_option("name", o.name, "Name that the topic had at that time");
+  verb.add_flag("--list", o.list, "List the deleted topics that can be restored");
+  verb.add_option(
+      "--at", o.at,
+      "The topic as it was at this time: 2026-05-01T10:20:30Z, epoch milliseconds, -1h (default: its deletion)");
+  verb.add_option("--since", o.since, "All records from this time to the newest checkpoint, deleted or not");
   verb.add_option("--as", o.new_name, "Name of the new topic, which must not exist (default: the original name)");
   verb.add_option("-r,--replicas", o.replicas, "Replication factor (default: the original one)").positive();
   verb.add_option("-c,--config", o.configs, "Override a restored config: key=value (repeatable)").repeatable();

@@ -1,5 +1,7 @@
-// Previews and starts the restore of a topic.
+// Lists what can be restored, and previews and starts the restore of a topic.
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/topic_restore.hpp"
+#include "jackdaw/admin/topic_safeguards.hpp"
 #include "topics.hpp"
 
 namespace jackdaw::console {
@@ -17,7 +19,27 @@ inline json_type describe(tag<admin::topic_restore_order>) {
        field("configs", &T::configs, "Override the restored ones. Values can have units: 50G, 7d").range(0, 100),
        field("groups", &T::groups, "Inactive groups whose offsets are restored too").range(0, 1000),
        field("all_groups", &T::all_groups, "Restore the offsets of all groups that the caller can read"),
-       field("allow_incomplete", &T::allow_incomplete, "Accept the preview's `losses`").example("false")});
+       field("allow_incomplete", &T::allow_incomplete, "Accept the preview's `losses`").example("false"),
+       field("through_newest", &T::through_newest,
+             "Also restore the records after `at_ms`, deleted or not, up to the newest checkpoint")
+           .example("false")});
+}
+
+inline json_type describe(tag<admin::deleted_topic>) {
+  using T = admin::deleted_topic;
+  return object_type("DeletedTopic",
+                     {field("topic", &T::topic).searchable(), field("id", &T::id), field("partitions", &T::partitions),
+                      field("deleted_ms", &T::deleted_ms, "As `at_ms`, it selects the topic's last checkpoint")});
+}
+
+inline json_type describe(tag<admin::topic_safeguards>) {
+  using T = admin::topic_safeguards;
+  return object_type(
+      "TopicSafeguards",
+      {field("protected", &T::is_protected, "Whether deletion protection applies; null without DESCRIBE_CONFIGS"),
+       field("undo_ms", &T::undo_ms, "How long deleted records can be restored; null if unknown"),
+       computed(
+           "undo", +[](const T& t) { return admin::describe_undo(t); }, "The same as a sentence")});
 }
 
 inline json_type describe(tag<admin::restored_partition>) {
@@ -50,6 +72,15 @@ admin::topic_restore_order restore_order_in_base_units(admin::topic_restore_orde
   return order;
 }
 
+page<admin::deleted_topic> get_deleted_topics(api_call& call, const nothing&) {
+  return paginate(call.list, admin::list_deleted_topics(call.client));
+}
+
+admin::topic_safeguards get_topic_safeguards(api_call& call, const topic_path& path) {
+  admin::find_topic(call.client, path.topic);  // fails with 403 or 404
+  return admin::read_topic_safeguards(call.client, path.topic);
+}
+
 admin::topic_restore preview_restore(api_call& call, const topic_path& path, const admin::topic_restore_order& order) {
   return admin::preview_topic_restore(call.client, path.topic, restore_order_in_base_units(order));
 }
@@ -62,6 +93,10 @@ admin::topic_restore start_restore(api_call& call, const topic_path& path, const
 }  // namespace
 
 void add_topic_restore_routes(route_table& routes) {
+  routes.get("/deleted-topics", {"listDeletedTopics", "List the deleted topics that can be restored"},
+             get_deleted_topics);
+  routes.get("/topics/{topic}/safeguards",
+             {"getTopicSafeguards", "Describe a topic's deletion protection and undo period"}, get_topic_safeguards);
   routes.query("/topics/{topic}/restore/preview", {"previewTopicRestore", "Preview the restore of a topic"},
                preview_restore);
   auto& start = routes.change("POST", "/topics/{topic}/restore",

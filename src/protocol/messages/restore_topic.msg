@@ -1,6 +1,6 @@
 # Jackdaw-specific: `jackdaw topic restore`. See docs/development/formats/metadata.md.
 api restore_topic 20025
-versions 0
+versions 0-1
 flexible 0
 
 request
@@ -19,6 +19,8 @@ request
   all_groups: boolean
   allow_incomplete: boolean
   validate_only: boolean
+  # The records continue to the newest checkpoint, and include those that were deleted after at_ms.
+  through_newest: boolean @1
 
 response
   error_code: int16 as error_code
@@ -41,3 +43,4 @@ response
     committed_offset: int64 as offset
   losses: [string]
   warnings: [string]
+  source_topic_id: uuid @1 ignorable

@@ -6,16 +6,18 @@ import { electLeaders } from './cluster/replicas.js';
 import { groupTable } from './groups/list.js';
 import records from './records.js';
 import { addPartitions, changeReplicationFactor, createTopic, deleteRecords, deleteTopic } from './topics/dialogs.js';
-import { partitions } from './topics/partitions.js';
-import { restoreTopic } from './topics/restore.js';
+import { partitions, readSafeguards } from './topics/partitions.js';
+import { chooseDeletedTopic, restoreTopic } from './topics/restore.js';
 import { settings } from './topics/settings.js';
 
 /** @import { Child, Page } from '../lib/kit.js' */
 
-/** @param {{ offline: number, under_replicated: number }} topic */
-function health({ offline, under_replicated: underReplicated }) {
+/** @param {{ offline: number, under_replicated: number, records: number | null }} topic */
+function health({ offline, under_replicated: underReplicated, records: count }) {
   if (offline) return badge(`${offline} offline`, 'danger');
-  return underReplicated ? badge(`${underReplicated} under-replicated`, 'warning') : badge('Healthy', 'ok');
+  if (underReplicated) return badge(`${underReplicated} under-replicated`, 'warning');
+  // A leader did not respond.
+  return count === null ? badge('Not checked') : badge('Healthy', 'ok');
 }
 
 /** @type {(title: string, sort: string, show: (value: number) => Child, hint?: string) => any} */
@@ -26,7 +28,7 @@ const topicList = () => [
   pageHeader({
     title: 'Topics',
     actions: [
-      actionButton('Restore topic', () => restoreTopic()),
+      actionButton('Restore topic', chooseDeletedTopic),
       actionButton('Create topic', createTopic, { kind: 'primary', icon: 'plus' }),
     ],
   }),
@@ -67,13 +69,15 @@ function topicActions(topic) {
   // A dialog shows the topic as it is now, and its request carries the topic ID.
   /** @param {(described: any) => unknown} open */
   const withTopic = (open) => () => api.get('topics/{topic}', { topic }).then(open);
+  /** @param {(described: any, undo: string) => unknown} open */
+  const withUndo = (open) => withTopic(async (described) => open(described, (await readSafeguards(topic)).undo));
   return menu('Actions',
     actionButton('Add partitions', withTopic(addPartitions), { needs: onTopic('ALTER', topic) }),
     actionButton('Change replication factor', withTopic(changeReplicationFactor), { needs: onCluster('ALTER') }),
     actionButton('Elect preferred leaders', () => electLeaders(topic), { needs: onCluster('ALTER') }),
     actionButton('Restore as a new topic', () => restoreTopic(topic), { needs: onTopic('READ', topic) }),
-    actionButton('Delete records', withTopic(deleteRecords), { kind: 'danger', needs: onTopic('DELETE', topic) }),
-    actionButton('Delete topic', withTopic(deleteTopic), { kind: 'danger', needs: onTopic('DELETE', topic) }));
+    actionButton('Delete records', withUndo(deleteRecords), { kind: 'danger', needs: onTopic('DELETE', topic) }),
+    actionButton('Delete topic', withUndo(deleteTopic), { kind: 'danger', needs: onTopic('DELETE', topic) }));
 }
 
 /** @param {Page} page */

@@ -140,8 +140,8 @@ export function changeReplicationFactor({ topic, id, replication_factor: current
   }));
 }
 
-/** @param {Topic} described */
-export function deleteRecords({ topic, id, partitions }) {
+/** @param {Topic} described @param {string} undo Whether the records can be restored. */
+export function deleteRecords({ topic, id, partitions }, undo) {
   const path = 'topics/{topic}/delete-records';
   /** @type {any[]} */
   let planned;
@@ -159,7 +159,7 @@ export function deleteRecords({ topic, id, partitions }) {
       return [
         previewTable(planned, { title: 'First offset', type: 'number', cell: (p) => `${p.first} → ${p.before}` },
           { title: 'Records to delete', type: 'number', cell: (p) => format.number(p.records) }),
-        notice('warning', `Permanently deletes ${format.count(total, 'record')}, consumed or not. `,
+        notice('warning', `Deletes ${format.count(total, 'record')}, consumed or not. ${undo} `,
           'Records that arrive after this preview are kept.'),
         field({ name: 'confirmation', label: `Type ${topic} to confirm`, required: true }),
       ];
@@ -183,8 +183,8 @@ export function deleteRecords({ topic, id, partitions }) {
     field({ name: 'offset', label: 'First offset to keep', type: 'integer', required: true })));
 }
 
-/** @param {Topic} described */
-export function deleteTopic({ topic, id, groups, records, size_bytes: size, remote_bytes: remote }) {
+/** @param {Topic} described @param {string} undo Whether the records can be restored. */
+export function deleteTopic({ topic, id, groups, records, size_bytes: size, remote_bytes: remote }, undo) {
   const contents = records === null ? 'records' : `${format.count(records, 'record')} (${format.bytes(size)})`;
   confirmDialog({
     title: 'Delete topic', submit: 'Delete topic', name: topic,
@@ -193,7 +193,7 @@ export function deleteTopic({ topic, id, groups, records, size_bytes: size, remo
       toast(`Deleted topic ${topic}`);
       navigate('#/topics');
     },
-  }, h('p', null, 'This permanently deletes ', h('strong', null, topic), ` and its ${contents}.`),
+  }, h('p', null, 'This deletes ', h('strong', null, topic), ` and its ${contents}. ${undo}`),
   remote !== null && notice('warning', `It also deletes ${format.bytes(remote)} in tiered storage.`),
   groups > 0 && notice('warning', `It also deletes the offsets of ${format.count(groups, 'group')} in this topic.`));
 }

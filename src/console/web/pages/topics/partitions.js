@@ -14,6 +14,14 @@ const states = {
   offline: ['Offline', 'danger'],
 };
 
+/** The end offset is null if the leader did not respond. @param {{ state: string, end: number | null }} partition */
+const stateBadge = ({ state, end }) => (
+  state === 'healthy' && end === null ? badge('Not checked') : badge(...states[state]));
+
+/** A failure must not block a deletion, or hide the page. @param {string} topic @param {AbortSignal} [signal] */
+export const readSafeguards = (topic, signal) => api.get('topics/{topic}/safeguards', { topic }, signal)
+  .catch(() => ({ protected: null, undo: 'This can be permanent.' }));
+
 /** Shows the times in a sentence in local time, as all pages do. @param {string} line */
 const paragraph = (line) => h('p', null, format.sentence(line).split(/(\d{4}-[\d-]+T[\d:.]+Z)/)
   .map((part, index) => (index % 2 ? h('span', { class: 'nowrap' }, format.time(Date.parse(part))) : part)), '.');
@@ -61,7 +69,7 @@ const partitionTable = (topic) => pagedTable({
       title: 'Partition', sort: 'partition',
       cell: ({ partition }) => link(href(['topics', topic, 'records'], { partition }), partition),
     },
-    { title: 'State', sort: 'state', cell: (p) => badge(...states[p.state]) },
+    { title: 'State', sort: 'state', cell: stateBadge },
     { title: 'Leader', sort: 'leader', optional: true, cell: (p) => (p.leader === null ? null : brokerLink(p.leader)) },
     { title: 'Replicas', optional: true, cell: (p) => brokerList(p.replicas, p.offline) },
     { title: 'ISR', hint: 'In-sync replicas', cell: (p) => brokerList(p.in_sync) },
@@ -84,9 +92,13 @@ const partitionTable = (topic) => pagedTable({
 /** @param {string} topic @param {import('../../lib/kit.js').Page} page */
 export function partitions(topic, { query }) {
   const list = partitionTable(topic);
+  const protection = load((signal) => readSafeguards(topic, signal), (safeguards) => safeguards.protected
+    && row(badge('Protected', 'info'), muted('The cluster rejects the deletion of this topic and its records.')),
+  { poll: 0, fallback: () => null });
   const selected = query.get('retention');
   if (selected) showRetention(topic, selected);
   return load((signal) => api.get('topics/{topic}', { topic }, signal), (t) => [
+    protection,
     t.mirror && mirrorNotice(topic, t.mirror),
     t.findings.map((/** @type {any} */ f) => showFinding(t, f)),
     stats(

@@ -1,15 +1,18 @@
 // The dialog that previews and starts the restore of a topic from the bucket.
 import {
-  api, field, format, formDialog, grid, h, href, navigate, notice, sleep, table, toast,
+  api, button, dialog, field, format, formDialog, grid, h, href, load, muted, navigate, notice, row, sleep, table,
+  toast,
 } from '../../lib/kit.js';
 
 /** @typedef {{ partition: number, start: number, end: number, size_bytes: number }} Partition */
+/** @typedef {{ topic: string, partitions: number, deleted_ms: number }} Deleted */
 
 const previewRows = 100;
 
-/** @param {import('../../lib/kit.js').Values} values */
-const requestOf = ({ time, name, retention, groups, incomplete }) => ({
-  at_ms: new Date(time).getTime(), new_name: name.trim() || null,
+/** @param {import('../../lib/kit.js').Values} values @param {Deleted} [deleted] */
+const requestOf = ({ time, records, name, retention, groups, incomplete }, deleted) => ({
+  at_ms: time ? new Date(time).getTime() : deleted?.deleted_ms, through_newest: records === 'since',
+  new_name: name.trim() || null,
   configs: retention ? { 'retention.ms': retention } : {},
   all_groups: Boolean(groups), allow_incomplete: Boolean(incomplete),
 });
@@ -33,12 +36,16 @@ async function reportProgress(topic, planned) {
   }
 }
 
-/** @param {string} [existing] A topic that still exists, so that its restore needs another name. */
-export function restoreTopic(existing) {
+/**
+ * @param {string} [existing] A topic that still exists, so that its restore needs another name.
+ * @param {Deleted} [deleted]
+ */
+export function restoreTopic(existing, deleted) {
   formDialog({
     title: 'Restore topic', submit: 'Restore',
     async preview(values) {
-      const plan = await api.query('topics/{topic}/restore/preview', { topic: values.topic.trim() }, requestOf(values));
+      const plan = await api.query('topics/{topic}/restore/preview', { topic: values.topic.trim() },
+        requestOf(values, deleted));
       /** @type {Partition[]} */
       const partitions = plan.partitions;
       const bytes = partitions.reduce((sum, p) => sum + Number(p.size_bytes), 0);
@@ -62,7 +69,8 @@ export function restoreTopic(existing) {
       ];
     },
     async onSubmit(values) {
-      const started = await api.post('topics/{topic}/restore', { topic: values.topic.trim() }, requestOf(values));
+      const started = await api.post('topics/{topic}/restore', { topic: values.topic.trim() },
+        requestOf(values, deleted));
       toast(`Restoring topic ${started.topic}`, { tone: 'info' });
       for (const text of started.failures) toast(`Offsets were not restored: ${text}`, { tone: 'danger' });
       reportProgress(started.topic, started.partitions).catch(() =>
@@ -70,11 +78,19 @@ export function restoreTopic(existing) {
       navigate(href(['topics', started.topic]));
     },
   }, grid(
-    field({ name: 'topic', label: 'Topic', required: true, value: existing, hint: 'Its name at that time' }),
     field({
-      name: 'time', label: 'Local time', type: 'datetime-local', required: true, attributes: { step: 1 },
-      hint: 'A time before the mistake',
+      name: 'topic', label: 'Topic', required: true, value: existing ?? deleted?.topic, hint: 'Its name at that time',
+      attributes: { readonly: Boolean(deleted) },
+    }),
+    field({
+      name: 'time', label: 'Local time', type: 'datetime-local', required: !deleted, attributes: { step: 1 },
+      hint: deleted ? `Default: its deletion, ${format.time(deleted.deleted_ms)}` : 'A time before the mistake',
     })),
+  field({
+    name: 'records', label: 'Records', value: existing ? 'since' : 'at',
+    options: [['since', 'All from that time to the newest checkpoint'], ['at', 'Only those that existed at that time']],
+    hint: 'A wrong retention also deletes records that were written after the mistake.',
+  }),
   grid(
     field({
       name: 'name', label: 'New name', required: Boolean(existing), value: existing && `${existing}-restored`,
@@ -85,4 +101,29 @@ export function restoreTopic(existing) {
       hint: 'Such as 12h or 30d; -1 is unlimited', attributes: { pattern: '-1|\\d+ ?(ms|s|m|min|h|d)' },
     })),
   field({ name: 'groups', label: 'Restore the offsets of its consumer groups', type: 'checkbox' }));
+}
+
+export function chooseDeletedTopic() {
+  /** @param {Deleted} [deleted] */
+  function choose(deleted) {
+    list.close();
+    restoreTopic(undefined, deleted);
+  }
+  /** @param {{ items: Deleted[] }} page */
+  const render = ({ items }) => (items.length === 0 ? muted('The bucket has no deleted topics.') : table({
+    label: 'Deleted topics', rows: items,
+    columns: [
+      { title: 'Topic', cell: (t) => t.topic },
+      { title: 'Deleted', cell: (t) => format.time(t.deleted_ms) },
+      { title: 'Partitions', type: 'number', cell: (t) => format.number(t.partitions) },
+      {
+        title: 'Actions', type: 'actions',
+        cell: (t) => button('Restore', () => choose(t), { kind: 'quiet', name: `Restore ${t.topic}` }),
+      },
+    ],
+  }));
+  const query = { sort: 'deleted_ms', order: 'desc', limit: previewRows };
+  const list = dialog({ title: 'Deleted topics' },
+    load((signal) => api.get('deleted-topics', query, signal), render, { poll: 0 }),
+    row(button('Enter a name and a time', () => choose())));
 }

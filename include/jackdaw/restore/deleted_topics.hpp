@@ -1,0 +1,32 @@
+// Finds out from the metadata snapshots in the bucket when topics were deleted. Calls block on the store, and only
+// read. A time refers to the store's clock.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "jackdaw/metadata/image.hpp"
+#include "jackdaw/tier/object_store.hpp"
+
+namespace jackdaw::restore {
+
+struct deleted_topic {
+  std::string name;
+  uuid id;
+  std::int32_t partition_count = 0;
+  // When the first snapshot without the topic was stored, so a restore with this time uses the topic's last checkpoint.
+  // Nothing if that snapshot is still to come.
+  std::optional<timestamp_ms> deleted_at;
+};
+
+// The topics that `current` lacks, and that have both objects and a snapshot in the bucket.
+result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store, const metadata::image& current);
+
+// The `deleted_at` of a topic that is in the last snapshot before `existed_at`.
+result<std::optional<timestamp_ms>> find_deletion_time(tier::object_store& store, std::span<const std::string> roots,
+                                                       const uuid& topic, timestamp_ms existed_at);
+
+}  // namespace jackdaw::restore
