@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 """`cluster explain` never says healthy while something that it relies on is broken."""
+import pathlib
 import signal
+import subprocess
+import tempfile
 import unittest
 
 from broker import free_port
@@ -49,6 +52,30 @@ class Explain(unittest.TestCase):
                 wait_for(lambda cluster=cluster: 'healthy' in cluster.run('cluster', 'explain').stderr)
                 fault(cluster)
                 self.assert_finds(cluster, problem, f'127.0.0.1:{cluster.ports[1]}')
+
+    def test_a_certificate_for_another_host_is_a_finding(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for host in '127.0.0.1', '127.0.0.2':
+            subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj',
+                            f'/CN={host}', '-days', '365', '-addext', f'subjectAltName=IP:{host}', '-keyout', f'{host}.key',
+                            '-out', f'{host}.crt'], cwd=folder, check=True, capture_output=True)
+            (folder / f'{host}.pem').write_text(''.join(path.read_text() for path in folder.glob(f'{host}.*')))
+        (folder / 'trusted').write_text(''.join(path.read_text() for path in folder.glob('*.crt')))
+        (folder / 'client').write_text(f'security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location={folder}/trusted\n')
+        cluster = ThreeNodes(['listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT', 'ssl.endpoint.identification.algorithm=',
+                              f'ssl.keystore.location={folder}/127.0.0.1.pem', f'ssl.truststore.location={folder}/trusted'])
+        self.addCleanup(cluster.__exit__)
+        for node in cluster.brokers:
+            cluster.launch(node)
+
+        def explain():
+            return cluster.run('--config', folder / 'client', '--timeout', '1s', 'cluster', 'explain', check=False)
+        wait_for(lambda: 'healthy' in explain().stderr)
+        cluster.brokers[3].stop()
+        cluster.brokers[3].arguments += ['--override', f'ssl.keystore.location={folder}/127.0.0.2.pem']
+        cluster.launch(3)
+        wait_for(lambda: 'certificate' in explain().stdout)
+        self.assertNotIn('healthy', explain().stderr)
 
     def test_a_denied_check_is_a_finding(self):
         with OneNode([AUTHORIZER, 'allow.everyone.if.no.acl.found=true']) as site:

@@ -130,15 +130,13 @@ std::vector<link_problem> link_problems(const link_listing& listing) {
 }
 
 std::vector<link_problem> check_links(net::client& client, omissions& omitted) {
-  using protocol::error_code;
   const auto listing = attempt([&client] {
     // This request involves no other broker, so a stalled one cannot delay the check of a cluster without links.
     const auto known = describe_links(client, std::nullopt, link::detail_level::metadata);
     return known.links.empty() ? link_listing{} : describe_links(client, std::nullopt, link::detail_level::topics);
   });
   if (listing) return link_problems(*listing);
-  const auto code = listing.error().code;
-  if (code != error_code::unsupported_version && code != error_code::cluster_authorization_failed)
+  if (listing.error().code != protocol::error_code::unsupported_version)
     omitted.push_back({broker_id{}, std::string(listing.error().reason())});
   return {};
 }
