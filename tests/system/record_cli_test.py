@@ -118,6 +118,18 @@ class Records(unittest.TestCase):
         self.assertEqual(self.contents(self.copy), self.contents(self.topic) * 2)
         self.assertEqual(list(self.folder.glob('*.tmp-*')), [])
 
+    def test_an_import_rejects_tombstones_that_it_cannot_place(self):
+        self.jackdaw('topic', 'add-partitions', self.topic, '--total', '8')
+        self.jackdaw('produce', self.topic, '--partition', '7', '--key-separator', ':', text=''.join(f'k{i}:v\n' for i in range(20)))
+        rows = '{"key": "new", "value": "v", "partition": 7}\n' * 30_000 + '{"key": "k1", "value_format": "null", "partition": 7}\n'
+        command = 'record', 'import', self.topic
+        self.assertIn('--allow-misplaced-tombstones', self.jackdaw(*command, self.file('all.jsonl', rows), status=USAGE).stderr)
+        tombstone = self.file('tombstone.jsonl', rows.splitlines()[-1])
+        self.jackdaw(*command, tombstone, '--keep-partitions')
+        self.jackdaw(*command, tombstone, '--allow-misplaced-tombstones')
+        self.assertEqual([row['value'] for row in self.contents(self.topic) if row['key'] in ('k1', 'new')].count(None), 2)
+        self.assertEqual(len(self.contents(self.topic)), 22)
+
     def test_an_import_fails_if_it_cannot_check_a_schema_id(self):
         self.produce_orders('--json-style', 'readable')
         self.jackdaw('record', 'export', self.topic, self.folder / 'orders.jsonl')

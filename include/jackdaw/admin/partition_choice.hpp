@@ -28,6 +28,7 @@ struct partitioner {
 struct key_hash_check {
   key_hash hash = key_hash::murmur2;
   std::optional<std::string> warning{};  // why a record may miss the partition that has its key
+  bool has_other_placement = false;      // sampled keys are in other partitions than the hash selects
 };
 
 using sampled_keys = std::set<std::pair<std::string, partition_id>>;

@@ -33,7 +33,8 @@ struct import_options {
   bool ignores_field_columns = false;
   bool has_bare_values = false;  // each line is a JSON value for a record with a null key
   file_encoding encoding = file_encoding::automatic;
-  std::string proto_file{};  // for edited Protobuf rows that have no schema ID
+  std::string proto_file{};                  // for edited Protobuf rows that have no schema ID
+  bool allows_misplaced_tombstones = false;  // although the topic's keys follow no known hash
 };
 
 struct import_request {

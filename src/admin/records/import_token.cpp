@@ -50,7 +50,8 @@ std::string encode_import_token(const import_token& token) {
   for (const auto& block : token.blocks) out.numbers({static_cast<std::int64_t>(block.bytes), block.checksum});
   out.text(token.writes ? encode_write_state(*token.writes) : "");
   // Release 0.3.0 knows only murmur2. It continues such a token, and rejects any other.
-  if (token.hash != key_hash::murmur2) out.numbers({static_cast<int>(token.hash)});
+  if (token.hash != key_hash::murmur2 || token.rejects_tombstones) out.numbers({static_cast<int>(token.hash)});
+  if (token.rejects_tombstones) out.numbers({1});
   return out.finish();
 }
 
@@ -66,7 +67,8 @@ import_token decode_import_token(std::string_view text) {
   for (auto left = in.number(0, INT32_MAX); left > 0; --left)
     token.blocks.push_back({in.number<std::size_t>(1, INT32_MAX), in.number<std::uint32_t>(0, UINT32_MAX)});
   if (const auto writes = in.text(write_state_bytes_max); !writes.empty()) token.writes = decode_write_state(writes);
-  if (!in.is_at_end()) token.hash = in.number<key_hash>(1, static_cast<int>(key_hash::last));
+  if (!in.is_at_end()) token.hash = in.number<key_hash>(0, static_cast<int>(key_hash::last));
+  if (!in.is_at_end()) token.rejects_tombstones = in.number<bool>(1, 1);
   in.finish();
   return token;
 }

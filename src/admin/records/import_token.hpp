@@ -30,6 +30,7 @@ struct import_token {
   std::vector<import_block> blocks{};
   std::optional<write_state> writes{};
   key_hash hash = key_hash::murmur2;
+  bool rejects_tombstones = false;  // only during the validation
 };
 
 std::uint32_t import_options_checksum(const std::string& topic, const import_options& options);

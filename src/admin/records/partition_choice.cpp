@@ -108,11 +108,13 @@ key_hash_check infer_key_hash(const std::string& topic, std::int32_t partition_c
     if (misses < misses_of(best) && 4 * misses <= std::ssize(keys) && odds >= odds_min) best = hash;
   }
   if (misses_of(best) == 0) return {best};
-  return {best, "Keys may be in other partitions: " + std::to_string(misses_of(best)) + " of " +
-                    std::to_string(keys.size()) + " sampled keys of topic '" + topic + "' do not follow the " +
-                    std::string(key_hash_names.at(static_cast<std::size_t>(best))) +
-                    " hash, which this write uses. Partitions were added, or producers use another partitioner. "
-                    "Search for the key, and specify its partition."};
+  return {best,
+          "Keys may be in other partitions: " + std::to_string(misses_of(best)) + " of " + std::to_string(keys.size()) +
+              " sampled keys of topic '" + topic + "' do not follow the " +
+              std::string(key_hash_names.at(static_cast<std::size_t>(best))) +
+              " hash, which this write uses. Partitions were added, or producers use another partitioner. "
+              "Search for the key, and specify its partition.",
+          true};
 }
 
 key_hash_check check_key_hash(net::client& client, const std::string& topic, record_memory& memory) {

@@ -65,6 +65,7 @@ class import_step {
     if (!out_.is_complete) return finish(std::min(import_chunk_bytes, bytes.size() + bytes.size() / 4 + 4096));
     if (token_.rows == 0) throw file_without_records(token_.dialect);
     token_.is_validated = true;
+    token_.rejects_tombstones = false;
     token_.position = token_.rows = 0;
     token_.dialect = {};
     return finish(token_.blocks.empty() ? 0 : token_.blocks.front().bytes);
@@ -96,6 +97,7 @@ class import_step {
     if (request_.options.keeps_partitions || request_.options.has_bare_values) return;
     auto check = check_key_hash(client_, request_.topic, memory_);
     token_.hash = check.hash;
+    token_.rejects_tombstones = check.has_other_placement && !request_.options.allows_misplaced_tombstones;
     if (check.warning) out_.warnings.push_back(std::move(*check.warning));
   }
 

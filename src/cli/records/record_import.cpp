@@ -107,7 +107,7 @@ void print_validated_record(std::int64_t line, partition_id partition, const pro
 // The errors name the options as the console's API does.
 failure with_import_flags(failure why) {
   for (std::string name : {"destination_schemas", "allow_missing_schema_ids", "ignore_field_columns", "bare_values",
-                           "keep_timestamps", "keep_partitions"}) {
+                           "keep_timestamps", "keep_partitions", "allow_misplaced_tombstones"}) {
     const auto at = why.text.rfind(name);
     std::ranges::replace(name, '_', '-');
     if (at != std::string::npos) why.text.replace(at, name.size(), "--" + name);
@@ -180,6 +180,8 @@ void declare_record_import(command verb, import_command_options& o) {
                 "Serialize with the topic's latest schemas instead of the file's schema IDs");
   verb.add_flag("--allow-missing-schema-ids", r.allows_missing_schema_ids,
                 "Accept data without a schema ID although the topic has a schema");
+  verb.add_flag("--allow-misplaced-tombstones", r.allows_misplaced_tombstones,
+                "Accept tombstones although the topic's keys follow no known hash");
   verb.add_flag("--ignore-field-columns", r.ignores_field_columns, "Ignore edits in CSV columns such as value.id");
   verb.add_flag("--bare-values", r.has_bare_values, "Each line is a JSON value for a record with a null key");
   verb.add_option("--encoding", o.encoding, "Encoding of a file without a byte order mark (default: detected)")

@@ -84,6 +84,8 @@ std::vector<json_field> record_import_fields() {
           flag("allow_missing_schema_ids", &T::allows_missing_schema_ids,
                "Accepts records without a schema ID although the subject has an Avro or Protobuf schema")
               .example("true"),
+          flag("allow_misplaced_tombstones", &T::allows_misplaced_tombstones,
+               "Accepts tombstones without a partition although the topic's keys follow no known hash"),
           flag("ignore_field_columns", &T::ignores_field_columns,
                "Accepts a column such as value.amount that contradicts the value"),
           flag("bare_values", &T::has_bare_values, "Each line is the JSON value of a record with a null key"),
