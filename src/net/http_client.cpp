@@ -102,6 +102,8 @@ result<http_answer> http_client::ask(const http_question& question) {
   auto response = connection_->exchange(question, options_.body_bytes_max);
   const auto proxy = optional_proxy();
   if (!proxy || !may_depend_on_route(response)) return response;
+  // An ordinary result of a request with a body, such as a token request with an expired code.
+  if (response && response->status == 400 && question.method != "GET") return response;
   const bool was_direct = is_direct_;
   connection_.reset();
   const bool is_rejected = response && (response->status == 401 || response->status == 403);

@@ -29,12 +29,12 @@ class snapshot_history {
   result<std::optional<deleted_topic>> find(const uuid& topic, timestamp_ms existed_at) {
     const auto later = std::ranges::find_if(entries_, [&](const entry& e) { return e.object.modified >= existed_at; });
     const auto next = static_cast<std::size_t>(later - entries_.begin());
-    for (const auto i : {next, next - 1, std::size_t{0}}) {
-      const auto found = i < entries_.size() ? topic_in(i, topic) : result<const deleted_topic*>(nullptr);
-      if (!found) return found.error();
-      if (*found != nullptr) return find_last(topic, i, **found);
-    }
-    return std::optional<deleted_topic>();
+    return find_from(topic, {next, next - 1, 0});
+  }
+
+  result<std::optional<deleted_topic>> find(const uuid& topic, const std::string& snapshot_key) {
+    const auto found = std::ranges::find_if(entries_, [&](const entry& e) { return e.object.key == snapshot_key; });
+    return find_from(topic, {static_cast<std::size_t>(found - entries_.begin())});
   }
 
  private:
@@ -44,6 +44,15 @@ class snapshot_history {
     std::optional<std::map<uuid, deleted_topic>> topics;  // once loaded
     bool is_lost = false;
   };
+
+  result<std::optional<deleted_topic>> find_from(const uuid& topic, std::initializer_list<std::size_t> candidates) {
+    for (const auto i : candidates) {
+      const auto found = i < entries_.size() ? topic_in(i, topic) : result<const deleted_topic*>(nullptr);
+      if (!found) return found.error();
+      if (*found != nullptr) return find_last(topic, i, **found);
+    }
+    return std::optional<deleted_topic>();
+  }
 
   result<std::optional<deleted_topic>> find_last(const uuid& topic, std::size_t present, deleted_topic last) {
     auto absent = entries_.size();
@@ -129,10 +138,10 @@ result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store
 }
 
 result<std::optional<timestamp_ms>> find_deletion_time(tier::object_store& store, std::span<const std::string> roots,
-                                                       const uuid& topic, timestamp_ms existed_at) {
+                                                       const uuid& topic, const std::string& snapshot_key) {
   snapshot_history history(store, {topic});
   if (const auto listed = history.list(roots); !listed) return listed.error();
-  const auto found = history.find(topic, existed_at);
+  const auto found = history.find(topic, snapshot_key);
   if (!found) return found.error();
   if (!*found) return fail(errc::not_found, "The metadata snapshot of that time was deleted. Choose a later time");
   return (*found)->deleted_at;

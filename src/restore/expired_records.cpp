@@ -4,6 +4,7 @@
 #include <deque>
 #include <set>
 
+#include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "restore_point.hpp"
 #include "tails.hpp"
@@ -114,9 +115,29 @@ result<std::vector<tier::object_info>> list_in_all_roots(tier::object_store& sto
 }  // namespace
 
 offset earlier_state::start_of(const partition_key& key) const {
-  const auto* sample = samples.find(key.first, key.second);
+  const auto sampled = sampled_starts.find(key.second);
   const offset start = metadata::log_or_empty(source.image->find_remote_log(key.first, key.second)).start;
-  return sample == nullptr || sample->is_missing ? start : std::max(start, sample->start);
+  return sampled == sampled_starts.end() ? start : std::max(start, sampled->second);
+}
+
+result<earlier_state> load_earlier_state(tier::object_store& store, snapshot source, const uuid& topic) {
+  earlier_state state{std::move(source), {}};
+  const auto listed = list_checkpoints(store, state.source.image->remote_roots().back());
+  if (!listed) return listed.error();
+  // The newest ones lack a partition that was offline.
+  for (const auto& stored : *listed) {
+    const auto loaded = tier::load_checkpoint(store, stored.checkpoint);
+    if (!loaded && !tier::is_lost(loaded.error())) return loaded.error();
+    if (!loaded) continue;
+    bool lacks_samples = false;
+    for (const auto& sample : loaded->logs) {
+      if (sample.topic != topic) continue;
+      if (!sample.is_missing) state.sampled_starts.emplace(sample.partition, sample.start);
+      lacks_samples = lacks_samples || !state.sampled_starts.contains(sample.partition);
+    }
+    if (!lacks_samples) break;
+  }
+  return state;
 }
 
 result<void> add_expired_segments(tier::object_store& store, const metadata::image& image, const earlier_state& earlier,

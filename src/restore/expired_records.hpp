@@ -1,20 +1,22 @@
 // Extends restore points with the records that the logs deleted after an earlier time. Calls block on the store.
 #pragma once
 
-#include <span>
+#include <map>
 
 #include "jackdaw/restore/survey.hpp"
-#include "jackdaw/tier/checkpoint.hpp"
 
 namespace jackdaw::restore {
 
-// The last snapshot and checkpoint before that time.
+// One topic before that time.
 struct earlier_state {
   snapshot source;
-  tier::checkpoint samples;
+  std::map<partition_id, offset> sampled_starts;
 
   offset start_of(const partition_key& key) const;
 };
+
+// `store` has only the objects from before that time, and `source` is its last snapshot.
+result<earlier_state> load_earlier_state(tier::object_store& store, snapshot source, const uuid& topic);
 
 // For tiered partitions. Call it before apply_checkpoint(), which can turn segments into a tail.
 result<void> add_expired_segments(tier::object_store& store, const metadata::image& image, const earlier_state& earlier,

@@ -100,8 +100,8 @@ class topic_planner {
     if (const auto done = survey_topic(runner); !done) return done.error();
     out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
     out_.source = topic_.id();
-    out_.configs = (earlier_ != nullptr ? earlier_->source : source_)
-                       .image->configs(metadata::config_resource::topic, topic_.name());
+    out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
+    if (earlier_ != nullptr) revert_configs();
     std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
     protect_again();
     const auto& first = topic_.partition(partition_id{0});
@@ -129,6 +129,28 @@ class topic_planner {
     return done && earlier_ != nullptr ? add_expired_backups(store_, image, *earlier_, bucket_) : done;
   }
 
+  // Tiering stays as at the restore point, because it determines how the leaders load the records.
+  void revert_configs() {
+    const std::string tiering = "remote.storage.enable";
+    const auto& before = *earlier_->source.image;
+    auto later = std::exchange(out_.configs, before.configs(metadata::config_resource::topic, topic_.name()));
+    out_.configs.erase(tiering);
+    out_.configs.insert(later.extract(tiering));
+    if (before.is_tiered(topic_.id()) != source_.image->is_tiered(topic_.id())) {
+      out_.warnings.emplace_back(
+          "Tiering was enabled or disabled after that time. Records that were deleted before that change need a "
+          "separate restore of a single time");
+    }
+    const auto is_compacted = [](const tier::backup_chain& chain) {
+      return chain.segments.back().cleaned_to > offset{0};
+    };
+    if (std::ranges::any_of(bucket_.backups,
+                            [&](const auto& p) { return std::ranges::any_of(p.second, is_compacted); })) {
+      out_.warnings.emplace_back(
+          "Records that compaction has removed can be missing. To undo a compaction, restore a single time instead");
+    }
+  }
+
   // A mistake on a protected topic begins with lifting the protection.
   void protect_again() {
     const auto protection = out_.configs.find(topic_protection_key);
@@ -153,6 +175,10 @@ class topic_planner {
     if (!where || point.log.ranges.empty()) return {};
     tail.archive = {*where, point.log.start};
     if (auto added = add_archived_segments(store_, point.log.ranges, point.missing, tail.archive); !added) return added;
+    // A short retention leaves a gap at each check. The operator accepts them, and consumers skip empty ranges.
+    for (auto& segment : tail.archive.segments) {
+      if (segment.is_missing && earlier_ != nullptr) segment.range.size_bytes = 0;
+    }
     if (point.tail || tail.archive.segments.empty()) return {};
     auto committed = committed_at_end_of(store_, tail.archive);
     if (!committed) return committed.error();
@@ -190,7 +216,9 @@ class topic_planner {
           fmt::format("Offsets {} to {} of {}-{} were not uploaded before the checkpoint, or their objects are deleted "
                       "or corrupt{}",
                       span.base.value(), span.end.value() - 1, topic_.name(), p.value(),
-                      is_gap ? ". A transaction that ended in this gap can be restored with the wrong outcome" : ""));
+                      is_gap ? ". Without the markers and tombstones of this gap, a transaction can have the wrong "
+                               "outcome, and a deleted key can reappear"
+                             : ""));
     }
   }
 
@@ -332,17 +360,16 @@ result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const s
   const auto id = first ? find_topic_id(*first, name, since) : first.error();
   if (!id) return id.error();
   tier::earlier_store earlier(store, since);
-  auto samples = load_newest_checkpoint(earlier, first->image->remote_roots().back());
-  if (!samples) return samples.error();
-  const earlier_state before{std::move(*first), std::move(*samples)};
-  const auto deleted_at = find_deletion_time(store, roots, *id, since);
+  const auto before = load_earlier_state(earlier, std::move(*first), *id);
+  if (!before) return before.error();
+  const auto deleted_at = find_deletion_time(store, roots, *id, before->source.key);
   if (!deleted_at) return deleted_at.error();
   const auto until = deleted_at->value_or(timestamp_ms{INT64_MAX});
   auto last = load_snapshot_before(store, roots, until);
   if (!last) return last.error();
   if (last->image->find_topic(*id) == nullptr)
     return fail(errc::not_found, "The topic was deleted while the restore was planned. Repeat the command");
-  return plan_from_snapshot(store, std::move(*last), *id, until, &before, run);
+  return plan_from_snapshot(store, std::move(*last), *id, until, &*before, run);
 }
 
 void name_restored_topic(topic_plan& plan, std::string_view original_name, std::string_view new_name) {

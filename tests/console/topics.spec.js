@@ -22,7 +22,7 @@ test('creates, configures, empties and deletes a topic', async ({ page, ui, clus
   await press(page, 'Edit retention.ms');
   await page.getByLabel('Value', { exact: true }).fill('1d');
   await press(page, 'Preview');
-  await expect(page.getByText('older than 1 d will be permanently deleted')).toBeVisible();
+  await expect(page.getByText('older than 1 d will be deleted')).toBeVisible();
   await ui.screenshot('topics-confirm');
   await page.getByLabel('I accept this risk').check();
   await press(page, 'Save');

@@ -69,6 +69,13 @@ class Proxy(unittest.TestCase):
         self.assertEqual(self.browser(self.proxy.address).sign_in(), '#/topics')
         self.assertGreaterEqual(len(self.proxy.targets), 3)   # discovery, token and keys
 
+    def test_an_expired_code_does_not_change_the_route(self):
+        browser = self.browser(self.proxy.address)
+        self.assertIn('sign_in_error', browser.finish(browser.authorize() | {'code': 'expired'}))
+        self.proxy.targets.clear()
+        self.assertEqual(browser.sign_in(), '#/topics')
+        self.assertTrue(self.proxy.targets)
+
     def test_a_provider_that_the_proxy_cannot_reach_is_contacted_directly(self):
         for proxy in self.firewall.address, 'socks5://' + self.proxy.address:
             self.assertEqual(self.browser(proxy).sign_in(), '#/topics')

@@ -4,7 +4,7 @@ import json
 import time
 import unittest
 
-from tiered import EARLIEST, LATEST, TieredCluster, TieredTopic, wait_for
+from tiered import EARLIEST, LATEST, LATEST_TIERED, TieredCluster, TieredTopic, wait_for
 from tiered_restore_test import SNAPSHOTS, jackdaw
 from topic_restore_test import now_ms
 
@@ -70,6 +70,22 @@ class LateRestore(unittest.TestCase):
         self.assertIn('Offsets 10 to 19 of unsaved-0', done.stderr)
         self.assertNotEqual(done.returncode, 0)
 
+        topic.configure(jackdaw_remote_max_local_only_ms=100)
+        self.wait_for_checkpoint(topic.write_tail())
+        self.restore('unsaved', '--since', since, '--as', 'unsaved-copy', '--allow-incomplete', '--execute')
+        self.assertEqual(TieredTopic(self.cluster, 'unsaved-copy').read(), topic.written[:10] + topic.written[20:])
+
+    def test_tiering_can_be_enabled_after_the_mistake(self):
+        topic = self.cluster.topic('later', **BACKED_UP).write_tail()
+        self.wait_for_checkpoint(topic)
+        since = now_ms()
+        topic.configure(remote_storage_enable='true', **TIERED)
+        topic.write_tail().wait_for_offset(LATEST_TIERED, 19)
+        self.wait_for_checkpoint(topic)
+        topic.delete_records(10)
+        self.restore('later', '--since', since, '--as', 'later-copy', '--execute')
+        self.assertEqual(TieredTopic(self.cluster, 'later-copy').read(), topic.written)
+
     def test_a_deleted_topic_needs_no_time_unless_it_was_deleted_twice(self):
         first = self.cluster.topic('twice', **BACKED_UP, confluent_key_schema_validation='false').write_tail().write_tail()
         first.configure(confluent_value_schema_validation='true')
@@ -77,6 +93,7 @@ class LateRestore(unittest.TestCase):
         self.wait_for_checkpoint(first)
         self.assertEqual((self.attempt('twice').returncode, self.deletions('twice')), (USAGE, []))
         first.delete()
+        self.assertEqual(self.attempt('twice', '--at', '').returncode, USAGE)
         second = self.cluster.topic('twice', **BACKED_UP)
         wait_for(lambda: 'is empty' in self.attempt('twice', '--at', now_ms(), '--as', 'unused').stdout)
         self.wait_for_checkpoint(second.write_tail())

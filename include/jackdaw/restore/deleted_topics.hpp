@@ -25,8 +25,8 @@ struct deleted_topic {
 // The topics that `current` lacks, and that have both objects and a snapshot in the bucket.
 result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store, const metadata::image& current);
 
-// The `deleted_at` of a topic that is in the last snapshot before `existed_at`.
+// The `deleted_at` of a topic that is in the snapshot with this key.
 result<std::optional<timestamp_ms>> find_deletion_time(tier::object_store& store, std::span<const std::string> roots,
-                                                       const uuid& topic, timestamp_ms existed_at);
+                                                       const uuid& topic, const std::string& snapshot_key);
 
 }  // namespace jackdaw::restore

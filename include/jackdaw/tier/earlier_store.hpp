@@ -1,6 +1,7 @@
 // A read-only view of an object store, whose listings omit the objects that were written at or after a given time.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,11 @@ class earlier_store final : public object_store {
           return fail(errc::unsupported, "the store reports no modification time for " + object.key);
       }
       if (page->has_more) last = page->objects.back().key;
-      std::erase_if(page->objects, [this](const object_info& object) { return object.modified >= before_; });
+      // S3 and Azure truncate the times to seconds, so an object from the same second can be a later one.
+      const bool is_truncated =
+          std::ranges::all_of(page->objects, [](const auto& o) { return o.modified.value % 1000 == 0; });
+      const timestamp_ms limit{before_.value - (is_truncated ? before_.value % 1000 : 0)};
+      std::erase_if(page->objects, [limit](const object_info& object) { return object.modified >= limit; });
       if (!page->objects.empty() || !page->has_more) return page;
     }
   }

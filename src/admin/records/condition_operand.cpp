@@ -8,8 +8,10 @@
 namespace jackdaw::admin {
 namespace {
 
-// Word processors and chat programs substitute the last four.
-constexpr std::array<std::string_view, 7> opening_quotes{"\"", "'", "`", "\u2018", "\u201a", "\u201c", "\u201e"};
+// Shells leave the backslashes, and word processors and chat programs substitute the Unicode characters.
+constexpr std::array<std::string_view, 14> opening_quotes{"\"",     "'",      "`",      "\\\"",   "\\'",
+                                                          "\u2018", "\u2019", "\u201a", "\u201c", "\u201d",
+                                                          "\u201e", "\u00ab", "\u00bb", "\u00a0"};
 
 bool has_connective(std::string_view text) {
   if (text.find("&&") != std::string_view::npos || text.find("||") != std::string_view::npos) return true;
@@ -26,6 +28,7 @@ bool has_connective(std::string_view text) {
 // Such as a phrase, a list or another comparison. Base64 ends with equals signs.
 bool may_be_several_values(std::string_view text) {
   if (text.starts_with('(') || text.starts_with('[') || text.starts_with('"')) return true;
+  if (text.ends_with('"') || text.ends_with('\'')) return true;
   return text.substr(0, text.find_last_not_of('=') + 1).find_first_of(" \t\r\n=<>,;|&") != std::string_view::npos;
 }
 

@@ -119,10 +119,11 @@ imported_record import_encoder::encode(file_row row, std::int64_t index) {
   out.key = encode_part(protocol::record_part::key, row);
   out.value = encode_part(protocol::record_part::value, row);
   if (token_.rejects_tombstones && out.key && !out.value) {
-    throw invalid_import_part(protocol::record_part::key, row,
-                              "this tombstone may delete nothing, because the topic's keys follow no known hash. "
-                              "Specify each row's partition (keep_partitions), or write it anyway "
-                              "(allow_misplaced_tombstones).");
+    throw invalid_import_part(
+        protocol::record_part::key, row,
+        "this tombstone may delete nothing, because the topic's keys follow no known hash. "
+        "Set each row's partition to the one that has its key (keep_partitions), or write it anyway "
+        "(allow_misplaced_tombstones).");
   }
   out.headers = std::move(row.headers);
   out.partition = partitioner{token_.partition_count, token_.hash}.choose(

@@ -143,17 +143,16 @@ std::vector<setting> read_settings(net::client& client, const resource& of) {
 
 std::string data_loss_warning(const setting_change& change) {
   constexpr std::pair<std::string_view, std::string_view> effects[] = {
-      {"retention.ms", "records older than {} will be permanently deleted."},
-      {"retention.bytes", "partitions larger than {} will permanently lose their oldest records."},
+      {"retention.ms", "records older than {} will be deleted."},
+      {"retention.bytes", "partitions larger than {} will lose their oldest records."},
       {"cleanup.policy",
-       "the new policy also applies to existing records. \"delete\" permanently deletes records beyond the retention "
+       "the new policy also applies to existing records. \"delete\" deletes records beyond the retention "
        "limits, and \"compact\" keeps only the latest record of each key."},
       {"delete.retention.ms", "compaction will remove tombstones sooner, so lagging consumers can miss deletions."},
       {"min.compaction.lag.ms", "compaction will remove overwritten records sooner."},
       {"min.insync.replicas",
        "writes with acks=all can be acknowledged by fewer replicas, and so survive fewer failures."},
-      {"remote.storage.enable",
-       "all records in tiered storage will be permanently deleted. Only local records remain."},
+      {"remote.storage.enable", "all records in tiered storage will be deleted. Only local records remain."},
       {"jackdaw.remote.allow.missing.state",
        "replicas can start without producer state or unavailable records, which can lose records, duplicate them and "
        "expose aborted ones."},

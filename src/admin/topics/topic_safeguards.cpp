@@ -46,16 +46,19 @@ topic_safeguards read_topic_safeguards(net::client& client, const std::string& t
     configs[config.name] = to_lower(trim(config.value.value_or("")));
   const auto& backup = configs["jackdaw.remote.backup"];
   const bool is_compacted = configs["cleanup.policy"].find("compact") != std::string::npos;
-  const bool is_uploaded =
-      configs["remote.storage.enable"] == "true" || backup == "all" || (backup == "compacted" && is_compacted);
-  return {configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0};
+  const bool is_tiered = configs["remote.storage.enable"] == "true";
+  const bool is_uploaded = is_tiered || backup == "all" || (backup == "compacted" && is_compacted);
+  return {configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0,
+          !is_tiered || (backup == "all" && configs["jackdaw.remote.max.local.only.ms"] == "-1" &&
+                         configs["remote.log.copy.disable"] != "true")};
 }
 
 std::string describe_undo(const topic_safeguards& safeguards) {
   if (!safeguards.undo_ms) return "This is permanent, unless the cluster has an undo period and uploads the topic.";
   if (*safeguards.undo_ms == 0) return "This is permanent: no undo period covers the topic.";
-  return "Records up to the last checkpoint can be restored for " + format_long_duration(*safeguards.undo_ms) +
-         "; later ones are lost.";
+  return std::string(safeguards.follows_checkpoints ? "Records up to the last complete checkpoint"
+                                                    : "Only the segments that are already in tiered storage") +
+         " can be restored for " + format_long_duration(*safeguards.undo_ms) + "; later records are lost.";
 }
 
 }  // namespace jackdaw::admin

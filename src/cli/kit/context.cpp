@@ -38,8 +38,7 @@ client_settings context::client_properties() const {
   return all;
 }
 
-net::client& context::client() {
-  if (client_) return *client_;
+std::unique_ptr<net::client> context::make_client(std::chrono::milliseconds timeout_max) {
   const auto properties = client_properties();
   if (!is_bootstrap_given) bootstrap = setting_of(properties, "bootstrap.servers", bootstrap);
   net::client_options options;
@@ -47,9 +46,16 @@ net::client& context::client() {
   options.bootstrap = need(net::parse_endpoints(bootstrap));
   options.client_id = client_id;
   options.software_version = version;
-  options.request_timeout = std::chrono::milliseconds(need(parse_duration_ms(timeout)));
+  options.request_timeout = std::min(timeout_max, std::chrono::milliseconds(need(parse_duration_ms(timeout))));
   options.connect_timeout = std::min(options.connect_timeout, options.request_timeout);
-  client_ = std::make_unique<net::client>(std::move(options));
+  return std::make_unique<net::client>(std::move(options));
+}
+
+std::unique_ptr<net::client> context::advisory_client() { return make_client(std::chrono::seconds(2)); }
+
+net::client& context::client() {
+  if (client_) return *client_;
+  client_ = make_client(std::chrono::milliseconds::max());
   if (patience.count() > 0) wait_for_broker(*client_, patience);
   return *client_;
 }

@@ -36,6 +36,8 @@ class context {
   client_settings client_properties() const;
   // Made at the first call; without patience it connects with the first request.
   net::client& client();
+  // Another client, for optional information that must not delay the command.
+  std::unique_ptr<net::client> advisory_client();
   // As a table that fits the terminal, or as a JSON array.
   void print(const table& rows) const;
   static void print(const protocol::json_printer& json);
@@ -44,6 +46,8 @@ class context {
   void note(std::string_view text) const;
 
  private:
+  std::unique_ptr<net::client> make_client(std::chrono::milliseconds timeout_max);
+
   std::unique_ptr<net::client> client_;
 };
 

@@ -100,24 +100,24 @@ std::string describe_records(net::client& client, const net::topic_metadata& top
 
 // The broker reports the topics that do not exist or are protected.
 void confirm_deletion(net::client& client, const std::vector<std::string>& names) {
-  bool is_needed = false;
+  std::uint64_t count = 0;
   for (const auto& name : names) {
     const auto records = attempt([&] { return describe_records(client, *find_topic(client, name)); });
     if (!records && records.error().status == exit_status::not_found) continue;
     const auto safeguards = attempt([&] { return read_topic_safeguards(client, name); });
     if (safeguards && safeguards->is_protected == true) continue;
-    is_needed = true;
+    ++count;
     fmt::print(stderr, "Warning: this deletes {}, its {}, and its groups' offsets. {}\n", topic_named(name),
                records ? *records : "records", describe_undo(safeguards ? *safeguards : topic_safeguards{}));
   }
-  if (is_needed && !confirm("Delete " + counted(names.size(), "topic") + '?').value_or(false))
+  if (count > 0 && !confirm("Delete " + counted(count, "topic") + '?').value_or(false))
     throw failure{exit_status::failed, "cancelled; nothing was changed"};
 }
 
 void remove(context& ctx, const delete_topics_options& o) {
   // The cluster may not support links, and the user may not be allowed to describe them.
   static_cast<void>(attempt([&] { warn_of_mirror_offsets(ctx.client(), o.names); }));
-  if (is_interactive() && !o.yes) confirm_deletion(ctx.client(), o.names);
+  if (is_interactive() && !o.yes) confirm_deletion(*ctx.advisory_client(), o.names);
   const auto answered = delete_topics(ctx.client(), o.names);
   std::optional<failure> failed;
   for (const auto& t : answered.body.responses) {

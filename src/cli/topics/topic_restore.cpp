@@ -26,6 +26,8 @@ struct topic_restore_options {
   bool execute = false;
   bool no_wait = false;
   bool list = false;
+  bool has_at = false;
+  bool has_since = false;
 };
 
 void print_deleted_topics(context& ctx) {
@@ -52,10 +54,11 @@ std::int64_t deletion_time_of(context& ctx, const std::string& topic) {
 
 topic_restore_order restore_order_of(context& ctx, const topic_restore_options& o) {
   if (o.name.empty()) throw usage("specify the topic's name, or --list");
-  if (!o.at.empty() && !o.since.empty()) throw usage("specify only one of --at and --since");
-  const auto& time = o.since.empty() ? o.at : o.since;
-  topic_restore_order order{time.empty() ? deletion_time_of(ctx, o.name) : need(parse_time_ms(time, wall_clock_ms()))};
-  order.through_newest = !o.since.empty();
+  if (o.has_at && o.has_since) throw usage("specify only one of --at and --since");
+  const auto& time = o.has_since ? o.since : o.at;
+  topic_restore_order order{o.has_at || o.has_since ? need(parse_time_ms(time, wall_clock_ms()))
+                                                    : deletion_time_of(ctx, o.name)};
+  order.through_newest = o.has_since;
   if (!o.new_name.empty()) order.new_name = o.new_name;
   if (o.replicas > 0) order.replication_factor = o.replicas;
   for (const auto& text : o.configs) {
@@ -176,9 +179,11 @@ void declare_topic_restore(command verb, topic_restore_options& o) {
   verb.add_option("name", o.name, "Name that the topic had at that time");
   verb.add_flag("--list", o.list, "List the deleted topics that can be restored");
   verb.add_option(
-      "--at", o.at,
-      "The topic as it was at this time: 2026-05-01T10:20:30Z, epoch milliseconds, -1h (default: its deletion)");
-  verb.add_option("--since", o.since, "All records from this time to the newest checkpoint, deleted or not");
+          "--at", o.at,
+          "The topic as it was at this time: 2026-05-01T10:20:30Z, epoch milliseconds, -1h (default: its deletion)")
+      .notes_given(o.has_at);
+  verb.add_option("--since", o.since, "All records from this time to the newest checkpoint, deleted or not")
+      .notes_given(o.has_since);
   verb.add_option("--as", o.new_name, "Name of the new topic, which must not exist (default: the original name)");
   verb.add_option("-r,--replicas", o.replicas, "Replication factor (default: the original one)").positive();
   verb.add_option("-c,--config", o.configs, "Override a restored config: key=value (repeatable)").repeatable();

@@ -107,12 +107,14 @@ TEST(record_conditions, parse_and_reject_text) {
 
 TEST(record_conditions, reject_or_warn_about_more_than_a_value) {
   for (const auto* test : {"= 1 or value.a = 2", "!= a AND value != b", "!=a&&value!=b", R"(= "a" or value = "b")",
-                           "='a'or'b'", "=< 5", "=> 5", "=== 1", "!== 1", "= 'a", "= 'a', 'b'", "= \u201ca\u201d"})
+                           "='a'or'b'", "=< 5", "=> 5", "=== 1", "!== 1", "= 'a", "= 'a', 'b'", "= \u201ca\u201d",
+                           R"(!= \"a\")", "!= \u00aba\u00bb", "!=\u00a0a"})
     EXPECT_FALSE(parse_record_condition(std::string("value ") + test)) << test;
   for (const auto& [test, value, has_warning] : {std::tuple{"= John Smith", "John Smith", true},
                                                  {"=1,value.b=2", "1,value.b=2", true},
                                                  {R"(= "a "b"")", R"(a "b")", true},
                                                  {"!= A,B", "A,B", true},
+                                                 {"!= A'", "A'", true},
                                                  {"!= (A)", "(A)", true},
                                                  {R"(contains "n":5)", R"("n":5)", true},
                                                  {"= O'Brien", "O'Brien", false},

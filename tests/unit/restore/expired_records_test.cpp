@@ -16,12 +16,13 @@ class expired_records : public source_cluster {
     store.now = timestamp_ms{10};
   }
 
-  void checkpoint_at(std::int64_t time, const uuid& topic, int start, int end) {
+  void checkpoint_at(std::int64_t time, const uuid& topic, int start, int end, bool is_missing = false) {
     store.now = timestamp_ms{time};
     ASSERT_TRUE(take_snapshot(next_image()));
     tier::log_sample sample{topic,       p0,          leader_epoch{0}, offset{start},
                             offset{end}, offset{end}, offset{start},   offset{end}};
     sample.is_backup = sample.has_objective = topic == local;
+    if (is_missing) sample = tier::log_sample::missing(topic, p0);
     const auto key = tier::checkpoint_key(load_snapshot(store, "root").value().key);
     ASSERT_TRUE(tier::store_checkpoint(store, key, {tier::checkpoint_id{entries}, {sample}}));
     store.now = timestamp_ms{time + 60};
@@ -54,8 +55,8 @@ class expired_records : public source_cluster {
     ASSERT_TRUE(tier::put_bytes(store, key, as_bytes(key)));
   }
 
-  topic_plan plan_since(std::string_view name) {
-    return plan_topic_since(store, where.roots, name, timestamp_ms{150},
+  topic_plan plan_since(std::string_view name, std::int64_t since = 150) {
+    return plan_topic_since(store, where.roots, name, timestamp_ms{since},
                             [](std::size_t count, const auto& job) {
                               for (std::size_t i = 0; i < count; ++i) job(i);
                             })
@@ -129,6 +130,18 @@ TEST_F(expired_records, offsets_that_no_chain_has_are_losses) {
   std::string lost;
   for (const auto& loss : planned.losses) lost += loss.substr(0, loss.find("of local"));
   EXPECT_EQ(lost, "Offsets 2 to 4 Offsets 10 to 19 Offsets 30 to 33 ");
+}
+
+TEST_F(expired_records, the_start_is_from_the_last_sample_that_is_certainly_earlier) {
+  start_chain(1);
+  back_up(5, 10, 1, 5);
+  checkpoint_at(1000, local, 5, 10);
+  checkpoint_at(2000, local, 0, 0, true);
+  checkpoint_at(3000, local, 10, 10);  // the store truncates its time
+
+  const auto planned = plan_since("local", 3200);
+  EXPECT_EQ(sources_of(planned), "0:10 ");
+  EXPECT_TRUE(planned.losses.empty());
 }
 
 TEST_F(expired_records, a_deletion_time_survives_a_corrupt_snapshot) {

@@ -122,7 +122,7 @@ export function chooseDeletedTopic() {
       },
     ],
   }));
-  const query = { sort: 'deleted_ms', order: 'desc', limit: previewRows };
+  const query = { sort: 'deleted_ms', order: 'desc', limit: 1000 };
   const list = dialog({ title: 'Deleted topics' },
     load((signal) => api.get('deleted-topics', query, signal), render, { poll: 0 }),
     row(button('Enter a name and a time', () => choose())));
