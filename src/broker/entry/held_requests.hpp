@@ -42,6 +42,7 @@ class held_requests {
   bool is_holding() const noexcept { return is_holding_; }
   // This node has yet to become ready for the first time.
   bool is_first() const noexcept { return is_first_; }
+  bool follows_pause() const noexcept { return paused_since_.has_value(); }
   bool contains(connection_id id) const { return connections_.contains(id); }
   void hold(one request) {
     request.arrived = paused_since_.value_or(request.arrived);

@@ -22,8 +22,10 @@ inline bool is_to_wait(const shard_state& s, const connection& c, const api_entr
   if (s.server().kafka_import)
     return api.key != protocol::api_key::api_versions && api.key != protocol::api_key::import_metadata;
   if (c.is_recovery_only) return false;
-  const bool may_bypass =
-      is_group_liveness_request(api) || (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
+  // Unless the process was paused, its credentials are only seconds old. librdkafka reports a timeout during SASL as an
+  // authentication failure, which can be fatal for a transactional producer.
+  const bool may_bypass = (is_login && !s.held.follows_pause()) || is_group_liveness_request(api) ||
+                          (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
   if (may_bypass && !s.held.is_first() && !s.held.contains(c.info.id)) return false;
   return waits_for_readiness(api, header, body) || needs_stored_password(c, header, body);
 }

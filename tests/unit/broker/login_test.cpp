@@ -234,6 +234,8 @@ TEST_F(login, plain_takes_users_of_scram_only_behind_tls_and_where_scram_is_serv
   EXPECT_TRUE(comes_in("two"));
   const auto early = b.connect(0, "INTERNAL");
   b.state(0).held.begin_again();
+  EXPECT_EQ(log_in(b.connect(0, "INTERNAL"), "PLAIN", "new", "two").error_code, error_code::none) << "only partitioned";
+  b.state(0).held.note_pause(b.state(0).now.steady);
   shake_hands(early, "PLAIN");
   protocol::sasl_authenticate_request asked;
   asked.auth_bytes = as_bytes(std::string_view("\0new\0two", 8));
