@@ -54,9 +54,9 @@ class partition_survey {
   result<bool> expand(const remote_range& range) {
     if (range.end <= known_.start) return true;
     if (range.level == 0) {
-      if (std::cmp_equal(listed_bytes(range, tier::object_kind::log), range.size_bytes) &&
-          std::cmp_greater(listed_bytes(range, tier::object_kind::index), range.index_bytes))
-        segments_.push_back(range);
+      const bool is_stored = std::cmp_equal(listed_bytes(range, tier::object_kind::log), range.size_bytes) &&
+                             std::cmp_greater(listed_bytes(range, tier::object_kind::index), range.index_bytes);
+      if (is_stored || tier::is_accepted_gap(range)) segments_.push_back(range);
       return true;
     }
     const auto children = tier::load_manifest(store_, where_, range);

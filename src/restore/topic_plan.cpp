@@ -66,7 +66,7 @@ result<void> add_archived_segments(tier::object_store& store, std::span<const ti
       const bool is_missing = std::ranges::any_of(missing, [&](const offset_span& span) {
         return span.base < range.end && span.end > std::max(range.base, archive.start);
       });
-      archive.segments.push_back({range, is_missing});
+      archive.segments.push_back({range, is_missing || tier::is_accepted_gap(range)});
       continue;
     }
     const auto children = tier::load_manifest(store, archive.where, range);
@@ -129,14 +129,15 @@ class topic_planner {
     return done && earlier_ != nullptr ? add_expired_backups(store_, image, *earlier_, bucket_) : done;
   }
 
-  // Tiering stays as at the restore point, because it determines how the leaders load the records.
   void revert_configs() {
-    const std::string tiering = "remote.storage.enable";
     const auto& before = *earlier_->source.image;
     auto later = std::exchange(out_.configs, before.configs(metadata::config_resource::topic, topic_.name()));
-    out_.configs.erase(tiering);
-    out_.configs.insert(later.extract(tiering));
-    if (before.is_tiered(topic_.id()) != source_.image->is_tiered(topic_.id())) {
+    if (const bool is_tiered = source_.image->is_tiered(topic_.id()); is_tiered != before.is_tiered(topic_.id())) {
+      // Tiering determines how the leaders load the records, and the other config must fit it.
+      for (const std::string key : {"remote.storage.enable", is_tiered ? "cleanup.policy" : "jackdaw.remote.backup"}) {
+        out_.configs.erase(key);
+        out_.configs.insert(later.extract(key));
+      }
       out_.warnings.emplace_back(
           "Tiering was enabled or disabled after that time. Records that were deleted before that change need a "
           "separate restore of a single time");
@@ -177,7 +178,9 @@ class topic_planner {
     if (auto added = add_archived_segments(store_, point.log.ranges, point.missing, tail.archive); !added) return added;
     // A short retention leaves a gap at each check. The operator accepts them, and consumers skip empty ranges.
     for (auto& segment : tail.archive.segments) {
-      if (segment.is_missing && earlier_ != nullptr) segment.range.size_bytes = 0;
+      if (!segment.is_missing || earlier_ == nullptr) continue;
+      segment.range.size_bytes = segment.range.index_bytes = 0;
+      segment.range.max_timestamp = timestamp_ms{-1};
     }
     if (point.tail || tail.archive.segments.empty()) return {};
     auto committed = committed_at_end_of(store_, tail.archive);

@@ -15,7 +15,7 @@ from console_examples import RECORD_VALUE, commit_example_offset, create_example
 PUBLIC = {'getSession', 'signIn', 'signOut', 'startOidcSignIn', 'finishOidcSignIn'}
 # These respond to a user without permissions, with only what Kafka's APIs show that user.
 FILTERED = {'getOpenApi', 'getOverview', 'listEvents', 'listTopics', 'listGroups', 'listSubjects', 'listBrokers', 'listTransactions',
-            'listPartitionTransactions', 'getAuthorizedOperations'}
+            'listPartitionTransactions', 'getAuthorizedOperations', 'listDeletedTopics'}
 SECRETS = ('orders', 'billing', 'payments', 'ledger', 'standby', 'User:admin', RECORD_VALUE)
 # They delete what other routes need.
 LAST = ['deleteRecords', 'deleteGroupOffsets', 'deleteGroup', 'deleteSchema', 'deleteSubject', 'deleteTopic']

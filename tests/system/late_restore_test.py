@@ -73,13 +73,17 @@ class LateRestore(unittest.TestCase):
         topic.configure(jackdaw_remote_max_local_only_ms=100)
         self.wait_for_checkpoint(topic.write_tail())
         self.restore('unsaved', '--since', since, '--as', 'unsaved-copy', '--allow-incomplete', '--execute')
-        self.assertEqual(TieredTopic(self.cluster, 'unsaved-copy').read(), topic.written[:10] + topic.written[20:])
+        self.wait_for_checkpoint(TieredTopic(self.cluster, 'unsaved-copy'))
+        self.restore('unsaved-copy', '--at', now_ms(), '--as', 'unsaved-again', '--execute')
+        for name in 'unsaved-copy', 'unsaved-again':
+            self.assertEqual(TieredTopic(self.cluster, name).read(), topic.written[:10] + topic.written[20:])
 
     def test_tiering_can_be_enabled_after_the_mistake(self):
-        topic = self.cluster.topic('later', **BACKED_UP).write_tail()
+        topic = self.cluster.topic('later', **BACKED_UP, cleanup_policy='compact')
         self.wait_for_checkpoint(topic)
         since = now_ms()
-        topic.configure(remote_storage_enable='true', **TIERED)
+        topic.configure(cleanup_policy='delete')
+        topic.write_tail().configure(remote_storage_enable='true', **TIERED)
         topic.write_tail().wait_for_offset(LATEST_TIERED, 19)
         self.wait_for_checkpoint(topic)
         topic.delete_records(10)

@@ -38,6 +38,11 @@ struct discovered_segments {
 // A range without objects from `base` to `end`, which keeps the log contiguous. It expires with the segment `next`.
 remote_range hole_before(const remote_range& next, offset base, offset end) noexcept;
 
+// A gap that the operator accepted in a topic restore. It has no objects, and reads skip it.
+inline bool is_accepted_gap(const remote_range& range) noexcept {
+  return range.size_bytes == 0 && range.index_bytes == 0;
+}
+
 // The first root to which this cluster, or the one that it was copied from, has uploaded. A restore inherited the
 // earlier ones, and has changed the cluster ID.
 metadata::root_index first_root_of_cluster(std::span<const std::string> roots) noexcept;

@@ -13,7 +13,7 @@ namespace jackdaw::tier {
 struct source_archive {
   struct segment {
     remote_range range;
-    bool is_missing = false;  // its offsets become a hole, which reads skip if the range has no bytes
+    bool is_missing = false;  // its offsets become a hole, or stay an accepted gap
     bool operator==(const segment&) const = default;
   };
 

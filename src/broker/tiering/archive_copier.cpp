@@ -100,8 +100,7 @@ task<result<void>> archive_copier::take_step() const {
 
 task<result<void>> archive_copier::skip_segment() const {
   const auto range = next_archive_copy(*this).range_for(next_segment().range);
-  auto hole = tier::hole_before(range, range.base, range.end);
-  hole.size_bytes = std::min(hole.size_bytes, range.size_bytes);
+  const auto hole = tier::is_accepted_gap(range) ? range : tier::hole_before(range, range.base, range.end);
   return commit_archive_change(this, metadata::append_range{hole});
 }
 
