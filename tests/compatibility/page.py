@@ -1,11 +1,11 @@
-"""Generates the table in docs/reference/error-codes.md from the recorded responses."""
+"""Generates the table in docs/development/error-codes.md from the recorded responses."""
 import re
 
 import codec
 import records
 import verdict
 
-PAGE = verdict.HERE.parents[1] / 'docs' / 'reference' / 'error-codes.md'
+PAGE = verdict.HERE.parents[1] / 'docs' / 'development' / 'error-codes.md'
 BEGIN, END = '<!-- begin generated: tests/compatibility/answers_test.py -->\n', '<!-- end generated -->\n'
 MATCHES_NEWER_KAFKA = 'Matches Kafka'   # prefix of a reason: only the older, recorded Kafka version differs
 
