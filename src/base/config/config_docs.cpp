@@ -91,13 +91,6 @@ Topic, group, client metrics and quota settings are always dynamic. The order of
 group or subscription; the per-broker value; the cluster-wide default; the static configuration; the built-in default.
 )";
 
-constexpr const char* ignored_introduction = R"(# Ignored Kafka settings
-
-Jackdaw accepts and validates these Apache Kafka settings, and admin tools display them, but they have no effect. A node
-logs a warning at startup for each one in its configuration. See [Configuration](configuration.md) for the supported
-settings. A value that [restricts access](../security/unsupported-restrictions.md) fails startup instead.
-)";
-
 struct docs_section {
   std::string_view title;
   // Comma-separated. A key belongs to the section of its scope with the longest matching prefix; "" matches any key.
@@ -189,7 +182,7 @@ std::string default_cell(const config_key& key) {
 }
 
 std::string description_cell(const config_key& key) {
-  std::string out(key.effect == config_effect::ignored ? std::string_view() : key.help);
+  std::string out(key.help);
   if (!key.note.empty()) {
     if (!out.empty()) out += ' ';
     out += config_text::upper(key.note.front());
@@ -198,12 +191,12 @@ std::string description_cell(const config_key& key) {
   return cell(out);
 }
 
-// The heading and table of a section's ignored or supported keys. Empty if it has none.
-std::string section_text(const docs_section& section, bool ignored) {
-  const bool has_update_mode = !ignored && section.scope == config_scope::broker;
+// The heading and table of a section's supported keys. Empty if it has none.
+std::string section_text(const docs_section& section) {
+  const bool has_update_mode = section.scope == config_scope::broker;
   std::string rows;
   for (const config_key* key : keys_of(section.scope)) {
-    if (key->internal || (key->effect == config_effect::ignored) != ignored) continue;
+    if (key->internal || key->effect == config_effect::ignored) continue;
     if (section_of(section.scope, *key) != &section) continue;
     rows.append("| `").append(key->name).append("` | ").append(description_cell(*key)).append(" | ");
     rows.append(default_cell(*key)).append(" | ").append(cell(allowed_values(*key)));
@@ -212,7 +205,7 @@ std::string section_text(const docs_section& section, bool ignored) {
   }
   if (rows.empty()) return rows;
   std::string out = "\n## ";
-  out.append(section.title).append("\n\n| Setting | ").append(ignored ? "Why it has no effect" : "Description");
+  out.append(section.title).append("\n\n| Setting | Description");
   out.append(" | Default | Valid values |").append(has_update_mode ? " Update mode |\n|---" : "\n");
   return out + "|---|---|---|---|\n" + rows;
 }
@@ -223,7 +216,7 @@ std::string configuration_page() {
   std::string contents;
   std::string tables;
   for (const auto& section : docs_sections) {
-    const std::string text = section_text(section, false);
+    const std::string text = section_text(section);
     if (text.empty()) continue;
     std::string anchor = to_lower(section.title);
     std::ranges::replace(anchor, ' ', '-');
@@ -231,12 +224,6 @@ std::string configuration_page() {
     tables += text;
   }
   return std::string(generated_notice) + introduction + contents + usage_sections + tables;
-}
-
-std::string ignored_settings_page() {
-  std::string page = std::string(generated_notice) + ignored_introduction;
-  for (const auto& section : docs_sections) page += section_text(section, true);
-  return page;
 }
 
 }  // namespace jackdaw
