@@ -3,8 +3,8 @@
 
     docs_site.py MDBOOK [REPOSITORY]
 
-The tables in docs/README.md are the table of contents. A linked file or directory outside docs/ becomes a page too, so
-the site does not depend on where the repository is hosted.
+docs/README.md is the home page, and the tables in docs/contents.md are the table of contents. A linked file or directory
+outside docs/ becomes a page too, so the site does not depend on where the repository is hosted.
 """
 import html.parser
 import os
@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-INDEX = Path('docs/README.md')
+HOME, INDEX = Path('docs/README.md'), Path('docs/contents.md')
 LINK = re.compile(r'(?<=\]\()(?![a-z]+:)[^)#\s]+(?=[^)]*\))')   # the path of a relative link
 IMAGES = {'.png', '.svg', '.jpg', '.gif'}
 
@@ -31,7 +31,8 @@ class Book:
 
     def __init__(self, root: Path) -> None:
         self.root = root
-        self.listed = {INDEX}
+        self.listed = {HOME, INDEX}
+        self.unsearched: list[Path] = []
         self.problems: list[str] = []
 
     def read(self, path: Path) -> str:
@@ -62,7 +63,7 @@ class Book:
 
     def contents(self) -> Iterator[str]:
         """Each heading of the index is a part, and each link in a table's first column is a chapter."""
-        yield '# Contents\n\n[Overview](index.md)'
+        yield '# Contents\n\n[Overview](index.md)\n[All pages](contents.md)'
         for line in self.read(INDEX).splitlines():
             if line.startswith('## '):
                 yield f'\n{line[1:]}\n'
@@ -104,7 +105,8 @@ class Book:
         """Writes the listed pages, everything that they link to, and SUMMARY.md."""
         summary = list(self.contents())
         pages = {page.relative_to(self.root) for page in (self.root / 'docs').rglob('*.md')}
-        self.problems += [f'{page}: not in the table of contents. Add a row to {INDEX}' for page in sorted(pages - self.listed)]
+        omitted = pages - self.listed - {resolve(INDEX, link) for link in LINK.findall(self.read(INDEX))}
+        self.problems += [f'{page}: not in the table of contents. Add a row to {INDEX}' for page in sorted(omitted)]
         paths = sorted(self.listed | pages)
 
         def relink(page: Path, link: str) -> str:
@@ -128,7 +130,10 @@ class Book:
                     for index, part in enumerate(parts) if index % 3 < 2)
             file.write_text(''.join(text), encoding='utf-8')
         others = sorted(path for path in paths if path not in self.listed and path.suffix not in IMAGES)
-        summary += ['\n# Appendix\n\n- [Files from the repository]()', *(self.entry(f'`{path}`', path, 1) for path in others)]
+        # mdBook builds only the listed pages, so manual.css hides this last entry.
+        summary += ['- [Other pages]()', *(self.entry(f'`{path}`', path, 1) for path in others)]
+        self.unsearched = [self.location(path) for path in sorted(self.listed)
+                           if path in others or path == INDEX or path.parts[:2] == ('docs', 'development') or path.parts[0] != 'docs']
         (out / 'SUMMARY.md').write_text('\n'.join(summary) + '\n', encoding='utf-8')
 
 
@@ -168,6 +173,8 @@ def build(mdbook: str, root: Path) -> list[str]:
     if book.problems:
         return book.problems
     shutil.copytree(HERE / 'docs_site', out, dirs_exist_ok=True)
+    with (out / 'book.toml').open('a', encoding='utf-8') as settings:
+        settings.write('\n[output.html.search.chapter]\n' + ''.join(f'"{page}".enable = false\n' for page in book.unsearched))
     result = subprocess.run([mdbook, 'build', out], env=os.environ | {'MDBOOK_LOG': 'warn'}, stderr=subprocess.PIPE, text=True)
     # A warning means lost text: for example, <topic> outside a code span is parsed as an HTML tag.
     if result.returncode or result.stderr:
