@@ -358,7 +358,8 @@ result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::st
 }
 
 result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const std::string> roots,
-                                    std::string_view name, timestamp_ms since, const job_runner& run) {
+                                    std::string_view name, timestamp_ms since, timestamp_ms now,
+                                    const job_runner& run) {
   auto first = load_snapshot_before(store, roots, since);
   const auto id = first ? find_topic_id(*first, name, since) : first.error();
   if (!id) return id.error();
@@ -367,7 +368,7 @@ result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const s
   if (!before) return before.error();
   const auto deleted_at = find_deletion_time(store, roots, *id, before->source.key);
   if (!deleted_at) return deleted_at.error();
-  const auto until = deleted_at->value_or(timestamp_ms{INT64_MAX});
+  const auto until = std::min(deleted_at->value_or(now), now);
   auto last = load_snapshot_before(store, roots, until);
   if (!last) return last.error();
   if (last->image->find_topic(*id) == nullptr)

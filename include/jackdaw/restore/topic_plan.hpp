@@ -47,9 +47,10 @@ result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::st
                               timestamp_ms at, const job_runner& run);
 
 // Like plan_topic(), with the configs and offsets from before `since`. The records continue to the topic's newest
-// checkpoint, and include those that were deleted after `since`.
+// checkpoint, and include those that were deleted after `since`. Objects from after `now` are ignored, so that all
+// listings show one state.
 result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const std::string> roots,
-                                    std::string_view name, timestamp_ms since, const job_runner& run);
+                                    std::string_view name, timestamp_ms since, timestamp_ms now, const job_runner& run);
 
 // Adapts the configs and the warnings to the name that the topic gets.
 void name_restored_topic(topic_plan& plan, std::string_view original_name, std::string_view new_name);

@@ -57,13 +57,15 @@ class topic_restorer {
 
   task<controller::verdict> run() {
     auto verdict = check_request();
-    const store_job make_plan = [this,
+    const store_job make_plan = [this, now = shard_.now.wall,
                                  roots = shard_.image->remote_roots()](tier::object_store& store) -> result<void> {
       const restore::job_runner in_order = [](std::size_t count, const std::function<void(std::size_t)>& job) {
         for (std::size_t i = 0; i < count; ++i) job(i);
       };
-      const auto plan = message_.through_newest ? restore::plan_topic_since : restore::plan_topic;
-      auto planned = plan(store, roots, message_.topic, timestamp_ms{message_.at_ms}, in_order);
+      const timestamp_ms at{message_.at_ms};
+      auto planned = message_.through_newest
+                         ? restore::plan_topic_since(store, roots, message_.topic, at, now, in_order)
+                         : restore::plan_topic(store, roots, message_.topic, at, in_order);
       if (!planned) return planned.error();
       plan_ = std::move(*planned);
       return {};

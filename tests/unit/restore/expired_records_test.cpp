@@ -56,7 +56,7 @@ class expired_records : public source_cluster {
   }
 
   topic_plan plan_since(std::string_view name, std::int64_t since = 150) {
-    return plan_topic_since(store, where.roots, name, timestamp_ms{since},
+    return plan_topic_since(store, where.roots, name, timestamp_ms{since}, timestamp_ms{now},
                             [](std::size_t count, const auto& job) {
                               for (std::size_t i = 0; i < count; ++i) job(i);
                             })
@@ -74,6 +74,7 @@ class expired_records : public source_cluster {
 
   tier::log_location backup{{"root"}, local, {}, p0};
   std::vector<std::string> chains;
+  std::int64_t now = 10'000;
   leader_epoch upload_epoch;
   leader_epoch previous_epoch;
 };
@@ -142,6 +143,16 @@ TEST_F(expired_records, the_start_is_from_the_last_sample_that_is_certainly_earl
   const auto planned = plan_since("local", 3200);
   EXPECT_EQ(sources_of(planned), "0:10 ");
   EXPECT_TRUE(planned.losses.empty());
+}
+
+TEST_F(expired_records, a_checkpoint_that_is_stored_during_the_planning_is_ignored) {
+  start_chain(1);
+  back_up(0, 10, 1, 0);
+  checkpoint_at(100, local, 0, 10);
+  back_up(10, 20, 1, 0);
+  checkpoint_at(300, local, 0, 20);
+  now = 155;
+  EXPECT_EQ(sources_of(plan_since("local")), "0:10 ");
 }
 
 TEST_F(expired_records, a_deletion_time_survives_a_corrupt_snapshot) {
