@@ -45,7 +45,7 @@ class shard_monitor {
   std::uint64_t event_count(shard_id id) const noexcept { return shards_[id.value()].events.load(relaxed); }
   periodic_needs needs(shard_id id) const noexcept { return shards_[id.value()].needs.load(relaxed); }
 
-  // When shard 0 last ran without a reason to hold client requests (node/process_pause.hpp).
+  // When shard 0 last ran without a pause to recover from (node/process_pause.hpp).
   void set_last_serving(now_t now) noexcept {
     serving_steady_.store(now.steady);
     serving_wall_ms_.store(now.wall.value);

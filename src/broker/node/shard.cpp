@@ -184,7 +184,10 @@ void shard::end_of_batch(now_t now) {
                                state_->partitions.awaits_metadata();
   feed.set_waiting(id(), awaits_metadata);
   if (awaits_metadata && feed.has_unread(id())) state_->env.post(id(), [](shard& s) { s.begin_event(); });
-  if (state_->metadata && state_->metadata->is_up_to_date()) state_->monitor().set_last_serving(now);
+  // A partitioned node has told every shard to hold requests, and an idle one must not take that for a pause.
+  const bool is_partitioned = state_->held.is_holding() && !state_->held.is_first() && !state_->held.follows_pause();
+  if (state_->metadata && (state_->metadata->is_up_to_date() || is_partitioned))
+    state_->monitor().set_last_serving(now);
   state_->monitor().set_idle(id(), periodic_needs_of(*state_));
 }
 

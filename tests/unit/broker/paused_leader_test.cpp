@@ -68,6 +68,17 @@ TEST_P(paused_leader, serves_clients_also_where_no_controller_answers_any_more) 
   EXPECT_TRUE(cluster.run_until([&] { return answer->arrived; }, seconds(7)));
 }
 
+// After a pause, it would also hold authentication.
+TEST_P(paused_leader, an_idle_shard_does_not_take_a_partition_for_a_pause) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  cluster.cut_off(n1);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.state(n1).held.is_holding(); }));
+  cluster.run_for(seconds(2));
+  cluster.connect(n1, 1);
+  EXPECT_TRUE(cluster.state(n1, 1).held.is_holding());
+  EXPECT_FALSE(cluster.state(n1, 1).held.follows_pause());
+}
+
 TEST_P(paused_leader, who_has_little_to_do_doesnt_stand_still) {
   ASSERT_NO_FATAL_FAILURE(start());
   cluster.run_for(seconds(60));
