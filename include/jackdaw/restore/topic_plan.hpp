@@ -48,7 +48,7 @@ result<topic_plan> plan_topic(tier::object_store& store, std::span<const std::st
 
 // Like plan_topic(), with the configs and offsets from before `since`. The records continue to the topic's newest
 // checkpoint, and include those that were deleted after `since`. Objects from after `now` are ignored, so that all
-// listings show one state.
+// listings show one state. `now` may be the broker's time: if it is behind the store's, the plan only ends earlier.
 result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const std::string> roots,
                                     std::string_view name, timestamp_ms since, timestamp_ms now, const job_runner& run);
 
