@@ -6,6 +6,7 @@ add_library(jackdaw_options INTERFACE)
 target_compile_options(jackdaw_options INTERFACE
   -Wall -Wextra -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
   -fno-omit-frame-pointer
+  $<$<CONFIG:Release>:-ffunction-sections>  # lets the linker drop unused functions; see jackdaw_program()
   # No path of this clone gets into objects, by __FILE__ in assertions for one: so ccache's serve every clone.
   -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # A new warning of a compiler or library that CI does not use must not stop a user's build.
@@ -244,7 +245,7 @@ function(jackdaw_program NAME MODULE)
   add_executable(${NAME} ${CMAKE_SOURCE_DIR}/src/${MODULE}/main.cpp)
   target_link_libraries(${NAME} PRIVATE jackdaw_${MODULE} jackdaw_build_info jackdaw_options)
   if(MOLD AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT JACKDAW_SANITIZE)
-    # Unused and identical template instances are 4% of the programs.
+    # The CLI links much of the broker that it never calls, and many template instances are identical.
     target_link_options(${NAME} PRIVATE -Wl,--gc-sections -Wl,--icf=safe)
   endif()
 endfunction()
