@@ -9,6 +9,7 @@
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/net/outlets.hpp"
+#include "jackdaw/restore/pinned_checkpoints.hpp"
 #include "jackdaw/restore/seed.hpp"
 #include "jackdaw/tier/earlier_store.hpp"
 #include "remote_options.hpp"
@@ -76,11 +77,12 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   const timestamp_ms before{o.has_before ? need(admin::parse_time_ms(o.before, net::system_now().wall.value)) : 0};
   const auto bucket = open_remote_store(remote_settings(o.remote));
   tier::earlier_store earlier(*bucket, before);
-  tier::object_store& source = o.has_before ? earlier : *bucket;
+  restore::pinned_checkpoints source(o.has_before ? earlier : *bucket);
   if (o.has_before) ctx.note("Ignoring objects that were written at or after " + admin::format_time(before.value));
   restore_report report;
   report.url = bucket->url();
   report.source = from_bucket(restore::load_snapshot(source, select_root(ctx, *bucket, o.root)));
+  if (!o.latest) from_bucket(source.pin(report.source.image->remote_roots().back()));
   report.bucket = from_bucket(restore::survey_bucket(source, *report.source.image, run_survey_jobs));
   if (!o.latest) from_bucket(restore::apply_checkpoint(source, *report.source.image, run_survey_jobs, report.bucket));
   if (!o.latest && !report.bucket.checkpoint)
