@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/restore/snapshots.hpp"
+#include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/objects.hpp"
 
 namespace jackdaw::restore {
@@ -22,9 +23,9 @@ result<void> pinned_checkpoints::pin(const std::string& root) {
   for (auto stored = checkpoints->rbegin(); stored != checkpoints->rend(); ++stored) {
     for (const auto* object : {&stored->checkpoint, &stored->snapshot}) {
       if (object->size_bytes > budget_bytes) continue;
-      // An object that the restore does not need must not fail it. If it is needed, get() reports the error.
       auto content = tier::get_bytes(store_, object->key, 0, object->size_bytes);
-      if (!content) continue;
+      if (!content && tier::is_lost(content.error())) continue;
+      if (!content) return content.error();
       budget_bytes -= object->size_bytes;
       contents_.emplace(object->key, std::move(*content));
     }

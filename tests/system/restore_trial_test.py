@@ -30,6 +30,11 @@ class RestoreTrial(unittest.TestCase):
         before = preview()
         self.assertGreater(checkpoint_time(before), 0)
 
+        store.choose_fault = lambda _, key: 'AccessDenied' if key.endswith('.checkpoint') else None
+        store.requests.clear()
+        self.assertEqual(preview(), '')
+        self.assertEqual(sum('.checkpoint' in request[1] for request in store.requests), 1)
+
         def delete_metadata_at_first_index(operation, key):
             if operation == 'get' and '/topics/' in key:
                 store.objects = {name: content for name, content in store.objects.items() if '/metadata/' not in name}

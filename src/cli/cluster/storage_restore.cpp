@@ -73,20 +73,29 @@ void reject_incomplete_transactions(const restore::survey& bucket) {
                                               : "the bucket has no complete checkpoint")};
 }
 
+restore::survey survey_at_checkpoint(tier::object_store& store, const restore::snapshot& source) {
+  const auto& image = *source.image;
+  restore::pinned_checkpoints pinned(store);
+  from_bucket(pinned.pin(image.remote_roots().back()));
+  auto bucket = from_bucket(restore::survey_bucket(store, image, run_survey_jobs));
+  // The current checkpoints come first, because the pinned ones can need backups that were rewritten meanwhile.
+  from_bucket(restore::apply_checkpoint(store, image, run_survey_jobs, bucket));
+  if (!bucket.checkpoint) from_bucket(restore::apply_checkpoint(pinned, image, run_survey_jobs, bucket));
+  if (!bucket.checkpoint) from_bucket(restore::find_transactional_uploads(store, source, run_survey_jobs, bucket));
+  return bucket;
+}
+
 void restore_cluster(context& ctx, const storage_restore_options& o) {
   const timestamp_ms before{o.has_before ? need(admin::parse_time_ms(o.before, net::system_now().wall.value)) : 0};
   const auto bucket = open_remote_store(remote_settings(o.remote));
   tier::earlier_store earlier(*bucket, before);
-  restore::pinned_checkpoints source(o.has_before ? earlier : *bucket);
+  tier::object_store& source = o.has_before ? earlier : *bucket;
   if (o.has_before) ctx.note("Ignoring objects that were written at or after " + admin::format_time(before.value));
   restore_report report;
   report.url = bucket->url();
   report.source = from_bucket(restore::load_snapshot(source, select_root(ctx, *bucket, o.root)));
-  if (!o.latest) from_bucket(source.pin(report.source.image->remote_roots().back()));
-  report.bucket = from_bucket(restore::survey_bucket(source, *report.source.image, run_survey_jobs));
-  if (!o.latest) from_bucket(restore::apply_checkpoint(source, *report.source.image, run_survey_jobs, report.bucket));
-  if (!o.latest && !report.bucket.checkpoint)
-    from_bucket(restore::find_transactional_uploads(source, report.source, run_survey_jobs, report.bucket));
+  report.bucket = o.latest ? from_bucket(restore::survey_bucket(source, *report.source.image, run_survey_jobs))
+                           : survey_at_checkpoint(source, report.source);
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
   if (!ctx.is_json()) context::print(restore_text(report));
