@@ -25,7 +25,7 @@ result<void> pinned_checkpoints::pin(const std::string& root) {
       if (object->size_bytes > budget_bytes) continue;
       auto content = tier::get_bytes(store_, object->key, 0, object->size_bytes);
       if (!content && tier::is_lost(content.error())) continue;
-      if (!content) return content.error();
+      if (!content) return {};  // the restore may not need it, and reports the error if it does
       budget_bytes -= object->size_bytes;
       contents_.emplace(object->key, std::move(*content));
     }

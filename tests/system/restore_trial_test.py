@@ -31,9 +31,10 @@ class RestoreTrial(unittest.TestCase):
         self.assertGreater(checkpoint_time(before), 0)
 
         store.choose_fault = lambda _, key: 'AccessDenied' if key.endswith('.checkpoint') else None
-        store.requests.clear()
         self.assertEqual(preview(), '')
-        self.assertEqual(sum('.checkpoint' in request[1] for request in store.requests), 1)
+        faults = iter(['AccessDenied'])   # only while pinning
+        store.choose_fault = lambda _, key: next(faults, None) if key.endswith('.checkpoint') else None
+        self.assertEqual(preview(), before)
 
         def delete_metadata_at_first_index(operation, key):
             if operation == 'get' and '/topics/' in key:
