@@ -15,6 +15,7 @@
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/restore/deleted_topics.hpp"
 #include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/earlier_store.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "topic_store.hpp"

@@ -3,20 +3,19 @@
 
 #include <algorithm>
 #include <string>
-#include <vector>
 
-#include "jackdaw/tier/object_store.hpp"
+#include "jackdaw/tier/store_view.hpp"
 
 namespace jackdaw::tier {
 
-class earlier_store final : public object_store {
+class earlier_store final : public store_view {
  public:
   // `before` is a time of the store's clock.
-  earlier_store(object_store& store, timestamp_ms before) : store_(store), before_(before) {}
+  earlier_store(object_store& store, timestamp_ms before) : store_view(store), before_(before) {}
 
   result<object_page> list(const std::string& prefix, const std::string& after) override {
     for (auto last = after;;) {
-      auto page = store_.list(prefix, last);
+      auto page = inner().list(prefix, last);
       if (!page) return page;
       for (const auto& object : page->objects) {
         if (object.modified.value < 0)
@@ -31,23 +30,8 @@ class earlier_store final : public object_store {
       if (!page->objects.empty() || !page->has_more) return page;
     }
   }
-  result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
-                   const object_sink& sink) override {
-    return store_.get(key, position, size_bytes, sink);
-  }
-  result<void> put(const std::string&, std::uint64_t, const object_source&) override { return read_only(); }
-  result<void> remove(std::span<const std::string>) override { return read_only(); }
-  bool can_start_after_key() const override { return store_.can_start_after_key(); }
-  result<std::vector<std::string>> directories(const std::string& prefix) override {
-    return store_.directories(prefix);
-  }
-  void shut_down() override { store_.shut_down(); }
-  std::string url() const override { return store_.url(); }
 
  private:
-  static result<void> read_only() { return fail(errc::unsupported, "an earlier state of the store is read-only"); }
-
-  object_store& store_;
   timestamp_ms before_;
 };
 

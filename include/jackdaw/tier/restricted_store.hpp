@@ -5,45 +5,32 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/tier/object_store.hpp"
 #include "jackdaw/tier/ownership.hpp"
+#include "jackdaw/tier/store_view.hpp"
 
 namespace jackdaw::tier {
 
-class restricted_store final : public object_store {
+class restricted_store final : public store_view {
  public:
   // `unclaimed` are further roots in which objects can be deleted, unless a cluster has a claim there (errc::fenced).
   restricted_store(object_store& store, std::vector<std::string> roots, std::vector<std::string> unclaimed = {})
-      : store_(store), roots_(std::move(roots)), unclaimed_(std::move(unclaimed)) {}
+      : store_view(store), roots_(std::move(roots)), unclaimed_(std::move(unclaimed)) {}
 
   result<void> put(const std::string& key, std::uint64_t size_bytes, const object_source& source) override {
-    return is_writable(key) ? store_.put(key, size_bytes, source) : rejected(key);
+    return is_writable(key) ? inner().put(key, size_bytes, source) : rejected(key);
   }
   result<void> put_paced(const std::string& key, std::uint64_t size_bytes, const object_source& source,
                          const upload_pacer& pace) override {
-    return is_writable(key) ? store_.put_paced(key, size_bytes, source, pace) : rejected(key);
+    return is_writable(key) ? inner().put_paced(key, size_bytes, source, pace) : rejected(key);
   }
   result<void> remove(std::span<const std::string> keys) override {
     for (const auto& key : keys) {
       if (is_writable(key)) continue;
       if (auto permitted = add_unclaimed_root(key); !permitted) return permitted;
     }
-    return store_.remove(keys);
+    return inner().remove(keys);
   }
-  std::size_t removal_batch_size() const override { return store_.removal_batch_size(); }
-  result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
-                   const object_sink& sink) override {
-    return store_.get(key, position, size_bytes, sink);
-  }
-  result<object_page> list(const std::string& prefix, const std::string& after) override {
-    return store_.list(prefix, after);
-  }
-  bool can_start_after_key() const override { return store_.can_start_after_key(); }
-  result<std::vector<std::string>> directories(const std::string& prefix) override {
-    return store_.directories(prefix);
-  }
-  void shut_down() override { store_.shut_down(); }
-  std::string url() const override { return store_.url(); }
+  std::size_t removal_batch_size() const override { return inner().removal_batch_size(); }
 
  private:
   static result<void> rejected(const std::string& key) {
@@ -52,7 +39,7 @@ class restricted_store final : public object_store {
   result<void> add_unclaimed_root(const std::string& key) {
     const auto root = key.substr(0, key.find('/'));
     if (std::ranges::count(unclaimed_, root) == 0) return rejected(key);
-    const auto is_claimed = has_claims(store_, root);
+    const auto is_claimed = has_claims(inner(), root);
     if (!is_claimed) return is_claimed.error();
     if (*is_claimed) {
       return fail(errc::fenced, "another cluster has claimed the inherited root " + root +
@@ -66,7 +53,6 @@ class restricted_store final : public object_store {
     return std::ranges::find(roots_, key.substr(0, key.find('/'))) != roots_.end();
   }
 
-  object_store& store_;
   std::vector<std::string> roots_;
   std::vector<std::string> unclaimed_;
 };
