@@ -12,6 +12,7 @@
 #include "jackdaw/restore/survey.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/location.hpp"
+#include "pinned_checkpoints.hpp"
 #include "tails.hpp"
 
 namespace jackdaw::restore {
@@ -264,13 +265,10 @@ struct checkpoint_search {
   std::vector<std::string> skipped;
 };
 
-}  // namespace
-
-result<void> apply_checkpoint(tier::object_store& store, const metadata::image& image, const job_runner& run,
-                              survey& bucket) {
-  if (!metadata::has_remote_ownership(image)) return {};
-  const auto checkpoints = list_checkpoints(store, image.remote_roots().back());
-  if (!checkpoints) return checkpoints.error();
+// `checkpoints` is newest first.
+result<void> apply_best_checkpoint(tier::object_store& store, const metadata::image& image,
+                                   std::span<const stored_checkpoint> checkpoints, const job_runner& run,
+                                   survey& bucket) {
   // Kafka Streams deletes the repartition records that it has processed, and needs them again after a restore. So an
   // exact checkpoint is better than a degraded one, unless it is much older.
   checkpoint_search best;
@@ -278,8 +276,8 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
     // The last resort. Without a checkpoint, one lost object would split transactions in all partitions.
     if (quality == checkpoint_quality::damaged && best.found) break;
     checkpoint_search search;
-    for (const auto& stored : *checkpoints) {
-      if (search.found || (best.found && stored.taken_at <= best.found->preferred_until(*checkpoints))) break;
+    for (const auto& stored : checkpoints) {
+      if (search.found || (best.found && stored.taken_at <= best.found->preferred_until(checkpoints))) break;
       auto cut = std::make_shared<checkpoint_cut>(store, image, bucket, quality, best.found);
       if (auto done = cut->prepare(stored, run); done) {
         search.found = std::move(cut);
@@ -294,6 +292,15 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
   bucket.skipped_checkpoints = std::move(best.skipped);
   if (best.found) best.found->finish();
   return {};
+}
+
+}  // namespace
+
+result<void> apply_checkpoint(tier::object_store& store, const metadata::image& image, const job_runner& run,
+                              survey& bucket) {
+  if (!metadata::has_remote_ownership(image)) return {};
+  const auto checkpoints = list_checkpoints(store, image.remote_roots().back());
+  return checkpoints ? apply_best_checkpoint(store, image, *checkpoints, run, bucket) : checkpoints.error();
 }
 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
@@ -326,6 +333,23 @@ result<void> find_transactional_uploads(tier::object_store& store, const snapsho
     if (is_transactional) bucket.torn_partitions.insert(partition_name_in(*source.image, key));
   }
   return done;
+}
+
+result<survey> survey_at_checkpoint(tier::object_store& store, const snapshot& source, const job_runner& run) {
+  const auto& image = *source.image;
+  if (!metadata::has_remote_ownership(image)) return survey_bucket(store, image, run);
+  // A checkpoint is complete only if the survey has seen its uploads. During a long survey, a running cluster replaces
+  // all such checkpoints with newer ones.
+  pinned_checkpoints pinned(store, image.remote_roots().back());
+  if (const auto done = pinned.pin(); !done) return done.error();
+  auto bucket = survey_bucket(store, image, run);
+  if (!bucket) return bucket;
+  const auto checkpoints = pinned.all();
+  if (!checkpoints) return checkpoints.error();
+  auto done = apply_best_checkpoint(pinned, image, *checkpoints, run, *bucket);
+  if (done && !bucket->checkpoint) done = find_transactional_uploads(store, source, run, *bucket);
+  if (!done) return done.error();
+  return bucket;
 }
 
 }  // namespace jackdaw::restore

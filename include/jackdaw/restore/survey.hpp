@@ -90,4 +90,7 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
                                         survey& bucket);
 
+// The three steps above, for a bucket whose cluster may still be running.
+result<survey> survey_at_checkpoint(tier::object_store& store, const snapshot& source, const job_runner& run);
+
 }  // namespace jackdaw::restore

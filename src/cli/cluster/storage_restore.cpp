@@ -9,7 +9,6 @@
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/net/outlets.hpp"
-#include "jackdaw/restore/pinned_checkpoints.hpp"
 #include "jackdaw/restore/seed.hpp"
 #include "jackdaw/tier/earlier_store.hpp"
 #include "remote_options.hpp"
@@ -73,18 +72,6 @@ void reject_incomplete_transactions(const restore::survey& bucket) {
                                               : "the bucket has no complete checkpoint")};
 }
 
-restore::survey survey_at_checkpoint(tier::object_store& store, const restore::snapshot& source) {
-  const auto& image = *source.image;
-  restore::pinned_checkpoints pinned(store);
-  from_bucket(pinned.pin(image.remote_roots().back()));
-  auto bucket = from_bucket(restore::survey_bucket(store, image, run_survey_jobs));
-  // The current checkpoints come first, because the pinned ones can need backups that were rewritten meanwhile.
-  from_bucket(restore::apply_checkpoint(store, image, run_survey_jobs, bucket));
-  if (!bucket.checkpoint) from_bucket(restore::apply_checkpoint(pinned, image, run_survey_jobs, bucket));
-  if (!bucket.checkpoint) from_bucket(restore::find_transactional_uploads(store, source, run_survey_jobs, bucket));
-  return bucket;
-}
-
 void restore_cluster(context& ctx, const storage_restore_options& o) {
   const timestamp_ms before{o.has_before ? need(admin::parse_time_ms(o.before, net::system_now().wall.value)) : 0};
   const auto bucket = open_remote_store(remote_settings(o.remote));
@@ -94,8 +81,8 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   restore_report report;
   report.url = bucket->url();
   report.source = from_bucket(restore::load_snapshot(source, select_root(ctx, *bucket, o.root)));
-  report.bucket = o.latest ? from_bucket(restore::survey_bucket(source, *report.source.image, run_survey_jobs))
-                           : survey_at_checkpoint(source, report.source);
+  report.bucket = from_bucket(o.latest ? restore::survey_bucket(source, *report.source.image, run_survey_jobs)
+                                       : restore::survey_at_checkpoint(source, report.source, run_survey_jobs));
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
   if (!ctx.is_json()) context::print(restore_text(report));

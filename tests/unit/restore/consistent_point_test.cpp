@@ -4,6 +4,7 @@
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/restore/seed.hpp"
 #include "jackdaw/tier/checkpoint.hpp"
+#include "pinned_checkpoints.hpp"
 #include "source_cluster.hpp"
 
 namespace jackdaw::restore {
@@ -46,8 +47,7 @@ class consistent_point : public source_cluster {
     };
     ASSERT_TRUE(take_snapshot(next_image()));
     const auto source = load_snapshot(store, roots.back()).value();
-    bucket = survey_bucket(store, *source.image, in_order).value();
-    ASSERT_TRUE(apply_checkpoint(store, *source.image, in_order, bucket));
+    bucket = survey_at_checkpoint(store, source, in_order).value();
     planned = make_plan(source, bucket, {}, {99}).value();
     const auto id = fmt::format("restored_{}", entries);
     ASSERT_TRUE(store_plan(store, planned, bucket, id, in_order));
@@ -125,6 +125,56 @@ TEST_F(consistent_point, uses_the_newest_checkpoint_whose_records_are_uploaded) 
             3);
   EXPECT_EQ(restored->claim().sequence, 0);
   EXPECT_EQ(restored->find_partition(local, p0)->leader_epoch.value(), 5'000'000);
+}
+
+TEST_F(consistent_point, prefers_a_checkpoint_deleted_during_the_survey_to_a_damaged_one) {
+  segment(orders, 0, 10, 10);
+  lose(segment(orders, 10, 20, 20));
+  segment(orders, 20, 30, 30);
+  checkpoint({sample(orders, 8, 8)});
+  const auto old = list_checkpoints(store, "root").value().front();
+  bool is_replaced = false;
+  store.fault = [&](testing::store_call, const std::string& key) {
+    if (key.starts_with(tier::topics_prefix("root")) && !std::exchange(is_replaced, true)) {
+      checkpoint({sample(orders, 5, 30)});
+      store.objects.erase(old.checkpoint.key);
+      store.objects.erase(old.snapshot.key);
+    }
+    return std::nullopt;
+  };
+  restore();
+  EXPECT_EQ(bucket.checkpoint.value().key, old.snapshot.key);
+  EXPECT_FALSE(bucket.is_checkpoint_damaged);
+  EXPECT_EQ(bucket.partitions.at({orders, p0}).end().value(), 8);
+
+  restore();
+  EXPECT_TRUE(bucket.is_checkpoint_damaged);
+}
+
+TEST_F(consistent_point, pins_the_oldest_checkpoints_within_the_limit) {
+  for (const int end : {1, 2}) checkpoint({sample(orders, end, end)});
+  const auto stored = list_checkpoints(store, "root").value();
+  pinned_checkpoints pinned(store, "root");
+  ASSERT_TRUE(pinned.pin(stored[1].checkpoint.size_bytes + stored[1].snapshot.size_bytes));
+  EXPECT_EQ(pinned.all().value().size(), 2U);
+  store.objects.clear();
+  checkpoint({sample(orders, 3, 3)});
+  EXPECT_EQ(pinned.all().value().size(), 3U);
+  EXPECT_EQ(tier::load_checkpoint(pinned, stored[1].checkpoint).value().logs.at(0).end.value(), 1);
+  EXPECT_TRUE(load_snapshot(pinned, "root", stored[1].snapshot));
+  EXPECT_EQ(tier::load_checkpoint(pinned, stored[0].checkpoint).error().code, errc::not_found);
+}
+
+// Each request to a failing store can take its whole timeout.
+TEST_F(consistent_point, stops_pinning_at_the_first_store_error) {
+  for (const int end : {1, 2}) checkpoint({sample(orders, end, end)});
+  store.calls.clear();
+  store.fault = [](testing::store_call call, const std::string&) -> std::optional<error> {
+    if (call == testing::store_call::get) return fail(errc::timed_out, "injected");
+    return std::nullopt;
+  };
+  EXPECT_TRUE(pinned_checkpoints(store, "root").pin());
+  EXPECT_EQ(store.calls[testing::store_call::get], 1);
 }
 
 TEST_F(consistent_point, matches_records_by_their_leader_epoch) {
