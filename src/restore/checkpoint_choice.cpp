@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <iterator>
 #include <memory>
@@ -18,9 +19,16 @@
 namespace jackdaw::restore {
 namespace {
 
-// A degraded checkpoint lacks samples, or its backups lack records that expired after it. The records of a damaged
-// one were uploaded, but some of them are now missing or corrupt.
-enum class checkpoint_quality : std::uint8_t { exact, degraded, damaged };
+// The worst checkpoint that a search accepts. A partial one lacks samples. The backups of a degraded one can also lack
+// records that expired after it. The records of a damaged one were uploaded, but some are now missing or corrupt.
+enum class checkpoint_quality : std::uint8_t { exact, partial, degraded, damaged };
+
+// Kafka Streams deletes the repartition records that it has processed, and needs them again after a restore. So an
+// exact checkpoint is better than a degraded one, unless it is much older.
+constexpr std::array searches_of_stable_bucket{checkpoint_quality::exact, checkpoint_quality::degraded,
+                                               checkpoint_quality::damaged};
+// Records that the cluster deleted during the survey would look as if they had expired or were lost.
+constexpr std::array searches_of_changing_bucket{checkpoint_quality::exact, checkpoint_quality::partial};
 
 bool has_transactional_ids(const snapshot& state) {
   return std::ranges::any_of(state.records,
@@ -137,7 +145,7 @@ class checkpoint_cut {
     auto point = cut_backup(chains, sample, p.point);
     // Offsets that are missing at the start were lost instead.
     const bool has_expired = p.point.missing.empty() || p.point.missing.front().end > p.point.start();
-    if (!point && quality_ != checkpoint_quality::exact && has_expired && !chains.empty()) {
+    if (!point && quality_ >= checkpoint_quality::degraded && has_expired && !chains.empty()) {
       sample.start = std::max(sample.start, std::min(p.point.start(), sample.end));
       point = cut_backup(chains, sample, p.point);
     }
@@ -267,12 +275,11 @@ struct checkpoint_search {
 
 // `checkpoints` is newest first.
 result<void> apply_best_checkpoint(tier::object_store& store, const metadata::image& image,
-                                   std::span<const stored_checkpoint> checkpoints, const job_runner& run,
+                                   std::span<const stored_checkpoint> checkpoints,
+                                   std::span<const checkpoint_quality> searches, const job_runner& run,
                                    survey& bucket) {
-  // Kafka Streams deletes the repartition records that it has processed, and needs them again after a restore. So an
-  // exact checkpoint is better than a degraded one, unless it is much older.
   checkpoint_search best;
-  for (const auto quality : {checkpoint_quality::exact, checkpoint_quality::degraded, checkpoint_quality::damaged}) {
+  for (const auto quality : searches) {
     // The last resort. Without a checkpoint, one lost object would split transactions in all partitions.
     if (quality == checkpoint_quality::damaged && best.found) break;
     checkpoint_search search;
@@ -300,7 +307,8 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
                               survey& bucket) {
   if (!metadata::has_remote_ownership(image)) return {};
   const auto checkpoints = list_checkpoints(store, image.remote_roots().back());
-  return checkpoints ? apply_best_checkpoint(store, image, *checkpoints, run, bucket) : checkpoints.error();
+  if (!checkpoints) return checkpoints.error();
+  return apply_best_checkpoint(store, image, *checkpoints, searches_of_stable_bucket, run, bucket);
 }
 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
@@ -335,21 +343,24 @@ result<void> find_transactional_uploads(tier::object_store& store, const snapsho
   return done;
 }
 
-result<survey> survey_at_checkpoint(tier::object_store& store, const snapshot& source, const job_runner& run) {
-  const auto& image = *source.image;
-  if (!metadata::has_remote_ownership(image)) return survey_bucket(store, image, run);
-  // A checkpoint is complete only if the survey has seen its uploads. During a long survey, a running cluster replaces
-  // all such checkpoints with newer ones.
-  pinned_checkpoints pinned(store, image.remote_roots().back());
-  if (const auto done = pinned.pin(); !done) return done.error();
-  auto bucket = survey_bucket(store, image, run);
-  if (!bucket) return bucket;
-  const auto checkpoints = pinned.all();
-  if (!checkpoints) return checkpoints.error();
-  auto done = apply_best_checkpoint(pinned, image, *checkpoints, run, *bucket);
-  if (done && !bucket->checkpoint) done = find_transactional_uploads(store, source, run, *bucket);
+result<surveyed_root> survey_at_checkpoint(tier::object_store& store, const std::string& root, const job_runner& run) {
+  // Later checkpoints are of no use: they can need topics that the snapshot lacks, and uploads that the survey misses.
+  pinned_checkpoints checkpoints(store, root);
+  if (const auto done = checkpoints.pin(); !done) return done.error();
+  auto surveyed = survey_latest(store, root, run);
+  if (!surveyed || !metadata::has_remote_ownership(*surveyed->source.image)) return surveyed;
+  auto& [source, bucket] = *surveyed;
+  const auto is_changing = checkpoints.have_changed();
+  if (!is_changing) return is_changing.error();
+  std::span<const checkpoint_quality> searches = searches_of_stable_bucket;
+  if (*is_changing) searches = searches_of_changing_bucket;
+  auto done = apply_best_checkpoint(checkpoints, *source.image, checkpoints.pinned(), searches, run, bucket);
+  if (done && !bucket.checkpoint) done = find_transactional_uploads(store, source, run, bucket);
   if (!done) return done.error();
-  return bucket;
+  if (*is_changing && !bucket.checkpoint)
+    bucket.skipped_checkpoints.emplace_back(
+        "the cluster changed its checkpoints while the bucket was read; repeat the command");
+  return surveyed;
 }
 
 }  // namespace jackdaw::restore

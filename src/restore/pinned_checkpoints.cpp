@@ -1,8 +1,6 @@
 #include "pinned_checkpoints.hpp"
 
 #include <algorithm>
-#include <functional>
-#include <iterator>
 
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/objects.hpp"
@@ -27,13 +25,10 @@ result<void> pinned_checkpoints::pin(std::uint64_t max_bytes) {
   return {};
 }
 
-result<std::vector<stored_checkpoint>> pinned_checkpoints::all() {
+result<bool> pinned_checkpoints::have_changed() {
   const auto current = list_checkpoints(inner(), root_);
   if (!current) return current.error();
-  std::vector<stored_checkpoint> merged;
-  const auto key = [](const stored_checkpoint& stored) -> const std::string& { return stored.snapshot.key; };
-  std::ranges::set_union(*current, pinned_, std::back_inserter(merged), std::greater{}, key, key);
-  return merged;
+  return !std::ranges::equal(*current, pinned_, {}, &stored_checkpoint::snapshot, &stored_checkpoint::snapshot);
 }
 
 result<void> pinned_checkpoints::get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,

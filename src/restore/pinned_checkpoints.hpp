@@ -1,4 +1,4 @@
-// A view of an object store that retains one root's checkpoints, even if a running cluster deletes them.
+// A view of an object store in which one root's checkpoints stay readable, even if a running cluster deletes them.
 #pragma once
 
 #include <cstddef>
@@ -15,11 +15,13 @@ class pinned_checkpoints final : public tier::store_view {
  public:
   pinned_checkpoints(tier::object_store& store, std::string root) : store_view(store), root_(std::move(root)) {}
 
-  // Copies the current checkpoints and their snapshots to memory, up to `max_bytes`. Call it once, before any other
-  // thread uses the view.
+  // Lists the checkpoints, and copies them and their snapshots to memory, up to `max_bytes` or the first store error.
+  // Call it once, before any other thread uses the view.
   result<void> pin(std::uint64_t max_bytes = std::uint64_t{256} << 20);
-  // Those that pin() listed and the current ones, newest first.
-  result<std::vector<stored_checkpoint>> all();
+  // Newest first. list() shows the store's current objects instead.
+  const std::vector<stored_checkpoint>& pinned() const noexcept { return pinned_; }
+  // Whether a checkpoint was uploaded or deleted since pin(). If so, objects that these need can be deleted too.
+  result<bool> have_changed();
 
   result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
                    const tier::object_sink& sink) override;

@@ -212,4 +212,12 @@ result<survey> survey_bucket(tier::object_store& store, const metadata::image& i
   return out;
 }
 
+result<surveyed_root> survey_latest(tier::object_store& store, const std::string& root, const job_runner& run) {
+  auto source = load_snapshot(store, root);
+  if (!source) return source.error();
+  auto bucket = survey_bucket(store, *source->image, run);
+  if (!bucket) return bucket.error();
+  return surveyed_root{std::move(*source), std::move(*bucket)};
+}
+
 }  // namespace jackdaw::restore

@@ -90,7 +90,14 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
                                         survey& bucket);
 
-// The three steps above, for a bucket whose cluster may still be running.
-result<survey> survey_at_checkpoint(tier::object_store& store, const snapshot& source, const job_runner& run);
+struct surveyed_root {
+  snapshot source;  // the newest
+  survey bucket;
+};
+
+// The restore points keep everything that was uploaded.
+result<surveyed_root> survey_latest(tier::object_store& store, const std::string& root, const job_runner& run);
+// The restore points are at the best of the checkpoints that exist when the call begins. The cluster can be running.
+result<surveyed_root> survey_at_checkpoint(tier::object_store& store, const std::string& root, const job_runner& run);
 
 }  // namespace jackdaw::restore

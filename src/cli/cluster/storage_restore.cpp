@@ -80,9 +80,10 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   if (o.has_before) ctx.note("Ignoring objects that were written at or after " + admin::format_time(before.value));
   restore_report report;
   report.url = bucket->url();
-  report.source = from_bucket(restore::load_snapshot(source, select_root(ctx, *bucket, o.root)));
-  report.bucket = from_bucket(o.latest ? restore::survey_bucket(source, *report.source.image, run_survey_jobs)
-                                       : restore::survey_at_checkpoint(source, report.source, run_survey_jobs));
+  const auto survey = o.latest ? restore::survey_latest : restore::survey_at_checkpoint;
+  auto surveyed = from_bucket(survey(source, select_root(ctx, *bucket, o.root), run_survey_jobs));
+  report.source = std::move(surveyed.source);
+  report.bucket = std::move(surveyed.bucket);
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
   if (!ctx.is_json()) context::print(restore_text(report));

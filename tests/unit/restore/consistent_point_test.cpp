@@ -40,15 +40,29 @@ class consistent_point : public source_cluster {
     ASSERT_TRUE(tier::store_checkpoint(store, key, {tier::checkpoint_id{entries}, std::move(logs)}));
   }
 
+  // The running cluster acts before the survey first lists `prefix`, and then deletes its earlier checkpoints.
+  void during_survey(const std::string& prefix, const std::function<void()>& act) {
+    store.fault = [=, this, is_done = false](testing::store_call, const std::string& key) mutable {
+      if (!key.starts_with(prefix) || std::exchange(is_done, true)) return std::nullopt;
+      const auto earlier = list_checkpoints(store, "root").value();
+      act();
+      for (const auto& stored : earlier) {
+        store.objects.erase(stored.checkpoint.key);
+        store.objects.erase(stored.snapshot.key);
+      }
+      return std::nullopt;
+    };
+  }
+
   // Executes a restore, and reads the seed and the tail plans back.
   void restore() {
     const job_runner in_order = [](std::size_t count, const auto& job) {
       for (std::size_t i = 0; i < count; ++i) job(i);
     };
     ASSERT_TRUE(take_snapshot(next_image()));
-    const auto source = load_snapshot(store, roots.back()).value();
-    bucket = survey_at_checkpoint(store, source, in_order).value();
-    planned = make_plan(source, bucket, {}, {99}).value();
+    const auto surveyed = survey_at_checkpoint(store, roots.back(), in_order).value();
+    bucket = surveyed.bucket;
+    planned = make_plan(surveyed.source, bucket, {}, {99}).value();
     const auto id = fmt::format("restored_{}", entries);
     ASSERT_TRUE(store_plan(store, planned, bucket, id, in_order));
     seeded.clear();
@@ -127,28 +141,50 @@ TEST_F(consistent_point, uses_the_newest_checkpoint_whose_records_are_uploaded) 
   EXPECT_EQ(restored->find_partition(local, p0)->leader_epoch.value(), 5'000'000);
 }
 
-TEST_F(consistent_point, prefers_a_checkpoint_deleted_during_the_survey_to_a_damaged_one) {
-  segment(orders, 0, 10, 10);
-  lose(segment(orders, 10, 20, 20));
-  segment(orders, 20, 30, 30);
-  checkpoint({sample(orders, 8, 8)});
-  const auto old = list_checkpoints(store, "root").value().front();
-  bool is_replaced = false;
-  store.fault = [&](testing::store_call, const std::string& key) {
-    if (key.starts_with(tier::topics_prefix("root")) && !std::exchange(is_replaced, true)) {
-      checkpoint({sample(orders, 5, 30)});
-      store.objects.erase(old.checkpoint.key);
-      store.objects.erase(old.snapshot.key);
-    }
-    return std::nullopt;
-  };
+TEST_F(consistent_point, ignores_a_checkpoint_with_a_topic_that_was_created_during_the_survey) {
+  segment(local, 0, 5, 5);
+  checkpoint({sample(local, 5, 5)});
+  during_survey(tier::topics_prefix("root"), [this] {
+    const uuid created{3, 3};
+    add(metadata::topic_created{"created", created});
+    segment(local, 5, 9, 9);
+    checkpoint({sample(local, 9, 9), sample(created, 4, 4)});
+  });
   restore();
-  EXPECT_EQ(bucket.checkpoint.value().key, old.snapshot.key);
-  EXPECT_FALSE(bucket.is_checkpoint_damaged);
-  EXPECT_EQ(bucket.partitions.at({orders, p0}).end().value(), 8);
+  EXPECT_EQ(point(local), "+0-5/5");
+  EXPECT_TRUE(bucket.torn_partitions.empty());
+}
+
+TEST_F(consistent_point, uses_a_partial_checkpoint_that_was_replaced_during_the_survey) {
+  segment(local, 0, 9, 9);
+  checkpoint({tier::log_sample::missing(orders, p0), sample(local, 5, 5)});
+  during_survey(tier::topics_prefix("root"), [this] { checkpoint({sample(local, 9, 9)}); });
+  restore();
+  EXPECT_EQ(point(local), "+0-5/5");
+}
+
+TEST_F(consistent_point, rejects_a_checkpoint_whose_backup_was_deleted_during_the_survey) {
+  segment(orders, 0, 10, 10);
+  segment(local, 0, 10, 10);
+  checkpoint({sample(orders, 10, 10), sample(local, 10, 10)});
+  during_survey(tier::backups_prefix("root"), [this] {
+    std::erase_if(store.objects, [](const auto& o) { return o.first.starts_with(tier::backups_prefix("root")); });
+    log_start = 10;
+    segment(orders, 10, 20, 20);
+    segment(local, 10, 20, 20);
+    auto purged = sample(local, 20, 20);
+    purged.start = offset{10};
+    checkpoint({sample(orders, 20, 20), purged});
+  });
+  restore();
+  EXPECT_FALSE(bucket.checkpoint);
+  EXPECT_TRUE(bucket.torn_partitions.contains("local-0"));
+  ASSERT_FALSE(bucket.skipped_checkpoints.empty());
+  EXPECT_TRUE(bucket.skipped_checkpoints.back().ends_with("repeat the command"));
 
   restore();
-  EXPECT_TRUE(bucket.is_checkpoint_damaged);
+  EXPECT_EQ(point(local), "+10-20/10");
+  EXPECT_TRUE(bucket.torn_partitions.empty());
 }
 
 TEST_F(consistent_point, pins_the_oldest_checkpoints_within_the_limit) {
@@ -156,10 +192,7 @@ TEST_F(consistent_point, pins_the_oldest_checkpoints_within_the_limit) {
   const auto stored = list_checkpoints(store, "root").value();
   pinned_checkpoints pinned(store, "root");
   ASSERT_TRUE(pinned.pin(stored[1].checkpoint.size_bytes + stored[1].snapshot.size_bytes));
-  EXPECT_EQ(pinned.all().value().size(), 2U);
   store.objects.clear();
-  checkpoint({sample(orders, 3, 3)});
-  EXPECT_EQ(pinned.all().value().size(), 3U);
   EXPECT_EQ(tier::load_checkpoint(pinned, stored[1].checkpoint).value().logs.at(0).end.value(), 1);
   EXPECT_TRUE(load_snapshot(pinned, "root", stored[1].snapshot));
   EXPECT_EQ(tier::load_checkpoint(pinned, stored[0].checkpoint).error().code, errc::not_found);
