@@ -10,14 +10,6 @@
 namespace jackdaw::restore {
 namespace {
 
-struct listed_backup {
-  partition_key key;
-  std::uint64_t size_bytes = 0;
-  leader_epoch highest_epoch{};
-  std::vector<tier::backup_chain> chains{};
-  std::vector<kept_backup_range> kept{};
-};
-
 // With an undo period, each deletion leaves a range mark.
 void add_kept_range(std::vector<kept_backup_range>& kept, kept_backup_range next) {
   if (kept.empty() || kept.back().prefix != next.prefix || kept.back().offsets.end != next.offsets.base)
@@ -102,31 +94,43 @@ void inherit_tail(restore_point& point, const metadata::restored_tail& known, co
 
 }  // namespace
 
-result<void> survey_backups(tier::object_store& store, const metadata::image& image, const job_runner& run,
-                            survey& out) {
-  const auto& own = image.remote_roots().back();
+result<std::vector<listed_backup>> load_own_backups(tier::object_store& store, const metadata::image& image,
+                                                    const job_runner& run) {
+  auto backups = list_backups(store, image.remote_roots());
+  if (!backups) return backups;
+  if (const auto loaded = load_chains(store, image.remote_roots(), run, *backups); !loaded) return loaded.error();
+  return backups;
+}
+
+result<void> add_backups(tier::object_store& store, const metadata::image& image, std::vector<listed_backup> own,
+                         const job_runner& run, survey& out) {
   const auto first_root = static_cast<std::size_t>(tier::first_root_of_cluster(image.remote_roots()).value());
   const auto is_described = [&image](const listed_backup& backup) {
     return metadata::has_remote_ownership(image) &&
            image.find_partition(backup.key.first, backup.key.second) != nullptr;
   };
+  const auto add = [&](const listed_backup& backup) {
+    out.highest_backup_epoch = std::max(out.highest_backup_epoch, backup.highest_epoch);
+    if (!is_described(backup)) return add_unknown_backup(backup, out);
+    add_backup(backup, out);
+    out.kept_backups.insert(out.kept_backups.end(), backup.kept.begin(), backup.kept.end());
+  };
+  for (auto& backup : own) {
+    add(backup);
+    if (is_described(backup)) out.backups.emplace(backup.key, std::move(backup.chains));
+  }
   // A cluster that changed its root may not have uploaded every backup again. In contrast, the backups from before a
   // restore have records that the restore omitted, at offsets that were reused.
-  for (auto roots = image.remote_roots(); roots.size() > first_root; roots.pop_back()) {
+  auto roots = image.remote_roots();
+  for (roots.pop_back(); roots.size() > first_root; roots.pop_back()) {
     auto backups = list_backups(store, roots);
     if (!backups) return backups.error();
-    const bool is_own = roots.back() == own;
     std::erase_if(*backups, [&](const listed_backup& backup) {
       const auto point = out.partitions.find(backup.key);
-      return !is_own && (!is_described(backup) || (point != out.partitions.end() && point->second.end() > offset{0}));
+      return !is_described(backup) || (point != out.partitions.end() && point->second.end() > offset{0});
     });
     if (auto loaded = load_chains(store, roots, run, *backups); !loaded) return loaded;
-    for (auto& backup : *backups) {
-      out.highest_backup_epoch = std::max(out.highest_backup_epoch, backup.highest_epoch);
-      is_described(backup) ? add_backup(backup, out) : add_unknown_backup(backup, out);
-      if (is_described(backup)) out.kept_backups.insert(out.kept_backups.end(), backup.kept.begin(), backup.kept.end());
-      if (is_own && is_described(backup)) out.backups.emplace(backup.key, std::move(backup.chains));
-    }
+    std::ranges::for_each(*backups, add);
   }
   return {};
 }

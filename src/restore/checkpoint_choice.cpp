@@ -344,7 +344,7 @@ result<void> find_transactional_uploads(tier::object_store& store, const snapsho
 }
 
 result<surveyed_root> survey_at_checkpoint(tier::object_store& store, const std::string& root, const job_runner& run) {
-  // Later checkpoints are of no use: they can need topics that the snapshot lacks, and uploads that the survey misses.
+  // Later checkpoints can need topics that the snapshot lacks, and uploads that the survey misses.
   pinned_checkpoints checkpoints(store, root);
   if (const auto done = checkpoints.pin(); !done) return done.error();
   auto surveyed = survey_latest(store, root, run);
@@ -357,9 +357,7 @@ result<surveyed_root> survey_at_checkpoint(tier::object_store& store, const std:
   auto done = apply_best_checkpoint(checkpoints, *source.image, checkpoints.pinned(), searches, run, bucket);
   if (done && !bucket.checkpoint) done = find_transactional_uploads(store, source, run, bucket);
   if (!done) return done.error();
-  if (*is_changing && !bucket.checkpoint)
-    bucket.skipped_checkpoints.emplace_back(
-        "the cluster changed its checkpoints while the bucket was read; repeat the command");
+  bucket.are_checkpoints_outdated = *is_changing && !bucket.checkpoint;
   return surveyed;
 }
 

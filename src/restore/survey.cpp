@@ -176,6 +176,9 @@ result<void> run_all(const job_runner& run, std::size_t count, const std::functi
 }
 
 result<survey> survey_bucket(tier::object_store& store, const metadata::image& image, const job_runner& run) {
+  // First, because a running cluster soon deletes the backups of purged and compacted records.
+  auto backups = load_own_backups(store, image, run);
+  if (!backups) return backups.error();
   const auto all = tiered_partitions(image);
   std::vector<survey> parts(std::clamp<std::size_t>(all.size(), 1, wanted_intervals(image)));
   // Where each interval begins.
@@ -206,7 +209,7 @@ result<survey> survey_bucket(tier::object_store& store, const metadata::image& i
       if (total.topic_name.empty()) total.topic_name = objects.topic_name;
     }
   }
-  if (const auto added = survey_backups(store, image, run, out); !added) return added.error();
+  if (const auto added = add_backups(store, image, std::move(*backups), run, out); !added) return added.error();
   if (const auto added = inherit_tails(store, image, run, out); !added) return added.error();
   for (auto& [key, point] : out.partitions) point.uploaded_end = point.end();
   return out;

@@ -39,9 +39,14 @@ class RestoreTrial(unittest.TestCase):
         def delete_metadata_at_first_index(operation, key):
             if operation == 'get' and '/topics/' in key:
                 store.objects = {name: content for name, content in store.objects.items() if '/metadata/' not in name}
+        objects = dict(store.objects)
         store.choose_fault = delete_metadata_at_first_index
         self.assertEqual(preview(), before)
         self.assertFalse([name for name in store.objects if '/metadata/' in name])
+
+        store.objects = objects
+        store.faults['get'] = ['AccessDenied']   # nothing is pinned
+        self.assertIn('changed its checkpoints while the bucket was read', preview())
 
 
 if __name__ == '__main__':

@@ -68,6 +68,7 @@ struct survey {
   std::set<std::string> torn_partitions;         // "orders-0": can lack part of a committed transaction
   bool omits_transactional_topics = false;       // that were neither tiered nor backed up
   bool is_checkpoint_damaged = false;            // it needs lost records, and no other checkpoint is complete
+  bool are_checkpoints_outdated = false;         // none is complete, but they changed during the survey
   std::int64_t checkpoint_objective_ms = 0;      // how far the checkpoint normally lags at most
 };
 

@@ -231,6 +231,7 @@ std::string restore_text(const restore_report& report) {
         "\nWarning: committed transactions can be incomplete, because {}.\n",
         report.bucket.checkpoint ? "some topics are not restored to the checkpoint" : "no checkpoint is used");
   }
+  if (report.bucket.are_checkpoints_outdated) text += fmt::format("{}.\n", outdated_checkpoints_advice);
   if (!report.bucket.torn_partitions.empty()) text += "--execute requires --allow-incomplete-transactions.\n";
   if (const auto& roots = report.source.image->remote_roots(); !report.bucket.checkpoint && roots.size() > 1) {
     text += fmt::format(

@@ -2,11 +2,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "jackdaw/restore/plan.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {
+
+inline constexpr std::string_view outdated_checkpoints_advice =
+    "The original cluster changed its checkpoints while the bucket was read. Repeat the command, or set "
+    "jackdaw.remote.storage.undo.ms on that cluster and add --before=-1s";
 
 struct restore_report {
   std::string url;

@@ -64,12 +64,14 @@ void reject_incomplete_transactions(const restore::survey& bucket) {
     listed.resize(listed_max);
     listed.push_back(fmt::format("and {} more", torn.size() - listed_max));
   }
+  const auto advice = bucket.are_checkpoints_outdated ? fmt::format("{}. ", outdated_checkpoints_advice) : "";
   throw failure{exit_status::failed,
                 fmt::format("cannot restore: committed transactions can be incomplete in {}, because {}; nothing was "
-                            "changed. To accept this, add --allow-incomplete-transactions",
+                            "changed. {}To accept incomplete transactions, add --allow-incomplete-transactions",
                             fmt::join(listed, ", "),
                             bucket.checkpoint ? "these partitions cannot be restored to the checkpoint"
-                                              : "the bucket has no complete checkpoint")};
+                                              : "the bucket has no complete checkpoint",
+                            advice)};
 }
 
 void restore_cluster(context& ctx, const storage_restore_options& o) {

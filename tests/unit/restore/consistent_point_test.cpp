@@ -144,7 +144,7 @@ TEST_F(consistent_point, uses_the_newest_checkpoint_whose_records_are_uploaded) 
 TEST_F(consistent_point, ignores_a_checkpoint_with_a_topic_that_was_created_during_the_survey) {
   segment(local, 0, 5, 5);
   checkpoint({sample(local, 5, 5)});
-  during_survey(tier::topics_prefix("root"), [this] {
+  during_survey(tier::backups_prefix("root"), [this] {
     const uuid created{3, 3};
     add(metadata::topic_created{"created", created});
     segment(local, 5, 9, 9);
@@ -163,6 +163,16 @@ TEST_F(consistent_point, uses_a_partial_checkpoint_that_was_replaced_during_the_
   EXPECT_EQ(point(local), "+0-5/5");
 }
 
+TEST_F(consistent_point, lists_the_backups_before_the_tiered_segments) {
+  segment(local, 0, 10, 10);
+  checkpoint({sample(local, 10, 10)});
+  during_survey(tier::topics_prefix("root"), [this] {
+    std::erase_if(store.objects, [](const auto& o) { return o.first.starts_with(tier::backups_prefix("root")); });
+  });
+  restore();
+  EXPECT_EQ(point(local), "+0-10/10");
+}
+
 TEST_F(consistent_point, rejects_a_checkpoint_whose_backup_was_deleted_during_the_survey) {
   segment(orders, 0, 10, 10);
   segment(local, 0, 10, 10);
@@ -179,8 +189,7 @@ TEST_F(consistent_point, rejects_a_checkpoint_whose_backup_was_deleted_during_th
   restore();
   EXPECT_FALSE(bucket.checkpoint);
   EXPECT_TRUE(bucket.torn_partitions.contains("local-0"));
-  ASSERT_FALSE(bucket.skipped_checkpoints.empty());
-  EXPECT_TRUE(bucket.skipped_checkpoints.back().ends_with("repeat the command"));
+  EXPECT_TRUE(bucket.are_checkpoints_outdated);
 
   restore();
   EXPECT_EQ(point(local), "+10-20/10");
