@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """`cluster explain` never says healthy while something that it relies on is broken."""
+import json
 import pathlib
 import signal
 import subprocess
@@ -11,6 +12,11 @@ from links import OneNode, ThreeNodes
 from tiered import wait_for
 
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+
+def is_healthy(json_output):
+    """The disk of the machine that runs the test can be nearly full."""
+    return bool(json_output) and all(row['problem'] == 'disk_nearly_full' for row in json.loads(json_output))
 
 
 def advertise_a_wrong_port(cluster):
@@ -49,7 +55,7 @@ class Explain(unittest.TestCase):
     def test_each_fault_is_a_finding(self):
         for fault, problem in FAULTS:
             with self.subTest(fault.__name__), ThreeNodes(['broker.session.timeout.ms=60000'], shape='apart') as cluster:
-                wait_for(lambda cluster=cluster: 'healthy' in cluster.run('cluster', 'explain').stderr)
+                wait_for(lambda cluster=cluster: is_healthy(cluster.run('-o', 'json', 'cluster', 'explain').stdout))
                 fault(cluster)
                 self.assert_finds(cluster, problem, f'127.0.0.1:{cluster.ports[1]}')
 
@@ -68,9 +74,9 @@ class Explain(unittest.TestCase):
         for node in cluster.brokers:
             cluster.launch(node)
 
-        def explain():
-            return cluster.run('--config', folder / 'client', '--timeout', '1s', 'cluster', 'explain', check=False)
-        wait_for(lambda: 'healthy' in explain().stderr)
+        def explain(*options):
+            return cluster.run('--config', folder / 'client', '--timeout', '1s', *options, 'cluster', 'explain', check=False)
+        wait_for(lambda: is_healthy(explain('-o', 'json').stdout))
         cluster.brokers[3].stop()
         cluster.brokers[3].arguments += ['--override', f'ssl.keystore.location={folder}/127.0.0.2.pem']
         cluster.launch(3)
@@ -79,7 +85,9 @@ class Explain(unittest.TestCase):
 
     def test_a_denied_check_is_a_finding(self):
         with OneNode([AUTHORIZER, 'allow.everyone.if.no.acl.found=true']) as site:
-            self.assertIn('healthy', site.run('cluster', 'explain').stderr)
+            findings = site.run('-o', 'json', 'cluster', 'explain').stdout
+            self.assertTrue(is_healthy(findings))
+            self.assertEqual('healthy' in site.run('cluster', 'explain').stderr, json.loads(findings) == [])
             site.run('acl', 'add', 'ANONYMOUS', 'describe', '--cluster')   # which ends its permission to describe configs
             self.assert_finds(site, 'not_checked', None)
 
