@@ -14,9 +14,13 @@ from tiered import wait_for
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 
-def is_healthy(json_output):
-    """The disk of the machine that runs the test can be nearly full."""
-    return bool(json_output) and all(row['problem'] == 'disk_nearly_full' for row in json.loads(json_output))
+def is_healthy(explain):
+    """There are no findings and the text says so, unless the disk of the machine that runs the test is nearly full."""
+    output = explain('-o', 'json').stdout
+    if not output:
+        return False
+    problems = {row['problem'] for row in json.loads(output)}
+    return problems == (set() if 'healthy' in explain().stderr else {'disk_nearly_full'})
 
 
 def advertise_a_wrong_port(cluster):
@@ -55,7 +59,7 @@ class Explain(unittest.TestCase):
     def test_each_fault_is_a_finding(self):
         for fault, problem in FAULTS:
             with self.subTest(fault.__name__), ThreeNodes(['broker.session.timeout.ms=60000'], shape='apart') as cluster:
-                wait_for(lambda cluster=cluster: is_healthy(cluster.run('-o', 'json', 'cluster', 'explain').stdout))
+                wait_for(lambda cluster=cluster: is_healthy(lambda *options: cluster.run(*options, 'cluster', 'explain')))
                 fault(cluster)
                 self.assert_finds(cluster, problem, f'127.0.0.1:{cluster.ports[1]}')
 
@@ -76,7 +80,7 @@ class Explain(unittest.TestCase):
 
         def explain(*options):
             return cluster.run('--config', folder / 'client', '--timeout', '1s', *options, 'cluster', 'explain', check=False)
-        wait_for(lambda: is_healthy(explain('-o', 'json').stdout))
+        wait_for(lambda: is_healthy(explain))
         cluster.brokers[3].stop()
         cluster.brokers[3].arguments += ['--override', f'ssl.keystore.location={folder}/127.0.0.2.pem']
         cluster.launch(3)
@@ -85,9 +89,7 @@ class Explain(unittest.TestCase):
 
     def test_a_denied_check_is_a_finding(self):
         with OneNode([AUTHORIZER, 'allow.everyone.if.no.acl.found=true']) as site:
-            findings = site.run('-o', 'json', 'cluster', 'explain').stdout
-            self.assertTrue(is_healthy(findings))
-            self.assertEqual('healthy' in site.run('cluster', 'explain').stderr, json.loads(findings) == [])
+            self.assertTrue(is_healthy(lambda *options: site.run(*options, 'cluster', 'explain')))
             site.run('acl', 'add', 'ANONYMOUS', 'describe', '--cluster')   # which ends its permission to describe configs
             self.assert_finds(site, 'not_checked', None)
 
