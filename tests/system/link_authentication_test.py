@@ -77,7 +77,9 @@ class Authentication(LinkTest):
         issuer = self.enterContext(http.server.ThreadingHTTPServer(('127.0.0.1', 0), TokenEndpoint))
         threading.Thread(target=issuer.serve_forever, args=(0.02,), daemon=True).start()
         self.addCleanup(issuer.shutdown)
-        source, address = self.start_secured('SASL_PLAINTEXT', 'sasl.enabled.mechanisms=OAUTHBEARER')
+        source, address = self.start_secured(
+            'SASL_PLAINTEXT', 'sasl.enabled.mechanisms=OAUTHBEARER',
+            f'listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config={BEARER} unsecuredLoginStringClaim_sub="source";')
         common = ('security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=OAUTHBEARER',
                   f'sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:{issuer.server_port}/token')
         jaas = f'sasl.jaas.config={BEARER} clientId="link" clientSecret="{SECRET}%s";'

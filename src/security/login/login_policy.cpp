@@ -65,6 +65,14 @@ result<void> read_users(const broker_config& config, const listener_config& l, c
                   R"(=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="PASSWORD";)");
 }
 
+// Kafka accepts unsigned tokens whenever it has no keys. Here the operator must select them, in one of Kafka's ways.
+bool selects_unsigned_tokens(const broker_config& config, const listener_config& l, const jaas_modules& modules) {
+  const auto handler = value_of_listener(config, l.name, "sasl.server.callback.handler.class", oauth_mechanism);
+  if (!handler.is_null() && handler.text().ends_with("UnsecuredValidatorCallbackHandler")) return true;
+  const auto is_unsecured = [](const auto& option) { return option.first.starts_with("unsecured"); };
+  return std::ranges::any_of(modules, [&](const auto& m) { return std::ranges::any_of(m.options, is_unsecured); });
+}
+
 // Without these checks a token that the issuer has made for another service would be a login (RFC 8725, 3.8 and 3.9).
 result<void> check_token_rules(const broker_config& config, const listener_config& l, const token_rules& rules,
                                disabled_token_checks disabled) {
@@ -117,7 +125,14 @@ result<void> read_token_rules(const broker_config& config, const listener_config
   if (!modules->empty()) to.keys_options = modules->front().options;
   const auto disabled = apply_oauth_options(config, l, *modules, to);
   if (!disabled) return disabled.error();
-  return check_token_rules(config, l, to, *disabled);
+  if (auto checked = check_token_rules(config, l, to, *disabled); !checked) return checked;
+  if (!to.keys_url.empty() || selects_unsigned_tokens(config, l, *modules)) return {};
+  return fail(errc::invalid_argument,
+              "Missing OAuth signing keys: listener " + l.name +
+                  " enables OAUTHBEARER, and would accept unsigned tokens for any user. Set "
+                  "sasl.oauthbearer.jwks.endpoint.url, or remove OAUTHBEARER from sasl.enabled.mechanisms. For tests, "
+                  R"(add unsecuredLoginStringClaim_sub="admin" to )" +
+                  key_of_modules(l, oauth_mechanism));
 }
 
 result<void> read_controllers(const broker_config& config, const listener_config& l, const jaas_entries& jaas,

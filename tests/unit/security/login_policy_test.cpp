@@ -191,6 +191,14 @@ TEST(login_policy, unsigned_tokens_are_not_taken_in_place_of_a_java_class) {
       policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "a.OAuthBearerUnsecuredValidatorCallbackHandler"}));
 }
 
+TEST(login_policy, unsigned_tokens_must_be_selected_explicitly) {
+  const std::string jaas = "listener.name.internal.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required";
+  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=OAUTHBEARER"}));
+  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=OAUTHBEARER", jaas + ';'}));
+  for (const char* option : {" unsecuredLoginStringClaim_sub=admin;", " unsecuredValidatorPrincipalClaimName=sub;"})
+    EXPECT_TRUE(policies({"sasl.enabled.mechanisms=OAUTHBEARER", jaas + option})) << option;
+}
+
 bool is_enforced(const std::string& setting, const std::string& variable = "A", const std::string& value = "") {
   config_input input;
   input.file_name = "server.properties";
