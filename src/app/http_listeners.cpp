@@ -24,7 +24,6 @@ std::vector<http::truststore> truststores_of(const http_access& access, const ke
     const auto is_in = [&name](const auto& listeners) { return std::ranges::count(listeners, name) != 0; };
     const bool is_trusted = is_in(access.trusted_listeners);
     if (!is_trusted && !is_in(access.certificate_listeners) && !is_in(access.fallback_listeners)) return;
-    // The system's CAs count only through a Kafka listener that trusts them.
     stores.push_back({name, keys.context, is_trusted && (name != own_truststore || !keys.made_of.trust.bytes.empty())});
   };
   add(std::string(own_truststore), own);

@@ -96,6 +96,12 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
   return open_keys_with(net::read_tls_options(settings), settings, l, is_for_peers);
 }
 
+result<void> check_truststore(const broker_config& config, const keys_in_use& keys) {
+  // An HTTP endpoint can use the truststores of the Kafka listeners.
+  const bool is_kafka = std::ranges::count(all_listeners(config), keys.listener.name, &listener_config::name) != 0;
+  return is_kafka && !keys.is_for_peers ? net::check_client_truststore(keys.made_of, keys.listener) : result<void>();
+}
+
 // A Kafka import has already applied its dynamic settings.
 key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all)
     : static_config_(config), set_(config.dynamic.tls), is_caught_up_(!set_.empty()) {
@@ -221,7 +227,9 @@ result<void> key_watch::check(const config_map& tls) {
       return setting.first.starts_with("ssl.") || setting.first.starts_with(listener_prefix(listener.name));
     });
     if (!is_meant) continue;
-    if (const auto newer = open_keys(config, listener, one.keys.is_for_peers); !newer) return newer.error();
+    const auto newer = open_keys(config, listener, one.keys.is_for_peers);
+    if (!newer) return newer.error();
+    if (auto checked = check_truststore(config, *newer); !checked) return checked;
   }
   return {};
 }
@@ -280,6 +288,9 @@ void key_watch::look_at(const broker_config& config, watched& one) {
     const auto& l = one.keys.listener;
     auto newer = open_keys_with(options, net::listener_ssl_settings(config, l), l, one.keys.is_for_peers);
     if (newer) {
+      // A stored dynamic config must still apply: the previous keys may not require certificates at all.
+      if (const auto checked = check_truststore(config, *newer); !checked)
+        net::log_of(net::log_component::security).error("{}", checked.error().detail);
       one.keys.context->take_up(*newer->context);
       one.keys.made_of = std::move(newer->made_of);
       one.reminded = {};

@@ -30,6 +30,8 @@ struct keys_in_use {
 // Errors name the listener and the setting. config.dynamic.tls, which a Kafka import sets, overrides the static
 // settings.
 result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers);
+// net::check_client_truststore, if these are the server keys of a Kafka listener.
+result<void> check_truststore(const broker_config& config, const keys_in_use& keys);
 
 // Uses new keys within seconds after their files or settings changed. If they can't be used, the log says so, and the
 // old ones stay. Warns of certificates that expire soon.

@@ -145,15 +145,6 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
   return {};
 }
 
-// Kafka also falls back to the default CAs, so this is no error.
-void warn_of_system_cas(const keys_in_use& keys) {
-  if (keys.made_of.from_clients == net::client_certificates::none || !keys.made_of.trust.bytes.empty()) return;
-  net::server_log().warn(
-      "No truststore for client certificates (listener={}): the listener accepts certificates from all of the system's "
-      "CAs. Set ssl.truststore.location",
-      keys.listener.name);
-}
-
 void warn_of_re2_rules(std::string_view listener, const security::principal_mapping& mapping) {
   for (const auto& warning : mapping.syntax_warnings())
     net::server_log().warn(
@@ -200,7 +191,7 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
       if (has_tls(l.security)) {
         auto keys = open_keys(config, l, false);
         if (!keys) return keys.error();
-        warn_of_system_cas(*keys);
+        if (auto checked = check_truststore(config, *keys); !checked) return checked.error();
         o.tls = keys->context;
         o.takes_plain_text = o.use == listener_use::controllers && config.controllers_tls != "required";
         out.keys.push_back(std::move(*keys));

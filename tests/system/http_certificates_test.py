@@ -206,14 +206,26 @@ class HttpCertificates(unittest.TestCase):
         self.wait_for_rejection('alice')
 
     def test_own_truststore_replaces_the_listeners_trust(self):
-        self.start(self.trust('a', 'old', 'node'), f'listener.name.a.{SHORT_NAMES}', self.trust('console', 'old', 'new'))
+        self.start(self.trust('a', 'old', 'node'), f'listener.name.a.{SHORT_NAMES}', self.trust('console', 'old', 'new'),
+                   self.trust('b', 'system'))
         self.assertEqual([self.principal(name) for name in ('alice', 'bob', 'node')], ['User:alice', 'User:CN=bob', None])
         self.assertIsNone(self.principal('system'))
-        self.assertEqual(self.get(self.connect('registry', 'system'))[0], 200, 'listener B has no truststore')
+        self.assertEqual(self.get(self.connect('registry', 'system'))[0], 200, 'listener B trusts that CA')
 
     def test_system_cas_are_not_trusted_without_an_mtls_listener(self):
         self.start('listener.name.registry.ssl.client.auth=required', protocols='NODES:PLAINTEXT')
         self.assertEqual(self.statuses('system'), {None})
+
+    def test_client_certificates_require_a_truststore(self):
+        for mode in 'required', 'requested':
+            broker = Broker([f'listeners=SSL://127.0.0.1:{free_port()}', f'ssl.keystore.location={self.folder}/node.pem',
+                             f'ssl.client.auth={mode}'])
+            self.addCleanup(broker.__exit__)
+            self.assertIn('Missing truststore', broker.refusal()[1])
+        self.start('ssl.client.auth=none', 'node.id=1', protocols='NODES:PLAINTEXT,A:SSL')
+        change = [BIN / 'jackdaw', '-b', f'127.0.0.1:{self.broker.port}', 'config', 'set', 'broker', '1']
+        done = subprocess.run([*change, 'listener.name.a.ssl.client.auth=required'], capture_output=True, text=True, check=False)
+        self.assertIn('Missing truststore', done.stderr)
 
     def test_audit_log_has_trusted_and_untrusted_certificates(self):
         self.start(self.trust('a', 'old'), audit_records.ENABLE, protocols='NODES:PLAINTEXT,A:SSL')

@@ -19,4 +19,7 @@ ssl_settings listener_ssl_settings(const broker_config& config, const listener_c
 // Reads the files that they name. Errors name the setting.
 result<tls_options> read_tls_options(const ssl_settings& settings);
 
+// Fails if a Kafka listener asks for client certificates, but has no truststore and so would reject all of them.
+result<void> check_client_truststore(const tls_options& options, const listener_config& l);
+
 }  // namespace jackdaw::net

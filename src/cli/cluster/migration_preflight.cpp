@@ -30,7 +30,7 @@ result<void> load_listener_stores(const broker_config& config, const listener_co
   const auto options = net::read_tls_options(net::listener_ssl_settings(config, l));
   if (!options) return options.error();
   const auto loaded = net::tls_context::for_server(*options);
-  return loaded ? result<void>() : loaded.error();
+  return loaded ? net::check_client_truststore(*options, l) : loaded.error();
 }
 
 // Java reads a properties file as Latin-1, and Jackdaw as UTF-8 where that is valid.

@@ -198,7 +198,9 @@ result<void> fill_for_server(SSL_CTX* context, const tls_options& options) {
         "ssl.keystore.certificate.chain");
   if (auto shown = show_keys(context, options); !shown) return shown;
   SSL_CTX_set_verify(context, verification_of(options.from_clients), nullptr);
-  return options.from_clients == client_certificates::none ? result<void>() : trust(context, options);
+  // Anyone can get a certificate from one of the system's CAs, so a server without a truststore trusts none.
+  if (options.from_clients == client_certificates::none || options.trust.bytes.empty()) return {};
+  return trust(context, options);
 }
 
 timestamp_ms end_of(const X509& certificate) {

@@ -71,4 +71,14 @@ ssl_settings listener_ssl_settings(const broker_config& config, const listener_c
   };
 }
 
+result<void> check_client_truststore(const tls_options& options, const listener_config& l) {
+  if (options.from_clients == client_certificates::none || !options.trust.bytes.empty()) return {};
+  return fail(errc::invalid_argument,
+              fmt::format("Missing truststore for client certificates: ssl.client.auth is enabled on listener {}. Set "
+                          "ssl.truststore.location in server.properties to the CAs that issue them, or set "
+                          "{}ssl.client.auth=none. To accept certificates of all public CAs, as Kafka does, use "
+                          "/etc/ssl/certs/ca-certificates.crt as the truststore",
+                          l.name, listener_prefix(l.name)));
+}
+
 }  // namespace jackdaw::net
