@@ -58,12 +58,12 @@ int report_failed_start(const error& why) {
   return 1;
 }
 
-// Kafka and release 0.2.0 created these files readable by all users.
-void restrict_existing_secrets(const broker_config& config) {
+// Kafka and earlier releases created these files readable by all users.
+void restrict_existing_data(const broker_config& config) {
   for (const auto& directory : migration::node_directories(config)) {
-    for (const auto& why : disk::restrict_secret_files(directory)) {
-      net::server_log().warn("Secrets are readable by other users: {}. As the owner, run chmod -R o-rwx on that path",
-                             why.detail);
+    if (const auto restricted = disk::restrict_data_directory(directory); !restricted) {
+      net::server_log().warn("Data is readable by other users: {}. As the owner, run chmod -R o-rwx {}",
+                             restricted.error().detail, directory);
     }
   }
 }
@@ -81,7 +81,7 @@ int serve(loaded_config loaded, time_point started_at) {
   find_directories_in_latin_1(loaded.config);
   if (const auto imported = import_kafka_cluster(loaded.config); !imported)
     return report_failed_start(imported.error());
-  restrict_existing_secrets(loaded.config);
+  restrict_existing_data(loaded.config);
   auto process = broker_process::start(std::move(loaded.config), this_build(), std::move(loggers), started_at,
                                        is_stop_signal_pending);
   if (!process) return report_failed_start(process.error());

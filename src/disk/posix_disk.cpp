@@ -44,18 +44,18 @@ int flags_of(log::open_mode mode) noexcept {
   return O_RDONLY;
 }
 
-mode_t creation_mode(const std::string& path, mode_t usual) noexcept {
-  return holds_secrets(path) ? usual & 0770U : usual;
-}
-
+// The server must be able to read the meta.properties that another user has formatted.
 constexpr mode_t file_mode = 0644;
+constexpr mode_t secret_file_mode = 0640;
+constexpr mode_t directory_mode = 0750;
 // Syncs that wait together share a commit of the file system's journal and a flush of the device.
 constexpr std::size_t waits_at_a_time = 16;
 
 }  // namespace
 
 result<std::shared_ptr<log::file>> posix_disk::open(const std::string& path, log::open_mode mode) {
-  const int descriptor = ::open(path.c_str(), flags_of(mode) | O_CLOEXEC, creation_mode(path, file_mode));
+  const int descriptor =
+      ::open(path.c_str(), flags_of(mode) | O_CLOEXEC, holds_secrets(path) ? secret_file_mode : file_mode);
   if (descriptor < 0) return system_error(errno, "open", path);
   return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, path));
 }
@@ -96,21 +96,23 @@ result<std::vector<log::directory_entry>> posix_disk::list(const std::string& di
 }
 
 result<void> posix_disk::create_directory(const std::string& path) {
-  if (::mkdir(path.c_str(), creation_mode(path, 0755)) == 0 || errno == EEXIST) return {};
+  if (::mkdir(path.c_str(), directory_mode) == 0 || errno == EEXIST) return {};
   return system_error(errno, "create directory", path);
 }
 
 result<void> posix_disk::create_directories(const std::string& path) {
   auto made = create_directory(path);
   if (made || made.error().code != errc::not_found) return made;
-  if (const auto parent = log::parent_directory(path); holds_secrets(path) && parent != path) {
+  const auto parent = log::parent_directory(path);
+  if (holds_secrets(parent)) {
     made = create_directories(parent);
     return made ? create_directory(path) : made;
   }
+  // The parents keep the usual mode, because the operator may give only `path` to the server's user.
   std::error_code code;
-  std::filesystem::create_directories(path, code);
+  std::filesystem::create_directories(parent, code);
   if (code) return system_error(code.value(), "create directory", path);
-  return {};
+  return create_directory(path);
 }
 
 result<void> posix_disk::remove_all(const std::string& path) {

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 
@@ -16,6 +17,12 @@ namespace {
 bool is_secret_name(std::string_view name) noexcept {
   return name.starts_with("__cluster_metadata-") || name == "initial-users" || name == "initial-users.tmp" ||
          name == "bootstrap.checkpoint";
+}
+
+// TOPIC-PARTITION, also with a suffix such as that of a deleted, future or quarantined log.
+bool is_partition_name(std::string_view name) noexcept {
+  return std::ranges::adjacent_find(name, [](char a, char b) { return a == '-' && b >= '0' && b <= '9'; }) !=
+         name.end();
 }
 
 // Follows a symbolic link.
@@ -46,15 +53,18 @@ bool holds_secrets(std::string_view path) noexcept {
   return is_secret_name(path);
 }
 
-std::vector<error> restrict_secret_files(const std::string& data_directory) {
-  std::vector<error> errors;
+// The data directory itself keeps its mode: it is often a mount point that belongs to root, or is shared.
+result<void> restrict_data_directory(const std::string& data_directory) {
+  result<void> outcome;
   std::error_code code;  // startup reports a data directory that cannot be read
   for (std::filesystem::directory_iterator it(data_directory, code), end; !code && it != end; it.increment(code)) {
-    if (!is_secret_name(it->path().filename().native())) continue;
-    if (const auto changed = remove_access_of_others(it->path().string()); !changed) errors.push_back(changed.error());
-    restrict_directory_contents(it->path());
+    const std::string name = it->path().filename();
+    std::error_code ignored;
+    if (!is_secret_name(name) && !(is_partition_name(name) && it->is_directory(ignored))) continue;
+    if (auto changed = remove_access_of_others(it->path().string()); !changed && outcome) outcome = std::move(changed);
+    if (is_secret_name(name)) restrict_directory_contents(it->path());
   }
-  return errors;
+  return outcome;
 }
 
 result<void> give_to_directory_owner(const std::string& path) {

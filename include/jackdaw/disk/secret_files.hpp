@@ -5,7 +5,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "jackdaw/base/result.hpp"
 
@@ -14,9 +13,9 @@ namespace jackdaw::disk {
 // Whether `path` is such a file or directory, or is inside one.
 bool holds_secrets(std::string_view path) noexcept;
 
-// Removes the permissions of other users from such files in a data directory. Returns an error for each entry of the
-// directory that they can still access.
-std::vector<error> restrict_secret_files(const std::string& data_directory);
+// Removes the permissions of other users from such files and from the partition directories in a data directory.
+// Returns the first error, but continues after it.
+result<void> restrict_data_directory(const std::string& data_directory);
 
 // If root has created the file, gives it to the owner of its directory, so that the server can read it.
 result<void> give_to_directory_owner(const std::string& path);

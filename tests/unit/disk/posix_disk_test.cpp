@@ -139,7 +139,7 @@ TEST_F(posix_disk_test, a_data_directory_opens_below_one_that_only_lets_through)
   ASSERT_EQ(::chmod(path("closed").c_str(), 0755), 0);
 }
 
-TEST_F(posix_disk_test, other_users_cannot_access_new_or_existing_secrets) {
+TEST_F(posix_disk_test, other_users_cannot_access_new_or_existing_secrets_or_records) {
   const auto mode_of = [this](const std::string& name) {
     return static_cast<unsigned>(std::filesystem::status(path(name)).permissions());
   };
@@ -147,14 +147,18 @@ TEST_F(posix_disk_test, other_users_cannot_access_new_or_existing_secrets) {
   EXPECT_TRUE(disk.create_directories(path("data/__cluster_metadata-0/backup")));
   for (const char* name : {"data/__cluster_metadata-0/backup/0.log", "data/initial-users.tmp", "data/meta.properties"})
     EXPECT_TRUE(disk.open(path(name), open_mode::create));
+  EXPECT_TRUE(disk.create_directory(path("data/orders-0")));
   ::umask(previous_mask);
+  EXPECT_EQ(mode_of("data/orders-0"), 0750U);
   EXPECT_EQ(mode_of("data/__cluster_metadata-0"), 0750U);
   EXPECT_EQ(mode_of("data/__cluster_metadata-0/backup/0.log"), 0640U);
   EXPECT_EQ(mode_of("data/initial-users.tmp"), 0640U);
 
   ASSERT_EQ(::chmod(path("data/__cluster_metadata-0").c_str(), 02775), 0);  // as with Kubernetes' fsGroup
   ASSERT_EQ(::chmod(path("data/__cluster_metadata-0/backup/0.log").c_str(), 0664), 0);
-  EXPECT_TRUE(restrict_secret_files(path("data")).empty());
+  ASSERT_EQ(::chmod(path("data/orders-0").c_str(), 02775), 0);
+  EXPECT_TRUE(restrict_data_directory(path("data")));
+  EXPECT_EQ(mode_of("data/orders-0"), 02770U);
   EXPECT_EQ(mode_of("data/__cluster_metadata-0"), 02770U);
   EXPECT_EQ(mode_of("data/__cluster_metadata-0/backup/0.log"), 0660U);
   EXPECT_EQ(mode_of("data/meta.properties"), 0644U);
