@@ -2,6 +2,7 @@
 """Where settings come from: server.properties, a container's variables, --override, and who wins; and that those which
 may change while the broker runs do."""
 import subprocess
+import os
 import unittest
 
 from broker import BIN, Broker, free_port
@@ -65,20 +66,32 @@ class Configuration(unittest.TestCase):
             lines = [line for line in output.splitlines() if f'{key}' in line.replace(f'{key}.', '')]
             self.assertEqual(len(lines), 1, f'{key}: {lines}')
 
-    def test_an_unknown_key_is_warned_of_with_file_line_and_nearest_key(self):
-        output = self.article('log.retention.huors=1\n').start().said(STARTED)
+    def test_a_misspelled_key_fails_startup_with_file_line_and_correct_key(self):
+        status, output = self.article('log.retention.huors=1\n').refusal()
+        self.assertNotEqual(status, 0)
         for part in ('server.properties', str(ARTICLE.count('\n') + 1), 'log.retention.huors', 'log.retention.hours?'):
             self.assertIn(part, output)
 
     def test_an_unknown_key_is_refused_with_file_line_and_key_when_strictness_is_wanted(self):
         for strict in ({'overrides': ['jackdaw.config.strict=true']}, {'environment': {'KAFKA_JACKDAW_CONFIG_STRICT': 'true'}},
                        {'extra': 'jackdaw.config.strict=true\n'}):
-            extra = 'log.retention.huors=1\n' + strict.pop('extra', '')
+            extra = 'plugin.setting=1\n' + strict.pop('extra', '')
             status, output = self.article(extra, **strict).refusal()
             self.assertNotEqual(status, 0)
             self.assertIn('server.properties', output)
             self.assertIn(str(ARTICLE.count('\n') + 1), output)
-            self.assertIn('log.retention.huors', output)
+            self.assertIn('plugin.setting', output)
+
+    def test_other_users_cannot_read_new_or_existing_partitions(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        broker = self.article().start()
+        partitions_of(broker, 'fresh')
+        self.assertEqual(broker.stop(), 0)
+        data = broker.folder / 'kafka-logs'
+        self.assertEqual({path.stat().st_mode & 0o047 for path in (data, *data.glob('fresh-0/*.log'))}, {0o040})
+        (data / 'fresh-0').chmod(0o2775)   # as an earlier release left it on a volume with fsGroup
+        broker.start()
+        self.assertEqual((data / 'fresh-0').stat().st_mode & 0o7777, 0o2770)
 
     def test_an_unknown_override_is_refused(self):
         status, output = self.article(overrides=['log.retention.huors=1']).refusal()

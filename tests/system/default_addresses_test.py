@@ -207,9 +207,12 @@ class DefaultListener(unittest.TestCase):
             KAFKA_SSL_TRUSTSTORE_TYPE='PEM', KAFKA_SASL_KERBEROS_SERVICE_NAME='kafka', KAFKA_REQUEST_TIMEOUT_MS='30000',
             KAFKA_SCHEMA_REGISTRY_URL='http://localhost:8081', CLUSTER_ID='5L6g3nShT-eMCtK--X86sw'))
 
+    def test_a_node_that_advertises_localhost_listens_only_there(self):
+        self.assertFalse(self.is_exposed(KAFKA_ADVERTISED_LISTENERS='PLAINTEXT://localhost:9092'))
+
     def test_broker_variables_and_containers_listen_on_all_interfaces(self):
         self.assertTrue(self.is_exposed(KAFKA_NODE_ID='1'))
-        self.assertTrue(self.is_exposed(KAFKA_ADVERTISED_LISTENERS='PLAINTEXT://localhost:9092'))
+        self.assertTrue(self.is_exposed(JACKDAW_CONTAINER='1', KAFKA_ADVERTISED_LISTENERS='PLAINTEXT://localhost:9092'))
         self.assertTrue(self.is_exposed(KAFKA_MESSAGE_MAX_BYTES='2000000', CLUSTER_ID='5L6g3nShT-eMCtK--X86sw'))
         for name in 'KAFKA_CFG_MESSAGE_MAX_BYTES', 'KAFKA_ZOOKEEPER_CONNECT', 'KAFKA_ADVERTISED_HOST_NAME':
             self.assertTrue(self.is_exposed(**{name: '2000000'}), name)

@@ -31,8 +31,8 @@ constexpr key_row broker_network_table[] = {
      "unlike in Kafka, a change requires a restart",
      "Security protocol of each listener name, as NAME:PROTOCOL pairs."},
     {"listeners", list, "PLAINTEXT://:9092", some_items, read_only, high, honoured,
-     "without a configuration file or broker environment variables, the default is "
-     "PLAINTEXT://localhost:9092. Unlike in Kafka, a change requires a restart",
+     "without a configuration file or broker environment variables, or if localhost is advertised, the default outside "
+     "the image is PLAINTEXT://localhost:9092. Unlike in Kafka, a change requires a restart",
      "Addresses to listen on, as NAME://HOST:PORT. An empty host binds all interfaces."},
     {"max.connection.creation.rate", &dynamic_config::max_connection_creation_rate, "2147483647", at_least(0),
      cluster_wide, medium, honoured, "", "Maximum number of new connections that the broker accepts per second."},

@@ -35,7 +35,8 @@ and `\u00e9` are supported.
 | Input | Result |
 |---|---|
 | Invalid value | Startup fails. The error gives the file, line, key and valid values. |
-| Unknown key | A warning suggests the closest key, because files often contain plugin settings. Startup fails instead if the key comes from `--override` or `jackdaw.config.strict=true` is set. |
+| Misspelled key | Startup fails, and the error gives the correct key. This covers up to two typos, other separators or case, and a wrong time unit, also after a listener prefix and in environment variables. If another program reads the key, add it to `jackdaw.import.kafka.ignore.settings`. |
+| Other unknown key | A warning suggests the closest key, because files often contain plugin settings. Startup fails instead if the key comes from `--override` or `jackdaw.config.strict=true` is set. |
 | Ignored Kafka setting, or a setting for clients, Kafka Connect, older Kafka versions or other distributions | A warning explains why it has no effect. |
 | Duplicate key | The last value applies, with a warning. |
 | Comment after a number or boolean (`168  # 7 days`) | The comment is ignored, with a warning. Kafka would reject the value. |
@@ -50,6 +51,7 @@ without the last two rules.
 - Variables make `listeners` default to all interfaces, as a configuration file does. Outside the image, a client
   application's variables do not: `KAFKA_BOOTSTRAP_SERVERS`, for example, with only settings that clients also have.
 - If `KAFKA_ADVERTISED_LISTENERS` is set and `listeners` is not, the node binds the advertised ports on all interfaces.
+  Outside the image, a listener that advertises a loopback address binds only that address, also with a file.
 - Variables for startup scripts and the JVM, such as `KAFKA_OPTS`, `KAFKA_HEAP_OPTS` and `KAFKA_JMX_PORT`, are not
   treated as settings. Neither are Kubernetes service variables, such as `KAFKA_SERVICE_HOST` and `KAFKA_PORT=tcp://…`.
 - Jackdaw's image sets `JACKDAW_CONTAINER`, which enables the conventions of Kafka's images: mounted files, `_FILE`

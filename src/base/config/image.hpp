@@ -53,6 +53,7 @@ void default_image_directory(settings& to, const variable_list& environment, rea
 // The image starts in /, which is not writable. Relative log directories are resolved against /var/lib/kafka instead,
 // which was the working directory in version 0.1.0.
 void resolve_relative_directories(settings& to, read_file_function read_file);
-void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file);
+// Rejects a new log directory outside the mounted data volume, and warns of an existing one.
+void check_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file);
 
 }  // namespace jackdaw::config_loader

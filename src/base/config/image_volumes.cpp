@@ -26,6 +26,7 @@ constexpr std::string_view beside_image_volume = "/var/lib/kafka/logs";
 struct mount_point {
   std::string path;
   bool is_anonymous = false;  // a volume that the engine made for the image's VOLUME
+  bool is_volume = false;     // of the engine, as opposed to a bind mount or a tmpfs
 };
 
 // proc(5): the fourth field is the mounted folder within its file system, the fifth the mount point.
@@ -36,10 +37,15 @@ std::vector<mount_point> mount_points(read_file_function read_file) {
   for (const auto line : config_text::split(*text, '\n')) {
     const auto fields = config_text::split(line, ' ');
     if (fields.size() < 5) continue;
-    const auto folders = config_text::split(fields[3], '/');
-    const auto volume = folders.size() > 1 && folders.back() == "_data" ? folders[folders.size() - 2] : "";
-    mounts.push_back({std::string(fields[4]),
-                      volume.size() == 64 && volume.find_first_not_of("0123456789abcdef") == std::string_view::npos});
+    auto folders = config_text::split(fields[3], '/');
+    const bool is_volume = folders.size() > 1 && folders.back() == "_data";
+    if (is_volume) folders.pop_back();
+    // Docker and Podman use volumes/ID/_data, containerd uses volumes/ID, and CRI-O uses userdata/mounts/PATH.
+    const bool has_id = folders.back().size() == 64 &&
+                        folders.back().find_first_not_of("0123456789abcdef") == std::string_view::npos &&
+                        (is_volume || (folders.size() > 1 && folders[folders.size() - 2] == "volumes"));
+    const bool is_anonymous = has_id || fields[3].find("/userdata/mounts/") != std::string_view::npos;
+    mounts.push_back({std::string(fields[4]), is_anonymous, is_volume});
   }
   return mounts;
 }
@@ -59,6 +65,13 @@ bool is_mounted(const std::vector<mount_point>& mounts, const data_place& place)
   return mount != nullptr && mount->path.size() >= place.widest_mount.size();
 }
 
+// Whether the directory is lost when the container is replaced.
+bool is_ephemeral(const std::vector<mount_point>& mounts, std::string_view directory) {
+  const auto* mount = mount_of(mounts, directory);
+  return directory.starts_with('/') &&
+         (mount == nullptr || mount->is_anonymous || (mount->path == "/tmp" && !mount->is_volume));
+}
+
 // The directory in a volume that the user has named for data. Empty: there is none.
 std::string_view named_volume(const std::vector<mount_point>& mounts) {
   const auto* own = mount_of(mounts, image_volume);
@@ -70,6 +83,20 @@ std::string_view named_volume(const std::vector<mount_point>& mounts) {
   if (is_own_named) return image_volume;
   const auto* above = mount_of(mounts, beside_image_volume);
   return own != nullptr && above != nullptr && !above->is_anonymous ? beside_image_volume : std::string_view();
+}
+
+// Also recognizes a named volume at a path that no Kafka image uses, if that path can only be meant for the data.
+std::string_view intended_volume(const std::vector<mount_point>& mounts, const config_list& directories) {
+  if (const auto named = named_volume(mounts); !named.empty()) return named;
+  const auto is_on_volume = [&mounts](const std::string& directory) { return !is_ephemeral(mounts, directory); };
+  if (std::ranges::any_of(directories, is_on_volume)) return {};
+  constexpr std::string_view endings[] = {"/kafka/data", "/kafka-data", "/kafka-logs", "/kraft-combined-logs"};
+  for (const auto& m : mounts) {
+    const bool is_for_data = m.path == "/data" || m.path == "/kafka" ||
+                             std::ranges::any_of(endings, [&m](auto ending) { return m.path.ends_with(ending); });
+    if (m.is_volume && !m.is_anonymous && is_for_data) return m.path;
+  }
+  return {};
 }
 
 // The data directories that an earlier start has chosen and formatted.
@@ -135,17 +162,25 @@ void resolve_relative_directories(settings& to, read_file_function read_file) {
   if (directories != to.list(key)) to.fill_in("log.dirs", config_text::join(directories, ","));
 }
 
-void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file) {
+void check_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file) {
   if (read_file == nullptr) return;
   const auto mounts = mount_points(read_file);
-  const auto named = named_volume(mounts);
-  const auto outside = std::ranges::find_if(config.log_dirs, [&](const std::string& directory) {
-    const auto* mount = mount_of(mounts, directory);
-    return directory.starts_with('/') && directory != named && (mount == nullptr || mount->is_anonymous);
-  });
-  if (named.empty() || outside == config.log_dirs.end()) return;
-  to.warn("Log directory is not on a named volume: its data is lost when the container is replaced (directory=" +
-          *outside + "). To use the mounted volume, set log.dirs=" + std::string(named));
+  config_list directories = config.log_dirs;
+  if (std::ranges::count(directories, config.metadata_log_dir) == 0) directories.push_back(config.metadata_log_dir);
+  const std::string volume(intended_volume(mounts, directories));
+  if (volume.empty()) return;
+  for (const std::string& directory : directories) {
+    if (directory == volume || !is_ephemeral(mounts, directory)) continue;
+    const bool is_log_dir = std::ranges::count(config.log_dirs, directory) > 0;
+    const std::string text =
+        "Log directory is not on a named volume: its data is lost when the container is replaced (directory=" +
+        directory + "). To use the mounted volume, set " + (is_log_dir ? "log.dirs=" : "metadata.log.dir=") + volume;
+    if (is_missing(directory + "/meta.properties", read_file)) {
+      to.problem(text + ". Otherwise, mount a volume at " + directory + ", or remove the unused volume");
+    } else {
+      to.warn(text + " after you have moved the data");
+    }
+  }
 }
 
 }  // namespace jackdaw::config_loader

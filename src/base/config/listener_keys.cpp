@@ -11,15 +11,6 @@ namespace {
 
 constexpr std::string_view listener_key_prefix = "listener.name.";
 
-// In lower case: this node's own listeners, and those of other nodes that it connects to.
-std::set<std::string, std::less<>> listener_names(const settings& from, const broker_config& config) {
-  std::set<std::string, std::less<>> names{"http", "registry", "console",
-                                           to_lower(from.text("inter.broker.listener.name"))};
-  for (const auto& l : config.listeners) names.insert(to_lower(l.name));
-  for (const auto& name : from.list("controller.listener.names")) names.insert(to_lower(name));
-  return names;
-}
-
 // Empty: the key is read. `rest` follows the listener's name.
 std::string why_unread(std::string_view rest) {
   constexpr std::string_view mechanisms[] = {"plain.", "scram-sha-256.", "scram-sha-512.", "oauthbearer.", "gssapi."};
@@ -44,6 +35,14 @@ std::string why_unread(std::string_view rest) {
 }
 
 }  // namespace
+
+std::set<std::string, std::less<>> listener_names(const settings& from, const broker_config& config) {
+  std::set<std::string, std::less<>> names{"http", "registry", "console",
+                                           to_lower(from.text("inter.broker.listener.name"))};
+  for (const auto& l : config.listeners) names.insert(to_lower(l.name));
+  for (const auto& name : from.list("controller.listener.names")) names.insert(to_lower(name));
+  return names;
+}
 
 void warn_of_unread_keys(settings& from, const broker_config& config) {
   const auto names = listener_names(from, config);

@@ -152,8 +152,19 @@ void read_import(settings& from, const std::vector<config_setting>& given, broke
   }
 }
 
-// Kafka's containers set no listeners when only the advertised ones are known: they listen on those ports, on all
-// interfaces. Without any configuration the server keeps to this machine.
+// The host of NAME://HOST:PORT if it is a loopback address, or else nothing.
+std::string loopback_host_of(std::string_view listener) {
+  const auto slashes = listener.find("://");
+  const auto colon = listener.rfind(':');
+  if (slashes == std::string_view::npos || colon <= slashes) return {};
+  std::string host = to_lower(listener.substr(slashes + 3, colon - slashes - 3));
+  const bool is_ipv4 = host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos;
+  return is_ipv4 || host == "localhost" || host == "[::1]" || host == "::1" ? host : std::string();
+}
+
+// Kafka's containers set no listeners when only the advertised ones are known: they listen on those ports. A listener
+// that advertises a loopback address has no remote clients, so it binds only that address. In a container it binds all
+// interfaces, because published ports do not reach the loopback interface.
 void default_listeners(settings& s, bool outside_configuration, bool in_container) {
   if (s.has("listeners")) return;
   if (!outside_configuration) {
@@ -162,15 +173,29 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
     if (in_container && !s.has("advertised.listeners")) s.fill_in("advertised.listeners", "PLAINTEXT://localhost:9092");
     return;
   }
-  if (!s.origin("advertised.listeners").starts_with("environment variable ")) return;
+  const bool is_variable = s.origin("advertised.listeners").starts_with("environment variable ");
   config_list out;
+  bool has_loopback = false;
   for (const std::string& text : s.list("advertised.listeners")) {
     const auto slashes = text.find("://");
     const auto colon = text.rfind(':');
     if (slashes == std::string::npos || colon <= slashes) return;
-    out.push_back(text.substr(0, slashes + 3) + text.substr(colon));
+    const std::string host = in_container ? std::string() : loopback_host_of(text);
+    if (is_variable) {
+      out.push_back(text.substr(0, slashes + 3) + host + text.substr(colon));
+    } else if (!host.empty() && to_lower(text).starts_with("plaintext://")) {
+      out.push_back("PLAINTEXT://" + host + ":9092");  // the name and port of Kafka's default
+    } else {
+      continue;
+    }
+    has_loopback = has_loopback || !host.empty();
   }
   if (!out.empty()) s.fill_in("listeners", config_text::join(out, ","));
+  if (has_loopback) {
+    s.warn(
+        "Listening only on localhost: advertised.listeners has a loopback address, and listeners is not set. "
+        "Behind a published port or a proxy, set listeners, such as PLAINTEXT://:9092");
+  }
 }
 
 // Derived here so that DescribeConfigs reports the value in effect.
@@ -233,11 +258,12 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_topics_and_logs(s, out.config);
   read_http(s, out.config);
   read_import(s, given->settings, out.config);
+  reject_misspelled_keys(s, given->settings, out.config);
   warn_of_unread_keys(s, out.config);
   check_zookeeper_settings(s, given->settings, out.config, input.read_file);
   if (given->problems.empty()) check_legacy_directories(s, input, out.config);
   if (given->is_in_container && given->problems.empty()) check_upgraded_settings(s, input, out.config);
-  if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
+  if (given->is_in_container) check_data_outside_volumes(s, out.config, input.read_file);
 
   std::vector<std::string> problems = s.problems();
   problems.insert(problems.end(), given->problems.begin(), given->problems.end());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,6 +70,10 @@ inline bool is_missing(const std::string& path, read_file_function read_file) {
 
 // listeners, advertised.listeners, the protocol map, and which listeners are for controllers and between brokers.
 void read_listeners(settings& from, broker_config& to);
+// In lower case: this node's own listeners, and those of other nodes that it connects to.
+std::set<std::string, std::less<>> listener_names(const settings& from, const broker_config& config);
+// Once `config` is complete: fails startup for each key that is a near miss of a known one.
+void reject_misspelled_keys(settings& from, const std::vector<config_setting>& given, const broker_config& config);
 // After read_listeners: keys that are written for a listener, and not read there.
 void warn_of_unread_keys(settings& from, const broker_config& config);
 // Reports data in a directory that version 0.1.0 derived from the same input and that `config` no longer includes.

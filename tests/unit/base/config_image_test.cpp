@@ -117,6 +117,7 @@ TEST_F(config_image, data_goes_into_the_volume_that_is_mounted) {
     EXPECT_EQ(directory(), expected);
   }
   set({{"KAFKA_LOG_DIRS", "/own"}});
+  mount("/own");
   EXPECT_EQ(directory(), "/own");
 }
 
@@ -144,10 +145,27 @@ TEST_F(config_image, data_in_two_places_ends_the_start) {
   EXPECT_THAT(problems(in), AllOf(HasSubstr("./data and /bitnami/kafka/data"), HasSubstr("log.dirs")));
 }
 
-TEST_F(config_image, data_in_the_engines_own_volume_is_warned_of) {
+TEST_F(config_image, a_log_directory_outside_the_volume_opens_only_if_it_exists) {
   set({{"KAFKA_LOG_DIRS", "/var/lib/kafka/data"}});
   mount("/var/lib/kafka");
+  EXPECT_THAT(problems(in), HasSubstr("log.dirs=/var/lib/kafka/logs"));
+  files["/var/lib/kafka/data/meta.properties"] = "x";
   EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("log.dirs=/var/lib/kafka/logs")));
+  set({{"KAFKA_METADATA_LOG_DIR", "/tmp/metadata"}});
+  EXPECT_THAT(problems(in), HasSubstr("set metadata.log.dir="));
+}
+
+TEST_F(config_image, only_a_data_volume_of_the_user_restricts_the_log_directory) {
+  set({{"KAFKA_LOG_DIRS", "/tmp/kraft-combined-logs"}});
+  mount("/tmp", "/");
+  mount("/etc/kafka/secrets");
+  mount("/data", "/project/fixtures");
+  mount("/var/lib/kafka/data", "/var/lib/containerd/containers/1/volumes/" + std::string(64, 'a'));
+  EXPECT_EQ(problems(in), "");
+  mount("/kafka");
+  EXPECT_THAT(problems(in), HasSubstr("log.dirs=/kafka"));
+  mount("/tmp/kraft-combined-logs");
+  EXPECT_EQ(problems(in), "");
 }
 
 TEST_F(config_image, clients_need_certificates_wherever_the_keys_are) {
@@ -174,11 +192,11 @@ TEST_F(config_image, variables_that_are_not_needed_do_not_end_the_start) {
   EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("no default password")));
 }
 
-TEST_F(config_image, a_volume_that_stays_empty_is_warned_of) {
+TEST_F(config_image, a_volume_that_would_stay_empty_fails_startup) {
   set({{"KAFKA_LOG_DIRS", "/tmp/kraft-combined-logs"}});
   EXPECT_THAT(warnings(in), IsEmpty());
   mount("/var/lib/kafka/data");
-  EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("log.dirs=/var/lib/kafka/data")));
+  EXPECT_THAT(problems(in), HasSubstr("log.dirs=/var/lib/kafka/data"));
 }
 
 TEST_F(config_image, bitnamis_file_is_read_where_it_is_mounted) {

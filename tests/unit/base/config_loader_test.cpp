@@ -128,8 +128,8 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
 
 TEST(config_loader, an_unknown_key_names_its_line_and_the_nearest_key) {
   EXPECT_EQ(
-      warnings(file("node.id=1\n\nlog.segmet.bytes=1\n")),
-      std::vector<std::string>{"server.properties:3: unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
+      warnings(file("node.id=1\n\nlog.segment.size=1\n")),
+      std::vector<std::string>{"server.properties:3: unknown key log.segment.size; did you mean log.segment.bytes?"});
   EXPECT_EQ(warnings(file("completely.different.thing=1\n")),
             std::vector<std::string>{"server.properties:1: unknown key completely.different.thing; "
                                      "docs/reference/configuration.md lists all keys"});
@@ -153,9 +153,9 @@ TEST(config_loader, shared_variables_leave_the_node_on_localhost_only_beside_tho
 
 TEST(config_loader, an_unknown_variable_is_only_a_warning) {
   config_input in;
-  in.environment = {{"KAFKA_NODE_ID", "1"}, {"KAFKA_LOG_SEGMET_BYTES", "5"}};
-  EXPECT_EQ(warnings(in), std::vector<std::string>{"environment variable KAFKA_LOG_SEGMET_BYTES: unknown key "
-                                                   "log.segmet.bytes; did you mean log.segment.bytes?"});
+  in.environment = {{"KAFKA_NODE_ID", "1"}, {"KAFKA_LOG_SEGMENT_SIZE", "5"}};
+  EXPECT_EQ(warnings(in), std::vector<std::string>{"environment variable KAFKA_LOG_SEGMENT_SIZE: unknown key "
+                                                   "log.segment.size; did you mean log.segment.bytes?"});
 }
 
 TEST(config_loader, strict_makes_every_unknown_key_an_error_wherever_it_is_set) {
@@ -173,7 +173,7 @@ TEST(config_loader, strict_makes_every_unknown_key_an_error_wherever_it_is_set) 
   in.overrides = {};
   in.environment.emplace_back("KAFKA_JACKDAW_CONFIG_STRICT", "true");
   EXPECT_EQ(problems(in), wanted);
-  in.overrides = {"jackdaw.config.strict=false"};
+  in.overrides = {"jackdaw.config.strict=false", "jackdaw.import.kafka.ignore.settings=log.segmet.bytes,num.partition"};
   EXPECT_EQ(problems(in), "") << "the last one counts";
 }
 
@@ -267,6 +267,7 @@ TEST(config_samples, load_without_warnings) {
   config_input in = file(text.str());
   EXPECT_EQ(warnings(in), std::vector<std::string>{});
   EXPECT_EQ(loaded(in).node_id, broker_id{1});
+  EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://localhost:9092/PLAINTEXT ");
 }
 
 }  // namespace

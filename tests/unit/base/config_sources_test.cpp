@@ -117,7 +117,7 @@ TEST(config_sources, the_only_listener_takes_nodes_and_keeps_the_limits_of_clien
 
 TEST(config_sources, keys_of_a_listener_that_nothing_reads_get_a_warning) {
   for (const std::string line :
-       {"a.max.connections=1", "A.ssl.client.auth=required", "c.ssl.client.auth=required", "b.sasl.jaas.config=x",
+       {"a.max.connections=1", "A.ssl.keystore.type=PEM", "c.ssl.client.auth=required", "b.sasl.jaas.config=x",
         "b.scram.sasl.jaas.config=x", "b.plain.ssl.client.auth=required"})
     EXPECT_THAT(warnings(file(two_listeners + ("listener.name." + line))), ElementsAre(HasSubstr("has no effect")))
         << line;
