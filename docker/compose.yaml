@@ -3,6 +3,7 @@
 # From containers on the jackdaw_default network: jackdaw-1:19092,jackdaw-2:19092,jackdaw-3:19092
 # The console is on http://localhost:9680, and on ports 9681 and 9682 for the other nodes.
 # The schema registry is on localhost:8081, and on port 8081 of each node.
+# No listener has authentication, so all ports are published on 127.0.0.1 only.
 # To add Prometheus on localhost:9090, run `docker compose --profile monitoring up`.
 # To use a published image instead of building one, set JACKDAW_IMAGE to its full name.
 name: jackdaw
@@ -24,15 +25,12 @@ x-settings: &settings
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT
   KAFKA_LISTENERS: EXTERNAL://:9092,INTERNAL://:19092,CONTROLLER://:9093
-  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
-  KAFKA_MIN_INSYNC_REPLICAS: 2
-  # The console has no authentication here, so its port is published on 127.0.0.1 only.
   KAFKA_JACKDAW_CONSOLE_LISTENERS: http://:9680
 
 services:
   jackdaw-1:
     <<: *node
-    ports: ["9092:9092", "127.0.0.1:8081:8081", "127.0.0.1:9680:9680"]
+    ports: ["127.0.0.1:9092:9092", "127.0.0.1:8081:8081", "127.0.0.1:9680:9680"]
     volumes: ["jackdaw-1:/var/lib/kafka/data"]
     environment:
       <<: *settings
@@ -41,7 +39,7 @@ services:
 
   jackdaw-2:
     <<: *node
-    ports: ["9094:9092", "127.0.0.1:9681:9680"]
+    ports: ["127.0.0.1:9094:9092", "127.0.0.1:9681:9680"]
     volumes: ["jackdaw-2:/var/lib/kafka/data"]
     environment:
       <<: *settings
@@ -50,7 +48,7 @@ services:
 
   jackdaw-3:
     <<: *node
-    ports: ["9096:9092", "127.0.0.1:9682:9680"]
+    ports: ["127.0.0.1:9096:9092", "127.0.0.1:9682:9680"]
     volumes: ["jackdaw-3:/var/lib/kafka/data"]
     environment:
       <<: *settings

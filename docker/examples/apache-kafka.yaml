@@ -1,4 +1,5 @@
-# A typical apache/kafka setup with dedicated controllers. Only the image name differs.
+# A typical apache/kafka setup with dedicated controllers.
+# It differs in the image and in publishing ports on loopback only.
 name: apache-kafka-example
 
 services:
@@ -42,7 +43,7 @@ services:
     image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-1
     ports:
-      - "9092:9092"
+      - "127.0.0.1:9092:9092"
     environment:
       KAFKA_NODE_ID: 4
       KAFKA_PROCESS_ROLES: broker
@@ -62,7 +63,7 @@ services:
     image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-2
     ports:
-      - "9094:9092"
+      - "127.0.0.1:9094:9092"
     environment:
       KAFKA_NODE_ID: 5
       KAFKA_PROCESS_ROLES: broker
@@ -82,7 +83,7 @@ services:
     image: ${JACKDAW_IMAGE:-jackdaw}
     container_name: broker-3
     ports:
-      - "9096:9092"
+      - "127.0.0.1:9096:9092"
     environment:
       KAFKA_NODE_ID: 6
       KAFKA_PROCESS_ROLES: broker

@@ -1,12 +1,12 @@
-# A typical bitnami/kafka setup with a health check and a container that creates a topic. Only the image name differs.
-# Clients on the host connect to localhost:9094.
+# A typical bitnami/kafka setup with a health check and a container that creates a topic.
+# It differs in the image and in publishing ports on loopback only. Clients on the host connect to localhost:9094.
 name: bitnami-example
 
 services:
   kafka:
     image: ${JACKDAW_IMAGE:-jackdaw}
     ports:
-      - "9094:9094"
+      - "127.0.0.1:9094:9094"
     volumes:
       - kafka_data:/bitnami
     environment:

@@ -1,4 +1,4 @@
-# A typical confluentinc/cp-kafka setup. Only the image name differs.
+# A typical confluentinc/cp-kafka setup. It differs in the image and in publishing ports on loopback only.
 name: cp-kafka-example
 
 services:
@@ -7,8 +7,8 @@ services:
     hostname: kafka1
     container_name: kafka1
     ports:
-      - "9092:9092"
-      - "9101:9101"
+      - "127.0.0.1:9092:9092"
+      - "127.0.0.1:9101:9101"
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: 'broker,controller'
@@ -33,8 +33,8 @@ services:
     hostname: kafka2
     container_name: kafka2
     ports:
-      - "9094:9094"
-      - "9102:9102"
+      - "127.0.0.1:9094:9094"
+      - "127.0.0.1:9102:9102"
     environment:
       KAFKA_NODE_ID: 2
       KAFKA_PROCESS_ROLES: 'broker,controller'
@@ -59,8 +59,8 @@ services:
     hostname: kafka3
     container_name: kafka3
     ports:
-      - "9096:9096"
-      - "9103:9103"
+      - "127.0.0.1:9096:9096"
+      - "127.0.0.1:9103:9103"
     environment:
       KAFKA_NODE_ID: 3
       KAFKA_PROCESS_ROLES: 'broker,controller'
