@@ -24,6 +24,20 @@ class Values(unittest.TestCase):
                 self.assertRegex(template(values(number)), f'a.b={number}["\']')
             self.assertRaisesRegex(CommandFailed, 'a.b: Helm rounds', template, values(2**53 + 1))
 
+    def test_brokers_avoid_each_others_hosts(self):
+        def affinity(given):
+            return render({'brokers': {'affinity': given}})['StatefulSet/jackdaw']['spec']['template']['spec']['affinity']
+
+        rule, = affinity({})['podAntiAffinity']['preferredDuringSchedulingIgnoredDuringExecution']
+        self.assertEqual(rule['podAffinityTerm']['topologyKey'], 'kubernetes.io/hostname')
+        self.assertEqual(set(affinity({'nodeAffinity': {}})), {'nodeAffinity', 'podAntiAffinity'})
+        self.assertEqual(affinity({'podAntiAffinity': {}}), {'podAntiAffinity': {}})
+
+    def test_port_forwarding_listens_on_loopback(self):
+        for kind, host in ('PortForward', 'localhost'), ('NodePort', ''):
+            properties = render({'external': {'type': kind}})['ConfigMap/jackdaw']['data']['jackdaw-0.properties']
+            self.assertRegex(properties, f'\nlisteners=.*EXTERNAL://{host}:9094')
+
     def test_accepts_any_cluster_id(self):
         for given, written in ('my-cluster', 'my-cluster'), ('MkU3OEVBNTcwNTJENDM2Qk==',) * 2, ('a "b": \\c', 'a "b": \\\\c'):
             properties = render({'clusterId': given})['ConfigMap/jackdaw']['data']['jackdaw-0.properties']

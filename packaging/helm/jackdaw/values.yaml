@@ -101,6 +101,7 @@ rack:
   names: []
 
 # For each node label, what the scheduler does if it cannot spread pods evenly: ScheduleAnyway or DoNotSchedule.
+# The hostname entry also adds a preferred anti-affinity, unless `affinity` has a podAntiAffinity.
 # Add topology.kubernetes.io/zone only if your nodes have it: the scheduler ignores nodes that lack a listed label.
 topologySpread:
   kubernetes.io/hostname: ScheduleAnyway

@@ -100,7 +100,9 @@ org.apache.kafka.common.security.plain.PlainLoginModule required
 {{- if $isBroker }}
   {{- $roles = list "broker" }}
   {{- $listeners = list "CLIENT://:9092" "INTERNAL://:9091" }}
-  {{- if $v.external.type }}{{ $listeners = append $listeners "EXTERNAL://:9094" }}{{ end }}
+  {{- /* kubectl port-forward connects through the pod's loopback interface. */}}
+  {{- $bind := ternary "localhost" "" (and (eq (toString $v.external.type) "PortForward") (not $v.external.host)) }}
+  {{- if $v.external.type }}{{ $listeners = append $listeners (printf "EXTERNAL://%s:9094" $bind) }}{{ end }}
 {{- end }}
 {{- if or (not $isBroker) (and (not $v.controllers.dedicated) (lt $ordinal (int $v.controllers.count))) }}
   {{- $roles = append $roles "controller" }}

@@ -45,7 +45,16 @@ spec:
       {{- if $v.serviceAccountAnnotations }}
       serviceAccountName: {{ include "jackdaw.name" $ | quote }}
       {{- end }}
-      {{- with .values.affinity }}
+      {{- /* ScheduleAnyway alone can lose to a host with more free resources. A required rule could strand a pod
+             whose volume is on a shared host. */}}
+      {{- $affinity := deepCopy (.values.affinity | default dict) }}
+      {{- $spreadsOverHosts := get ($v.topologySpread | default dict) "kubernetes.io/hostname" }}
+      {{- if and $spreadsOverHosts (not (hasKey $affinity "podAntiAffinity")) }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+      {{- $rules := list (dict "weight" 100 "podAffinityTerm" $term) }}
+      {{- $_ := set $affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $rules) }}
+      {{- end }}
+      {{- with $affinity }}
       affinity: {{ toJson . }}
       {{- end }}
       topologySpreadConstraints:
