@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "jackdaw/link/fetch_state.hpp"
+#include "jackdaw/protocol/arrival_time.hpp"
 #include "jackdaw/protocol/removal_mark.hpp"
 
 namespace jackdaw::link {
@@ -153,7 +154,8 @@ void fetch_state::on_records(const mirror_key& key, partition& p, const row& dat
   // The response belongs to the fetcher, and the log does not change replicated batches.
   const mutable_bytes batches(const_cast<std::byte*>(usable.bytes.data()), usable.bytes.size());
   if (mirror.log_end == offset{0}) p.copy_start = p.source_start;
-  const auto write = write_for(key, p, batches);
+  auto write = write_for(key, p, batches);
+  write.late_arrival = protocol::find_arrival_time(data.unknown_tags);
   owner_call call{key, write};
   if (batches.empty() && mirror.log_end < from && data.high_watermark == from)
     call.own_batch = empty_batch_before(from);

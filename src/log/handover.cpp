@@ -75,11 +75,15 @@ log_handover::log_handover(const partition_log& from, offset high_watermark)
   offsets_ = handed.encode();
   snapshot_name_ = segment_path("", from.log_end_offset(), ".snapshot");
   if (s != nullptr) producers_ = s->producers.encode_snapshot();
+  if (s != nullptr && !s->arrivals.empty()) arrivals_ = s->arrivals.encode();
 }
 
 result<void> log_handover::put_into(disk& d, const std::string& directory) const {
   if (removals_ != removal_checkpoint{}) {
     if (auto put = removals_.write(d, directory); !put) return put;
+  }
+  if (!arrivals_.empty()) {
+    if (auto put = replace_file(d, arrival_table::path_in(directory), as_bytes(arrivals_), false); !put) return put;
   }
   if (producers_) {
     if (auto put = replace_file(d, directory + snapshot_name_, *producers_, false); !put) return put;
@@ -140,6 +144,7 @@ void log_upkeep::inherit(partition_log& copy, partition_log& log) {
     s.producers.synced_to(copy.recovery_point_);
     s.cleaned_to = log.state_->cleaned_to;
     s.removals = log.state_->removals;
+    s.arrivals = std::move(log.state_->arrivals);
     for (segment& copied : s.segments) copied.forget_first_arrival();
   }
   if (copy.log_start_ < log.log_start_) copy.start_moved(log.log_start_);

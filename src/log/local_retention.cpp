@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/arrivals.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "log_tiering.hpp"
 #include "producer_replay.hpp"
@@ -20,8 +21,9 @@ local_segment describe_local(const log_upkeep::state& s, std::size_t index) {
                     one.size_bytes(),  is_active,
                     std::nullopt,      one.first_arrival(),
                     one.last_arrival()};
+  out.late_arrival = s.arrivals.latest(out.base, out.end);
   if (one.knows_times())
-    out.retention_timestamp = one.known_max_timestamp().value >= 0 ? one.known_max_timestamp() : one.last_arrival();
+    out.retention_timestamp = retention_time(one.known_max_timestamp(), out.late_arrival, false, one.last_arrival());
   return out;
 }
 

@@ -59,6 +59,15 @@ timestamp_ms largest_timestamp(mutable_bytes bytes) {
   return largest;
 }
 
+// Nothing if the timestamps already show when the batches arrived.
+std::optional<timestamp_ms> arrival_to_store(const arrival_table& stored, const append_options& options,
+                                             timestamp_ms largest, std::int64_t retention_ms) {
+  if (!options.arrival) return std::nullopt;
+  if (!keeps_offsets(options.origin)) return stored.time_for(largest, *options.arrival, retention_ms);
+  // A time that the source stored to end the effect of a later one is needed in any case.
+  return *options.arrival > largest || !stored.empty() ? options.arrival : std::nullopt;
+}
+
 }  // namespace
 
 append_outcome partition_log::append(mutable_bytes records, const append_options& options, append_scratch& scratch) {
@@ -178,8 +187,12 @@ result<void> partition_log::write(mutable_bytes bytes, const append_options& opt
   if (!state_) {
     if (auto made = make_state(options.now); !made) return made;
   }
-  if (must_roll(bytes.size(), last, largest_timestamp(bytes), options.now)) {
+  const timestamp_ms largest = largest_timestamp(bytes);
+  if (must_roll(bytes.size(), last, largest, options.now)) {
     if (auto rolled = roll(options.now); !rolled) return rolled;
+  }
+  if (const auto arrival = arrival_to_store(state_->arrivals, options, largest, config_->retention_ms)) {
+    if (auto stored = log_upkeep::store_arrival(*this, log_end_, last + 1, *arrival); !stored) return stored;
   }
   segment& s = state_->last();
   JD_ASSERT(last >= s.base() && s.size_bytes() + bytes.size() <= UINT32_MAX, last.value(), s.size_bytes(), bytes.size(),

@@ -57,15 +57,16 @@ flush_job partition_log::prepare_flush() {
       job.has_metadata = true;
     }
   }
-  if (recovery_point_ < log_end_) {
-    for (std::size_t i = s.segment_of(recovery_point_); i < s.segments.size(); ++i) {
-      if (s.segments[i].size_bytes() == 0) continue;
-      const auto f = s.segments[i].log_file(disk_, directory_);
-      if (f) add(*f);
-      // A deleted segment has nothing to sync.
-      if (!f && f.error().code != errc::not_found) job.failure = f.error();
-    }
+  const auto add_opened = [&](const result<std::shared_ptr<file>>& f) {
+    if (f) add(*f);
+    // A deleted file has nothing to sync.
+    if (!f && f.error().code != errc::not_found) job.failure = f.error();
+  };
+  for (std::size_t i = s.segment_of(recovery_point_); recovery_point_ < log_end_ && i < s.segments.size(); ++i) {
+    if (s.segments[i].size_bytes() != 0) add_opened(s.segments[i].log_file(disk_, directory_));
   }
+  if (s.arrivals_changed > s.synced)
+    add_opened(disk_.open(arrival_table::path_in(directory_), open_mode::write_existing));
   if (s.epochs_changed > s.synced) {
     job.replacements.push_back({directory_ + "/leader-epoch-checkpoint", epochs_.encode()});
     s.names_changed();

@@ -262,6 +262,23 @@ result<void> log_opener::load_removals() {
   return {};
 }
 
+result<void> log_opener::load_arrivals() {
+  auto& s = state();
+  if (!d.exists(arrival_table::path_in(log.directory_))) return {};
+  auto stored = arrival_table::read(d, log.directory_, s.last().end());
+  if (!stored && stored.error().code != errc::corrupt) return stored.error();
+  if (stored) {
+    s.arrivals = std::move(*stored);
+  } else {
+    // Any record may be late.
+    say("the file arrival-times was corrupt; retention.ms counts from now");
+    s.arrivals = s.arrivals.with_entry(offset{0}, s.last().end(), options.now, offset{0});
+    static_cast<void>(s.arrivals.write(d, log.directory_));
+  }
+  if (!options.clean_shutdown) s.arrivals_changed = ++s.sequence;
+  return {};
+}
+
 // Kafka's compaction removes the last batches of a segment too. A truncation of compacted records can leave the same
 // gap, and only a copy can show that nothing is missing there. The cleaner has removed any aborted records before it.
 result<void> log_opener::expect_no_gaps() {
@@ -325,6 +342,7 @@ result<void> log_opener::open_segments() {
   if (auto recovered = recover_segments(); !recovered) return recovered;
   if (auto verified = verify_imported_end(state().last().end()); !verified) return verified;
   if (unlisted_until != offset{0}) store_imported_gaps();
+  if (auto loaded = load_arrivals(); !loaded) return loaded;
   return finish_opening();
 }
 

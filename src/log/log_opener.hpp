@@ -46,6 +46,7 @@ struct log_opener {
   result<void> load_epochs();
   bool truncate_epochs();
   result<void> load_removals();
+  result<void> load_arrivals();
   result<std::optional<std::vector<offset_range>>> load_imported_gaps(offset boundary) const;
   void store_imported_gaps();
   bool has_only_imported_gap(const segment& s, std::span<const offset_range> gaps) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/log/arrivals.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "log_upkeep.hpp"
 #include "tiered_marker.hpp"
@@ -18,12 +19,8 @@ timestamp_ms later(timestamp_ms t, std::int64_t ms) noexcept {
   return t.value > INT64_MAX - ms ? never : timestamp_ms{t.value + ms};
 }
 
-timestamp_ms newest_in(const segment& s) noexcept {
-  return s.known_max_timestamp().value >= 0 ? s.known_max_timestamp() : s.created();
-}
-
-bool is_expired(const segment& s, timestamp_ms now, std::int64_t retention_ms) noexcept {
-  return retention_ms >= 0 && now.value - newest_in(s).value > retention_ms;
+bool is_expired(timestamp_ms newest, timestamp_ms cluster_time, std::int64_t retention_ms) noexcept {
+  return retention_ms >= 0 && add_ms(newest, retention_ms) < cluster_time;
 }
 
 // An empty segment has no timestamps, so it expires with the next records.
@@ -34,7 +31,7 @@ const segment& dating_segment(const std::vector<segment>& segments, std::size_t 
 
 // Whether the oldest remaining segment may go; nothing if its times have to be read first.
 std::optional<bool> may_go(const partition_log& log, std::size_t index, offset end, std::uint64_t bytes_left,
-                           timestamp_ms now) {
+                           timestamp_ms now, timestamp_ms cluster_time) {
   const log_config& config = log.config();
   const auto& segments = log_upkeep::state_of(log)->segments;
   const segment& s = segments[index];
@@ -54,7 +51,9 @@ std::optional<bool> may_go(const partition_log& log, std::size_t index, offset e
   if (has_lost_records && log_upkeep::state_of(log)->may_have_copies &&
       now.value - s.last_arrival().value <= config.retention_ms)
     return false;
-  return is_expired(dated, now, config.retention_ms);
+  const auto newest = retention_time(dated.known_max_timestamp(), arrival_of(log, dated, now, cluster_time),
+                                     config.retention_from_arrival, dated.created());
+  return is_expired(newest, cluster_time, config.retention_ms);
 }
 
 // It would make the next start take missing first segments for remote ones that were deleted.
@@ -204,7 +203,8 @@ result<void> retention_job::run(disk& d) {
   for (segment& s : unread_->segments) {
     if (auto largest = s.max_timestamp(d, unread_->directory); !largest) return largest.error();
     s.release_files();
-    if (!is_expired(s, now_, unread_->retention_ms)) break;  // the segments behind it stay, too
+    // The segments behind it stay, too.
+    if (!is_expired(s.known_max_timestamp(), cluster_time_, unread_->retention_ms)) break;
   }
   return {};
 }
@@ -220,10 +220,12 @@ offset partition_log::end_of(std::size_t index) const {
   return index + 1 == segments.size() ? log_end_ : segments[index + 1].base();
 }
 
-retention_job partition_log::prepare_retention(offset high_watermark, timestamp_ms now) const {
+retention_job partition_log::prepare_retention(offset high_watermark, timestamp_ms now,
+                                               std::optional<timestamp_ms> cluster_time) const {
   retention_job job;
   job.high_watermark_ = high_watermark;
   job.now_ = now;
+  job.cluster_time_ = cluster_time.value_or(now);
   job.truncations_ = truncations_;
   if (!state_) return job;
   const auto unread = [&]() -> retention_job::unread& {
@@ -237,7 +239,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
     if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(i) > high_watermark) break;
-    const auto goes = may_go(*this, i, end_of(i), left, now);
+    const auto goes = may_go(*this, i, end_of(i), left, now, job.cluster_time_);
     if (goes == false) break;
     left -= s.size_bytes();
     if (!goes) unread().segments.push_back(dating_segment(state_->segments, i));
@@ -255,7 +257,7 @@ result<bool> partition_log::retention_done(const retention_job& job) {
   for (; count < segments.size(); ++count) {
     const segment& s = segments[count];
     if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(count) > job.high_watermark_) break;
-    if (!may_go(*this, count, end_of(count), left, job.now_).value_or(false)) break;
+    if (!may_go(*this, count, end_of(count), left, job.now_, job.cluster_time_).value_or(false)) break;
     left -= s.size_bytes();
   }
   // The last segment may go once a new one follows it; on a full disk that must wait, and the others go first.

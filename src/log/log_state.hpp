@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "arrival_table.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/removals.hpp"
@@ -88,6 +89,7 @@ struct partition_log::state {
   trusted_bytes trusted;
   std::unique_ptr<skipped_run> skipped;
   producer_table producers;
+  arrival_table arrivals;
   std::unique_ptr<replay_gap> gap;  // null unless `producers` lacks corrupt batches
   std::vector<offset> snapshots;    // offsets of the producer snapshots on the disk, rising
   std::vector<doomed_file> doomed;
@@ -117,6 +119,7 @@ struct partition_log::state {
   std::uint64_t directory_changed = 0;  // names in the partition's directory
   std::uint64_t parent_changed = 0;     // the name of that directory
   std::uint64_t epochs_changed = 0;
+  std::uint64_t arrivals_changed = 0;
   std::uint64_t synced = 0;
   std::vector<unsynced_file> unsynced;
   bool wants_flush = false;

@@ -13,6 +13,11 @@ namespace jackdaw::log {
 // and differs between segments and partitions.
 std::int64_t roll_age_ms(const partition_log& log, const segment& s);
 
+// The segment's late_arrival(). A stored time can be in the future, because it is rounded up or came from a wrong
+// clock. The last local write then replaces it. `now` is by this node's clock.
+std::optional<timestamp_ms> arrival_of(const partition_log& log, const segment& s, timestamp_ms now,
+                                       timestamp_ms cluster_time) noexcept;
+
 struct log_upkeep {
   using state = partition_log::state;
 
@@ -32,6 +37,9 @@ struct log_upkeep {
   }
   // Removes the file soon.
   static void delete_later(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
+
+  // Records that the batches in [first, end) had arrived by `time`. errc::io, errc::no_space.
+  static result<void> store_arrival(partition_log& log, offset first, offset end, timestamp_ms time);
 
   // Removes the file of restoring_suffix soon, if there is one.
   static void end_restore(partition_log& log);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/log/arrivals.hpp"
 #include "log_upkeep.hpp"
 
 namespace jackdaw::log {
@@ -22,19 +23,26 @@ struct outlook_job::facts {
   std::string directory;
   std::vector<segment> oldest;  // a copy, or none
   std::int64_t retention_ms = -1;
+  std::optional<timestamp_ms> arrival{};  // of `oldest`
+  bool from_arrival = true;
 };
 
-outlook_job::outlook_job(const partition_log& log, offset high_watermark, timestamp_ms now)
-    : facts_(std::make_unique<facts>(facts{log_survey(log, high_watermark, now), {}, log.directory(), {}, -1})) {
+outlook_job::outlook_job(const partition_log& log, offset high_watermark, timestamp_ms now,
+                         std::optional<timestamp_ms> cluster_time)
+    : facts_(std::make_unique<facts>(
+          facts{log_survey(log, high_watermark, cluster_time.value_or(now)), {}, log.directory(), {}, -1})) {
   const auto* s = log_upkeep::state_of(log);
   if (s == nullptr) return;
   if (log.config().cleanup_delete) facts_->retention_ms = log.config().retention_ms;
   const segment& first = s->segments.front();
   if (first.size_bytes() != 0) facts_->oldest.push_back(first);
+  facts_->arrival = arrival_of(log, first, now, cluster_time.value_or(now));
+  facts_->from_arrival = log.config().retention_from_arrival;
   auto& known = facts_->known;
   known.active.base = s->last().base();
   known.active.size_bytes = s->last().size_bytes();
-  if (known.active.size_bytes != 0) known.active.rolls_at = add_ms(s->last().created(), roll_age_ms(log, s->last()));
+  const auto created = add_ms(s->last().created(), cluster_time.value_or(now).value - now.value);
+  if (known.active.size_bytes != 0) known.active.rolls_at = add_ms(created, roll_age_ms(log, s->last()));
   for (const auto& producer : log.describe_producers()) {
     if (producer.transaction_start != no_offset) known.open_transactions.push_back(producer);
   }
@@ -54,7 +62,7 @@ result<log_outlook> outlook_job::run(disk& d) {
     if (auto largest = s.max_timestamp(d, facts_->directory); !largest) return largest.error();
     out.oldest.end = s.end();
     out.oldest.size_bytes = s.size_bytes();
-    out.oldest.newest = s.known_max_timestamp().value >= 0 ? s.known_max_timestamp() : s.created();
+    out.oldest.newest = retention_time(s.known_max_timestamp(), facts_->arrival, facts_->from_arrival, s.created());
     if (facts_->retention_ms >= 0) out.oldest.goes_at = add_ms(add_ms(out.oldest.newest, facts_->retention_ms), 1);
   }
   return out;

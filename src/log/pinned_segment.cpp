@@ -25,6 +25,7 @@ result<pinned_segment> pinned_segment::open(const partition_log& log, disk& d, o
   out.known_.file = view->log_file;
   out.known_.log_start = log.log_start_offset();
   out.known_.last_arrival = copy.last_arrival();
+  if (log.config().retention_from_arrival) out.known_.late_arrival = s->arrivals.latest(from, out.known_.end);
   out.known_.last_epoch = log.epochs().epoch_at(out.known_.end - 1).value_or(leader_epoch{-1});
   auto epochs = log.epochs();
   epochs.truncate_from_end(out.known_.end);

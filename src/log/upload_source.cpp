@@ -59,6 +59,7 @@ result<upload_source_job> upload_source_job::prepare(const partition_log& log, o
   if (known.end > log.last_stable_offset(high_watermark)) return unavailable();
   known.log_start = log.log_start_offset();
   known.last_arrival = s->segments[index].last_arrival();
+  if (log.config().retention_from_arrival) known.late_arrival = s->arrivals.latest(known.base, known.end);
   leader_epochs epochs = log.epochs();
   epochs.truncate_from_end(known.end);
   known.last_epoch = epochs.latest().value_or(leader_epoch{-1});

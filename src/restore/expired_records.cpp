@@ -54,7 +54,7 @@ class backup_history {
     for (const auto& s : segments_) {
       if (s.index->range.base > at) missing.push_back({at, s.index->range.base});
       at = std::max(at, s.index->range.end);
-      add_source(tail, s.key(), s.index->chunks);
+      add_source(tail, s.key(), *s.index);
     }
     if (at < end_) missing.push_back({at, end_});
     std::ranges::copy_if(point.missing, std::back_inserter(missing), [this](const auto& s) { return s.base >= end_; });

@@ -27,7 +27,7 @@ std::optional<tier::tail_plan> backup_tail(const tier::backup_chain& chain, offs
   const auto segments = tier::segments_for(chain, start, end);
   if (!segments) return std::nullopt;
   for (const auto& index : *segments)
-    add_source(tail, tier::key_of(chain.where, index.range, tier::object_kind::log), index.chunks);
+    add_source(tail, tier::key_of(chain.where, index.range, tier::object_kind::log), index);
   return tail;
 }
 
@@ -179,7 +179,7 @@ class remote_log_cutter {
       point_.tail = tier::tail_plan{log.end, sample_.end, {}, {}};
     }
     for (auto index = removed_.rbegin(); index != removed_.rend(); ++index)
-      add_source(*point_.tail, tier::key_of(where_, index->range, tier::object_kind::log), index->chunks);
+      add_source(*point_.tail, tier::key_of(where_, index->range, tier::object_kind::log), *index);
     return std::move(point_);
   }
 
@@ -264,6 +264,14 @@ void add_source(tier::tail_plan& tail, const std::string& key, std::span<const t
     if (chunk.end >= tail.end) break;
   }
   if (!source.chunks.empty()) tail.sources.push_back(std::move(source));
+}
+
+void add_source(tier::tail_plan& tail, const std::string& key, const tier::segment_index& index) {
+  auto chunks = index.chunks;
+  if (index.range.retention_timestamp > index.range.max_timestamp) {
+    for (auto& chunk : chunks) chunk.max_timestamp = index.range.retention_timestamp;
+  }
+  add_source(tail, key, chunks);
 }
 
 std::optional<restore_point> latest_backup(std::span<const tier::backup_chain> chains, std::optional<offset> start) {

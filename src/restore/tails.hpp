@@ -14,6 +14,8 @@ leader_epoch epoch_before(const tier::segment_index& index, offset end);
 
 // Appends the chunks of an object that overlap the tail.
 void add_source(tier::tail_plan& tail, const std::string& key, std::span<const tier::chunk> chunks);
+// The same for all chunks of a segment, with its arrival time (see tail_plan::source).
+void add_source(tier::tail_plan& tail, const std::string& key, const tier::segment_index& index);
 
 // The backup that reaches furthest, from `start` or else from its own log start offset.
 std::optional<restore_point> latest_backup(std::span<const tier::backup_chain> chains, std::optional<offset> start);

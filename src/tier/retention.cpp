@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/log/arrivals.hpp"
+
 namespace jackdaw::tier {
 namespace {
 
@@ -40,7 +42,9 @@ struct expiry_walk {
   // Returns the first range that is retained at least in part and can't be divided further, or null.
   // NOLINTNEXTLINE(misc-no-recursion): the level decreases with each call
   const remote_range* expire_range(const remote_range& range, const manifest_path& manifests) {
-    if (expire(range.end, range.size_bytes, range.retention_timestamp)) {
+    // A manifest's largest timestamp does not cover segments without timestamps.
+    const bool is_by_timestamp = !config.retention_from_arrival && range.level == 0 && range.max_timestamp.value >= 0;
+    if (expire(range.end, range.size_bytes, is_by_timestamp ? range.max_timestamp : range.retention_timestamp)) {
       change.expired_bytes += range.size_bytes;
       change.expired_segments += range.segment_count;
       return nullptr;
@@ -66,6 +70,7 @@ struct expiry_walk {
     for (const auto& segment : local.segments) {
       if (segment.end > local.high_watermark) break;
       auto newest = segment.retention_timestamp;
+      if (newest) newest = log::retention_time(*newest, segment.late_arrival, config.retention_from_arrival, *newest);
       // This also expires the gap before the segment. Its timestamps are unknown, but its records arrived earlier.
       if (newest && change.start < local.local_start) newest = std::max(*newest, segment.last_arrival);
       if (!expire(segment.end, local_only_bytes(segment, remote), newest)) break;
@@ -94,7 +99,8 @@ offset required_start(const metadata::remote_log& remote, const local_view& loca
 
 expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path& manifests, const local_view& local,
                         const topic_config& config) {
-  expiry_walk walk{config, local.now, local.retention_below, {required_start(remote, local)}};
+  expiry_walk walk{
+      config, local.cluster_time.value_or(local.now), local.retention_below, {required_start(remote, local)}};
   for (const auto& range : remote.ranges) walk.bytes_left += range.size_bytes;
   for (const auto& segment : local.segments) walk.bytes_left += local_only_bytes(segment, remote);
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/log/arrivals.hpp"
 #include "jackdaw/log/empty_batches.hpp"
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
@@ -100,10 +101,10 @@ class chunk_builder {
   std::vector<chunk> chunks_;
 };
 
-void set_range_timestamps(segment_index& index, timestamp_ms last_arrival) {
+void set_range_timestamps(segment_index& index, const log::upload_source& source) {
   auto& range = index.range;
   for (const auto& part : index.chunks) range.max_timestamp = std::max(range.max_timestamp, part.max_timestamp);
-  range.retention_timestamp = range.max_timestamp.value >= 0 ? range.max_timestamp : last_arrival;
+  range.retention_timestamp = log::retention_time(range.max_timestamp, source.late_arrival, true, source.last_arrival);
   if (index.chunks.empty()) range.retention_timestamp = {0};  // must not delay the expiry of later segments
 }
 
@@ -152,7 +153,7 @@ result<segment_index> segment_upload::run(object_store& store, const log_locatio
   index.epochs = epochs_within(source);
   index.transactions_end = builder.transactions_end();
   has_gaps = builder.has_gaps();
-  set_range_timestamps(index, source.last_arrival);
+  set_range_timestamps(index, source);
   return index;
 }
 

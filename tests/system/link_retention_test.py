@@ -75,7 +75,7 @@ def lose_power(broker, segment, flushed):
 
 class Retention(LinkTest):
     def test_mirror_keeps_what_the_source_keeps_until_it_is_promoted(self):
-        source, target = self.start(), self.start(*EAGER)
+        source, target = self.start(), self.start(*EAGER, 'jackdaw.log.retention.from.arrival=false')
         source.create('orders', retention_ms=60_000)
         source.write('orders', numbers(5), timestamp_ms=now_ms() - 3_600_000)
         target.link_to(source)

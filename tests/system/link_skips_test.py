@@ -35,7 +35,8 @@ class Skips(LinkTest):
         self.assertEqual((target.values(topic), target.state(topic)), (source.values(topic), 'mirroring'))
 
     def test_protected_mirror_ignores_deletions_at_the_source_and_applies_its_own_retention(self):
-        eager = ('log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0', 'jackdaw.shards=1')
+        eager = ('log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0', 'jackdaw.shards=1',
+                 'jackdaw.log.retention.from.arrival=false')
         source, target = self.start('log.initial.task.delay.ms=3600000'), self.start(*eager)
         target.run('config', 'set', 'broker', 'default', 'jackdaw.log.deletion.protection=true')
         topics, kept = ('orders', 'promoted', 'app-repartition'), numbers(2, 10) + numbers(20, 30)

@@ -75,7 +75,7 @@ class LocalLog(unittest.TestCase):
     def topic_with_a_short_follower(self, name, followers=(2,), leader=1, **configs):
         """The leader has offsets 0 to 39. The followers' retention deleted 0 to 29 before tiering was enabled."""
         topic = self.cluster.topic(name, [leader, *followers], remote_storage_enable='false', local_retention_ms=-2)
-        topic.write_segments(3).write_tail().configure(retention_ms=None)
+        topic.write_segments(3).write_tail().configure(retention_ms=None, jackdaw_retention_from_arrival='false')
         wait_for(lambda: {starts(topic, node)[0] for node in followers}, {30})
         topic.configure(remote_storage_enable='true', retention_ms=-1, **configs)
         return topic

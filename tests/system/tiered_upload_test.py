@@ -137,7 +137,7 @@ class Uploads(unittest.TestCase):
 
     def test_expiry_does_not_wait_for_throttled_uploads(self):
         self.cluster.configure(remote_log_manager_copy_max_bytes_per_second=1)
-        topic = self.cluster.topic('throttled').write_segments(12).write_tail()
+        topic = self.cluster.topic('throttled', jackdaw_retention_from_arrival='false').write_segments(12).write_tail()
         wait_for(lambda: self.cluster.metric(1, 'kafka_server_remotelogmanager_remote_copy_throttle_time_max') > 0)
         topic.configure(retention_ms=int(time.time() * 1000) - topic.timestamp_ms + HOUR // 2)
         topic.wait_for_offset(EARLIEST, 110)

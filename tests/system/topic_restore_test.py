@@ -69,7 +69,7 @@ class TopicRestore(unittest.TestCase):
         cluster = self.start('jackdaw.remote.storage.undo.ms=3600000')
         self.start_load()
         servers = cluster.servers()
-        orders = cluster.topic('orders', jackdaw_remote_max_local_only_ms=200).write_segments(3)
+        orders = cluster.topic('orders', jackdaw_remote_max_local_only_ms=200, jackdaw_retention_from_arrival='false').write_segments(3)
         invoices = cluster.topic('invoices', jackdaw_remote_max_local_only_ms=200)
         state = cluster.topic('state', remote_storage_enable='false', cleanup_policy='compact')
         advance([Application(cluster, 'east')], 9)   # every third transaction is aborted
@@ -110,7 +110,7 @@ class TopicRestore(unittest.TestCase):
 
     def test_an_archive_is_copied_across_a_leader_change(self):
         cluster = self.start()
-        source = cluster.topic('source').write_segments(20).write_tail()
+        source = cluster.topic('source', jackdaw_retention_from_arrival='false').write_segments(20).write_tail()
         source.wait_for_offset(LATEST_TIERED, 20 * SEGMENT - 1)
         source.delete_records(SEGMENT + 3)
         source.configure(jackdaw_remote_max_local_only_ms=200)

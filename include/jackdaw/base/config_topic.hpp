@@ -38,6 +38,7 @@ struct topic_config {
   bool preallocate = false;
   std::int64_t retention_bytes = -1;
   std::int64_t retention_ms = 604800000;
+  bool retention_from_arrival = true;
   std::int32_t segment_bytes = 1073741824;
   std::int32_t segment_index_bytes = 10485760;
   std::int64_t segment_jitter_ms = 0;

@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/time.hpp"
 
 namespace jackdaw::link {
 
@@ -28,6 +29,7 @@ struct mirror_write {
   offset source_log_start;
   // Set for a mirror with deletion protection, which keeps its records from this offset on.
   std::optional<offset> keep_from{};
+  std::optional<timestamp_ms> late_arrival{};  // at the source, if that is Jackdaw: see log/arrivals.hpp
 
   offset wanted_log_start() const noexcept { return std::min(source_log_start, keep_from.value_or(source_log_start)); }
   // Whether the write is needed without batches. The source's log start offset limits a protected mirror's retention.

@@ -51,6 +51,9 @@ struct append_options {
   // Set if the producer can give a sequence number to other records: the result of a retry_check. The batch is then a
   // duplicate only of that one. If there is none, it can repeat the sequences of a remembered batch.
   std::optional<offset> original{};
+  // In cluster time (arrivals.hpp). For batches that get their offsets here, it is the present, and is stored only if
+  // they are late. For copied batches, it is the time that their source has stored, if any.
+  std::optional<timestamp_ms> arrival{};
 };
 
 // Named as Kafka's error codes, which the broker maps them to one by one.

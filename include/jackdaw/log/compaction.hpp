@@ -94,6 +94,9 @@ struct compaction_limits {
   double load_factor = 0.9;
   std::uint64_t secret[2] = {0, 0};  // random: how keys are told apart
   offset removal_limit{INT64_MAX};   // tombstones and markers at or above it are kept, whatever their delete horizon
+  // In cluster time. By default, both are the `now` of compaction_job::prepare().
+  std::optional<timestamp_ms> horizons_start{};  // new delete horizons are delete.retention.ms after it
+  std::optional<timestamp_ms> expired_until{};   // delete horizons up to it have passed
 };
 
 class compaction_job {

@@ -32,6 +32,7 @@ class log_handover {
  private:
   std::string offsets_;
   std::string epochs_;
+  std::string arrivals_;  // empty: no record is late
   removal_checkpoint removals_;
   std::string snapshot_name_;
   std::optional<std::vector<std::byte>> producers_;  // nothing: the log has no files

@@ -54,6 +54,7 @@ class retention_job {
   std::unique_ptr<unread> unread_;
   offset high_watermark_;
   timestamp_ms now_;
+  timestamp_ms cluster_time_;
   std::uint32_t truncations_ = 0;
 };
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -34,7 +35,9 @@ std::vector<std::pair<offset, timestamp_ms>> segment_times(const partition_log& 
 
 class outlook_job {
  public:
-  outlook_job(const partition_log& log, offset high_watermark, timestamp_ms now);
+  // The times in the result are in `cluster_time`, if it is given. `now` is by this node's clock.
+  outlook_job(const partition_log& log, offset high_watermark, timestamp_ms now,
+              std::optional<timestamp_ms> cluster_time = std::nullopt);
   outlook_job(outlook_job&&) noexcept;
   outlook_job& operator=(outlook_job&&) noexcept;
   ~outlook_job();

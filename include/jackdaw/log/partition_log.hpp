@@ -154,8 +154,9 @@ class partition_log {
   // Drops whole segments that retention.ms, retention.bytes or the log start allow, none that reaches above the high
   // watermark; rolls the last segment first if it may go, too. retention_done says whether any segment went (the log
   // start may have moved); a segment whose times couldn't be read stays, and those behind it. Neither applies to a
-  // tiered log: see local_retention.hpp.
-  retention_job prepare_retention(offset high_watermark, timestamp_ms now) const;
+  // tiered log: see local_retention.hpp. `now` is by this node's clock. Records expire by `cluster_time`, if given.
+  retention_job prepare_retention(offset high_watermark, timestamp_ms now,
+                                  std::optional<timestamp_ms> cluster_time = std::nullopt) const;
   result<bool> retention_done(const retention_job& job);
   // Files of dropped segments that are to be renamed, or whose file.delete.delay.ms has passed at `now`.
   removal_job prepare_removal(timestamp_ms now);

@@ -20,12 +20,13 @@ struct local_segment {
   offset end;   // the next segment's base, or the log end offset
   std::uint64_t size_bytes = 0;
   bool is_active = false;
-  // retention.ms counts from here: the largest timestamp, or the last arrival if the records have none. Nothing until
-  // local retention has read it, shortly after the log was opened.
+  // The largest timestamp, or the arrival time if the records have none. Nothing until local retention has read it,
+  // shortly after the log was opened.
   std::optional<timestamp_ms> retention_timestamp;
   // By the broker's clock. For records from before the log was opened, 0 and the time of the opening.
   timestamp_ms first_arrival;
   timestamp_ms last_arrival;
+  std::optional<timestamp_ms> late_arrival{};  // see arrivals.hpp
 };
 
 // The segments that end above `from`, oldest first, without an empty active one. None during a truncation.
@@ -47,10 +48,11 @@ struct upload_source {
   std::uint64_t size_bytes = 0;
   offset log_start;
   timestamp_ms last_arrival;
-  leader_epoch last_epoch;                   // of offset end - 1; -1 if unknown
-  std::vector<epoch_start> epochs;           // of [log_start, end)
-  std::vector<std::byte> producer_snapshot;  // at `end`
-  std::vector<aborted_transaction> aborted;  // all that overlap [base, end)
+  std::optional<timestamp_ms> late_arrival{};  // see arrivals.hpp; nothing if retention ignores it
+  leader_epoch last_epoch;                     // of offset end - 1; -1 if unknown
+  std::vector<epoch_start> epochs;             // of [log_start, end)
+  std::vector<std::byte> producer_snapshot;    // at `end`
+  std::vector<aborted_transaction> aborted;    // all that overlap [base, end)
 };
 
 // Only reads. The log can do anything meanwhile, and can be destroyed.

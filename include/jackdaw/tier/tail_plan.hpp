@@ -26,6 +26,7 @@ struct source_archive {
 struct tail_plan {
   struct source {
     std::string key;  // of a .log object
+    // For late records (log/arrivals.hpp), max_timestamp is the arrival time, from which retention.ms counts.
     std::vector<chunk> chunks;
     bool operator==(const source&) const = default;
   };

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -33,8 +34,9 @@ struct local_view {
   offset last_stable;
   offset high_watermark;
   timestamp_ms now;
-  offset source_start{0};             // of a mirror: its source has deleted the records below this offset
-  offset retention_below{INT64_MAX};  // no segment that ends above it expires
+  offset source_start{0};                      // of a mirror: its source has deleted the records below this offset
+  offset retention_below{INT64_MAX};           // no segment that ends above it expires
+  std::optional<timestamp_ms> cluster_time{};  // by which records expire; by default `now`
 };
 
 struct upload_plan {

@@ -114,7 +114,7 @@ std::string tell_deletion(const outlook& o, bool is_mirror) {
     out += deleted +
            (o.oldest_goes_at_ms <= o.asked_at_ms ? "at the next retention check"
                                                  : when(o.oldest_goes_at_ms, o.asked_at_ms)) +
-           ": its largest timestamp is " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
+           ": its largest timestamp or last arrival is " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
            format_long_duration(o.retention_ms) + '\n';
   }
   if (o.retention_bytes >= 0)

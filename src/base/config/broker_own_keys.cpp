@@ -117,6 +117,8 @@ constexpr key_row broker_own_table[] = {
      "Format of the server log: plain text, or one JSON object per line."},
     {"jackdaw.log.level", &broker_config::log_level, "info", one_of("trace,debug,info,warn,error"), read_only, low,
      honoured, "", "Minimum level of messages in the server log."},
+    {"jackdaw.log.retention.from.arrival", boolean, "true", any, cluster_wide, medium, honoured, "",
+     "Default for the topic config `jackdaw.retention.from.arrival`."},
     {"jackdaw.memory.connection.bytes", &broker_config::memory_connection_bytes, "33554432", at_least(65536), read_only,
      medium, honoured, "",
      "Memory limit for the requests and responses of one connection. At the limit, the broker stops reading from the "

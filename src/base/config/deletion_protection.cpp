@@ -21,6 +21,8 @@ std::string_view discarding_config(const topic_config& before, const topic_confi
   if (after.cleanup_delete) {
     if (!before.cleanup_delete && (after.retention_ms >= 0 || after.retention_bytes >= 0)) return "cleanup.policy";
     if (is_lower_limit(before.retention_ms, after.retention_ms)) return "retention.ms";
+    if (after.retention_ms >= 0 && before.retention_from_arrival && !after.retention_from_arrival)
+      return "jackdaw.retention.from.arrival";
     if (is_lower_limit(before.retention_bytes, after.retention_bytes)) return "retention.bytes";
   }
   return {};

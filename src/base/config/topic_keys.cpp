@@ -76,6 +76,11 @@ constexpr key_row topic_table[] = {
      "Time after its arrival at which a record of a tiered or backed-up topic is uploaded. A tiered topic's segment is "
      "rolled early if necessary. It overrides the copy lag. -1 means no limit.",
      "jackdaw.log.remote.max.local.only.ms"},
+    {"jackdaw.retention.from.arrival", &topic_config::retention_from_arrival, "true", any, cluster_wide, medium,
+     honoured, "",
+     "Whether `retention.ms` also counts from the arrival of a segment's last record, so that records with old "
+     "timestamps are retained for the full period. With `false`, only the timestamps count, as in Kafka.",
+     "jackdaw.log.retention.from.arrival"},
     {"jackdaw.schema.registry.view", boolean, "false", any, cluster_wide, low, honoured, "",
      "Whether the `_schemas` topic mirrors the built-in schema registry. The broker sets this when it creates the "
      "topic.",

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <vector>
+#include "cluster_time.hpp"
 #include "feature_list.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/ids.hpp"
@@ -89,6 +90,7 @@ struct node_pools {
   shared_budget telemetry_bytes{32 << 20};
 
   guarded<broker::leader_clock> leader_clock;
+  shared_cluster_time cluster_time;
 
   feature_list<feature_pools> features;
   std::shared_ptr<quota_meters> quotas;

@@ -102,7 +102,7 @@ bool mirror_appends::append_mirrored(partition& p, const link::mirror_write& wri
     if (!may_append) return false;
   }
   return std::ranges::all_of(plan->pieces, [&](mutable_bytes piece) {
-    return append_batches(p, piece, log::append_origin::replication, problem);
+    return append_batches(p, piece, log::append_origin::replication, problem, write.late_arrival);
   });
 }
 
@@ -115,8 +115,8 @@ bool mirror_appends::restart_log(partition& p, offset start, std::string& proble
 }
 
 bool mirror_appends::append_batches(partition& p, mutable_bytes batches, log::append_origin origin,
-                                    std::string& problem) {
-  auto outcome = p.append(batches, p.options_for(origin));
+                                    std::string& problem, std::optional<timestamp_ms> source_arrival) {
+  auto outcome = p.append(batches, p.options_for(origin, source_arrival));
   if (!outcome.ok() && outcome.storage != errc::busy) problem = std::move(outcome.message);
   return outcome.ok();
 }

@@ -35,7 +35,8 @@ class mirror_appends {
   // The same for a protected mirror, which keeps its records.
   bool leave_gap(partition& p, bytes_view batches, offset source_start, std::string& problem);
   bool restart_log(partition& p, offset start, std::string& problem);
-  static bool append_batches(partition& p, mutable_bytes batches, log::append_origin origin, std::string& problem);
+  static bool append_batches(partition& p, mutable_bytes batches, log::append_origin origin, std::string& problem,
+                             std::optional<timestamp_ms> source_arrival = std::nullopt);
   void advance_log_start(partition& p, offset start);
 
   shard_context& shard_;

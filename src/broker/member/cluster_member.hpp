@@ -129,6 +129,8 @@ class cluster_member final : quorum::listener {
   void heard_clock(broker_id from, timestamp_ms theirs);
   // Compares this node's clock with those of the others; called every few seconds.
   void compare_clocks();
+  // Gives the cluster time to all shards. Called at startup too, so that retention need not wait for a comparison.
+  void share_time() const;
   // Null unless this node leads.
   broker_watch* watch() const noexcept { return roles_ ? &roles_->watch : nullptr; }
   leadership_checks* checks() const noexcept { return roles_ ? &roles_->checks : nullptr; }

@@ -1,5 +1,6 @@
 // Whose clocks this node's is compared with.
 #include "cluster_member.hpp"
+#include "context/node_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -19,8 +20,11 @@ void cluster_member::compare_clocks() {
   }
   others.erase(shard_.node_id());
   clock_.compare(others, is_one_away, shard_.now);
+  share_time();
   if (roles_ && roles_->coordinator) roles_->coordinator->clocks_compared();
   if (const auto text = clock_.complaint(shard_.now); !text.empty()) shard_.log(log_level::warning, text);
 }
+
+void cluster_member::share_time() const { shard_.pools().cluster_time.set(clock_.for_retention(shard_.now)); }
 
 }  // namespace jackdaw::broker

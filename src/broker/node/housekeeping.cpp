@@ -4,6 +4,7 @@
 
 #include "cleaner_turns.hpp"
 #include "context/disk_monitor.hpp"
+#include "context/node_pools.hpp"
 #include "context/waits.hpp"
 #include "coordinator/active_coordinator.hpp"
 #include "directory_scrub.hpp"
@@ -77,7 +78,9 @@ task<> remove_old_orphans(shard_state& control_shard) {
   if (kept_ms < 0) co_return;
   const auto storage = control_shard.server().storage;
   const auto now = control_shard.now.wall;
-  const timestamp_ms oldest_kept{now.value - kept_ms};
+  // The names of orphans have the time of this node's clock.
+  const auto cluster_time = control_shard.pools().cluster_time.for_expiry(control_shard.now, kept_ms);
+  const auto oldest_kept = subtract_ms(std::min(now, cluster_time), kept_ms);
   const auto removed = co_await on_worker(control_shard, work_class::removal,
                                           [&] { return storage->remove_orphans_before(oldest_kept, now); });
   for (const auto& path : removed)

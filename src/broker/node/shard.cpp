@@ -282,6 +282,7 @@ void shard::start(unique_function<void(result<void>)> ready) {
                                      [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); }});
   state_->metadata->start([&s = *state_, ready = std::move(ready)](result<void> outcome) mutable {
     if (!outcome) return ready(std::move(outcome));
+    s.metadata->share_time();
     serve_clients(s);
     begin_recovery(s);
     s.metadata->when_vote_is_settled([ready = std::move(ready)]() mutable { ready({}); });

@@ -307,8 +307,11 @@ awaited_leases partition::recall_leases() {
 
 // ---- writing
 
-log::append_options partition::options_for(log::append_origin origin) const noexcept {
-  return {.epoch = epoch_, .now = host_.shard.now.wall, .origin = origin};
+log::append_options partition::options_for(log::append_origin origin,
+                                           std::optional<timestamp_ms> source_arrival) const noexcept {
+  const auto& shard = host_.shard;
+  const auto arrival = log::keeps_offsets(origin) ? source_arrival : shard.pools().cluster_time.read(shard.now);
+  return {.epoch = epoch_, .now = shard.now.wall, .origin = origin, .arrival = arrival};
 }
 
 log::append_outcome partition::append(mutable_bytes records, const log::append_options& options,

@@ -184,7 +184,9 @@ class partition {
   void end_pauses();
 
   // ---- writing
-  log::append_options options_for(log::append_origin origin) const noexcept;
+  // `source_arrival` is for copied batches: see append_options::arrival.
+  log::append_options options_for(log::append_origin origin,
+                                  std::optional<timestamp_ms> source_arrival = std::nullopt) const noexcept;
   // The log is unchanged after an error. `checked`, if not null, is the finished check of `records`.
   log::append_outcome append(mutable_bytes records, const log::append_options& options,
                              const log::batch_check* checked = nullptr);

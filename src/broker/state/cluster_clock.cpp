@@ -44,8 +44,12 @@ void cluster_clock::compare(const std::set<broker_id>& others, bool is_one_away,
                 [&](const auto& c) { return !others.contains(c.first) || now.steady - c.second.heard_at > known_for; });
   compare_with_past(now);
   are_others_away_ = others.empty() && is_one_away;
-  std::vector<std::int64_t> all{ahead_of_steady(now)};
+  has_others_ = !others.empty();
+  std::vector<std::int64_t> all;
+  all.reserve(clocks_.size() + 1);
   for (const auto& [node, c] : clocks_) all.push_back(c.ahead_ms);
+  if (!all.empty()) earliest_other_ms_ = std::ranges::min(all);
+  all.push_back(ahead_of_steady(now));
   std::sort(all.begin(), all.end());
   const std::size_t majority = (others.size() + 1) / 2 + 1;
   is_agreed_ = false;
@@ -58,6 +62,7 @@ void cluster_clock::compare(const std::set<broker_id>& others, bool is_one_away,
     is_agreed_ = agreed_ms_.has_value();
   } else if (others.empty()) {
     agreed_ms_.reset();
+    earliest_other_ms_.reset();
   }
 }
 
@@ -112,6 +117,16 @@ bool cluster_clock::may_expire(now_t now) const noexcept {
   if (!is_agreed_) return false;
   // The clock may have leapt since it was compared.
   return !leapt_at_ && last_ && ahead_of_steady(now) - ahead_of_steady(*last_) <= leap_ms;
+}
+
+cluster_time cluster_clock::for_retention(now_t now) const noexcept {
+  cluster_time time{.latest_ms = ahead_of_steady(read(now)), .jumped_at = leapt_at_};
+  if (agreed_ms_) {
+    time.earliest_ms = time.latest_ms;
+  } else if (earliest_other_ms_ || !has_others_) {
+    time.earliest_ms = std::min(ahead_of_steady(now), earliest_other_ms_.value_or(INT64_MAX));
+  }
+  return time;
 }
 
 }  // namespace jackdaw::broker

@@ -10,6 +10,9 @@
 // Before the first agreement the latest clock counts, so that nothing is stored as older than it is. After a leap ahead
 // nothing expires for an hour: all nodes may have one bad source of time.
 //
+// Records expire by this time too, but disks must not fill. They therefore go on expiring without an agreement: by the
+// time of the last one, or else by the earliest clock.
+//
 // Clocks agree that differ by a minute at most. A node's clock has leapt when it isn't where it should be by the
 // steady clock, or after a start by the newest entry of the metadata log. Clocks that are wrong after a start are
 // usually corrected soon; and consumers of a node that was off for weeks get an hour to come back to their offsets.
@@ -22,6 +25,7 @@
 #include <set>
 #include <string>
 
+#include "context/cluster_time.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
 
@@ -47,6 +51,8 @@ class cluster_clock {
   now_t read(now_t own) const noexcept;
   // Whether something may be removed because it is old by this time.
   bool may_expire(now_t now) const noexcept;
+  // The time for the retention of records.
+  cluster_time for_retention(now_t now) const noexcept;
 
  private:
   struct clock {
@@ -59,6 +65,8 @@ class cluster_clock {
   std::map<broker_id, clock> clocks_;
   std::optional<now_t> last_;              // when compare() or begin() ran last
   std::optional<std::int64_t> agreed_ms_;  // how far the time of the last agreement is ahead of the steady clock
+  std::optional<std::int64_t> earliest_other_ms_;  // the same for the earliest other clock that was last known
+  bool has_others_ = false;
   bool are_others_away_ = false;
   bool is_agreed_ = false;
   std::optional<time_point> leapt_at_;

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "backup_steps.hpp"
+#include "context/node_pools.hpp"
 #include "jackdaw/tier/backup_removal.hpp"
 #include "partitions/partition_store.hpp"
 
@@ -9,9 +10,10 @@ namespace jackdaw::broker {
 namespace {
 
 tier::backup_removal_rules removal_rules_of(const led_backup& led, const partition& p) {
+  const auto now = led.shard.pools().cluster_time.for_expiry(led.shard.now, p.log().config().retention_ms);
   tier::backup_removal_rules rules{.own_epoch = led.epoch,
                                    .first_start = led.first_start,
-                                   .now = led.shard.now.wall,
+                                   .now = now,
                                    .has_undo_period = deletion_schedule_of(led.shard).has_undo_period()};
   rules.set_retention(p.log().config(), p.log().size_bytes());
   return rules;

@@ -530,10 +530,11 @@ task<result<void>> leader_reconciler::load_chunk(tail_load* load, std::string ob
   const auto downloaded = co_await read_store(read);
   if (!downloaded) co_return downloaded;
   load->bytes += content.size();
-  co_return co_await append_batches(load, &content);
+  co_return co_await append_batches(load, &content, part.max_timestamp);
 }
 
-task<result<void>> leader_reconciler::append_batches(tail_load* load, std::vector<std::byte>* content) {
+task<result<void>> leader_reconciler::append_batches(tail_load* load, std::vector<std::byte>* content,
+                                                     std::optional<timestamp_ms> arrival) {
   while (auto* p = find_idle(load->key, load->epoch)) {
     const auto batches = batches_to_load(p->log(), *content, load->plan.end);
     if (!batches) co_return batches.error();
@@ -542,7 +543,7 @@ task<result<void>> leader_reconciler::append_batches(tail_load* load, std::vecto
     const auto append = log::plan_mirrored_append(p->log(), *batches, {offset{0}, load->epoch}, load->reader);
     if (!append) co_return append.error();
     for (const auto piece : append->pieces) {
-      if (!append_replicated(shard_, *p, piece, log::append_origin::replication))
+      if (!append_replicated(shard_, *p, piece, log::append_origin::replication, arrival))
         co_return fail(errc::io, "the append to the local log failed");
     }
     co_await wait_for_flush(load->key, load->epoch, no_offset);
@@ -557,7 +558,7 @@ task<result<void>> leader_reconciler::finish_tail(tail_load* load) {
     // The last records were compacted away, but consumers have committed their offsets.
     const auto epoch = std::max(p->log().epochs().latest().value_or(leader_epoch{0}), leader_epoch{0});
     auto filler = log::gap_filler(plan.end - 1, epoch);
-    const auto filled = co_await append_batches(load, &filler);
+    const auto filled = co_await append_batches(load, &filler, std::nullopt);
     if (!filled) co_return filled;
     p = find_idle(load->key, load->epoch);
   }

@@ -83,7 +83,8 @@ class leader_reconciler {
   task<result<void>> start_log(tail_load* load);
   task<result<void>> load_sources(tail_load* load);
   task<result<void>> load_chunk(tail_load* load, std::string object, tier::chunk part);
-  task<result<void>> append_batches(tail_load* load, std::vector<std::byte>* content);
+  task<result<void>> append_batches(tail_load* load, std::vector<std::byte>* content,
+                                    std::optional<timestamp_ms> arrival);
   task<result<void>> skip_object(const tail_load* load, std::string object, error why);
   task<result<void>> finish_tail(tail_load* load);
   task<> wait_for_flush(partition_key key, leader_epoch epoch, offset end);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "partitions/partition_store.hpp"
 #include "upload_eligibility.hpp"
 
@@ -33,7 +34,8 @@ tier::local_view led_log::view_of(const broker::partition& p) const {
           .high_watermark = p.high_watermark(),
           .now = shard.now.wall,
           .source_start = p.source_start(),
-          .retention_below = p.limits().retention_below};
+          .retention_below = p.limits().retention_below,
+          .cluster_time = shard.pools().cluster_time.for_expiry(shard.now, p.log().config().retention_ms)};
 }
 
 void led_log::request_sweep(offset from) {

@@ -24,14 +24,10 @@ class batch_filter {
   using batch_view = protocol::batch_view;
 
   // `newest` outlives it. Tombstones and markers that a compaction meets for the first time stay until
-  // `delete_retention_ms` after `now`. Those at or above `removal_limit` stay in any case.
-  batch_filter(const offset_map& newest, const key_hash& secret, timestamp_ms now, std::int64_t delete_retention_ms,
+  // `horizon`. Those at or above `removal_limit` stay in any case.
+  batch_filter(const offset_map& newest, const key_hash& secret, timestamp_ms now, timestamp_ms horizon,
                offset removal_limit) noexcept
-      : newest_(newest),
-        secret_(secret),
-        now_(now),
-        horizon_(add_ms(now, delete_retention_ms)),
-        removal_limit_(removal_limit) {}
+      : newest_(newest), secret_(secret), now_(now), horizon_(horizon), removal_limit_(removal_limit) {}
 
   // In all of these a batch that `must_stay` is left without records rather than not at all. errc::corrupt for records
   // that can't be read.

@@ -46,7 +46,9 @@ result<void> compaction_job::round::read_aborted(disk& d) {
 void compaction_job::round::begin_rewriting() {
   keys.end_reading();
   done.keys = keys.map().size();
-  filter = std::make_unique<batch_filter>(keys.map(), keys.secret(), now, config->delete_retention_ms, removal_limit);
+  const auto horizon = add_ms(horizons_start.value_or(now), config->delete_retention_ms);
+  filter =
+      std::make_unique<batch_filter>(keys.map(), keys.secret(), expired_until.value_or(now), horizon, removal_limit);
   judge = std::make_unique<retention_filter>(*filter, transactions, last_of_producers, keys.end());
   while (!sources.empty() && sources.back().base() >= keys.end()) sources.pop_back();
 }

@@ -18,7 +18,10 @@ struct compaction_job::round {
   using batches_of_producers = std::unordered_map<producer_id, producer_last>;
 
   round(offset from, offset to, const compaction_limits& limits)
-      : removal_limit(limits.removal_limit), keys(from, to, limits) {}
+      : removal_limit(limits.removal_limit),
+        horizons_start(limits.horizons_start),
+        expired_until(limits.expired_until),
+        keys(from, to, limits) {}
 
   // ---- of the log
   std::string directory;
@@ -34,6 +37,8 @@ struct compaction_job::round {
 
   // ---- of the cleaning
   offset removal_limit;
+  std::optional<timestamp_ms> horizons_start;
+  std::optional<timestamp_ms> expired_until;
   newest_keys keys;
   bool has_aborted = false;
   cleaned_transactions transactions;

@@ -27,6 +27,11 @@ class cluster_clock_test : public ::testing::Test {
   // How far the time that the node uses is from the true one.
   std::int64_t error() const { return clock.read(now()).wall.value - true_ms(); }
   bool may_expire() const { return clock.may_expire(now()); }
+  // The same for the time by which records expire. Nothing while that is suspended.
+  std::optional<std::int64_t> retention_error(std::int64_t retention_ms = one_month_ms) const {
+    const auto time = clock.for_retention(now()).for_expiry(now().steady, retention_ms);
+    return time == expiry_suspended ? std::nullopt : std::optional(time.value - true_ms());
+  }
 
   std::int64_t passed_ms = 0;
   std::int64_t own_error_ms = 0;
@@ -126,6 +131,43 @@ TEST_F(cluster_clock_test, who_starts_first_of_several_brokers_waits_for_another
   hear(2);
   compare({broker_id{2}});
   EXPECT_TRUE(may_expire());
+}
+
+TEST_F(cluster_clock_test, retention_uses_the_time_of_the_majority_also_in_an_outage) {
+  own_error_ms = one_month_ms;
+  clock.begin({}, now());
+  compare(two);
+  EXPECT_EQ(retention_error(), std::nullopt);
+  hear(2);
+  hear(3);
+  compare(two);
+  EXPECT_EQ(retention_error(), 0);
+  passed_ms += one_hour_ms;
+  compare(two);
+  EXPECT_EQ(retention_error(), 0);
+}
+
+TEST_F(cluster_clock_test, retention_uses_the_earlier_clock_of_two_nodes_that_disagree) {
+  own_error_ms = one_month_ms;
+  clock.begin({}, now());
+  hear(2);
+  compare({broker_id{2}});
+  EXPECT_EQ(retention_error(), 0);
+  passed_ms += one_hour_ms;
+  compare({}, true);
+  EXPECT_EQ(retention_error(), 0) << "node 2 is offline";
+}
+
+TEST_F(cluster_clock_test, a_jump_suspends_retention_for_an_hour_or_the_retention_period) {
+  clock.begin(timestamp_ms{true_ms() - one_month_ms}, now());
+  EXPECT_EQ(retention_error(1000), std::nullopt);
+  passed_ms += 1000;
+  compare({});
+  EXPECT_EQ(retention_error(1000), 0);
+  EXPECT_EQ(retention_error(), std::nullopt);
+  passed_ms += one_hour_ms;
+  compare({});
+  EXPECT_EQ(retention_error(), 0);
 }
 
 TEST_F(cluster_clock_test, before_an_agreement_nothing_is_stored_as_old) {

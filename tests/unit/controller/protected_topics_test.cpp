@@ -104,6 +104,7 @@ TEST_F(protected_topics, reject_lower_defaults_that_they_inherit) {
   ASSERT_TRUE(alter({{key_, "true"}}).ok());
   expect_violation(alter({{"log.retention.ms", "1000"}}, "", kind::broker), "topic t: changing retention.ms");
   expect_violation(alter({{"log.retention.ms", "1000"}}, "2", kind::broker), "topic t: changing retention.ms");
+  expect_violation(alter({{"jackdaw.log.retention.from.arrival", "false"}}, "", kind::broker), "from.arrival");
   ASSERT_TRUE(alter({{"retention.ms", "604800000"}}).ok());
   const resource_change reset{kind::topic, "t", {{"retention.ms", std::nullopt}}};
   const resource_change lower{kind::broker, "", {{"log.retention.ms", "1000"}}};

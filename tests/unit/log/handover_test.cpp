@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "compaction_fixture.hpp"
+#include "jackdaw/log/arrivals.hpp"
 #include "jackdaw/log/corruption_scan.hpp"
 
 namespace jackdaw::log {
@@ -20,6 +21,7 @@ class handover_test : public compaction_fixture {
     leader_epochs epochs;
     std::vector<std::string> producers;
     std::vector<std::string> records;
+    std::optional<timestamp_ms> arrival;
     bool operator==(const known&) const = default;
   };
   known what_it_knows() {
@@ -29,7 +31,8 @@ class handover_test : public compaction_fixture {
             cleaned_to(*log).value(),
             log->epochs(),
             {},
-            told()};
+            told(),
+            late_arrival(*log, log->log_start_offset(), log->log_end_offset())};
     for (const auto& p : log->describe_producers()) {
       k.producers.push_back(std::to_string(p.id.value()) + " epoch " + std::to_string(p.epoch.value()) + " sequence " +
                             std::to_string(p.last_sequence) + " open since " +
@@ -85,6 +88,14 @@ class handover_test : public compaction_fixture {
  private:
   int copies_ = 0;
 };
+
+TEST_F(handover_test, arrival_times) {
+  auto batch = batch_of({{"a", "1"}});
+  const timestamp_ms arrival = add_ms(now, 3'600'000);
+  ASSERT_TRUE(log->append(batch, {.epoch = leader_epoch{1}, .now = now, .arrival = arrival}, scratch).ok());
+  ASSERT_GE(what_it_knows().arrival, arrival);
+  moves_with_all_it_knows();
+}
 
 TEST_F(handover_test, producers_and_transactions_whose_records_were_deleted) {
   config.cleanup_delete = true;

@@ -45,6 +45,21 @@ TEST_F(total_retention, counts_committed_bytes_once) {
   EXPECT_EQ(settle(), 10);
 }
 
+TEST_F(total_retention, counts_from_the_arrival_by_the_cluster_time) {
+  commit_segments(1);
+  remote.ranges[0].max_timestamp = {5};
+  remote.ranges[0].retention_timestamp = {9'000};
+  add_local(10, 20);
+  local.segments[0].late_arrival = timestamp_ms{9'500};
+  config.retention_ms = 100;
+  local.cluster_time = timestamp_ms{9'050};
+  EXPECT_EQ(settle(), 0);
+  local.cluster_time = timestamp_ms{9'550};
+  EXPECT_EQ(settle(), 10);
+  config.retention_from_arrival = false;
+  EXPECT_EQ(settle(), 20);
+}
+
 TEST_F(total_retention, largest_limits_do_not_overflow) {
   commit_segments(20);
   config.retention_ms = config.retention_bytes = INT64_MAX;

@@ -72,6 +72,10 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
   row.preferred_read_replica = item.preferred_replica.value();
   if (item.error == error_code::none && sends_removal_mark(item))
     row.unknown_tags.add({protocol::removal_mark_tag, marks_.emplace_front(item.removals.encode())});
+  if (item.late_arrival && item.records.size != 0 && (is_replica() || is_jackdaw_client())) {
+    const auto& time = arrival_times_.emplace_front(protocol::encode_arrival_time(*item.late_arrival));
+    row.unknown_tags.add({protocol::arrival_time_tag, time});
+  }
   if (session_->window.was_used)
     protocol::entry_values::append(positions_, item.target.fetch_offset.value(), streams(item));
   if (item.error != error_code::none) row.aborted_transactions.reset();

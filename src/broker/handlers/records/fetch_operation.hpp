@@ -20,6 +20,7 @@
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/timer_queue.hpp"
+#include "jackdaw/protocol/arrival_time.hpp"
 #include "jackdaw/protocol/fetch_window.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "partitions/requests/partition_jobs.hpp"
@@ -120,12 +121,13 @@ class fetch_operation {
   protocol::fetch_request request_;
   read_terms terms_;
   protocol::fetch_response answer_;
-  std::vector<file_slice> slices_;                            // in the order of the answer's rows
-  std::forward_list<protocol::removal_mark::encoded> marks_;  // the response has views of them
-  std::vector<std::byte> positions_;                          // the same
-  protocol::window_status::encoded window_status_{};          // the same
-  position_list acknowledgements_;                            // not yet sent to their owners
-  std::uint32_t request_number_ = 0;                          // in its session
+  std::vector<file_slice> slices_;                                   // in the order of the answer's rows
+  std::forward_list<protocol::removal_mark::encoded> marks_;         // the response has views of them
+  std::forward_list<protocol::encoded_arrival_time> arrival_times_;  // the same
+  std::vector<std::byte> positions_;                                 // the same
+  protocol::window_status::encoded window_status_{};                 // the same
+  position_list acknowledgements_;                                   // not yet sent to their owners
+  std::uint32_t request_number_ = 0;                                 // in its session
   bool is_windowed_ = false;
   bool is_queued_ = false;  // in a window
   bool starts_after_news_ = false;

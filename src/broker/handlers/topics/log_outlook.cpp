@@ -1,5 +1,6 @@
 #include "log_outlook.hpp"
 
+#include "context/node_pools.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/log/outlook.hpp"
 
@@ -12,7 +13,7 @@ using outlook_message = protocol::log_outlook;
 outlook_message known_of(const shard_state& owner, const partition& p) {
   const auto& config = p.log().config();
   outlook_message m;
-  m.asked_at_ms = owner.now.wall.value;
+  m.asked_at_ms = owner.pools().cluster_time.read(owner.now).value;
   m.is_leader = p.as_leading() != nullptr;
   m.deletes = config.cleanup_delete;
   m.compacts = config.cleanup_compact;
@@ -57,7 +58,7 @@ void add(outlook_message& m, const log::log_outlook& outlook, const log::log_con
 }  // namespace
 
 task<std::string> encoded_outlook(shard_state& owner, const partition* p) {
-  log::outlook_job job(p->log(), p->high_watermark(), owner.now.wall);
+  log::outlook_job job(p->log(), p->high_watermark(), owner.now.wall, owner.pools().cluster_time.read(owner.now));
   log_description described{known_of(owner, *p)};
   auto& message = described.message;
   const std::string obstacle = owner.partitions.cleaner().why_not(*p);

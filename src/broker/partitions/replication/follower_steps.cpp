@@ -12,6 +12,7 @@
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/link_records.hpp"
+#include "jackdaw/protocol/arrival_time.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "partitions/storage/tail_loading.hpp"
 #include "unverified_batch.hpp"
@@ -389,7 +390,8 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
     static_cast<void>(f->core.next(shard_.now.steady));
     const auto records = records_of(answer);
     const offset from = p->log().log_end_offset();
-    append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()});
+    append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()},
+           protocol::find_arrival_time(answer.unknown_tags));
     if (from < answer.high_watermark && p->log().log_end_offset() == answer.high_watermark)
       roll_after_gap(shard_, *p, records, from);
     if (fetched.position.continues && p->log().log_end_offset() == result.records_end)
@@ -400,7 +402,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   resume_steps(*p);
 }
 
-void follower_steps::append(partition& p, following& f, mutable_bytes records) {
+void follower_steps::append(partition& p, following& f, mutable_bytes records, std::optional<timestamp_ms> arrival) {
   for (const auto side : {replication_side::follower, replication_side::balancing}) {
     if (throttle_.concerns(side, p)) throttle_.used(side, static_cast<std::int64_t>(records.size()));
   }
@@ -411,7 +413,7 @@ void follower_steps::append(partition& p, following& f, mutable_bytes records) {
     report_failed_append(shard_, p, decrease.error());
     progress_.write_failed(p.key(), p.directory(), decrease.error().code);
   }
-  if (!decrease || !append_replicated(shard_, p, records, log::append_origin::replication))
+  if (!decrease || !append_replicated(shard_, p, records, log::append_origin::replication, arrival))
     return f.core.failed(shard_.now.steady);
   if (!decrease->empty()) p.maintain([&](log::partition_log& log) { log::apply_epoch_decrease(log, *decrease); });
   f.has_appended = true;
@@ -419,8 +421,9 @@ void follower_steps::append(partition& p, following& f, mutable_bytes records) {
   charge_disk(p, f, records.size());
 }
 
-bool append_replicated(const shard_context& shard, partition& p, mutable_bytes records, log::append_origin origin) {
-  auto outcome = p.append(records, p.options_for(origin));
+bool append_replicated(const shard_context& shard, partition& p, mutable_bytes records, log::append_origin origin,
+                       std::optional<timestamp_ms> source_arrival) {
+  auto outcome = p.append(records, p.options_for(origin, source_arrival));
   if (!outcome.ok()) report_failed_append(shard, p, {outcome.storage, std::move(outcome.message)});
   return outcome.ok();
 }

@@ -27,7 +27,8 @@
 namespace jackdaw::broker {
 
 // Appends batches that another log already has, and logs a failure. Only if the partition may start to replicate.
-bool append_replicated(const shard_context& shard, partition& p, mutable_bytes records, log::append_origin origin);
+bool append_replicated(const shard_context& shard, partition& p, mutable_bytes records, log::append_origin origin,
+                       std::optional<timestamp_ms> source_arrival = std::nullopt);
 
 class follower_steps {
  public:
@@ -65,7 +66,7 @@ class follower_steps {
   replica::fetch_result to_result(const partition& p, const row& answer) const;
   bool skips_uploaded(const partition& p, offset leader_start) const;
   void step(partition& p, following& f);
-  void append(partition& p, following& f, mutable_bytes records);
+  void append(partition& p, following& f, mutable_bytes records, std::optional<timestamp_ms> arrival);
   void resume_at(partition& p, following& f, time_point until);
   following* role_numbered(const partition_key& key, std::uint64_t number) const;
   task<> wait_for_intact_leader(partition_key key, std::uint64_t role, offset from);

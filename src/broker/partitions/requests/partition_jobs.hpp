@@ -130,10 +130,11 @@ struct read_item {
   // Where the reader's log and this one part (KIP-595); -1: they don't.
   leader_epoch diverging_epoch{};
   offset diverging_end_offset{-1};
-  protocol::removal_mark removals{};  // of the log that `records` were read from
-  file_slice records{};               // size 0: nothing to read
-  offset records_end{-1};             // as log::read_slice::end
-  offset skipped_to{-1};              // the batches from the fetch offset to here have no records
+  protocol::removal_mark removals{};           // of the log that `records` were read from
+  std::optional<timestamp_ms> late_arrival{};  // of `records`: see log/arrivals.hpp
+  file_slice records{};                        // size 0: nothing to read
+  offset records_end{-1};                      // as log::read_slice::end
+  offset skipped_to{-1};                       // the batches from the fetch offset to here have no records
   // If set, the response should have a generated empty batch of this epoch, which ends at `records_end`.
   std::optional<leader_epoch> empty_batch_epoch{};
   std::vector<log::aborted_transaction> aborted{};  // that a reader of committed records must leave out of them

@@ -6,6 +6,7 @@
 
 #include "context/waits.hpp"
 #include "fetch_position.hpp"
+#include "jackdaw/log/arrivals.hpp"
 #include "jackdaw/log/compaction.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/removals.hpp"
@@ -233,6 +234,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   if (from >= bound) return read_at_end(p, item, job, bound);
   const auto corrupt = p.first_missing(from);
   if (corrupt && corrupt->first <= from) return reject_corrupt(shard_, p, *corrupt, job.reader, item);
+  item.late_arrival = log::late_arrival_in_segment(p.log(), from);
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
   auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
   const bool is_at_end = !slow && item.records.size != 0 && item.records_end >= bound;
@@ -476,6 +478,7 @@ bool partition_reads::read_remote(const partition& p, read_item& item, const rea
   }
   take_slice(item, std::move(found.slice), max_bytes != 0 ? max_bytes : std::max(item.target.max_bytes, 0));
   item.aborted = std::move(found.aborted);
+  item.late_arrival = log::late_arrival(p.log(), read_offset(item), item.records_end);
   r.use(item, item.records.size);
   return true;
 }

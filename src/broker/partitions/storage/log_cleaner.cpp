@@ -78,7 +78,7 @@ std::string log_cleaner::why_not(const partition& p) const {
 }
 
 void log_cleaner::consider(partition& p, const log::cleanable_range& range, choice& best) const {
-  if (!range.is_due(p.log().config(), shard_.now.wall)) return;
+  if (!range.is_due(p.log().config(), shard_.pools().cluster_time.read(shard_.now))) return;
   if (best.lease && best.range.dirty_ratio() >= range.dirty_ratio()) return;
   best.lease.emplace(p, operation::read);
   best.range = range;
@@ -95,7 +95,8 @@ task<log_cleaner::choice> log_cleaner::choose() {
   std::vector<unread_log> unread;
   for_each_compacted(table_, *shard_.image, [&](partition& p) {
     if (!may_clean(p)) return;
-    log::log_survey survey(p.log(), p.high_watermark(), shard_.now.wall);
+    const auto now = shard_.pools().cluster_time.for_expiry(shard_.now, p.log().config().min_compaction_lag_ms);
+    log::log_survey survey(p.log(), p.high_watermark(), now);
     if (!survey.needs_disk()) return consider(p, survey.range(), best);
     unread.push_back({log_lease(p, operation::read), std::move(survey)});
   });
@@ -132,6 +133,9 @@ log::compaction_limits log_cleaner::limits(const partition& p) {
   made.load_factor = settings.io_buffer_load_factor;
   for (auto& word : made.secret) word = shard_.random.next();
   made.removal_limit = removal_limit(p);
+  const auto& time = shard_.pools().cluster_time;
+  made.horizons_start = time.read(shard_.now);
+  made.expired_until = time.for_expiry(shard_.now, p.log().config().delete_retention_ms);
   return made;
 }
 

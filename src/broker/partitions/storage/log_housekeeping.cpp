@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "context/node_pools.hpp"
 #include "deleted_segments.hpp"
 #include "discarding.hpp"
 #include "jackdaw/log/lost_start.hpp"
@@ -42,7 +43,9 @@ task<> log_housekeeping::apply_retention_to_all() {
     if (!p.may_start(operation::retention) || p.limits().keeps_segments) return;
     logs.push_back(p.key());
     p.maintain([this](log::partition_log& log) { static_cast<void>(log.roll_if_old(shard_.now.wall)); });
-    auto job = p.log().prepare_retention(std::min(p.high_watermark(), p.limits().retention_below), shard_.now.wall);
+    auto job =
+        p.log().prepare_retention(std::min(p.high_watermark(), p.limits().retention_below), shard_.now.wall,
+                                  shard_.pools().cluster_time.for_expiry(shard_.now, p.log().config().retention_ms));
     if (job.needs_disk()) return to_read.push_back({log_lease(p, operation::retention), std::move(job)});
     has_deleted |= apply_retention(p, job);
   });

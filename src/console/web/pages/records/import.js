@@ -14,7 +14,7 @@ const warningsMax = 20;
 
 // The name in the API, the label and the hint.
 const commonOptions = [
-  ['keep_timestamps', 'Keep the timestamps', 'Retention can delete records with old timestamps immediately.'],
+  ['keep_timestamps', 'Keep the timestamps', 'By default, records get the time of the import.'],
   ['keep_partitions', 'Keep the partitions',
     'By default, the key determines the partition as in the Java producer. librdkafka hashes keys differently.'],
 ];
