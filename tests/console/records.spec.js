@@ -155,7 +155,7 @@ test('produces from a template, selects the invalid field and marks plain JSON',
   await click(dialog, 'Produce');
   await expect(rowsOf(page)).toHaveText([/"12\.34"/]);
 
-  await cluster.api('POST', 'topics/records.template/records', { value: '{"id": "b"}' });
+  await cluster.api('POST', 'topics/records.template/records', { value: '{"id": "b"}', value_format: 'text' });
   await click(page, 'Refresh');
   await expect(rowsOf(page).locator('.badge.danger')).toHaveText(['malformed']);
   await ui.open('#/topics/records.template/records?q=amount');

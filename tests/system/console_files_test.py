@@ -69,7 +69,7 @@ class Files(unittest.TestCase):
         for body in ({'key': '{"id": 1}', 'value': '{"id": 5}', 'value_format': 'registry', 'headers': headers},
                      {'key': '', 'value': None}, {'key': None, 'value': ''}, {'key': '007', 'value': '=1+1'},
                      {'key': 'ff00', 'key_format': 'hex', 'value': '{ "id": 1.50,\n"é": [] }'}):
-            self.api.post('/topics/source/records', body)
+            self.api.post('/topics/source/records', {'value_format': 'text', **body})
         rows = [json.loads(line) for line in ''.join(self.export('source', 'jsonl')).splitlines()]
         self.assertEqual([row['value'] for row in rows if row['value_format'] == 'avro'], [{'id': 5}])
         for kind in ('jsonl', 'csv'):

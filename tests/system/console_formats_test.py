@@ -41,7 +41,8 @@ class Formats(unittest.TestCase):
 
     def test_a_value_without_a_schema_id_is_malformed_in_an_avro_topic(self):
         path, schema_id = self.create('invoices', 'AVRO', INVOICE)
-        for body in ({'value': '{"id": 1}', 'value_format': 'registry'}, {'value': '{"id": 7}'}, {'value': None},
+        for body in ({'value': '{"id": 1}', 'value_format': 'registry'}, {'value': '{"id": 7}', 'value_format': 'text'},
+                     {'value': None},
                      {'value': '02', 'value_format': 'hex', 'headers': [hex_header('__value_schema_id', framing(schema_id))]}):
             self.api.post(path, body)
         self.assertEqual(self.malformed(path), [1])
@@ -50,7 +51,7 @@ class Formats(unittest.TestCase):
     def test_plain_json_is_valid_with_a_json_schema_subject_or_a_similar_subject(self):
         self.api.post('/subjects/plain-value-old/versions', {'schema': INVOICE})
         for path, _ in (self.create('described', 'JSON', '{"type": "object"}'), self.create('plain')):
-            self.api.post(path, {'value': '{"id": 7}'})
+            self.api.post(path, {'value': '{"id": 7}', 'value_format': 'text'})
             self.assertEqual(self.malformed(path), [])
             self.assertIsNone(self.api.get(f'{path}/0/0')['value_info']['fallback_reason'])
 
@@ -91,6 +92,7 @@ class Formats(unittest.TestCase):
         headers = [hex_header('a', b'\xff\r\n'), {'key': 'a', 'value': None}, hex_header('__value_schema_id', framing(schema_id))]
         self.api.post(path, {'key': 'ff00', 'key_format': 'hex', 'value': '02', 'value_format': 'hex', 'headers': headers})
         resend = f'{path}/0/0/resend'
+        self.assertEqual(self.api.post(resend, {'value': {'text': '{"id": 2}'}}, status=400)['field'], 'value')
         sent = self.api.post(resend, {'value': {'text': '{"id": 2}', 'format': 'registry'}})
         self.assertEqual((self.stored(path, sent, 'key'), self.stored(path, sent)), (b'\xff\0', b'\4'))
         self.assertEqual(self.api.get(f'{path}/0/1')['headers'], self.api.get(f'{path}/0/0')['headers'])

@@ -4,7 +4,6 @@ import base64
 import gzip
 import json
 import struct
-import subprocess
 import unittest
 
 import kafka
@@ -165,9 +164,6 @@ class Records(unittest.TestCase):
             self.assertEqual(self.api.get(f'{path}/0/0')['transaction'], 'open')
             preview = self.api.post('/topics/txn/resend/preview', {'search': {}, 'destination': 'txn'})
             self.assertEqual((preview['destinations'], preview['unstable_offsets']), ([], 2))
-            export = subprocess.run([*self.cluster.cli(), 'record', 'export', 'txn'], capture_output=True, text=True, timeout=90,
-                                    check=True)
-            self.assertIn('open transactions: 2', export.stderr)
             client.ask('end_txn', 5, transactional_id='t', committed=False, **identity)
         self.assertEqual(values(wait_until(lambda: self.read(path))), ['plain'])
         self.assertEqual(values(self.read(path, isolation_level='read_uncommitted')), ['plain', 'aborted'])
@@ -258,12 +254,15 @@ class Permissions(unittest.TestCase):
             self.assertEqual(unchecked['partition'], first['partition'])
             self.assertIn('requires READ', unchecked['warning'])
             admin.post('/topics/in/records', {'value': 'y', 'headers': [{'key': 'dead-letter-topic', 'value': 'out'}]})
-            body = {'search': {}, 'confirmed_topics': ['out'], 'skip_resent': True}
+            body = {'search': {}, 'confirmed_topics': ['out']}
+            self.assertIn("group 'jackdaw-resend.in'", alice.post('/topics/in/resend', body, status=403)['message'])
+            body['skip_resent'] = False
             start = alice.post('/topics/in/resend', body)
-            self.assertIn("READ on group 'jackdaw-resend.in'", start['notices'][0])
             done = alice.post('/topics/in/resend', {**body, 'token': start['next_token']})
             self.assertEqual((done['resent_records'], done['next_token']), (1, None))
             self.assertIn('Cannot commit', done['notices'][0])
+            admin.post('/subjects/out-value/versions', {'schema': '"string"'})
+            self.assertEqual(alice.post('/topics/out/records', {'value': 'x'}, status=400)['field'], 'value')
 
 
 if __name__ == '__main__':

@@ -125,17 +125,17 @@ class Resend(unittest.TestCase):
         def resend(letters, confirmed=('paid',), **options):
             for value, headers in letters.items():
                 self.api.post('/topics/incidents/records', {'value': value, 'headers': headers})
-            steps = self.finish('incidents', {'search': {}, 'confirmed_topics': confirmed, 'skip_resent': True, **options})
+            steps = self.finish('incidents', {'search': {}, 'confirmed_topics': confirmed, **options})
             return ' '.join(notice for step in steps for notice in step['notices'])
         self.assertEqual(resend({'a': letter('paid'), 'no headers': [], 'b': letter('paid')}), '')
         self.assertIn('Skipped 3 offsets', resend({'c': letter('paid')}))
         self.assertIn('delivered twice', resend({}, search={'offset': 3}, skip_resent=False))
         self.assertEqual(self.values('paid'), list('abcc'))
-        self.assertIn('starts at offset 4', resend({'d': letter('held'), 'e': letter('paid')}))
+        resend({'d': letter('held'), 'e': letter('paid')})
         resend({}, ('paid', 'held'))
-        self.assertEqual((self.values('held'), self.values('paid')), (['d'], list('abccee')))
+        self.assertEqual((self.values('held'), self.values('paid')), (['d'], list('abcce')))
         self.assertIn('delivered twice', resend({}, skip_resent=False))
-        self.assertEqual(self.values('paid'), list('abccee' + 'abce'))
+        self.assertEqual(self.values('paid'), list('abcce' + 'abce'))
 
     def test_rejected_records_are_reported_and_large_batches_are_split(self):
         self.create('mixed')

@@ -12,6 +12,7 @@ import time
 import unittest
 import zlib
 
+from api import Connection
 from broker import BIN, Broker, free_port
 
 OK, FAILED, USAGE, ALREADY_EXISTS = 0, 1, 2, 5
@@ -42,8 +43,9 @@ class Records(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         registry = f'http://localhost:{free_port()}'
-        broker = Broker([f'jackdaw.schema.registry.listeners={registry}']).start()
+        broker = Broker([f'jackdaw.schema.registry.listeners={registry}', 'group.initial.rebalance.delay.ms=0']).start()
         cls.addClassCleanup(broker.__exit__)
+        cls.port = broker.port
         cls.command = [BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', '--registry', registry]
 
     def setUp(self):
@@ -173,16 +175,49 @@ class Records(unittest.TestCase):
         self.assertEqual(sorted((row['key'], row['partition']) for row in self.rows('consume', topic, '--until', 'end')),
                          sorted([*homes.items()] * 3))
 
-    def test_a_resend_can_start_where_the_last_one_ended(self):
-        for value, options in (('a', []), ('b', ['--skip-resent']), ('c', [])):
-            self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', value)
-            self.assertEqual('already' in self.jackdaw('record', 'resend', self.topic, '--yes', *options).stderr, value != 'a')
-        self.assertEqual([row['value'] for row in self.contents(self.copy)], list('ababc'))
-        self.jackdaw('record', 'resend', self.topic, '--to', self.copy, '--skip-resent', '--yes', status=USAGE)
-        self.jackdaw('record', 'resend', self.topic, '--where', 'value = a', '--skip-resent', '--yes', status=USAGE)
-        self.jackdaw('record', 'resend', self.topic, '--from', '1', '--skip-resent', '--yes', status=USAGE)
-        self.assertEqual(len(self.contents(self.copy)), 5)
-        self.assertIn('single value', self.jackdaw('-o', 'json', 'record', 'search', self.topic, '--where', 'value != a,b').stderr)
+    def test_a_resend_skips_what_was_resent_to_the_same_destination(self):
+        def resent(destination, *options):
+            before = len(self.contents(destination))
+            self.jackdaw('record', 'resend', self.topic, '--yes', *options)
+            return ''.join(row['value'] for row in self.contents(destination)[before:])
+        other = f'{self.topic}-other'
+        self.jackdaw('topic', 'create', other, '-p', '1')
+        self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', text='a\nb\nc\nb\nd\ne\n')
+        for destination, to in ((self.copy, ()), (other, ('--to', other))):
+            for options, expected in ((('--where', 'value = b'), 'bb'), (('--where', 'value = b'), ''), (('--from', '5'), 'e'),
+                                      (('--record', '0:1,0:2'), 'c'), (('--skip-resent',), 'ad'), ((), ''),
+                                      (('--include-resent',), 'abcbde')):
+                self.assertEqual(resent(destination, *to, *options), expected, options)
+
+    def test_a_resend_rejects_conditions_that_would_select_everything(self):
+        self.jackdaw('produce', self.topic, '-v', '{"status": "PAID"}')
+        for condition in ('value.status != PAID, REFUNDED', 'value.staus != PAID'):
+            self.jackdaw('record', 'resend', self.topic, '--to', self.copy, '--yes', '--where', condition, status=USAGE)
+        self.assertEqual(self.contents(self.copy), [])
+
+    def test_a_write_to_a_topic_with_a_schema_requires_a_format(self):
+        self.jackdaw('schema', 'register', f'{self.topic}-value', self.file('any.json', '{"type": "object"}'), '--type', 'json-schema')
+        self.jackdaw('produce', self.copy, '-v', '{}')
+        produce = ('produce', self.topic, '-v', '{}')
+        edit = ('record', 'resend', self.copy, '--record', '0:0', '--to', self.topic, '--set-value', '{}', '--yes')
+        for command in (produce, edit, ('record', 'import', self.topic, self.file('rows.csv', 'value\n{}\n'))):
+            self.assertIn('has a schema', self.jackdaw(*command, status=USAGE).stderr)
+        discovering = subprocess.run([*self.command[:-2], *produce], capture_output=True, timeout=60, check=False)
+        self.assertEqual((discovering.returncode, self.contents(self.topic)), (USAGE, []))
+        self.jackdaw(*produce, '--value-format', 'registry')
+        self.jackdaw(*produce, '--value-format', 'text')
+        self.jackdaw('produce', self.topic, '--key', 'k', '--tombstone')
+        self.jackdaw('record', 'export', self.topic, self.folder / 'all.csv')
+        self.jackdaw('record', 'import', self.topic, self.folder / 'all.csv')
+        self.assertEqual(self.contents(self.topic)[3:], self.contents(self.topic)[:3])
+
+    def test_a_group_resumes_at_the_log_start(self):
+        self.jackdaw('produce', self.topic, text='a\nb\nc\nd\n')
+        self.jackdaw('group', 'reset', self.topic, '-t', self.topic, '--to-earliest', '--execute')
+        with Connection(self.port) as client:
+            client.ask('delete_records', 2, timeout_ms=30_000,
+                       topics=[{'name': self.topic, 'partitions': [{'partition_index': 0, 'offset': 2}]}])
+        self.assertEqual(self.jackdaw('consume', self.topic, '--group', self.topic, '--count', '2').stdout, 'c\nd\n')
 
     def test_a_resend_reports_undecodable_records(self):
         self.jackdaw('produce', self.topic, text='{"id": 1}\n\0\0\0\x7f\x7funknown schema ID\n')
@@ -197,6 +232,9 @@ class Records(unittest.TestCase):
         done = self.jackdaw('record', 'resend', self.topic, '--to', f'{self.topic}-small', '--yes', status=FAILED)
         self.assertIn('rejected partition 0 offset 1', done.stderr)
         self.assertEqual([row['value'] for row in self.contents(f'{self.topic}-small')], ['a', 'b'])
+        self.jackdaw('config', 'set', 'topic', f'{self.topic}-small', 'max.message.bytes=10000')
+        self.jackdaw('record', 'resend', self.topic, '--to', f'{self.topic}-small', '--yes')
+        self.assertEqual([row['value'] for row in self.contents(f'{self.topic}-small')], ['a', 'b', 'x' * 5000])
 
 
 if __name__ == '__main__':

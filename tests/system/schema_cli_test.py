@@ -85,7 +85,7 @@ class Schemas(unittest.TestCase):
         self.jackdaw('topic', 'create', self.name, '-p', '1')
         self.jackdaw('produce', self.name, text='plain\n')
         self.jackdaw('produce', self.name, '--schema', self.schema('d.avsc', ORDER), text='{"id": 1}\n')
-        self.jackdaw('produce', self.name, text='text\n')
+        self.jackdaw('produce', self.name, '--value-format', 'text', text='text\n')
         printed, said = self.consumed('--value', 'avro')
         self.assertEqual(printed, 'plain\n{"id":1}\ntext\n')
         self.assertEqual(said.count('has no schema ID'), 1, said)

@@ -116,7 +116,7 @@ class RecordTools(unittest.TestCase):
     def test_batches_too_large_for_the_topic_are_split(self) -> None:
         self.create(configs=(('max.message.bytes', '3000'),))
         lines = [str(n) for n in range(3000)]
-        done = self.tool('console-producer', text='\n'.join([*lines[:2000], 'x' * 4000, *lines[2000:]]))
+        done = self.tool('console-producer', text='\n'.join([*lines[:2000], 'x' * 4000, *lines[2000:]]), status=1)
         self.assertEqual(self.stored(), lines)
         self.assertIn('failed to produce 1 record', done.stderr)
         self.tool('console-producer', '--sync', 'x' * 4000, status=1)
@@ -137,7 +137,8 @@ class RecordTools(unittest.TestCase):
 
     def test_a_record_may_fill_the_buffer(self) -> None:
         self.create()
-        done = self.tool('console-producer', '--max-memory-bytes 1000', '\n'.join('x' * size for size in (1, 914, 915, 2)))
+        done = self.tool('console-producer', '--max-memory-bytes 1000', '\n'.join('x' * size for size in (1, 914, 915, 2)),
+                         status=1)
         self.assertEqual([len(value) for value in self.stored()], [1, 914, 2])
         self.assertIn('increase buffer.memory', done.stderr)
 

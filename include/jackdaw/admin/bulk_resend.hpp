@@ -27,9 +27,9 @@ struct resend_request {
   std::optional<std::string> destination{};  // default: the original topic in each record's dead-letter headers
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
-  std::string token{};        // empty in the first call
-  bool skips_resent = false;  // starts where the last resend of the whole dead-letter queue ended
-  bool is_in_node = false;    // whether the client is, as for coordinators::in_node
+  std::string token{};       // empty in the first call
+  bool skips_resent = true;  // omits the records that an earlier resend wrote to the same destination
+  bool is_in_node = false;   // whether the client is, as for coordinators::in_node
 
   // Only resend_step uses the rest.
   std::string snapshot{};  // from the preview; default: the source's offsets at the first call

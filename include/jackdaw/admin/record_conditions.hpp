@@ -49,9 +49,9 @@ struct record_condition {
   bool ignores_case = false;
 };
 // "value.amount > 100.00", "header.trace-id exists". The operators are =, !=, <, <=, >, >=, contains, not_contains,
-// starts_with, exists and missing. The field and the value can have single or double quotes. There are no escapes.
-// A value that may be more than the user intended gets a warning.
-result<record_condition> parse_record_condition(std::string_view text, std::vector<std::string>* warnings = nullptr);
+// starts_with, exists and missing. The field and the value can have single or double quotes. A value that could be a
+// phrase or a list must have them, and a quote is doubled inside a value with the same quotes.
+result<record_condition> parse_record_condition(std::string_view text);
 // Checks the sizes, and that the operator and the value apply to the field. scan_records also does this.
 result<void> check_record_condition(const record_condition& condition);
 

@@ -26,6 +26,9 @@ struct part_schema {
   std::optional<std::string> json_template{};  // in the readable style
 };
 
+// A broker responds to this request itself, so it does not wait for the active controller.
+bool has_subject(registry_client& registry, const std::string& subject);
+
 // Throws if the topic cannot be described, or if `choice` is invalid.
 part_schema describe_part_schema(net::client& client, registry_client& registry, const std::string& topic,
                                  protocol::record_part part, const schema_choice& choice, record_memory& memory);

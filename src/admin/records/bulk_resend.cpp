@@ -71,7 +71,7 @@ class resend_call {
     if (notice) gaps_.notices.push_back(std::move(*notice));
   }
   void note_unsent(partition_id partition, offset at) {
-    if (state_.writes && is_whole_queue_resend(request_)) state_.note_unsent({partition, at});
+    if (state_.writes) state_.note_unsent({partition, at});
   }
   wanted_offsets wanted(partition_id partition, std::span<const offset> offsets) const {
     return {request_.search.topic, state_.topic_id, partition, offsets, request_.allows_uncommitted};
@@ -309,10 +309,14 @@ void resend_call::write_batch(resend_progress& out) {
     note_unsent(batch.partition, copies.missing.front().first);
     skipped_ = std::move(copies.missing);
     batch.offsets = copies.offsets;
+    std::erase_if(batch.rejected, [&](offset at) { return std::ranges::count(batch.offsets, at) == 0; });
   }
   std::ranges::sort(result.rejected, {}, &rejected_record::index);
-  for (auto& [index, reason] : result.rejected)
-    add_unsent(out.rejected, {batch.partition, copies.offsets[index], copies.offsets[index], std::move(reason)});
+  for (auto& [index, reason] : result.rejected) {
+    const offset at = copies.offsets[index];
+    add_unsent(out.rejected, {batch.partition, at, at, std::move(reason)});
+    if (std::ranges::count(batch.rejected, at) == 0) batch.rejected.push_back(at);
+  }
   if (!out.rejected.empty()) note_unsent(batch.partition, out.rejected.front().first);
   if (result.is_complete) add_notice(commit_resent_offsets(client_, request_, state_));
   state_.resent_records += static_cast<std::int64_t>(result.written);
@@ -324,6 +328,8 @@ void resend_call::write_batch(resend_progress& out) {
 void resend_call::begin_writing() {
   const auto& confirmed = request_.confirmed_topics;
   state_.writes = begin_writes(client_, request_.destination ? std::vector{*request_.destination} : confirmed);
+  // Otherwise, a missing permission on the group would show only after the first records were written.
+  if (request_.skips_resent && !state_.ranges.empty()) commit_resent_offsets(client_, request_, state_);
   state_.step_records = std::min(request_.records_per_second, resend_step_records_max);
   for (auto& topic : state_.writes->topics) {
     auto check = check_key_hash(client_, topic.name, memory_);

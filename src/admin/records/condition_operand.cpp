@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include "jackdaw/base/text.hpp"
 
@@ -27,32 +28,43 @@ bool has_connective(std::string_view text) {
 
 // Such as a phrase, a list or another comparison. Base64 ends with equals signs.
 bool may_be_several_values(std::string_view text) {
-  if (text.starts_with('(') || text.starts_with('[') || text.starts_with('"')) return true;
-  if (text.ends_with('"') || text.ends_with('\'')) return true;
+  if (text.starts_with('(') || text.starts_with('[') || text.ends_with('"') || text.ends_with('\'')) return true;
   return text.substr(0, text.find_last_not_of('=') + 1).find_first_of(" \t\r\n=<>,;|&") != std::string_view::npos;
+}
+
+// Nothing unless the text is one quoted string. As in SQL, a doubled quote inside it is one quote.
+std::optional<std::string> unquoted_operand(std::string_view text) {
+  if (!text.starts_with('"') && !text.starts_with('\'')) return std::nullopt;
+  const char quote = text.front();
+  std::string value;
+  for (std::size_t at = 1; at < text.size(); ++at) {
+    if (text[at] == quote) {
+      if (++at == text.size()) return value;
+      if (text[at] != quote) break;
+    }
+    value += text[at];
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
-result<condition_operand> parse_condition_operand(std::string_view text) {
+result<std::string> parse_condition_operand(std::string_view text) {
   if (text.find_first_of("=<>!~") == 0)
     return fail(errc::invalid_argument, "unknown operator. Use =, !=, <>, <, <=, > or >=, or quote the value.");
   text = trim(text);
-  const bool has_quote = text.starts_with('"') || text.starts_with('\'');
-  if (has_quote && text.find(text.front(), 1) == text.size() - 1)
-    return condition_operand{text.substr(1, text.size() - 2)};
+  if (auto value = unquoted_operand(text)) return std::move(*value);
   if (has_connective(text)) {
     return fail(
         errc::invalid_argument,
         "a condition has one comparison. Repeat --where for \"and\", add --any for \"or\", or quote the value.");
   }
-  if (text.size() > 2 && text.starts_with('"') && text.ends_with('"'))
-    return condition_operand{text.substr(1, text.size() - 2), true};
-  const bool is_json_member = text.starts_with('"') && text.find("\":") != std::string_view::npos;
   const auto is_opening = [text](std::string_view quote) { return text.starts_with(quote); };
-  if (!is_json_member && std::ranges::any_of(opening_quotes, is_opening))
+  if (std::ranges::any_of(opening_quotes, is_opening))
     return fail(errc::invalid_argument, R"(expected one value in straight quotes, such as 'a "b"' or "it's".)");
-  return condition_operand{text, may_be_several_values(text)};
+  if (!may_be_several_values(text)) return std::string(text);
+  return fail(errc::invalid_argument,
+              "the value is ambiguous. Quote a single value, or repeat --where for each of several values.");
 }
 
 }  // namespace jackdaw::admin

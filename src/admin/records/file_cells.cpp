@@ -98,9 +98,16 @@ class file_row_reader {
                               ". A spreadsheet may have changed it. Restore the digits, or delete the column.");
   }
 
-  std::optional<std::size_t> choice(file_column column, std::span<const std::string_view> names) const {
-    const auto text = to_lower(word(column));
+  bool is_escaped(const file_part_columns& columns) const {
+    const auto& cell = cells_[columns.format];
+    return cell && cell->syntax != cell_syntax::json && to_lower(word(columns.format)).ends_with(escaped_format_suffix);
+  }
+
+  std::optional<std::size_t> choice(file_column column, std::span<const std::string_view> names,
+                                    std::size_t suffix_size = 0) const {
+    auto text = to_lower(word(column));
     if (text.empty()) return std::nullopt;
+    text.resize(text.size() - suffix_size);
     const auto found = std::ranges::find(names, std::string_view(text));
     if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
     std::string list;
@@ -167,7 +174,7 @@ class file_row_reader {
                     "the cell starts or ends with whitespace. Remove it, or put an apostrophe in front of the cell to "
                     "keep it.");
     }
-    return file_cell_content(cell);
+    return is_escaped(columns) ? unescape_inner_formulas(file_cell_content(cell)) : file_cell_content(cell);
   }
 
   std::string part_text_of(const file_part_columns& columns, const file_part& part) const {
@@ -200,8 +207,10 @@ class file_row_reader {
 
   file_part part(protocol::record_part which) {
     const auto columns = file_columns_of(which);
-    const auto format = choice(columns.format, cell_format_names);
+    const auto format =
+        choice(columns.format, cell_format_names, is_escaped(columns) ? escaped_format_suffix.size() : 0);
     file_part out{format ? static_cast<cell_format>(*format) : implied_format(columns)};
+    out.is_format_implied = !format;
     if (out.format == cell_format::null) {
       if (is_blank(columns.text)) return out;
       throw invalid(columns.text, "its format is \"null\". Clear it, or change " + column_name(columns.format) + '.');
@@ -293,7 +302,7 @@ file_row row_of_cells(std::int64_t line, const file_cells& cells, file_warnings&
 void check_field_cell(const file_row& row, const field_cell& given) {
   const auto text = file_cell_content(given.cell);
   auto actual = file_field_text(row, given.field);
-  if (comparable_field_text(text) == comparable_field_text(actual)) return;
+  if (comparable_field_text(text) == comparable_field_text(actual) || text == escape_inner_formulas(actual)) return;
   if (actual.empty()) {
     // The column's name may have been capitalized differently.
     auto lower = row;

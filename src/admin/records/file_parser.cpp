@@ -209,7 +209,7 @@ class file_block_reader {
   file_row row_of_json(const std::string& json) {
     if (options_.has_bare_values) {
       if (json == "null") throw invalid(json, "null could be a tombstone or JSON text. Remove the line.");
-      return {.line = dialect_.line, .value = {cell_format::json, json}};
+      return {.line = dialect_.line, .value = {.format = cell_format::json, .text = json, .is_format_implied = true}};
     }
     file_cells cells;
     std::vector<field_cell> fields;

@@ -1,5 +1,6 @@
 #include "file_row.hpp"
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "file_syntax.hpp"
@@ -115,6 +116,28 @@ file_cells cells_of_row(std::string_view topic, const file_row& row) {
   return cells;
 }
 
+// Apostrophes do not change the result, so that escaping is reversible. A spreadsheet can drop quotes and spaces.
+bool starts_inner_formula(std::string_view text, std::size_t at) noexcept {
+  if (at == 0) return false;
+  if (const char c = text[at - 1]; c != ';' && c != '\t' && c != '\r' && c != '\n') return false;
+  const auto first = text.find_first_not_of("'\" ", at);
+  return first != std::string_view::npos && has_only_characters(text.substr(first, 1), "=+-@");
+}
+
+void escape_csv_cells(file_cells& cells) {
+  for (const auto which : {protocol::record_part::key, protocol::record_part::value}) {
+    const auto columns = file_columns_of(which);
+    auto& cell = cells[columns.text];
+    if (!cell) continue;
+    auto escaped = escape_inner_formulas(cell->text);
+    if (escaped.size() != cell->text.size()) cells[columns.format]->text += escaped_format_suffix;
+    cell->text = std::move(escaped);
+  }
+  // JSON has its own escape for a semicolon, and has already escaped tabs and line breaks.
+  if (auto& headers = cells[file_column::headers]; headers && escape_inner_formulas(headers->text) != headers->text)
+    boost::algorithm::replace_all(headers->text, ";", "\\u003b");
+}
+
 void append_csv_cell(std::string& out, std::string_view text, bool may_be_reformatted = false) {
   const bool is_quoted = text.find_first_of(",;\t\"\r\n") != std::string_view::npos;
   if (is_quoted) out += '"';
@@ -135,7 +158,7 @@ std::string csv_row_text(Text text_of_column, std::span<const std::string> field
     if (static_cast<file_column>(i) != file_column::value) continue;
     // An import never writes a field column, so its numbers can stay numbers for calculations.
     for (const auto& text : field_texts)
-      append_csv_cell(out, text, is_spreadsheet_number(text) || is_spreadsheet_boolean(text));
+      append_csv_cell(out, escape_inner_formulas(text), is_spreadsheet_number(text) || is_spreadsheet_boolean(text));
   }
   out.back() = '\r';
   out += '\n';
@@ -164,6 +187,25 @@ bool needs_spreadsheet_guard(std::string_view text) noexcept {
   if (text.empty() || is_stable_spreadsheet_number(text)) return false;
   if (has_only_characters(text.substr(0, 1), "=+-@\t\r\n ") || text.back() == ' ' || text.back() == '\t') return true;
   return resembles_number_or_date(text) || is_spreadsheet_boolean(text) || is_spreadsheet_damage(text);
+}
+
+std::string escape_inner_formulas(std::string_view text) {
+  std::string out;
+  out.reserve(text.size());
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (starts_inner_formula(text, at)) out += '\'';
+    out += text[at];
+  }
+  return out;
+}
+
+std::string unescape_inner_formulas(std::string_view text) {
+  std::string out;
+  out.reserve(text.size());
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '\'' || !starts_inner_formula(text, at)) out += text[at];
+  }
+  return out;
 }
 
 std::string file_field_text(const file_row& row, const record_field& field) {
@@ -202,7 +244,8 @@ std::string csv_header_row(std::span<const record_field> fields) {
 }
 
 std::string csv_record_row(std::string_view topic, const file_row& row, std::span<const std::string> field_texts) {
-  const auto cells = cells_of_row(topic, row);
+  auto cells = cells_of_row(topic, row);
+  escape_csv_cells(cells);
   return csv_row_text(
       [&](std::size_t i) {
         return cells.by_column[i] ? std::string_view(cells.by_column[i]->text) : std::string_view();

@@ -75,6 +75,7 @@ struct file_part {
   window_layout window = window_layout::none;  // with a window, `format` applies to the inner key
   // The stored bytes, if encoding `text` might give other bytes. The parser drops them if the row was edited.
   std::optional<std::string> original{};
+  bool is_format_implied = false;  // the imported row specifies none
 
   bool has_schema() const noexcept { return format >= cell_format::avro; }
   bool is_json() const noexcept { return format == cell_format::json || has_schema() || window != window_layout::none; }
@@ -105,6 +106,12 @@ std::string csv_record_row(std::string_view topic, const file_row& row, std::spa
 // Whether a spreadsheet would run the text as a formula, or change it. CSV cells get an apostrophe in front of such
 // text. Leading apostrophes do not change the result, so the parser can tell which apostrophe to remove.
 bool needs_spreadsheet_guard(std::string_view text) noexcept;
+// A spreadsheet that splits rows at semicolons or tabs ignores the quotes of a cell, so a formula can also start after
+// such a character or a line break. These functions add and remove an apostrophe there.
+std::string escape_inner_formulas(std::string_view text);
+std::string unescape_inner_formulas(std::string_view text);
+// Follows the format of a key or value that was escaped. In other rows, such apostrophes are data.
+inline constexpr std::string_view escaped_format_suffix = "+escaped";
 // "#NAME?", or a number such as 1.2E+12. An export never has such a cell without an apostrophe.
 bool is_spreadsheet_damage(std::string_view text) noexcept;
 

@@ -96,6 +96,13 @@ std::optional<std::string> import_encoder::encode_part(protocol::record_part whi
                                   " requires a schema ID. Encode JSON with that subject (destination_schemas), or "
                                   "write the bytes anyway (allow_missing_schema_ids).");
   }
+  // Only the row can tell whether the consumers of a JSON Schema subject expect a schema ID.
+  if (part.is_format_implied && subject.schema_id != 0 && !has_id && !options_.allows_missing_schema_ids) {
+    throw invalid_import_part(which, row,
+                              subject_name() +
+                                  " has a schema, so the format must be specified. Encode JSON with that subject "
+                                  "(destination_schemas), or write the text unchanged (allow_missing_schema_ids).");
+  }
   if (options_.uses_destination_schemas && !uses_subject && subject.schema_id != 0 && has_id) {
     throw invalid_import_part(
         which, row, "the bytes were not decoded, so their schema ID cannot be replaced. Keep the file's schema IDs.");

@@ -111,7 +111,7 @@ void merge_tested_conditions(std::vector<tested_condition>& total, const std::ve
   }
 }
 
-result<record_condition> parse_record_condition(std::string_view text, std::vector<std::string>* warnings) {
+result<record_condition> parse_record_condition(std::string_view text) {
   auto rest = trim(text);
   auto field = parse_record_field(take_field_name(rest));
   if (!field) return field.error();
@@ -123,11 +123,7 @@ result<record_condition> parse_record_condition(std::string_view text, std::vect
       return invalid_search_input("condition", text, "the value is missing. Write \"\" for an empty string.");
     const auto operand = parse_condition_operand(rest);
     if (!operand) return invalid_search_input("condition", text, operand.error().detail);
-    if (operand->is_rest_of_line && warnings != nullptr) {
-      warnings->push_back(fmt::format("The condition on {} has the single value \"{}\". If that is intended, quote it.",
-                                      to_string(*field), utf8_prefix(operand->text, 100)));
-    }
-    record_condition condition{std::move(*field), op, std::string(operand->text)};
+    record_condition condition{std::move(*field), op, *operand};
     if (const auto valid = check_record_condition(condition); !valid) return valid.error();
     return condition;
   }

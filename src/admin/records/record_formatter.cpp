@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "binary_formats.hpp"
+#include "jackdaw/admin/topic_schemas.hpp"
 #include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/schema/connect_json.hpp"
@@ -49,12 +50,7 @@ std::optional<content_format> scalar_format_of(requested_format wanted) {
 // Nothing if the subject does not exist.
 std::optional<std::string> latest_schema_type(registry_client& registry, const std::string& subject, bool is_built_in) {
   // A broker repeats a lookup that finds nothing at the active controller, and reading records must not wait for one.
-  // The broker responds to a listing itself, and lists a topic's subjects for every principal that can read the topic.
-  if (is_built_in) {
-    const auto listed = registry.get({.path = {"subjects"}, .query = {{"subjectPrefix", subject}}});
-    const auto is_subject = [&](const auto& name) { return name.is_string() && name.get_string() == subject; };
-    if (std::ranges::none_of(elements_of(listed), is_subject)) return std::nullopt;
-  }
+  if (is_built_in && !has_subject(registry, subject)) return std::nullopt;
   const auto latest = attempt([&] { return fetch_version(registry, subject, "latest"); });
   if (latest) return latest->type;
   if (latest.error().status != failure_kind::not_found) throw latest.error();

@@ -3,32 +3,69 @@
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
+#include "jackdaw/protocol/messages/offset_fetch.hpp"
 #include "record_requests.hpp"
+#include "resent_offsets.hpp"
 
 namespace jackdaw::admin {
 namespace {
 
-std::string resend_group_of(const resend_request& request) { return "jackdaw-resend." + request.search.topic; }
+using resent_by_partition = std::map<partition_id, resent_offsets>;
+
+constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
+
+// A topic name cannot contain a colon.
+std::string resend_group_of(const resend_request& request) {
+  return "jackdaw-resend." + request.search.topic + (request.destination ? ':' + *request.destination : "");
+}
 
 coordinators resend_coordinators(net::client& client, const resend_request& request) {
   return request.is_in_node ? coordinators::in_node(client) : coordinators(client);
 }
 
+resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_request& resend,
+                                         const std::set<partition_id>& partitions) {
+  constexpr std::int16_t last_version_with_one_group = 7;
+  const auto group = resend_group_of(resend);
+  protocol::offset_fetch_request request;
+  request.group_id = group;
+  auto& wanted = request.topics.emplace().emplace_back();
+  wanted.name = resend.search.topic;
+  for (const auto partition : partitions) wanted.partition_indexes.push_back(partition);
+  const auto response = ask_coordinator<protocol::offset_fetch_response>(
+      directory, group, [&](std::int16_t) -> const auto& { return request; },
+      [](const protocol::offset_fetch_response& body) { return body.error_code; }, last_version_with_one_group);
+  const auto code = response.body.error_code;
+  if (code == protocol::error_code::group_id_not_found) return {};
+  if (code != protocol::error_code::none) throw refused(group_named(group), code);
+  resent_by_partition found;
+  for (const auto& topic : response.body.topics) {
+    for (const auto& p : topic.partitions) {
+      if (p.error_code != protocol::error_code::none) throw refused(group_named(group), p.error_code);
+      if (p.committed_offset.value() >= 0)
+        found[p.partition_index] = resent_offsets(p.committed_offset, p.metadata.value_or(""));
+    }
+  }
+  return found;
+}
+
 // Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
 // which a commit specifies its own retention.
-void commit_resend_position(coordinators& directory, const resend_request& resend, resend_position next) {
+void commit_resend_position(coordinators& directory, const resend_request& resend, partition_id id,
+                            resent_offsets resent) {
   constexpr std::int16_t last_version_with_retention = 4;
   constexpr std::chrono::milliseconds retention = std::chrono::years{10};
   const auto group = resend_group_of(resend);
+  const auto metadata = resent.fit_metadata();
   protocol::offset_commit_request request;
   request.group_id = group;
   request.retention_time_ms = retention.count();
   auto& topic = request.topics.emplace_back();
   topic.name = resend.search.topic;
   auto& partition = topic.partitions.emplace_back();
-  partition.partition_index = next.partition;
-  partition.committed_offset = next.at;
-  partition.committed_metadata = "";
+  partition.partition_index = id;
+  partition.committed_offset = resent.committed();
+  partition.committed_metadata = metadata;
   const auto error_in = [](const protocol::offset_commit_response& body) {
     if (body.topics.empty() || body.topics.front().partitions.empty())
       return protocol::error_code::unknown_server_error;
@@ -40,69 +77,96 @@ void commit_resend_position(coordinators& directory, const resend_request& resen
     throw refused(group_named(group), code);
 }
 
-bool is_partial_search(const scan_request& search) {
-  return !search.filter.is_empty() || search.start.at || search.start.timestamp;
+// Such a resend also covers the offsets without a record to resend, such as transaction markers.
+bool is_whole_partition_resend(const resend_request& request) {
+  const auto& search = request.search;
+  return request.selection.empty() && search.cursor.empty() && search.filter.is_empty() && !search.start.at &&
+         !search.start.timestamp;
+}
+
+void add_written_batch(resent_offsets& resent, const resend_request& request, const resend_state& state) {
+  const auto& batch = state.batch;
+  for (const offset at : batch.offsets) {
+    if (std::ranges::count(batch.rejected, at) == 0) resent.add({at, at + 1});
+  }
+  if (batch.offsets.empty() || !is_whole_partition_resend(request)) return;
+  const offset end = batch.offsets.back() + 1;
+  const auto& unsent = state.first_unsent;
+  resent.add({offset{0}, unsent && unsent->partition == batch.partition ? std::min(unsent->at, end) : end});
+}
+
+std::int64_t wanted_offset_count(const resend_request& request, const std::vector<resend_range>& ranges) {
+  const auto& selection = request.selection;
+  std::int64_t count = 0;
+  for (const auto& [partition, low, high] : ranges) {
+    count += selection.empty()
+                 ? high - low
+                 : std::lower_bound(selection.begin(), selection.end(), resend_position{partition, high}) -
+                       std::lower_bound(selection.begin(), selection.end(), resend_position{partition, low});
+  }
+  return count;
+}
+
+failure untracked_resend(const resend_request& request, const failure& cause) {
+  failure why{cause.status, "Cannot track the resent records in group '" + resend_group_of(request) +
+                                "': " + std::string(cause.reason())};
+  why.code = cause.code;
+  if (cause.code == protocol::error_code::group_authorization_failed) why.text += ". Grant READ on the group";
+  if (cause.status != failure_kind::unreachable)
+    why.text += ". To resend without skipping any records, " + std::string(include_resent_advice);
+  return why;
+}
+
+failure unknown_resend_progress(const resend_request& request, partition_id partition, resent_offsets::range unknown) {
+  return {failure_kind::failed,
+          "Cannot skip the resent records: earlier resends wrote too many separate ranges between offsets " +
+              std::to_string(unknown.low.value()) + " and " + std::to_string(unknown.high.value()) + " of " +
+              record_partition_name(request.search.topic, partition) +
+              ". Start after them. To accept duplicates instead, " + std::string(include_resent_advice)};
 }
 
 }  // namespace
 
-bool is_whole_queue_resend(const resend_request& request) {
-  const auto& search = request.search;
-  return !request.destination && request.selection.empty() && search.cursor.empty() && !is_partial_search(search);
-}
-
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges) {
-  const bool excludes = request.skips_resent;
-  if (request.destination && excludes)
-    throw usage("Only a resend to the original topics can skip resent records. Omit the destination topic.");
-  const bool is_partial = is_partial_search(request.search);
-  if (is_partial && excludes) {
-    throw usage(
-        "A resend with a filter or a start position records no progress, so it cannot skip resent records. Omit "
-        "skip_resent (--skip-resent), and start after the records that were resent.");
-  }
-  if (request.destination || ranges.empty()) return std::nullopt;
-  const auto group = resend_group_of(request);
+  if (ranges.empty()) return std::nullopt;
+  std::set<partition_id> partitions;
+  for (const auto& range : ranges) partitions.insert(range.partition);
   auto directory = resend_coordinators(client, request);
-  const auto committed = attempt([&] { return fetch_committed(directory, group); });
-  if (!committed) {
-    if (!excludes) return std::nullopt;
-    // A resend requires no permission on the group. Any other error must not lead to duplicates.
-    if (committed.error().code != protocol::error_code::group_authorization_failed) throw failure(committed.error());
-    return "Cannot check for earlier resends, so records may be delivered twice. Grant READ on group '" + group + "'.";
+  auto resent = attempt([&] { return fetch_resent_offsets(directory, request, partitions); });
+  if (!resent && request.skips_resent) throw untracked_resend(request, resent.error());
+  if (!resent) return std::nullopt;
+  std::vector<resend_range> remaining;
+  for (const auto& range : ranges) {
+    const auto& known = (*resent)[range.partition];
+    const auto unknown = known.unknown();
+    for (const auto& [low, high] : known.remainder_of({range.low, range.high})) {
+      if (request.skips_resent && unknown && low < unknown->high && unknown->low < high)
+        throw unknown_resend_progress(request, range.partition, *unknown);
+      remaining.push_back({range.partition, low, high});
+    }
   }
-  std::uint64_t resent = 0;
-  for (auto& range : ranges) {
-    const auto found = committed->find({request.search.topic, range.partition});
-    if (found == committed->end()) continue;
-    const auto end = std::clamp(found->second, range.low, range.high);
-    resent += static_cast<std::uint64_t>(end - range.low);
-    if (excludes) range.low = end;
-  }
-  std::erase_if(ranges, [](const auto& range) { return range.low == range.high; });
-  if (resent == 0) return std::nullopt;
-  const auto covered = counted(resent, "offset") + " that an earlier resend already covered (group '" + group + "').";
-  if (excludes) return "Skipped " + covered;
-  return "Records may be delivered twice: this range has " + covered +
-         (is_partial ? "" : " To skip them, set skip_resent (--skip-resent).");
+  const auto count = wanted_offset_count(request, ranges) - wanted_offset_count(request, remaining);
+  if (request.skips_resent) ranges = std::move(remaining);
+  if (count == 0) return std::nullopt;
+  const auto covered = counted(static_cast<std::uint64_t>(count), "offset") +
+                       " that an earlier resend already covered (group '" + resend_group_of(request) + "').";
+  if (!request.skips_resent) return "Records may be delivered twice: this range has " + covered;
+  return "Skipped " + covered + " To resend them, " + std::string(include_resent_advice) + '.';
 }
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
                                                  const resend_state& state) {
-  if (!is_whole_queue_resend(request)) return std::nullopt;
-  const auto group = resend_group_of(request);
-  const resend_position end{state.batch.partition, state.batch.offsets.back() + 1};
-  const auto& unsent = state.first_unsent;
-  const auto next = unsent && unsent->partition == end.partition ? std::min(*unsent, end) : end;
+  const auto partition = state.batch.offsets.empty() ? state.ranges.front().partition : state.batch.partition;
   auto directory = resend_coordinators(client, request);
-  const auto done = attempt([&] { commit_resend_position(directory, request, next); });
-  if (!done)
-    return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
-  if (next == end) return std::nullopt;
-  return "A resend that skips resent records now starts at offset " + std::to_string(next.at.value()) + " of " +
-         record_partition_name(request.search.topic, next.partition) +
-         ", which was not resent, and repeats the records after it. To prevent that, reset group '" + group + "'.";
+  const auto done = attempt([&] {
+    auto resent = fetch_resent_offsets(directory, request, {partition})[partition];
+    add_written_batch(resent, request, state);
+    commit_resend_position(directory, request, partition, std::move(resent));
+  });
+  if (done) return std::nullopt;
+  if (request.skips_resent) throw untracked_resend(request, done.error());
+  return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
 }
 
 }  // namespace jackdaw::admin

@@ -84,7 +84,7 @@ void resend_state::advance(offset to) {
   ranges.front().low = to;
   if (to < ranges.front().high) return;
   ranges.erase(ranges.begin());
-  batch.is_closed = !batch.offsets.empty();
+  if (ranges.empty() || ranges.front().partition != batch.partition) batch.is_closed = !batch.offsets.empty();
 }
 
 void resend_state::note_unsent(resend_position position) {
@@ -133,6 +133,8 @@ std::string encode_resend_state(const resend_state& state) {
   out.text(state.writes ? encode_write_state(*state.writes) : "");
   // Optional, so that release 0.3.0 can continue most tokens.
   if (const auto& unsent = state.first_unsent) out.numbers({unsent->partition.value(), unsent->at.value()});
+  // A rejected record also sets first_unsent.
+  for (const auto rejected : batch.rejected) out.numbers({rejected.value()});
   return out.finish();
 }
 
@@ -163,6 +165,8 @@ resend_state decode_resend_state(std::string_view text) {
   if (!in.is_at_end())
     state.first_unsent =
         resend_position{partition_id{in.number<std::int32_t>(0, INT32_MAX)}, offset{in.number(0, resend_offset_max)}};
+  while (!in.is_at_end() && batch.rejected.size() < batch.offsets.size())
+    batch.rejected.emplace_back(in.number(0, resend_offset_max));
   in.finish();
   return state;
 }

@@ -34,6 +34,7 @@ struct resend_batch {
   std::vector<offset> offsets{};
   std::int64_t bytes = 0;
   bool is_closed = false;
+  std::vector<offset> rejected{};  // among `offsets`; a step with a rejected record can take several calls
 
   // False if the record belongs to the next step.
   bool add(resend_position position, std::int64_t record_bytes, std::int32_t records_max);
@@ -54,7 +55,7 @@ struct resend_state {
   std::optional<resend_position> first_unsent{};
 
   std::int64_t remaining_offsets() const noexcept;
-  // Moves the start of the first range. A step does not span partitions.
+  // Moves the start of the first range. A partition can have several ranges, but a step does not span partitions.
   void advance(offset to);
   void note_unsent(resend_position position);
 };

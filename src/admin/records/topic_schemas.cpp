@@ -40,6 +40,12 @@ schema::schema_ptr load_chosen_schema(registry_client& registry, const schema_ch
 
 }  // namespace
 
+bool has_subject(registry_client& registry, const std::string& subject) {
+  const auto listed = registry.get({.path = {"subjects"}, .query = {{"subjectPrefix", subject}}});
+  const auto is_subject = [&](const auto& name) { return name.is_string() && name.get_string() == subject; };
+  return std::ranges::any_of(elements_of(listed), is_subject);
+}
+
 part_schema describe_part_schema(net::client& client, registry_client& registry, const std::string& topic,
                                  protocol::record_part part, const schema_choice& choice, record_memory& memory) {
   constexpr std::size_t template_bytes = 1U << 20;

@@ -2,6 +2,7 @@
 
 #include "common/offset_lookup.hpp"
 #include "jackdaw/admin/requests.hpp"
+#include "jackdaw/admin/stable_offsets.hpp"
 
 namespace jackdaw::admin {
 
@@ -19,14 +20,15 @@ struct open_questions {
 };
 
 void ask_leaders(net::client& client, std::string_view topic, const std::vector<partition_id>& partitions,
-                 std::int64_t timestamp, std::map<partition_id, offset>& found, open_questions& again) {
+                 std::int64_t timestamp, bool is_read_committed, std::map<partition_id, offset>& found,
+                 open_questions& again) {
   std::vector<offset_lookup> lookups;
   for (const partition_id p : partitions) {
     if (client.metadata().partition(topic, p) == nullptr)
       throw usage("topic '" + std::string(topic) + "' has no partition " + std::to_string(p.value()));
     lookups.push_back({topic, p});
   }
-  look_up_offsets(client, lookups, timestamp);
+  look_up_offsets(client, lookups, timestamp, is_read_committed);
   for (const auto& lookup : lookups) {
     if (const auto& cause = lookup.transport_error) {
       // A leader that closed the connection may be stopping, and then gets a successor.
@@ -44,16 +46,15 @@ void ask_leaders(net::client& client, std::string_view topic, const std::vector<
   }
 }
 
-}  // namespace
-
-std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
-                                            const std::vector<partition_id>& partitions, std::int64_t timestamp) {
+std::map<partition_id, offset> list_offsets_with_retries(net::client& client, std::string_view topic,
+                                                         const std::vector<partition_id>& partitions,
+                                                         std::int64_t timestamp, bool is_read_committed) {
   std::map<partition_id, offset> found;
   open_questions left{partitions, std::nullopt};
   const auto until = clock::now() + succession_time;
   for (int tries = 0; !left.partitions.empty();) {
     open_questions again;
-    ask_leaders(client, topic, left.partitions, timestamp, found, again);
+    ask_leaders(client, topic, left.partitions, timestamp, is_read_committed, found, again);
     left = std::move(again);
     if (left.partitions.empty()) break;
     if (left.silence && clock::now() >= until) throw *left.silence;
@@ -64,6 +65,51 @@ std::map<partition_id, offset> list_offsets(net::client& client, std::string_vie
     if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
   }
   return found;
+}
+
+// Omits the partitions that fail.
+std::map<partition_id, offset> available_end_offsets(net::client& client, std::string_view topic,
+                                                     const std::vector<partition_id>& partitions,
+                                                     bool is_read_committed) {
+  std::vector<offset_lookup> lookups;
+  for (const partition_id p : partitions) lookups.push_back({topic, p});
+  look_up_offsets(client, lookups, latest_offset, is_read_committed);
+  std::map<partition_id, offset> found;
+  for (const auto& lookup : lookups) {
+    if (lookup.code == error_code::none) found[lookup.partition] = lookup.at;
+  }
+  return found;
+}
+
+}  // namespace
+
+std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
+                                            const std::vector<partition_id>& partitions, std::int64_t timestamp) {
+  return list_offsets_with_retries(client, topic, partitions, timestamp, /*is_read_committed=*/false);
+}
+
+std::map<partition_id, offset> last_stable_offsets(net::client& client, std::string_view topic,
+                                                   const std::vector<partition_id>& partitions) {
+  return list_offsets_with_retries(client, topic, partitions, latest_offset, /*is_read_committed=*/true);
+}
+
+bool await_open_transactions(net::client& client, const std::string& topic, std::vector<partition_id> partitions,
+                             std::optional<offset> until, const std::function<bool()>& keeps_waiting) {
+  const auto* known = find_topic(client, topic);
+  if (partitions.empty()) partitions = all_partitions(*known);
+  std::ranges::sort(partitions);
+  partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
+  const auto ends = available_end_offsets(client, topic, partitions, /*is_read_committed=*/false);
+  if (ends.size() != partitions.size()) return false;
+  while (true) {
+    const auto stable = available_end_offsets(client, topic, partitions, /*is_read_committed=*/true);
+    if (stable.size() != partitions.size()) return false;
+    std::erase_if(partitions,
+                  [&](partition_id p) { return stable.at(p) >= std::min(ends.at(p), until.value_or(ends.at(p))); });
+    if (partitions.empty()) return true;
+    if (!keeps_waiting()) return false;
+    client.poll(retry_pause);
+  }
 }
 
 std::vector<partition_id> all_partitions(const net::topic_metadata& topic) {

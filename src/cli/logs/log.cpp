@@ -12,6 +12,7 @@
 #include "jackdaw/net/unique_fd.hpp"
 #include "kit/verbs.hpp"
 #include "log_files.hpp"
+#include "transaction_outcomes.hpp"
 
 namespace jackdaw::cli {
 
@@ -89,6 +90,8 @@ bool is_named_like_partition(const fs::path& directory) {
 }
 
 void dump(context& ctx, const dump_options& o) {
+  if (o.includes_uncommitted && !o.exports) throw usage("--uncommitted requires --export");
+  transaction_outcomes outcomes;
   std::optional<failure> failed;
   for (const auto& given : o.paths) {
     const auto files = files_of(given);
@@ -104,7 +107,8 @@ void dump(context& ctx, const dump_options& o) {
       if (o.exports && function != dump_segment)
         throw usage(path + " has no records; --export reads .log and .cut files");
       if (o.prints_text(ctx)) context::print(path + "\n");
-      if (auto done = attempt([&] { function(ctx, path, o); }); !done) {
+      const auto done = attempt([&] { o.exports ? export_segment(ctx, path, o, outcomes) : function(ctx, path, o); });
+      if (!done) {
         failed = done.error();
         if (o.prints_text(ctx)) context::print("DAMAGED: " + failed->text + "\n");
       }
@@ -124,6 +128,8 @@ void add_log(command app, context& ctx) {
         verb.add_flag("-d,--deep", o.deep, "Also print each record");
         verb.add_flag("-p,--print", o.print, "Include record keys and values");
         verb.add_flag("--export", o.exports, "Print only the records, as JSON Lines for `record import`");
+        verb.add_flag("--uncommitted", o.includes_uncommitted,
+                      "With --export: include the records of open and aborted transactions");
         verb.add_option("--from", o.from, "Show batches that end at or after this offset").show_default();
         verb.add_option("--until", o.until, "Show batches that start before this offset");
         verb.footer("With -o json, each line is a JSON object.");

@@ -12,11 +12,14 @@
 
 namespace jackdaw::cli {
 
+class transaction_outcomes;
+
 struct dump_options {
   std::vector<std::string> paths;
   bool deep = false;
   bool print = false;
   bool exports = false;
+  bool includes_uncommitted = false;
   std::int64_t from = 0;
   std::int64_t until = std::numeric_limits<std::int64_t>::max();
 
@@ -53,6 +56,7 @@ void add_log_orphans(command noun, context& ctx);
 
 // Each fails when the file is damaged, after printing what is whole.
 void dump_segment(const context& ctx, const std::string& path, const dump_options& o);
+void export_segment(const context& ctx, const std::string& path, const dump_options& o, transaction_outcomes& outcomes);
 void dump_offset_index(const context& ctx, const std::string& path, const dump_options& o);
 void dump_time_index(const context& ctx, const std::string& path, const dump_options& o);
 void dump_transaction_index(const context& ctx, const std::string& path, const dump_options& o);

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 
 #include "jackdaw/admin/arguments.hpp"
@@ -11,6 +10,7 @@
 #include "jackdaw/protocol/record_reader.hpp"
 #include "kit/record_format.hpp"
 #include "log_files.hpp"
+#include "transaction_outcomes.hpp"
 
 namespace jackdaw::cli {
 
@@ -184,8 +184,8 @@ class segment_dump {
 // For --export.
 class segment_export {
  public:
-  segment_export(const std::string& path, const dump_options& o)
-      : path_(path), options_(o), reader_(dump_memory_limit_bytes) {
+  segment_export(const std::string& path, const dump_options& o, transaction_outcomes& outcomes)
+      : path_(path), options_(o), outcomes_(outcomes), reader_(dump_memory_limit_bytes) {
     std::error_code ignored;
     const auto directory = std::filesystem::canonical(path, ignored).parent_path().filename().string();
     if (const auto live = log::parse_directory_name(directory)) {
@@ -197,14 +197,15 @@ class segment_export {
     }
   }
 
-  result<void> add(const batch_view& batch, std::size_t /*position*/) {
+  // Of the first batch that was omitted because its transaction has no marker.
+  std::optional<offset> first_undecided() const noexcept { return first_undecided_; }
+
+  result<void> add(const batch_view& batch, std::size_t position) {
     if (auto valid = validate(batch); !valid || batch.is_control()) return valid;
-    // The marker can be in another file, or missing.
-    if (batch.is_transactional() && !std::exchange(has_warned_, true)) {
-      std::fprintf(
-          stderr,
-          "warning: %s has transactional records. The export includes those of aborted and open transactions.\n",
-          path_.c_str());
+    if (batch.is_transactional() && !options_.includes_uncommitted) {
+      const auto outcome = outcomes_.of(path_, position, batch.producer_id());
+      if (outcome == record_transaction::open && !first_undecided_) first_undecided_ = batch.base_offset();
+      if (outcome != record_transaction::committed) return {};
     }
     return each_record_of(batch, reader_, [this](const record_view& record) { print(record); });
   }
@@ -231,10 +232,11 @@ class segment_export {
 
   const std::string& path_;
   const dump_options& options_;
+  transaction_outcomes& outcomes_;
   record_reader reader_;
   std::string topic_;
   std::optional<partition_id> partition_;
-  bool has_warned_ = false;
+  std::optional<offset> first_undecided_;
 };
 
 std::string reserve_text(std::size_t bytes, std::size_t position) {
@@ -247,7 +249,7 @@ error at_position(const error& e, const std::string& path, std::size_t position)
 }
 
 template <class Printer>
-void print_segment(const context& ctx, const std::string& path, const dump_options& o, Printer dump) {
+void print_segment(const context& ctx, const std::string& path, const dump_options& o, Printer& dump) {
   auto file = mapped_file::open(path);
   batch_iterator batches(file.bytes());
   std::optional<error> damage;
@@ -295,10 +297,19 @@ result<void> each_record_of(const batch_view& batch, record_reader& reader,
 }
 
 void dump_segment(const context& ctx, const std::string& path, const dump_options& o) {
-  if (o.exports) {
-    print_segment(ctx, path, o, segment_export(path, o));
-  } else {
-    print_segment(ctx, path, o, segment_dump(ctx, o));
+  segment_dump dump(ctx, o);
+  print_segment(ctx, path, o, dump);
+}
+
+void export_segment(const context& ctx, const std::string& path, const dump_options& o,
+                    transaction_outcomes& outcomes) {
+  segment_export records(path, o, outcomes);
+  print_segment(ctx, path, o, records);
+  if (const auto first = records.first_undecided()) {
+    throw failure(exit_status::failed,
+                  "the export omits transactions without a commit or abort marker: the first is at offset " +
+                      std::to_string(first->value()) + " of " + path,
+                  "add --uncommitted to include all open and aborted transactions");
   }
 }
 

@@ -31,6 +31,7 @@ struct consume_options {
   std::string null_text;
   std::string idle;
   bool committed = false;
+  bool uncommitted = false;
   group_options group;
   format_options formats;
 };
@@ -47,8 +48,8 @@ reading_plan plan_for(const consume_options& o) {
   auto start = need(parse_position(from, now_ms));
   plan.from = start;
   if (!o.until.empty()) {
-    auto end = need(parse_position(o.until, now_ms));
-    plan.until = end;
+    plan.stops_at_stable_offset = o.until == "stable";
+    plan.until = need(parse_position(plan.stops_at_stable_offset ? "end" : o.until, now_ms));
   }
   return plan;
 }
@@ -58,14 +59,17 @@ std::int64_t idle_limit_ms(const consume_options& o) {
   return need(parse_duration_ms(o.idle));
 }
 
-void read(net::client_fetcher& fetcher, record_printer& out, const consume_options& o, std::int64_t idle_ms) {
+void read(net::client& client, net::client_fetcher& fetcher, const offsets_by_topic& until, record_printer& out,
+          const consume_options& o, std::int64_t idle_ms) {
   std::uint64_t records = 0;
   auto last_record = clock::now();
+  auto last_check = last_record;
+  const auto has_more = [&] { return !fetcher.is_done() && (o.count == 0 || records < o.count); };
   net::client_fetcher::on_record handler = [&](std::string_view topic, partition_id p, const protocol::record_view& r) {
     out.add(topic, p, r);
     return ++records != o.count && !interrupted();
   };
-  while (!interrupted() && !fetcher.is_done() && (o.count == 0 || records < o.count)) {
+  while (!interrupted() && has_more()) {
     auto got = fetcher.step(poll_interval, handler);
     out.flush();
     if (!got && got.error().code == errc::out_of_range) {
@@ -73,17 +77,23 @@ void read(net::client_fetcher& fetcher, record_printer& out, const consume_optio
     }
     if (!got) throw failure(got.error());
     const auto now = clock::now();
-    if (*got != 0) last_record = now;
-    if (idle_ms >= 0 && now - last_record >= milliseconds(idle_ms)) break;
+    if (*got != 0) last_record = last_check = now;
+    const bool is_idle = idle_ms >= 0 && now - last_record >= milliseconds(idle_ms);
+    const bool is_stalled = !until.empty() && now - last_check >= client.options().request_timeout;
+    if ((is_idle || is_stalled) && !o.uncommitted && has_more()) reject_hidden_records(client, fetcher, until);
+    if (is_idle) return;
+    if (is_stalled) last_check = now;
   }
+  if (!until.empty() && has_more()) throw failure(exit_status::failed, "cancelled before the --until position");
 }
 
 // Where a partition starts of which the group has no offset.
-position_spec group_start(const consume_options& o) {
+std::optional<position_spec> group_start(const consume_options& o) {
   if (!o.partitions.empty() || !o.until.empty()) {
     throw usage("--partitions and --until cannot be used with --group, because the group assigns the partitions");
   }
-  return need(parse_position(!o.from.empty() ? o.from : o.from_beginning ? "beginning" : "end", wall_clock_ms()));
+  if (o.from.empty() && !o.from_beginning) return std::nullopt;
+  return need(parse_position(o.from.empty() ? "beginning" : o.from, wall_clock_ms()));
 }
 
 bool has_registered_keys(const consume_options& o) { return !o.key.empty() && o.key != "true"; }
@@ -130,7 +140,7 @@ void consume_with_group(context& ctx, const consume_options& o, const record_for
   auto idle_ms = idle_limit_ms(o);
   const auto registered = reader_for(ctx, o);
   record_printer out(format, ctx.is_json(), registered.get());
-  const reading_limits limits{o.count, idle_ms, o.committed};
+  const reading_limits limits{o.count, idle_ms, !o.uncommitted};
   return consume_as_member(ctx, o.topics, o.group, start, limits, out);
 }
 
@@ -141,6 +151,7 @@ std::string use_of(const consume_options& o) {
 
 void consume(context& ctx, const consume_options& o) {
   ctx.use = use_of(o);
+  if (o.committed && o.uncommitted) throw usage("--committed and --uncommitted are mutually exclusive");
   const std::string format = !o.format.empty() ? o.format : !o.key.empty() ? "%k\\t%v\\n" : "%v\\n";
   auto parsed = need(record_format::parse(format, o.null_text));
   if (!o.group.name.empty()) return consume_with_group(ctx, o, parsed);
@@ -148,13 +159,14 @@ void consume(context& ctx, const consume_options& o) {
   auto idle_ms = idle_limit_ms(o);
   auto& client = ctx.client();
   net::fetcher_options fetching;
-  fetching.is_read_committed = o.committed;
+  fetching.is_read_committed = !o.uncommitted;
   net::client_fetcher fetcher(client, fetching);
-  if (auto added = attempt([&] { add_sources(client, plan, fetcher); }); !added) throw with_advice(added.error(), o);
+  const auto until = attempt([&] { return add_sources(client, plan, fetcher); });
+  if (!until) throw with_advice(until.error(), o);
   const auto registered = reader_for(ctx, o);
   catch_interrupts();
   record_printer out(std::move(parsed), ctx.is_json(), registered.get());
-  return read(fetcher, out, o, idle_ms);
+  return read(client, fetcher, *until, out, o, idle_ms);
 }
 
 void declare(command verb, consume_options& o) {
@@ -164,7 +176,8 @@ void declare(command verb, consume_options& o) {
       "-f,--from", o.from,
       "Start position: beginning, end (default without --until), an offset, -COUNT from the end, time:TIME");
   verb.add_flag("--from-beginning", o.from_beginning, "Same as --from beginning");
-  verb.add_option("-u,--until", o.until, "Stop position: end (as of startup), an offset, time:TIME");
+  verb.add_option("-u,--until", o.until,
+                  "Stop position: end (as of startup), stable (the last stable offset), an offset, time:TIME");
   verb.add_option("-c,--count", o.count, "Exit after this many records").positive();
   verb.add_option("--idle", o.idle, "Exit after this long without records: 5s");
   verb.add_option("-F,--format", o.format,
@@ -175,8 +188,10 @@ void declare(command verb, consume_options& o) {
   verb.add_option("--null", o.null_text, "Text to print for a null key or value");
   declare_formats(verb, o.formats, "JSON style of decimals, dates and similar (default: raw)");
   declare_group(verb, o.group);
-  verb.add_flag("--committed", o.committed, "Use read_committed isolation: omit open and aborted transactions");
-  verb.footer("With -o json, each line is a JSON object. Ctrl-C exits with status 0.");
+  verb.add_flag("--committed", o.committed,
+                "Use read_committed isolation: omit open and aborted transactions (default)");
+  verb.add_flag("--uncommitted", o.uncommitted, "Include the records of open and aborted transactions");
+  verb.footer("With -o json, each line is a JSON object. Without --until, Ctrl-C exits with status 0.");
 }
 
 }  // namespace

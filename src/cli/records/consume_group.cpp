@@ -54,10 +54,13 @@ void declare_group(command verb, group_options& o) {
 }
 
 void consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
-                       const position_spec& start, const reading_limits& limits, record_printer& out) {
+                       const std::optional<position_spec>& start, const reading_limits& limits, record_printer& out) {
   reading_options options;
   options.member = member_options(topics, o);
-  options.start = start;
+  options.start = start.value_or(position_spec{position_spec::kind::end, 0});
+  options.resumes_at_log_start = true;
+  options.rejects_offset_after_end = !start;
+  options.rejects_hidden_records = limits.is_read_committed;
   options.max_poll_interval = std::chrono::minutes(5);  // Kafka's default
   options.fetching.is_read_committed = limits.is_read_committed;
   if (limits.count != 0) options.count = limits.count;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/stable_offsets.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {
@@ -65,7 +65,28 @@ void record_printer::flush() {
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) throw output_lost();
 }
 
-void add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher) {
+void reject_hidden_records(net::client& client, const net::client_fetcher& fetcher, const offsets_by_topic& until) {
+  offsets_by_topic positions;
+  for (const auto& p : fetcher.positions()) positions[p.topic][p.partition] = p.next;
+  for (const auto& [topic, next] : positions) {
+    std::vector<partition_id> partitions;
+    for (const auto& entry : next) partitions.push_back(entry.first);
+    // In this order, so that records produced between the two requests do not count as hidden.
+    const auto ends = list_offsets(client, topic, partitions, latest_offset);
+    const auto limits = until.find(topic);
+    for (const auto& [p, stable] : last_stable_offsets(client, topic, partitions)) {
+      const offset end = limits == until.end() ? ends.at(p) : std::min(ends.at(p), limits->second.at(p));
+      if (std::max(stable, next.at(p)) >= end) continue;
+      throw failure(exit_status::failed,
+                    "the output is incomplete: an open transaction blocks topic '" + topic + "' partition " +
+                        std::to_string(p.value()) + " at offset " + std::to_string(stable.value()),
+                    "wait for it, stop before it with --until stable, or add --uncommitted");
+    }
+  }
+}
+
+offsets_by_topic add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher) {
+  offsets_by_topic ends;
   for (const auto& name : plan.topics) {
     auto topic = find_topic(client, name);
     const std::vector<partition_id> partitions = plan.partitions ? *plan.partitions : all_partitions(*topic);
@@ -76,18 +97,15 @@ void add_sources(net::client& client, const reading_plan& plan, net::client_fetc
       }
     }
     auto from = resolve(client, name, partitions, plan.from);
-    offsets_by_partition until;
-    if (plan.until) {
-      until = resolve(client, name, partitions, *plan.until);
+    if (!plan.until) {
+      for (const partition_id p : partitions) fetcher.add(name, p, from[p]);
+      continue;
     }
-    for (const partition_id p : partitions) {
-      if (plan.until) {
-        fetcher.add(name, p, from[p], until[p]);
-      } else {
-        fetcher.add(name, p, from[p]);
-      }
-    }
+    auto& until = ends[name] = plan.stops_at_stable_offset ? last_stable_offsets(client, name, partitions)
+                                                           : resolve(client, name, partitions, *plan.until);
+    for (const partition_id p : partitions) fetcher.add(name, p, from[p], until[p]);
   }
+  return ends;
 }
 
 }  // namespace jackdaw::cli

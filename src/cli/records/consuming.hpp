@@ -20,11 +20,17 @@ struct reading_plan {
   std::vector<std::string> topics;
   std::optional<std::vector<partition_id>> partitions;  // nothing: all
   position_spec from;
-  std::optional<position_spec> until;  // nothing: never ends
+  std::optional<position_spec> until;   // nothing: never ends
+  bool stops_at_stable_offset = false;  // replaces the position in `until`
 };
 
-// Looks the offsets up and tells the fetcher what to read.
-void add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher);
+using offsets_by_topic = std::map<std::string, std::map<partition_id, offset>>;
+
+// Looks the offsets up and tells the fetcher what to read. Returns the offsets of `plan.until`.
+offsets_by_topic add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher);
+
+// Throws if an open transaction hides existing records from a read_committed fetcher, other than those after `until`.
+void reject_hidden_records(net::client& client, const net::client_fetcher& fetcher, const offsets_by_topic& until = {});
 
 // Where `at` is in each of the partitions. The client must know the topic.
 std::map<partition_id, offset> resolve(net::client& client, const std::string& topic,
@@ -55,7 +61,7 @@ class record_printer {
 struct reading_limits {
   std::uint64_t count = 0;    // 0: no end
   std::int64_t idle_ms = -1;  // -1: no end
-  bool is_read_committed = false;
+  bool is_read_committed = true;
 };
 
 struct group_options {
@@ -66,8 +72,8 @@ struct group_options {
   bool is_verbose = false;
 };
 void declare_group(command verb, group_options& o);
-// Reads as a member of a group until a limit or ^C, then commits and leaves.
+// Reads as a member of a group until a limit or ^C, then commits and leaves. `start` is nothing without --from.
 void consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
-                       const position_spec& start, const reading_limits& limits, record_printer& out);
+                       const std::optional<position_spec>& start, const reading_limits& limits, record_printer& out);
 
 }  // namespace jackdaw::cli

@@ -21,6 +21,7 @@
 #include "kit/verbs.hpp"
 #include "producing.hpp"
 #include "record.hpp"
+#include "record_registry.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {
@@ -104,6 +105,16 @@ void check_format(const produce_options& o) {
   if (!is_registered_format(o.value) || !o.schema.empty()) return;
   throw usage("--value " + o.value + " requires --schema: a file, a schema ID, or latest for the latest version of " +
               o.topic + "-value");
+}
+
+void check_default_formats(context& ctx, const produce_options& o, const record_plan& plan) {
+  const auto formats = record_formats_of(o.formats);
+  std::vector<protocol::record_part> parts;
+  if ((plan.key || plan.lines.key_separator) && o.key_schema.empty() && formats.key == requested_format::automatic)
+    parts.push_back(protocol::record_part::key);
+  if (!o.is_tombstone && o.schema.empty() && formats.value == requested_format::automatic)
+    parts.push_back(protocol::record_part::value);
+  if (!parts.empty()) reject_default_format(ctx, o.topic, parts);
 }
 
 void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
@@ -280,6 +291,7 @@ void produce(context& ctx, const produce_options& o) {
   check_format(o);
   auto plan = plan_for(o);
   auto to = start_producing(ctx, o.topic, o.producing);
+  check_default_formats(ctx, o, plan);
   // After that: nothing is registered for a topic that isn't there.
   add_schemas(ctx, o, plan);
   add_key_hash(ctx, o.topic, plan);

@@ -6,6 +6,8 @@
 #include <cstdio>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/stable_offsets.hpp"
+#include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -19,10 +21,14 @@ std::optional<position_spec> parse_search_bound(const std::string& option, const
   throw usage("invalid value for " + option + ": expected " + unbounded + ", an offset or time:TIME");
 }
 
+std::optional<position_spec> parse_search_end(const search_filter_options& o) {
+  return o.until == "stable" ? std::nullopt : parse_search_bound("--until", o.until, "end");
+}
+
 // A scan has only a start, so the filter holds its other bound.
 void add_search_bounds(scan_request& request, const search_filter_options& o) {
   const auto from = parse_search_bound("--from", o.from, "beginning");
-  const auto until = parse_search_bound("--until", o.until, "end");
+  const auto until = parse_search_end(o);
   const bool is_forward = request.start.order == record_order::oldest_first;
   const auto is_time = [](const position_spec& bound) { return bound.at == position_spec::kind::time; };
   if (const auto& start = is_forward ? from : until)
@@ -52,7 +58,8 @@ void declare_record_search(command verb, record_search_options& o) {
   verb.add_option("--text", f.text, "The key, the value or a header contains this text (case-sensitive)");
   verb.add_flag("--malformed", f.is_malformed, "The value is invalid in its format");
   verb.add_option("-f,--from", f.from, "Start position: beginning (default), an offset, time:TIME");
-  verb.add_option("-u,--until", f.until, "Stop position, exclusive: end (default), an offset, time:TIME");
+  verb.add_option("-u,--until", f.until,
+                  "Stop position, exclusive: end (default), stable (the last stable offset), an offset, time:TIME");
   verb.add_option("-p,--partitions", f.partitions, "Partitions to search: 0,3,5-7");
   verb.add_flag("--uncommitted", o.is_uncommitted, "Include the records of open and aborted transactions");
   declare_formats(verb, o.formats, readable_style_help);
@@ -60,18 +67,17 @@ void declare_record_search(command verb, record_search_options& o) {
 
 scan_request scan_request_of(const record_search_options& o, const registry_client& registry, record_order order) {
   const auto& f = o.filter;
+  if (o.is_uncommitted && f.until == "stable") throw usage("--until stable cannot be used with --uncommitted");
   scan_request request{o.topic};
   request.start = {.order = order, .is_read_committed = !o.is_uncommitted};
   if (!f.partitions.empty()) request.partitions = need(parse_partitions(f.partitions));
   if (!f.text.empty()) request.filter.text = f.text;
   request.filter.is_malformed = f.is_malformed;
   if (f.matches_any && f.where.size() > 1) request.filter.match = condition_match::any;
-  std::vector<std::string> warnings;
   for (const auto& text : f.where) {
-    auto& condition = request.filter.conditions.emplace_back(need(parse_record_condition(text, &warnings)));
+    auto& condition = request.filter.conditions.emplace_back(need(parse_record_condition(text)));
     condition.ignores_case = f.ignores_case;
   }
-  for (const auto& warning : warnings) warn_about_records(warning);
   add_search_bounds(request, f);
   request.formats = record_formats_of(o.formats);
   request.formats.registry = &registry;
@@ -114,10 +120,24 @@ std::string offset_range_text(partition_id partition, offset first, offset last)
          std::to_string(first.value()) + (first == last ? "" : " to " + std::to_string(last.value()));
 }
 
+void scan_gaps::await_transactions(context& ctx, const record_search_options& o) {
+  const auto& f = o.filter;
+  ignores_unstable_ = o.is_uncommitted || f.until == "stable";
+  if (ignores_unstable_) return;
+  const auto end = parse_search_end(f);
+  const auto until = end && end->at == position_spec::kind::offset ? std::optional(offset{end->value}) : std::nullopt;
+  const auto partitions = f.partitions.empty() ? std::vector<partition_id>() : need(parse_partitions(f.partitions));
+  auto& client = ctx.client();
+  const auto deadline = net::client::clock::now() + client.options().request_timeout;
+  progress line;
+  ignores_unstable_ = await_open_transactions(client, o.topic, partitions, until, [&] {
+    if (line.is_due()) line.show("waiting for open transactions");
+    return !interrupted() && net::client::clock::now() < deadline;
+  });
+}
+
 void scan_gaps::add(const scan_request& request, const scan_page& page, const omissions& omitted) {
-  // This does not change the exit status, because a topic with transactional producers often has an open transaction.
-  if (page.unstable_offsets > 0)
-    warn_about_records("offsets not read because of open transactions: " + std::to_string(page.unstable_offsets));
+  if (!ignores_unstable_) unstable_ += page.unstable_offsets;
   for (const auto& range : page.skipped)
     warn_about_records("skipped " + offset_range_text(range.partition, range.first, range.last) + ": " + range.reason);
   has_skipped_ |= !page.skipped.empty();
@@ -133,7 +153,22 @@ void scan_gaps::add(const scan_request& request, const scan_page& page, const om
   if (page.undecoded_reason) undecoded_reason_ = *page.undecoded_reason;
 }
 
+std::optional<std::string> scan_gaps::vacuous_negation(const record_filter& filter) const {
+  for (const auto& condition : filter.conditions) {
+    if (condition.op != comparison::not_equals && condition.op != comparison::not_contains) continue;
+    const auto tested =
+        std::ranges::find(tested_conditions_, admin::to_string(condition), &tested_condition::condition);
+    if (tested != tested_conditions_.end() && !tested->is_compared) return tested->condition;
+  }
+  return std::nullopt;
+}
+
 bool scan_gaps::finish() const {
+  if (unstable_ > 0) {
+    warn_about_records("offsets not read because of open transactions: " + std::to_string(unstable_) +
+                       ". Increase --timeout to wait for them, or stop before them with --until stable. "
+                       "See: jackdaw txn explain --help");
+  }
   for (const auto& reason : omitted_) warn_about_records(reason);
   if (!unavailable_.empty())
     warn_about_records("unavailable partitions: " + format_partitions(unavailable_) + ". " + unavailable_reason_);
@@ -145,7 +180,8 @@ bool scan_gaps::finish() const {
     warn_about_records("no tested record has a comparable value for the condition '" + one.condition +
                        "'. Check the field's name and type.");
   }
-  return has_skipped_ || !omitted_.empty() || !unavailable_.empty() || (undecoded_ > 0 && !expects_undecoded_);
+  return unstable_ > 0 || has_skipped_ || !omitted_.empty() || !unavailable_.empty() ||
+         (undecoded_ > 0 && !expects_undecoded_);
 }
 
 void add_record(command app, context& ctx) {

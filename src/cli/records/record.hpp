@@ -46,12 +46,18 @@ std::string offset_range_text(partition_id partition, offset first, offset last)
 // Reports the records that a scan could not search.
 class scan_gaps {
  public:
+  // Call it before the scan. Waits up to --timeout for the transactions that hide existing records.
+  void await_transactions(context& ctx, const record_search_options& o);
   void add(const scan_request& request, const scan_page& page, const omissions& omitted);
   // Prints the remaining warnings. True if the result can lack records.
   bool finish() const;
+  // A condition with != or not_contains that matched only because no record had a comparable field.
+  std::optional<std::string> vacuous_negation(const record_filter& filter) const;
 
  private:
   bool has_skipped_ = false;
+  bool ignores_unstable_ = false;  // the offsets after the last stable offsets are unwanted, or newer than the command
+  std::int64_t unstable_ = 0;
   std::set<std::string> omitted_;
   std::vector<partition_id> unavailable_;  // of the last page, because every page retries them
   std::string unavailable_reason_;

@@ -71,6 +71,7 @@ void run_record_export(context& ctx, const export_command_options& o) {
       throw failure(exit_status::already_exists, "file already exists: " + o.file, "add --overwrite to replace it");
   }
   scan_gaps gaps;
+  gaps.await_transactions(ctx, o.search);
   const auto records =
       write_export_chunks(ctx, request, is_csv ? record_file_format::csv : record_file_format::json_lines, file, gaps);
   const bool has_gaps = gaps.finish();

@@ -2,7 +2,9 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "kit/client_properties.hpp"
+#include "jackdaw/admin/topic_schemas.hpp"
+#include "record.hpp"
+#include "schemas/registry_discovery.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -36,15 +38,41 @@ class probed_registry final : public registry_transport {
   std::optional<failure> absence_;
 };
 
+bool is_registry_specified(const context& ctx) {
+  return !ctx.registry.empty() || (!ctx.config.empty() && !read_registry_properties(ctx.config).urls.empty());
+}
+
 }  // namespace
+
+void reject_default_format(context& ctx, const std::string& topic, const std::vector<protocol::record_part>& parts) {
+  const bool is_specified = is_registry_specified(ctx);
+  auto registry = is_specified ? connect_registry(ctx) : connect_reported_registry(ctx);
+  for (const auto part : parts) {
+    const std::string name(protocol::name_of(part));
+    const auto subject = topic + '-' + name;
+    const auto option = "--" + name + "-format";
+    const auto exists = attempt([&] { return has_subject(registry, subject); });
+    if (exists && *exists) {
+      throw usage("the format of the " + name + " is required, because subject '" + subject + "' has a schema; add " +
+                  option + " registry to serialize JSON with it, or " + option + " text to write the input unchanged");
+    }
+    if (exists) continue;
+    if (!is_specified && exists.error().status == exit_status::not_found) return;
+    auto why = exists.error();
+    why.text = "cannot check whether subject '" + subject + "' has a schema (" + option +
+               " text skips the check): " + why.text;
+    // Access to the brokers does not imply access to a registry that the user did not specify.
+    if (!is_specified) return warn_about_records(why.text);
+    throw failure(why);
+  }
+}
 
 registry_client optional_registry(registry_client probe, registry_client registry) {
   return registry_client(std::make_unique<probed_registry>(std::move(probe), std::move(registry)));
 }
 
 registry_client connect_optional_registry(const context& ctx) {
-  if (!ctx.registry.empty() || (!ctx.config.empty() && !read_registry_properties(ctx.config).urls.empty()))
-    return connect_registry(ctx);
+  if (is_registry_specified(ctx)) return connect_registry(ctx);
   // A firewall can drop the packets for an unused port, so the probe does not wait for --timeout.
   const auto registry = connect_default_registry(ctx, "1s");
   return optional_registry(registry, registry);

@@ -20,6 +20,7 @@ struct resend_command_options {
   std::string to;
   bool removes_headers = false;
   bool skips_resent = false;
+  bool includes_resent = false;
   std::int32_t rate = 100;
   std::string key;
   bool has_key = false;
@@ -109,10 +110,12 @@ struct resend_totals {
   bool has_gaps = false;
 };
 
-resend_totals preview_whole_resend(context& ctx, resend_request request, resend_notices& notices) {
+resend_totals preview_whole_resend(context& ctx, const resend_command_options& o, resend_request request,
+                                   resend_notices& notices) {
   resend_totals totals;
-  progress line;
   scan_gaps gaps;
+  if (o.selection.empty()) gaps.await_transactions(ctx, o.search);
+  progress line;
   do {
     auto memory = cli_record_memory();
     const auto page = preview_resend(ctx.client(), request, memory);
@@ -129,6 +132,11 @@ resend_totals preview_whole_resend(context& ctx, resend_request request, resend_
     if (line.is_due()) line.show("previewing: " + std::to_string(page.remaining_offsets) + " offsets left");
   } while (!request.token.empty());
   totals.has_gaps = gaps.finish();
+  // A misspelled field would resend everything, which cannot be undone.
+  if (const auto condition = gaps.vacuous_negation(request.search.filter); condition && totals.records > 0) {
+    throw usage("the condition '" + single_line(*condition) +
+                "' excludes no record, because none has a comparable field; correct the field, or use 'missing'");
+  }
   return totals;
 }
 
@@ -162,17 +170,20 @@ std::vector<std::string> confirm_resend(const resend_command_options& o, const r
   return topics;
 }
 
-record_input replacement_input(protocol::record_part part, const std::string& text, const record_formats& formats,
+record_input replacement_input(context& ctx, const std::string& topic, protocol::record_part part,
+                               const std::string& text, const record_formats& formats,
                                const std::optional<record_content>& original) {
   auto input = record_input_of(part, formats);
   input.text = text;
   const auto wanted = part == protocol::record_part::key ? formats.key : formats.value;
-  if (wanted != requested_format::automatic || !original) return input;
-  if (original->schema_id) {
+  if (wanted != requested_format::automatic) return input;
+  if (original && original->schema_id) {
     input.format = input_format::registry;
-  } else if (original->fallback_reason || original->format == content_format::hex) {
+  } else if (original && (original->fallback_reason || original->format == content_format::hex)) {
     const std::string name(protocol::name_of(part));
     throw usage("cannot detect the format of the " + name + "; specify --" + name + "-format");
+  } else {
+    reject_default_format(ctx, topic, {part});
   }
   return input;
 }
@@ -185,8 +196,9 @@ void resend_edited_record(context& ctx, const resend_command_options& o, const r
   auto memory = cli_record_memory();
   const auto original = admin::read_record(ctx.client(), source, formats, memory);
   record_edits edits{.proto_file = formats.proto_file, .registry = formats.registry};
-  if (o.has_key) edits.key = replacement_input(protocol::record_part::key, o.key, formats, original.key);
-  if (o.has_value) edits.value = replacement_input(protocol::record_part::value, o.value, formats, original.value);
+  if (o.has_key) edits.key = replacement_input(ctx, topic, protocol::record_part::key, o.key, formats, original.key);
+  if (o.has_value)
+    edits.value = replacement_input(ctx, topic, protocol::record_part::value, o.value, formats, original.value);
   const resend_target target{topic, std::nullopt, o.removes_headers, o.search.is_uncommitted, original.timestamp};
   const auto sent = attempt([&] { return resend_record(ctx.client(), source, target, memory, edits); });
   // A network connection can close after the leader has appended the record.
@@ -207,34 +219,21 @@ resend_request resend_request_of(const resend_command_options& o, const registry
     throw usage("--record cannot be used with the options of a search");
   if ((o.has_key || o.has_value) && (o.selection.size() != 1 || !o.resume.state.empty()))
     throw usage("--set-key and --set-value require exactly one --record, and cannot be used with --state");
+  if (o.skips_resent && o.includes_resent) throw usage("--skip-resent and --include-resent are mutually exclusive");
   resend_request request{scan_request_of(o.search, registry)};
   for (const auto& text : o.selection) request.selection.push_back(parse_resend_position(text));
   if (!o.to.empty()) request.destination = o.to;
   request.removes_dead_letter_headers = o.removes_headers;
   request.allows_uncommitted = o.search.is_uncommitted;
-  request.skips_resent = o.skips_resent;
+  // An edited record is not a repetition of the original.
+  request.skips_resent = !o.includes_resent && !o.has_key && !o.has_value;
   request.records_per_second = o.rate;
   return request;
 }
 
-void run_record_resend(context& ctx, const resend_command_options& o) {
-  const auto registry = connect_optional_registry(ctx);
-  auto request = resend_request_of(o, registry);
-  state_file state(o.is_dry_run ? "" : o.resume.state, resend_identity(o));
-  resend_notices notices;
-  if (!state.saved()) {
-    const auto totals = preview_whole_resend(ctx, request, notices);
-    if (o.is_dry_run || !ctx.is_json()) print_resend_totals(ctx, totals);
-    if (o.is_dry_run) return ctx.note("dry run: nothing was written");
-    if (totals.records == 0 && totals.skipped == 0) {
-      if (ctx.is_json()) context::print("{\"written\":0,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
-      if (totals.has_gaps) throw incomplete_resend_search();
-      return ctx.note("no records found");
-    }
-    request.confirmed_topics = confirm_resend(o, totals);
-    if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, notices);
-    request.snapshot = totals.snapshot;
-  }
+// True if the search can have missed records.
+bool write_resend_steps(context& ctx, const resume_options& resume, state_file& state, resend_request request,
+                        resend_notices& notices) {
   scan_gaps gaps;
   const auto step = [&](write_checkpoint& checkpoint, bool accepts_duplicates) {
     request.token = checkpoint.token;
@@ -254,8 +253,32 @@ void run_record_resend(context& ctx, const resend_command_options& o) {
   // The first step writes nothing. Its token holds the confirmed topics and offsets, which a resumed run needs.
   auto start = state.saved().value_or(write_checkpoint{});
   if (!state.saved()) step(start, false);
-  run_write_steps(ctx, state, o.resume, start, step);
-  if (gaps.finish()) throw incomplete_resend_search();
+  run_write_steps(ctx, state, resume, start, step);
+  return gaps.finish();
+}
+
+void run_record_resend(context& ctx, const resend_command_options& o) {
+  const auto registry = connect_optional_registry(ctx);
+  auto request = resend_request_of(o, registry);
+  state_file state(o.is_dry_run ? "" : o.resume.state, resend_identity(o));
+  resend_notices notices;
+  bool has_preview_gaps = false;
+  if (!state.saved()) {
+    const auto totals = preview_whole_resend(ctx, o, request, notices);
+    if (o.is_dry_run || !ctx.is_json()) print_resend_totals(ctx, totals);
+    if (o.is_dry_run) return ctx.note("dry run: nothing was written");
+    if (totals.records == 0 && totals.skipped == 0) {
+      if (ctx.is_json()) context::print("{\"written\":0,\"rejected\":0,\"skipped\":0,\"complete\":true}\n");
+      if (totals.has_gaps) throw incomplete_resend_search();
+      return ctx.note("no records found");
+    }
+    request.confirmed_topics = confirm_resend(o, totals);
+    if (o.has_key || o.has_value) return resend_edited_record(ctx, o, request, notices);
+    request.snapshot = totals.snapshot;
+    has_preview_gaps = totals.has_gaps;
+  }
+  const bool has_gaps = write_resend_steps(ctx, o.resume, state, request, notices);
+  if (has_gaps || has_preview_gaps) throw incomplete_resend_search();
 }
 
 void declare_record_resend(command verb, resend_command_options& o) {
@@ -265,7 +288,8 @@ void declare_record_resend(command verb, resend_command_options& o) {
       .repeatable();
   verb.add_option("--to", o.to, "Destination topic (default: the original topic in the dead-letter headers)");
   verb.add_flag("--remove-dead-letter-headers", o.removes_headers, "Omit the dead-letter headers from the copies");
-  verb.add_flag("--skip-resent", o.skips_resent, "Start where the last resend of the whole dead-letter queue ended");
+  verb.add_flag("--skip-resent", o.skips_resent, "Skip records that were already resent to the destination (default)");
+  verb.add_flag("--include-resent", o.includes_resent, "Also write records that were already resent");
   verb.add_option("--rate", o.rate, "Maximum records per second").positive().show_default();
   verb.add_option("--set-key", o.key, "Replace the key of one --record").notes_given(o.has_key);
   verb.add_option("--set-value", o.value, "Replace the value of one --record").notes_given(o.has_value);

@@ -102,6 +102,7 @@ void run_record_search(context& ctx, const search_command_options& o) {
   request.columns = parse_record_columns(o.columns);
   catch_interrupts();
   scan_gaps gaps;
+  gaps.await_transactions(ctx, o.search);
   progress line;
   auto rows = search_result_table(o.columns);
   std::uint64_t found = 0;

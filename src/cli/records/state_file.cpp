@@ -77,7 +77,7 @@ void advance_to_completion(context& ctx, state_file& state, bool may_duplicate, 
 staged_file::staged_file(const std::string& path)
     : temporary_(path + ".tmp-" + std::to_string(std::random_device()())) {
   is_replaceable_file(path);
-  fd_.reset(::open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
+  fd_.reset(::open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (!fd_) throw staging_failure(path);
 }
 
@@ -168,7 +168,7 @@ void run_write_steps(context& ctx, state_file& state, const resume_options& o, w
   if (!done) {
     auto why = done.error();
     why.text += state.is_persistent() ? "; repeat the command to resume"
-                                      : "; without --state, repeating the command starts from the first record";
+                                      : "; without --state, repeating the command can write duplicates";
     throw failure(why);
   }
   if (checkpoint.rejected == 0 && checkpoint.skipped == 0) return;

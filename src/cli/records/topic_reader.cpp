@@ -104,7 +104,9 @@ class topic_reader {
       if (wanted_.is_known() && (fetcher_ || assigned_.empty())) has_begun_ = true;
       read();
       const bool may_idle = options_.idle_limit && (options_.is_patient || is_reading());
-      if (may_idle && !has_read_ && clock::now() - last_record_ >= *options_.idle_limit) return reading_end::idle;
+      if (!may_idle || has_read_ || clock::now() - last_record_ < *options_.idle_limit) continue;
+      if (options_.rejects_hidden_records && fetcher_) reject_hidden_records(client_, *fetcher_);
+      return reading_end::idle;
     }
     return reading_end::stopped;
   }
@@ -256,7 +258,14 @@ class topic_reader {
       const auto name = "topic '" + topic + "' partition " + std::to_string(p.value());
       if (!is_there && !options_.start)
         throw usage(name + " has no valid offset to resume from, and the reset policy is none");
-      const offset from = std::clamp(is_there ? at->second : starts[p], begins[p], std::max(begins[p], ends[p]));
+      if (at != was.end() && at->second > ends[p] && options_.rejects_offset_after_end) {
+        throw failure(exit_status::failed,
+                      name + " ends at offset " + std::to_string(ends[p].value()) + ", before the group's offset " +
+                          std::to_string(at->second.value()),
+                      "choose a position with --from, or run: jackdaw group reset");
+      }
+      const bool resumes = is_there || (at != was.end() && at->second < begins[p] && options_.resumes_at_log_start);
+      const offset from = std::clamp(resumes ? at->second : starts[p], begins[p], std::max(begins[p], ends[p]));
       if (at != was.end() && !is_there) {
         ctx_.note(name + " has no offset " + std::to_string(at->second.value()) +
                   (group_ ? " (the group's position is out of range)" : "") + "; resetting to offset " +

@@ -49,6 +49,10 @@ struct reading_options {
   std::optional<position_spec> first_position;  // and from there
   // Where there is no offset, or the log doesn't hold it; nothing: that is a failure.
   std::optional<position_spec> start;
+  // These two override `start`, which could skip records that are still in the log.
+  bool resumes_at_log_start = false;      // if the offset is below it
+  bool rejects_offset_after_end = false;  // as after a truncation
+  bool rejects_hidden_records = false;    // at the idle limit, if an open transaction hides them
   commit_policy commits = commit_policy::by_interval;
   net::fetcher_options fetching;
   std::uint64_t count = std::numeric_limits<std::uint64_t>::max();

@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "jackdaw/base/counted.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
@@ -151,6 +152,10 @@ void topic_writer::commit() {
       request, [](const auto& body) { return body.error_code; }, last_that_keeps_the_epoch);
   if (!request.committed)
     throw failure{exit_status::failed, "transaction aborted: " + producer_.first_failure()->detail};
+}
+
+void require_no_lost_records(std::uint64_t lost) {
+  if (lost != 0) throw failure{exit_status::failed, counted(lost, "record") + " could not be produced"};
 }
 
 }  // namespace jackdaw::cli

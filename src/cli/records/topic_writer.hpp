@@ -44,4 +44,7 @@ class topic_writer {
   bool is_in_transaction_ = false;
 };
 
+// Kafka's tools exit with 0 after a failed record, so a script would not notice the loss.
+void require_no_lost_records(std::uint64_t lost);
+
 }  // namespace jackdaw::cli

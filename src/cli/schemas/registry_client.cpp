@@ -45,20 +45,31 @@ registry_client connect_to_urls(const context& ctx, const std::string& urls, con
       http_registry_transport(std::move(servers), registry_options(ctx.timeout, known), std::move(access)));
 }
 
+registry_connector default_registry_connector(const context& ctx, const registry_properties& known) {
+  // The brokers' password and a token are not sent in plaintext to an address that the user did not specify.
+  const bool inherits_login = known.uses_broker_login || (known.are_brokers_secure && !known.broker_login.empty());
+  const auto& login = inherits_login ? known.broker_login : known.login;
+  return [login, access = registry_access_for(login, known.are_brokers_secure ? ctx.config : ""),
+          options = registry_options(ctx.timeout, known)](net::web_address server,
+                                                          std::optional<std::chrono::milliseconds> probe_timeout) {
+    server.login = login;
+    auto chosen = options;
+    if (probe_timeout) chosen.patience = *probe_timeout;
+    return http_registry_transport({std::move(server)}, chosen, access);
+  };
+}
+
 }  // namespace
 
 registry_client connect_default_registry(const context& ctx, const std::string& probe_timeout) {
   const auto known = registry_properties_in(ctx.config);
-  // The brokers' password and a token are not sent in plaintext to an address that the user did not specify.
-  const bool inherits_login = known.uses_broker_login || (known.are_brokers_secure && !known.broker_login.empty());
-  const auto& login = inherits_login ? known.broker_login : known.login;
-  auto connector = [login, access = registry_access_for(login, known.are_brokers_secure ? ctx.config : ""),
-                    options = registry_options(ctx.timeout, known),
-                    probe_options = registry_options(probe_timeout, known)](net::web_address server, bool is_probe) {
-    server.login = login;
-    return http_registry_transport({std::move(server)}, is_probe ? probe_options : options, access);
-  };
-  return discover_registry(ctx, known, std::move(connector));
+  return discover_registry(ctx, known, default_registry_connector(ctx, known),
+                           std::chrono::milliseconds(need(parse_duration_ms(probe_timeout))));
+}
+
+registry_client connect_reported_registry(context& ctx) {
+  const auto known = registry_properties_in(ctx.config);
+  return discover_reported_registry(ctx, known, default_registry_connector(ctx, known));
 }
 
 registry_client connect_registry(const context& ctx) {

@@ -98,16 +98,23 @@ std::string cluster_id_in(const registry_transport::response& response) {
 class discovered_registry final : public registry_transport {
  public:
   discovered_registry(std::unique_ptr<context> cluster, bool is_cluster_specified, bool requires_tls,
-                      registry_connector connector)
+                      registry_connector connector, std::chrono::milliseconds probe_timeout)
       : cluster_(std::move(cluster)),
         is_cluster_specified_(is_cluster_specified),
         requires_tls_(requires_tls),
-        connector_(std::move(connector)) {}
+        connector_(std::move(connector)),
+        probe_timeout_(probe_timeout) {}
+
+  discovered_registry(context& connected, bool requires_tls, registry_connector connector)
+      : discovered_registry(nullptr, true, requires_tls, std::move(connector), std::chrono::seconds(1)) {
+    connected_ = &connected;
+  }
 
   std::string url() const override { return selected_ ? selected_->url() : "the cluster's schema registry"; }
 
   response send(const registry_question& request) override {
     if (cluster_) query_cluster();
+    if (connected_ != nullptr) query_connected_cluster(*std::exchange(connected_, nullptr));
     auto untried = candidates_;
     std::optional<failure> first_failure;
     while (selected_ || select(untried, first_failure)) {
@@ -115,7 +122,9 @@ class discovered_registry final : public registry_transport {
       if (received) return std::move(*received);
       if (!first_failure) first_failure = received.error();
       selected_.reset();
+      may_be_absent_ = false;
     }
+    if (may_be_absent_) throw failure(exit_status::not_found, "the cluster has no schema registry");
     throw first_failure.value_or(usage(specify_registry));
   }
 
@@ -127,18 +136,41 @@ class discovered_registry final : public registry_transport {
     const auto queried = attempt([this] { need(cluster_->client().refresh_metadata(std::vector<std::string>{})); });
     std::vector<net::web_address> listeners;
     if (queried) {
-      const auto& metadata = cluster_->client().metadata();
-      cluster_id_ = metadata.cluster_id();
-      broker_listeners broker;
-      if (!metadata.brokers().empty()) broker.in_metadata = metadata.brokers().front().at;
-      if (auto described = attempt([this] { return describe_bootstrap_broker(cluster_->client()); }))
-        broker = described->value_or(broker);
-      if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
-      listeners = std::move(broker.registries);
+      if (auto described = identify_cluster(cluster_->client())) listeners = std::move(*described);
     } else if (is_cluster_specified_) {
       broker_failure_ = queried.error().text;
       for (const auto& server : bootstrap) require_broker(':' + std::to_string(server.port));
     }
+    add_candidates(std::move(listeners), bootstrap);
+    cluster_.reset();
+  }
+
+  void query_connected_cluster(context& ctx) {
+    using std::chrono::milliseconds;
+    const auto start = net::client::clock::now();
+    const auto listeners = identify_cluster(ctx.client());
+    may_be_absent_ = !listeners || listeners->empty();
+    if (listeners && listeners->empty()) return;
+    // A firewall can drop the packets for an unused port, so a guess gets only a few round trips.
+    const auto round_trip = std::chrono::ceil<milliseconds>(net::client::clock::now() - start);
+    if (!listeners) probe_timeout_ = std::clamp(10 * round_trip, milliseconds(200), probe_timeout_);
+    add_candidates(listeners.value_or(std::vector<net::web_address>()), ctx.client().options().bootstrap);
+  }
+
+  // Returns the registry listeners of the bootstrap broker, or nothing if it cannot be described.
+  std::optional<std::vector<net::web_address>> identify_cluster(net::client& client) {
+    const auto& metadata = client.metadata();
+    cluster_id_ = metadata.cluster_id();
+    broker_listeners broker;
+    if (!metadata.brokers().empty()) broker.in_metadata = metadata.brokers().front().at;
+    const auto described = attempt([&] { return describe_bootstrap_broker(client); });
+    if (described) broker = described->value_or(broker);
+    if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
+    if (!described || !described->has_value()) return std::nullopt;
+    return std::move(broker.registries);
+  }
+
+  void add_candidates(std::vector<net::web_address> listeners, const std::vector<net::endpoint>& bootstrap) {
     accepts_unidentified_ =
         listeners.empty() || std::ranges::count(listeners, default_registry_port, &net::web_address::port) != 0;
     // The broker may not report its listeners, and a container's port may be published as the default one.
@@ -146,7 +178,6 @@ class discovered_registry final : public registry_transport {
     for (const auto& listener : listeners) {
       for (const auto& broker : bootstrap) add_candidate(listener, broker.host);
     }
-    cluster_.reset();
   }
 
   // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises one of these addresses.
@@ -177,14 +208,14 @@ class discovered_registry final : public registry_transport {
       if (*found == identity::verified) break;
     }
     if (!best) return false;
-    selected_ = connector_(untried[*best], false);
+    selected_ = connector_(untried[*best], std::nullopt);
     untried.erase(untried.begin() + static_cast<std::ptrdiff_t>(*best));
     return true;
   }
 
   // Throws if the registry is unreachable or belongs to another cluster.
   identity identify(const net::web_address& server) const {
-    const auto transport = connector_(server, true);
+    const auto transport = connector_(server, probe_timeout_);
     const auto received = transport->send(probe_);
     const auto reported = cluster_id_in(received);
     const auto mismatch = [&](const std::string& problem) {
@@ -207,6 +238,9 @@ class discovered_registry final : public registry_transport {
   bool is_cluster_specified_;
   bool requires_tls_;
   registry_connector connector_;
+  std::chrono::milliseconds probe_timeout_;
+  context* connected_ = nullptr;       // replaces `cluster_` until the first request
+  bool may_be_absent_ = false;         // the registry is optional, and nothing shows that it exists
   bool accepts_unidentified_ = false;  // some third-party registries report no cluster ID
   std::string cluster_id_;             // empty if no broker responded
   std::string broker_failure_;
@@ -218,7 +252,7 @@ class discovered_registry final : public registry_transport {
 }  // namespace
 
 registry_client discover_registry(const context& ctx, const registry_properties& properties,
-                                  registry_connector connector) {
+                                  registry_connector connector, std::chrono::milliseconds probe_timeout) {
   // A client of its own, because the first request can come from a callback of the command's client.
   auto cluster = std::make_unique<context>();
   cluster->bootstrap = ctx.is_bootstrap_given || properties.bootstrap.empty() ? ctx.bootstrap : properties.bootstrap;
@@ -231,8 +265,14 @@ registry_client discover_registry(const context& ctx, const registry_properties&
   const bool is_specified = ctx.is_bootstrap_given || !properties.bootstrap.empty() || ctx.bootstrap != default_broker;
   // The command may be meant for a registry alone, and must not wait long for a broker that it does not need.
   if (!is_specified) cluster->timeout = "2s";
-  return registry_client(std::make_unique<discovered_registry>(std::move(cluster), is_specified,
-                                                               properties.are_brokers_secure, std::move(connector)));
+  return registry_client(std::make_unique<discovered_registry>(
+      std::move(cluster), is_specified, properties.are_brokers_secure, std::move(connector), probe_timeout));
+}
+
+registry_client discover_reported_registry(context& ctx, const registry_properties& properties,
+                                           registry_connector connector) {
+  return registry_client(
+      std::make_unique<discovered_registry>(ctx, properties.are_brokers_secure, std::move(connector)));
 }
 
 }  // namespace jackdaw::cli

@@ -17,13 +17,16 @@ namespace {
 
 constexpr std::string_view usual_reader = "org.apache.kafka.tools.LineMessageReader";
 
-// As with Kafka's tool, a record that isn't written is told of, and ends the tool only with --sync.
+// As in Kafka's tool, a failed record is reported, and stops the input only with --sync.
 class line_feed {
  public:
   line_feed(topic_writer& to, line_reader lines, bool is_sync) : to_(to), lines_(std::move(lines)), is_sync_(is_sync) {
     if (!is_sync)
       to.producer().when_failed([](const net::delivery& d, const error& why) { tell_loss(d.records, why.detail); });
   }
+
+  // Records that the producer did not accept, so that its own count lacks them.
+  std::uint64_t unsent_records() const noexcept { return unsent_records_; }
 
   void read_input() {
     const bool has_prompt = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
@@ -61,7 +64,10 @@ class line_feed {
     record.timestamp = {wall_clock_ms()};
     const auto sent = attempt([&] { to_.send(record); });
     if (!sent && (is_sync_ || is_stop_signalled())) throw failure(sent.error());
-    if (!sent) return tell_loss(1, sent.error().text);
+    if (!sent) {
+      ++unsent_records_;
+      return tell_loss(1, sent.error().text);
+    }
     if (!is_sync_) return;
     to_.producer().flush();
     if (const auto& why = to_.producer().first_failure()) throw failure(*why);
@@ -70,6 +76,7 @@ class line_feed {
   topic_writer& to_;
   line_reader lines_;
   bool is_sync_;
+  std::uint64_t unsent_records_ = 0;
 };
 
 void produce(context& ctx, const given_flags& given) {
@@ -98,12 +105,14 @@ void produce(context& ctx, const given_flags& given) {
       !all.contains("max.in.flight.requests.per.connection"))
     options.producer.in_flight_max = 1;
   topic_writer writer(ctx, given.value("--topic"), options);
-  const auto fed = attempt([&] { line_feed(writer, std::move(lines), given.has("--sync")).read_input(); });
+  line_feed feed(writer, std::move(lines), given.has("--sync"));
+  const auto fed = attempt([&] { feed.read_input(); });
   // What was read before a bad line is still delivered.
   writer.producer().flush();
   if (!fed && is_stop_signalled()) fmt::print(stderr, "ERROR failed to produce: {}\n", fed.error().text);
   exit_if_signalled();
   if (!fed) throw failure(fed.error());
+  require_no_lost_records(feed.unsent_records() + writer.producer().records_failed());
 }
 
 }  // namespace
@@ -121,7 +130,7 @@ tool declare() {
                 {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file},
                 {"--command-property --producer-property", "KEY=VALUE", command_property.help,
                  flag_role::client_property},
-                {"--sync", "", "Wait for each acknowledgment; exit with status 1 on failure"},
+                {"--sync", "", "Wait for each acknowledgment, and exit at the first failure"},
                 {"--compression-codec", "[CODEC]", "none, gzip, snappy, lz4 or zstd (gzip if the value is omitted)"},
                 {"--request-required-acks", "ACKS", "Required acknowledgments: 0 (none), 1 (leader), all (ISR)"},
                 {"--batch-size", "BYTES", "Maximum batch size before compression"},

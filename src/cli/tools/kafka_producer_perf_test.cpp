@@ -188,6 +188,7 @@ void measure(context& ctx, const given_flags& given) {
                           {"record-send-total", static_cast<double>(writer.producer().records_delivered())}});
   }
   exit_if_signalled();
+  require_no_lost_records(writer.producer().records_failed());
 }
 
 }  // namespace

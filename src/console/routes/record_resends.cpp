@@ -12,7 +12,7 @@ struct resend_preview_body {
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::string> token;
-  bool skips_resent = false;
+  bool skips_resent = true;
 };
 
 struct resend_step_body : resend_preview_body {
@@ -41,7 +41,8 @@ std::vector<json_field> resend_source_fields() {
               .example("orders"),
           field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
           field<T, bool>("skip_resent", &T::skips_resent,
-                         "Starts where the last resend of the whole dead-letter queue ended"),
+                         "Omits the records that an earlier resend wrote to the same destination. Requires READ on "
+                         "the group jackdaw-resend.TOPIC or jackdaw-resend.TOPIC:DESTINATION. Default: true"),
           field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
                          "Includes records of aborted and open transactions. A search also needs read_uncommitted.")};
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "jackdaw/admin/topic_schemas.hpp"
 #include "record_types.hpp"
 
 namespace jackdaw::console {
@@ -16,8 +17,8 @@ struct new_record_header {
 struct new_record_body {
   std::optional<std::string> key;
   std::optional<std::string> value;
-  admin::input_format key_format{};
-  admin::input_format value_format{};
+  std::optional<admin::input_format> key_format;
+  std::optional<admin::input_format> value_format;
   std::optional<std::int32_t> key_schema_id;
   std::optional<std::int32_t> value_schema_id;
   std::vector<new_record_header> headers;
@@ -34,9 +35,18 @@ struct edited_header_body : new_record_header {
   std::optional<std::size_t> source_index;
 };
 
+struct replacement_body {
+  std::optional<std::string> text;
+  std::optional<admin::input_format> format;
+  std::optional<std::int32_t> schema_id;
+  std::optional<schema::json_style> style;
+  std::string message;
+  admin::window_layout window{};
+};
+
 struct resend_body : admin::resend_target {
-  std::optional<admin::record_input> key;
-  std::optional<admin::record_input> value;
+  std::optional<replacement_body> key;
+  std::optional<replacement_body> value;
   std::optional<std::vector<edited_header_body>> headers;
   std::string proto_file;
 };
@@ -46,6 +56,8 @@ struct produced_record : admin::record_address {
 };
 
 inline constexpr std::int64_t record_input_bytes_max = 8 << 20;
+inline constexpr std::string_view input_format_help =
+    "registry encodes JSON text with a schema. Required if the topic's subject has a schema. Default: text";
 inline constexpr std::string_view input_style_help =
     "How JSON represents decimals, dates and similar types. Default: raw, but a value that the readable style would "
     "read differently is rejected.";
@@ -72,8 +84,8 @@ inline json_type describe(tag<new_record_body>) {
            .required()
            .range(0, record_input_bytes_max)
            .example("hello"),
-       field("key_format", &T::key_format),
-       field("value_format", &T::value_format, "registry encodes JSON text with a schema"),
+       field("key_format", &T::key_format, input_format_help),
+       field("value_format", &T::value_format, input_format_help).example("text"),
        field("key_schema_id", &T::key_schema_id, "Default: the latest version of the subject TOPIC-key"),
        field("value_schema_id", &T::value_schema_id, "Default: the latest version of the subject TOPIC-value"),
        field("json_style", &T::style, input_style_help),
@@ -87,12 +99,12 @@ inline json_type describe(tag<new_record_body>) {
        field("timestamp", &T::timestamp, "Milliseconds since the Unix epoch. Default: now").range(0, INT64_MAX)});
 }
 
-inline json_type describe(tag<admin::record_input>) {
-  using T = admin::record_input;
+inline json_type describe(tag<replacement_body>) {
+  using T = replacement_body;
   return object_type(
       "RecordReplacement",
       {field("text", &T::text, "Null produces a null key or a tombstone").required().range(0, record_input_bytes_max),
-       field("format", &T::format),
+       field("format", &T::format, input_format_help),
        field("schema_id", &T::schema_id,
              "Default: the original's schema, or else the latest version of the target topic's subject"),
        field("json_style", &T::style, input_style_help),
@@ -157,13 +169,31 @@ produced_record acknowledged_record(const std::function<admin::produce_outcome()
                   "OUTCOME_UNKNOWN");
 }
 
+// Text in a topic with a schema would break its consumers, so it is not the default there.
+admin::record_input record_input_for(api_call& call, const std::string& topic, protocol::record_part part,
+                                     const replacement_body& given) {
+  const std::string name(protocol::name_of(part));
+  const auto subject = topic + '-' + name;
+  auto registry = admin::cluster_registry(call.client);
+  if (given.text && !given.format && admin::has_subject(registry, subject)) {
+    api_error rejection(400,
+                        fmt::format("The format of the {} is required, because subject '{}' has a schema. Specify "
+                                    "\"registry\" to encode JSON with it, or \"text\" to write the text unchanged.",
+                                    name, subject));
+    rejection.field_path = name;
+    throw rejection;
+  }
+  return {given.text,  given.format.value_or(admin::input_format::text), given.schema_id, given.style, given.message,
+          given.window};
+}
+
 produced_record post_record(api_call& call, const topic_path& path, const new_record_body& body) {
-  admin::produce_input input{
-      path.topic,
-      body.partition,
-      body.timestamp,
-      {body.key, body.key_format, body.key_schema_id, body.style, body.key_message, body.key_window},
-      {body.value, body.value_format, body.value_schema_id, body.style, body.value_message}};
+  const replacement_body key{body.key,   body.key_format,  body.key_schema_id,
+                             body.style, body.key_message, body.key_window};
+  const replacement_body value{body.value, body.value_format, body.value_schema_id, body.style, body.value_message};
+  admin::produce_input input{path.topic, body.partition, body.timestamp,
+                             record_input_for(call, path.topic, protocol::record_part::key, key),
+                             record_input_for(call, path.topic, protocol::record_part::value, value)};
   input.proto_file = body.proto_file;
   for (const auto& header : body.headers)
     input.headers.emplace_back(header.key, admin::record_input{header.value, header.format});
@@ -172,7 +202,10 @@ produced_record post_record(api_call& call, const topic_path& path, const new_re
 }
 
 produced_record post_resend(api_call& call, const admin::record_address& source, const resend_body& body) {
-  admin::record_edits edits{body.key, body.value, std::nullopt, body.proto_file};
+  const auto topic = body.topic.value_or(source.topic);
+  admin::record_edits edits{.proto_file = body.proto_file};
+  if (body.key) edits.key = record_input_for(call, topic, protocol::record_part::key, *body.key);
+  if (body.value) edits.value = record_input_for(call, topic, protocol::record_part::value, *body.value);
   if (body.headers) {
     edits.headers.emplace();
     for (const auto& header : *body.headers) {

@@ -105,25 +105,20 @@ TEST(record_conditions, parse_and_reject_text) {
     EXPECT_FALSE(parse_record_condition(text)) << text;
 }
 
-TEST(record_conditions, reject_or_warn_about_more_than_a_value) {
+TEST(record_conditions, reject_more_than_a_value) {
   for (const auto* test : {"= 1 or value.a = 2", "!= a AND value != b", "!=a&&value!=b", R"(= "a" or value = "b")",
                            "='a'or'b'", "=< 5", "=> 5", "=== 1", "!== 1", "= 'a", "= 'a', 'b'", "= \u201ca\u201d",
                            R"(!= \"a\")", "!= \u00aba\u00bb", "!=\u00a0a"})
     EXPECT_FALSE(parse_record_condition(std::string("value ") + test)) << test;
-  for (const auto& [test, value, has_warning] : {std::tuple{"= John Smith", "John Smith", true},
-                                                 {"=1,value.b=2", "1,value.b=2", true},
-                                                 {R"(= "a "b"")", R"(a "b")", true},
-                                                 {"!= A,B", "A,B", true},
-                                                 {"!= A'", "A'", true},
-                                                 {"!= (A)", "(A)", true},
-                                                 {R"(contains "n":5)", R"("n":5)", true},
-                                                 {"= O'Brien", "O'Brien", false},
-                                                 {"=YQ==", "YQ==", false},
-                                                 {"= OR", "OR", false}}) {
-    std::vector<std::string> warnings;
-    EXPECT_EQ(need(parse_record_condition(std::string("value ") + test, &warnings)).value, value);
-    EXPECT_EQ(!warnings.empty(), has_warning) << test;
-  }
+  for (const auto* test : {"= John Smith", "=1,value.b=2", R"(= "a "b"")", R"(!= "A", "B")", "!= A,B", "!= A'",
+                           "!= (A)", R"(contains "n":5)"})
+    EXPECT_FALSE(parse_record_condition(std::string("value ") + test)) << test;
+  for (const auto& [test, value] : {std::pair{"= O'Brien", "O'Brien"},
+                                    {"=YQ==", "YQ=="},
+                                    {"= OR", "OR"},
+                                    {"= ''", ""},
+                                    {R"(= 'it''s "a", b')", R"(it's "a", b)"}})
+    EXPECT_EQ(need(parse_record_condition(std::string("value ") + test)).value, value);
 }
 
 TEST(record_conditions, typed_conditions_select_what_they_say_or_are_rejected) {
@@ -145,9 +140,7 @@ TEST(record_conditions, typed_conditions_select_what_they_say_or_are_rejected) {
     const auto quote = pick(quotes);
     std::string text = "value.s";
     for (const auto& part : {pick(spaces), spelling, pick(spaces), quote, value, quote}) text += part;
-    std::vector<std::string> warnings;
-    const auto condition = need(parse_record_condition(text, &warnings));
-    EXPECT_TRUE(warnings.empty()) << text;
+    const auto condition = need(parse_record_condition(text));
     const value_condition prepared(condition, 0);
     for (const auto& stored : values) {
       const bool is_selected = prepared.accepts({token_kind::string, stored}) != prepared.is_negated();

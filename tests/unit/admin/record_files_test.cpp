@@ -1,4 +1,4 @@
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "fake_topic.hpp"
 #include "jackdaw/admin/record_export.hpp"
@@ -43,6 +43,10 @@ std::vector<file_row> difficult_rows() {
   for (const auto* text : {"",       "=1+1", "'=1", "'",   "'tis", "-5",          "'-5",     "007",  "1.2E+12", "#N/A",
                            "#N/A\n", ",",    "1,5", " a ", "\ta",  "a\r\nb\rc\n", "\"q\";,", "null", "value",   "é😀"})
     rows.push_back(exported_row({cell_format::text, text}, {cell_format::text, text}));
+  for (const auto* text : {"x;=1;y", "x;'=1", "x;\"=1\"", "\n=1", "x\t -1\r@", ";'"})
+    rows.push_back(exported_row({cell_format::text, text}, {cell_format::text, text}));
+  rows.push_back(exported_row({}, {}));
+  rows.back().headers = {{"a;=1", ";+1"}};
   rows.push_back(exported_row({}, {}));
   rows.back().timestamp = -1;
   rows.back().headers = {{"a", "1"}, {"a", std::nullopt}, {"", ""}, {"\xff", "\0\1"s}, {"n", "x\r\n\"y\" \\"}};
@@ -100,6 +104,20 @@ TEST(record_files, formulas_stay_text_and_negative_numbers_stay_numbers) {
   const auto row = csv_record_row("t", exported_row({cell_format::text, "=A1"}, {cell_format::text, "-12.5"}), {});
   EXPECT_TRUE(row.starts_with("t,1,'1234567890123,2024-05-01T10:20:30.123Z,'=A1,-12.5,")) << row;
   EXPECT_TRUE(row.ends_with("\r\n"));
+}
+
+TEST(record_files, no_formula_follows_a_semicolon_a_tab_or_a_line_break) {
+  auto row = exported_row({cell_format::text, "x;\"=1"}, {cell_format::json, "[\n-1,\t-2]"});
+  row.headers = {{"h", "x;@1"}};
+  const std::string fields[] = {"x;@1"};
+  const record_field header[] = {{record_section::header, "h"}};
+  const auto csv = csv_record_row("t", row, fields);
+  EXPECT_THAT(csv, ::testing::Not(::testing::ContainsRegex("[;\t\r\n][\" ]*[=+@-]")));
+  EXPECT_EQ(json_lines_row("t", rows_of_file(csv_header_row(header) + csv).at(0)), json_lines_row("t", row));
+}
+
+TEST(record_files, inner_apostrophes_are_data_unless_the_format_is_escaped) {
+  EXPECT_EQ(keys_and_values_of(rows_of_file("value,value_format\nx;'=1,text\nx;'=1,text+escaped\n")), "=x;'=1|=x;=1|");
 }
 
 TEST(record_files, keys_and_values_that_a_spreadsheet_would_reformat_stay_text) {

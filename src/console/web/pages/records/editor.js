@@ -143,7 +143,7 @@ export class PartEditor {
     const { name, draft } = this;
     const format = values[`${name}_format`];
     if (format === 'null' || (name === 'key' && values.key === '')) return { text: null };
-    if (format === 'empty') return { text: '' };
+    if (format === 'empty') return { text: '', format: 'text' };
     const id = values[`${name}_schema_id`];
     return {
       text: withLineBreaks(draft, format, values[name]), format, json_style: 'readable',

@@ -41,7 +41,8 @@ class ExportRun {
   }
 
   get isComplete() {
-    return this.hasReadAll && this.skipped.count === 0;
+    return this.hasReadAll && this.skipped.count === 0 && this.totals.unstable === 0
+      && this.totals.undecoded === 0;
   }
 
   get fileName() {

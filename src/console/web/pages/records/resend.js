@@ -20,18 +20,13 @@ import { TestedConditions } from './tested.js';
 
 const destinationsMax = 100;
 
-/** Any other resend records no progress. @param {Source['search']} search */
-const isWholeQueue = (search) => [
-  'text', 'key', 'header', 'field', 'malformed', 'conditions', 'from_time', 'to_time', 'offset', 'time',
-].every((name) => search[name] == null);
-
 /** The fields that every request repeats. @param {Source} source @param {Values} values */
 const requestOf = ({ search, selection }, values) => ({
   ...(selection.length ? { records: selection.map(({ partition, offset }) => ({ partition, offset })) } : { search }),
   ...(values.target === 'topic' && { destination: values.topic.trim() }),
   remove_dead_letter_headers: Boolean(values.clean),
   allow_uncommitted: Boolean(values.uncommitted),
-  ...(values.skip && { skip_resent: true }),
+  skip_resent: Boolean(values.skip),
 });
 
 /** @param {string} code */
@@ -117,10 +112,7 @@ function jobOf({ request, snapshot, destinations }, values) {
   const chosen = usable.filter(({ topic }) => usable.length === 1 || values[`to:${topic}`]);
   if (chosen.length === 0) throw new Error('Select at least one destination.');
   const topics = chosen.map(({ topic }) => topic);
-  // The snapshot already reflects skip_resent, which a node of release 0.3.0 would reject.
-  const body = {
-    ...request, skip_resent: undefined, confirmed_topics: topics, records_per_second: Number(values.rate),
-  };
+  const body = { ...request, confirmed_topics: topics, records_per_second: Number(values.rate) };
   return newJob({ body, position: { snapshot } }, topics, chosen.reduce((sum, { records }) => sum + records, 0));
 }
 
@@ -160,10 +152,10 @@ function optionFields({ search, selection, sample }) {
     }),
     when(({ target }) => hasDeadLetters || target === 'original',
       field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })),
-    selection.length === 0 && isWholeQueue(search) && when(({ target }) => target === 'original', field({
+    field({
       name: 'skip', label: 'Skip records that were already resent', type: 'checkbox', value: true,
-      hint: 'Starts where the last resend of the whole queue ended.',
-    })),
+      hint: 'Applies to earlier resends with the same destination.',
+    }),
     search.isolation_level === 'read_uncommitted' && field({
       name: 'uncommitted', label: 'Include records of aborted and open transactions', type: 'checkbox',
       hint: 'Their copies are visible to all consumers.',
