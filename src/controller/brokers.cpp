@@ -4,9 +4,11 @@
 #include <limits>
 
 #include "broker_epochs.hpp"
+#include "eligible_configs.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
@@ -135,7 +137,9 @@ decision<registered> register_broker(const metadata::image& image, const registr
   out.reply.outcome = check_store_of(image, record);
   if (!out.reply.outcome.ok()) return out;
   out.reply.epoch = epoch;
+  const bool lowers_min_isr = !supports_default_min_isr(record) && all_support_default_min_isr(image);
   out.records.emplace_back(std::move(record));
+  if (lowers_min_isr) forget_default_eligible(image, out.records);
   return out;
 }
 

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -69,7 +70,7 @@ const cluster_rules::topic_demands& cluster_rules::demands_of(const metadata::to
   layers.dynamic_default = &image_.configs(config_resource::broker, metadata::default_broker_resource);
   layers.static_broker = &config_.settings;
   // Two keys, not the whole settings of a topic: walks need these values for very many topics.
-  demands_.min_insync_replicas = setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers);
+  demands_.min_insync_replicas = min_isr_setting(image_, layers);
   demands_.allows_unclean_election = setting<bool>(config_scope::topic, "unclean.leader.election.enable", layers);
   demanding_ = &topic;
   return demands_;

@@ -59,7 +59,7 @@ class cluster_rules {
   bool can_compare_logs() const noexcept { return all_know_directories_; }
 
   struct topic_demands {
-    std::int32_t min_insync_replicas = 1;
+    std::int32_t min_insync_replicas = 1;  // or unset_min_isr: see required_isr()
     bool allows_unclean_election = false;
   };
   // Looked up once for several calls in a row with the same topic.

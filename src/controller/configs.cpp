@@ -10,6 +10,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "protected_topics.hpp"
@@ -73,7 +74,7 @@ class config_changer {
     if (changes_min_insync_replicas(r, after.configs)) {
       auto layers = layers_;
       layers.resource = &after.configs;
-      forget_eligible(*image_.find_topic(r.name), layers, out_.records);
+      forget_eligible(*image_.find_topic(r.name), min_isr_setting(image_, layers), out_.records);
     }
     return {};
   }
@@ -99,12 +100,19 @@ class config_changer {
       // The broker has missed new partitions, and a cancelled decommission may have emptied it.
       set_broker_new(image_, broker_id(std::stoi(row.name)), true, out_.records);
     }
-    if (r.name == metadata::default_broker_resource && changes_min_insync_replicas(r, after.configs)) {
-      auto layers = layers_;
-      layers.dynamic_default = &after.configs;
-      forget_eligible(image_, layers, out_.records);
-    }
+    if (r.name == metadata::default_broker_resource)
+      change_cluster_min_isr(r, after.configs, changed.contains(min_isr_key));
     return {};
+  }
+
+  // Setting the stored placeholder to 1 changes no config, but it lowers the minimum.
+  void change_cluster_min_isr(const resource_edits& r, const config_map& after, bool is_set) {
+    const auto records = out_.records.size();
+    if (is_set) mark_min_isr_explicit(image_, out_.records);
+    if (out_.records.size() == records && !changes_min_insync_replicas(r, after)) return;
+    auto layers = layers_;
+    layers.dynamic_default = &after;
+    forget_eligible(image_, layers, out_.records);
   }
 
   verdict change_group(const resource_edits& r, altered_resource& row) {
@@ -161,9 +169,8 @@ class config_changer {
   }
 
   bool changes_min_insync_replicas(const resource_edits& r, const config_map& after) const {
-    constexpr std::string_view key = "min.insync.replicas";
-    const auto was = before(r).find(key);
-    const auto is = after.find(key);
+    const auto was = before(r).find(min_isr_key);
+    const auto is = after.find(min_isr_key);
     if (was == before(r).end() || is == after.end()) return (was == before(r).end()) != (is == after.end());
     return was->second != is->second;
   }

@@ -6,6 +6,7 @@
 #include "config_notes.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_topic.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
@@ -111,6 +112,8 @@ class topic_creator {
     out_.records.push_back(metadata::topic_created{row.name, row.id});
     for (const auto& [key, value] : row.configs)
       out_.records.push_back(metadata::config_changed{metadata::config_resource::topic, row.name, key, value});
+    if (t.assignments.empty() && t.replication_factor == -1)
+      mark_provisional_replicas(image_, config_, row.id, out_.records);
     add_tiering_records(image_, row.id, row.configs, out_.records);
     for (std::int32_t p = 0; p < row.partition_count; ++p) {
       auto& state = partitions[static_cast<std::size_t>(p)];
@@ -162,10 +165,10 @@ class topic_creator {
       return refuse(error_code::invalid_partitions, "Number of partitions was set to an invalid non-positive value.");
     // Internal topics are created on first use. A cordon must neither prevent that nor lower their replication factor.
     const bool is_internal = is_system_topic(t.name);
-    auto placed =
-        place_replicas(is_internal ? brokers_for_placement(image_, t.replication_factor) : brokers_,
-                       t.num_partitions == -1 ? config_.num_partitions : t.num_partitions,
-                       t.replication_factor == -1 ? config_.default_replication_factor : t.replication_factor, random_);
+    auto placed = place_replicas(
+        is_internal ? brokers_for_placement(image_, t.replication_factor) : brokers_,
+        t.num_partitions == -1 ? config_.num_partitions : t.num_partitions,
+        t.replication_factor == -1 ? default_replication_factor(image_, config_) : t.replication_factor, random_);
     if (!placed.outcome.ok()) return std::move(placed.outcome);
     for (const auto& replicas : placed.replicas) partitions.push_back(first_state(image_, replicas, partitions.size()));
     return {};

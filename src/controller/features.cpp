@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
-#include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 
@@ -82,25 +82,19 @@ std::optional<std::string> why_not(const metadata::image& image, const requested
   return "the current level is " + std::to_string(now) + ", and this feature can't be downgraded";
 }
 
-constexpr const char* min_insync_key = "min.insync.replicas";
-
 // Which replicas are eligible depends on min.insync.replicas, so it must be the same for all brokers.
 void settle_min_insync_replicas(const metadata::image& image, const broker_config& config,
                                 std::vector<metadata::record>& out) {
   using metadata::config_resource;
-  const std::string key(min_insync_key);
+  const std::string key(min_isr_key);
   for (const auto& [resource, configs] : image.all_configs()) {
     const bool is_of_one_broker =
         resource.type == config_resource::broker && resource.name != metadata::default_broker_resource;
     if (is_of_one_broker && configs->contains(key))
       out.push_back(metadata::config_changed{config_resource::broker, resource.name, key, std::nullopt});
   }
-  if (image.configs(config_resource::broker, metadata::default_broker_resource).contains(key)) return;
-  config_layers layers;
-  layers.static_broker = &config.settings;
-  const auto value = effective(config_scope::broker, *find_key(config_scope::broker, key), layers);
-  JD_ASSERT(value.text, key);
-  out.push_back(metadata::config_changed{config_resource::broker, metadata::default_broker_resource, key, *value.text});
+  if (!image.configs(config_resource::broker, metadata::default_broker_resource).contains(key))
+    store_cluster_min_isr(config, out);
 }
 
 }  // namespace
@@ -181,7 +175,8 @@ std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, con
     const auto level = f.name == metadata_version_feature ? stored_metadata_version_level : f.max;
     out.push_back(metadata::feature_level_set{std::string(f.name), level});
   }
-  settle_min_insync_replicas(*metadata::image::empty(), config, out);
+  store_cluster_min_isr(config, out);
+  begin_cluster_formation(config, out);
   if (setting<bool>(config, "jackdaw.self.healing.enable.for.new.cluster")) {
     out.push_back(metadata::config_changed{metadata::config_resource::broker, metadata::default_broker_resource,
                                            "jackdaw.self.healing.enable", "true"});

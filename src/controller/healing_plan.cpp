@@ -4,6 +4,7 @@
 
 #include "balance_survey.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/placement/cluster_plan.hpp"
 #include "partition_change.hpp"
@@ -22,8 +23,7 @@ bool is_safe_to_move(cluster_rules& rules, const metadata::topic& topic, const m
   if (state.is_unallocated) return true;
   const bool gains_replica = state.replicas.contains(rebuilt) && !state.isr.contains(rebuilt);
   if (!gains_replica && !state.elr.empty()) return false;
-  return state.isr.size() + (gains_replica ? 1 : 0) >=
-         state.effective_min_isr(rules.demands_of(topic).min_insync_replicas);
+  return state.isr.size() + (gains_replica ? 1 : 0) >= required_isr(state, rules.demands_of(topic).min_insync_replicas);
 }
 
 struct planner_input {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/link/requests.hpp"
 #include "jackdaw/link/settings.hpp"
@@ -121,7 +122,8 @@ class mirror_updater {
       configured_replication_factor_ = parsed ? parsed->replication_factor : std::int16_t{-1};
     }
     if (*configured_replication_factor_ > 0) return *configured_replication_factor_;
-    const std::int64_t wanted = std::max(u.source_replication_factor, context_.default_replication_factor);
+    const std::int64_t wanted =
+        std::max(u.source_replication_factor, default_replication_factor(image_, context_.config));
     return static_cast<std::int16_t>(
         std::max<std::int64_t>(1, std::min<std::int64_t>(wanted, std::ssize(image_.brokers()))));
   }
@@ -144,7 +146,10 @@ class mirror_updater {
     auto& topic = creations_.topics.emplace_back();
     topic.name = u.name;
     topic.num_partitions = u.partition_count;
-    topic.replication_factor = replicas;
+    // With the default, a mirror that is created while the cluster is forming gets more replicas later.
+    const bool is_default =
+        *configured_replication_factor_ <= 0 && replicas == default_replication_factor(image_, context_.config);
+    topic.replication_factor = is_default ? std::int16_t{-1} : replicas;
     for (const auto& [key, value] : pending.configs) topic.configs.push_back({key, value, {}});
     return followed.outcome;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "partition_steps.hpp"
 #include "unallocated.hpp"
 
@@ -103,9 +104,7 @@ class partition_step {
     return std::any_of(list.begin(), list.end(), [&](broker_id id) { return rules_.is_active(id); });
   }
 
-  bool is_below_min(std::size_t in_sync) const {
-    return in_sync < next_.effective_min_isr(demands_.min_insync_replicas);
-  }
+  bool is_below_min(std::size_t in_sync) const { return in_sync < required_isr(next_, demands_.min_insync_replicas); }
 
   // While the ISR is below min.insync.replicas nothing is acknowledged, so a replica that was in sync when it fell
   // below still has all acknowledged records.

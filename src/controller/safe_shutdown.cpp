@@ -4,6 +4,7 @@
 #include <set>
 
 #include "cluster_rules.hpp"
+#include "jackdaw/base/replica_counts.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "partition_steps.hpp"
 
@@ -21,7 +22,7 @@ shutdown_blockers find_shutdown_blockers(const metadata::image& image, const bro
   metadata::visit_allocated_partitions(
       image, [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
         if (!state.isr.contains(self)) return;
-        const auto required = std::max(rules.demands_of(topic).min_insync_replicas, 1);
+        const auto required = resolve_min_isr(rules.demands_of(topic).min_insync_replicas, state.replication_factor());
         // Waiting cannot help a partition that needs all of its replicas.
         if (std::ssize(state.replicas) <= required) return;
         int remaining = 0;

@@ -4,6 +4,7 @@
 #include <boost/container/small_vector.hpp>
 
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
@@ -66,7 +67,7 @@ metadata::partition_state with_allocation(const metadata::image& image, metadata
 // The inactive replicas lack nothing, and no record is committed while the ISR is below the minimum.
 metadata::broker_list eligible_at_allocation(const cluster_rules& rules, std::int32_t min_insync_replicas,
                                              const metadata::partition_state& state) {
-  if (!rules.has_eligible_replicas() || state.isr.size() >= state.effective_min_isr(min_insync_replicas)) return {};
+  if (!rules.has_eligible_replicas() || state.isr.size() >= required_isr(state, min_insync_replicas)) return {};
   return without(state.replicas, state.isr);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/replica_counts.hpp"
 
 namespace jackdaw::replica {
 namespace {
@@ -193,9 +194,8 @@ std::vector<broker_id> partition_leader::isr() const {
 }
 
 bool partition_leader::has_enough_replicas() const noexcept {
-  const auto wanted =
-      std::min<std::size_t>(static_cast<std::size_t>(std::max(settings_.min_insync_replicas, 1)), replication_factor_);
-  return isr_size_ >= wanted;
+  const auto wanted = resolve_min_isr(settings_.min_insync_replicas, replication_factor_);
+  return isr_size_ >= std::min(static_cast<std::size_t>(wanted), replication_factor_);
 }
 
 acks_all partition_leader::check(offset end) const noexcept {

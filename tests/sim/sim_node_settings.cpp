@@ -110,6 +110,8 @@ result<broker::node_options> sim_node::options() {
     add(tiered_settings);
     input.overrides.push_back(fmt::format("jackdaw.remote.storage.undo.ms={}", world_.store->undo_period.count()));
   }
+  // A scenario's checks depend on the replicas that it asks for.
+  add(std::array{"default.replication.factor=1", "min.insync.replicas=1"});
   add(world_.scenario.settings);
   if (roles_.is_broker) add(world_.scenario.broker_settings);
   if (world_.planted != nullptr) add(world_.planted->settings());

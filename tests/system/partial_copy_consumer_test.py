@@ -27,7 +27,8 @@ class Consumer(unittest.TestCase):
         ports = {node: free_port() for node in CONTROLLERS}
         voters = ','.join(f'{node}@127.0.0.1:{port}' for node, port in ports.items())
         common = (f'jackdaw.cluster.id={CLUSTER_ID}', f'controller.quorum.voters={voters}', 'controller.listener.names=CONTROLLER',
-                  'offsets.topic.num.partitions=1', 'offsets.topic.replication.factor=4', 'auto.leader.rebalance.enable=false')
+                  'offsets.topic.num.partitions=1', 'offsets.topic.replication.factor=4', 'auto.leader.rebalance.enable=false',
+                  'min.insync.replicas=1')
         self.nodes = {node: Broker(port=port, overrides=(
             *common, f'node.id={node}', 'process.roles=controller', f'listeners=CONTROLLER://127.0.0.1:{port}'))
             for node, port in ports.items()}

@@ -20,7 +20,8 @@ class PartialCopyCase(unittest.TestCase):
     def setUp(self):
         port = free_port()
         common = (f'jackdaw.cluster.id={CLUSTER_ID}', f'controller.quorum.voters={CONTROLLER}@127.0.0.1:{port}',
-                  'controller.listener.names=CONTROLLER', 'offsets.topic.num.partitions=4', 'offsets.topic.replication.factor=2')
+                  'controller.listener.names=CONTROLLER', 'offsets.topic.num.partitions=4', 'offsets.topic.replication.factor=2',
+                  'min.insync.replicas=1')
         self.controller = Broker(port=port, overrides=(
             *common, f'node.id={CONTROLLER}', 'process.roles=controller', f'listeners=CONTROLLER://127.0.0.1:{port}'))
         self.brokers = {node: Broker((*common, f'node.id={node}', 'process.roles=broker')) for node in (1, 2, 3, 4)}

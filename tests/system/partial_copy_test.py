@@ -23,7 +23,8 @@ PARTITIONS = 8   # of each internal topic
 OFFSETS, TRANSACTIONS = '__consumer_offsets', '__transaction_state'
 SETTINGS = (f'offsets.topic.num.partitions={PARTITIONS}', f'transaction.state.log.num.partitions={PARTITIONS}',
             'offsets.topic.replication.factor=1', 'transaction.state.log.replication.factor=1', 'transactional.id.expiration.ms=3000',
-            'transaction.remove.expired.transaction.cleanup.interval.ms=200', 'jackdaw.remote.storage.snapshot.interval.ms=200')
+            'transaction.remove.expired.transaction.cleanup.interval.ms=200', 'jackdaw.remote.storage.snapshot.interval.ms=200',
+            'default.replication.factor=1')
 
 
 class Cluster(Consoles):

@@ -109,6 +109,7 @@ class Cluster:
 class Jackdaws(Cluster):
     """`settings` are key=value for each; `data` names a folder for the data of a node, `command` what stands before it. `shape` is
     'combined' for those who write listeners or roles into the settings."""
+    replication: tuple[str, ...] = ('min.insync.replicas=2', 'default.replication.factor=1')
 
     def __init__(self, settings=(), hosts=None, ports=None, data=None, command=None, program=PROGRAM, shape=None):
         self.is_apart = (shape or os.environ.get('JACKDAW_SHAPE') or os.environ.get('JACKDAW_DEFAULT_SHAPE')) == APART
@@ -119,7 +120,7 @@ class Jackdaws(Cluster):
         first = CONTROLLERS_FROM if self.is_apart else 0
         voters = ','.join(f'{first + node}@{self.hosts[node]}:{quorum[node]}' for node in NODES)
         common = (f'jackdaw.cluster.id={CLUSTER_ID}', f'controller.quorum.voters={voters}', 'controller.listener.names=CONTROLLER',
-                  'min.insync.replicas=2')
+                  *self.replication)
         self.brokers, self.controllers = {}, {}
         for node in NODES:
             host, port = self.hosts[node], self.ports[node]

@@ -23,9 +23,8 @@ struct link_context {
   const metadata::image& image;
   const broker_config& config;
   random_source& random;
-  std::int16_t default_replication_factor = 1;  // of the brokers; a dedicated controller may have no value of its own
-  std::optional<broker_id> older_voter{};       // prevents raising the feature level
-  bool may_raise_to_level_4 = false;            // all voters are known to support it
+  std::optional<broker_id> older_voter{};  // prevents raising the feature level
+  bool may_raise_to_level_4 = false;       // all voters are known to support it
 };
 
 struct updated_link {

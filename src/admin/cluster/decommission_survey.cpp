@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/nodes.hpp"
@@ -57,9 +58,14 @@ void observe_settings(net::client& client, broker_id id, observed_node& node) {
   constexpr const char* factor = "default.replication.factor";
   constexpr const char* min_insync = "min.insync.replicas";
   constexpr const char* auto_join = "controller.quorum.auto.join.enable";
-  auto status = read_cordon(client, id, {factor, min_insync, auto_join});
+  auto status = read_cordon(client, id, {auto_join});
+  const auto values = read_broker_configs(client, {id}, {factor, min_insync}).at(id);
+  if (!values) throw values.error();
   const auto read = [&](const char* key, std::size_t& value) {
-    const auto& text = status.settings[key];
+    const auto found = values->find(key);
+    // The defaults follow the number of brokers.
+    if (found == values->end() || found->second.source == config_source::default_config) return;
+    const auto text = found->second.text.value_or("");
     std::from_chars(text.data(), text.data() + text.size(), value);
   };
   read(factor, node.default_replication_factor);

@@ -1,6 +1,7 @@
 #include "jackdaw/admin/node_problems.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <set>
 #include <string>
@@ -21,6 +22,7 @@
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "replica_findings.hpp"
 
 namespace jackdaw::admin {
 
@@ -98,6 +100,23 @@ void check_placement(net::client& client, const std::vector<broker_id>& brokers,
     }
   }
   for (auto& problem : placement_problems(replicas, cordoned_brokers(client))) out.push_back(std::move(problem));
+}
+
+void check_replication_factors(net::client& client, const std::vector<broker_id>& brokers,
+                               std::vector<node_problem>& out, omissions& omitted) {
+  if (brokers.empty()) return;
+  const auto text = read_settings_of_broker(client, brokers.front(), omitted)["default.replication.factor"];
+  std::size_t default_factor = 0;
+  std::from_chars(text.data(), text.data() + text.size(), default_factor);
+  std::map<std::string, std::size_t> replicas;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      if (p.replicas.empty()) continue;
+      auto& lowest = replicas.try_emplace(name, p.replicas.size()).first->second;
+      lowest = std::min(lowest, p.replicas.size());
+    }
+  }
+  if (auto problem = low_replication_factor(replicas, default_factor)) out.push_back(std::move(*problem));
 }
 
 // The status comes from events, because clients cannot reach a dedicated controller. All brokers have these events,
@@ -248,6 +267,7 @@ void check_cluster_wide(net::client& client, const std::vector<broker_id>& up, c
   compare_settings(client, up, out, omitted);
   check_node_passwords(client, up, out, omitted);
   check_placement(client, up, out);
+  check_replication_factors(client, up, out, omitted);
   check_self_healing(client, up, out, omitted);
   if (without_hung_disks(up, activities) == up) check_disk_balance(client, up, out);
   for (auto& problem : check_links(client, omitted))

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <charconv>
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include "jackdaw/admin/statistics.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
@@ -12,8 +13,13 @@ namespace jackdaw::admin {
 namespace {
 
 std::optional<std::size_t> read_min_in_sync(net::client& client, const std::string& topic) {
-  constexpr const char* key = "min.insync.replicas";
-  const auto text = settings_of(client, {topic}, {key}, true)[topic][key];
+  const auto described = describe_topic_configs(client, {topic}, {"min.insync.replicas"});
+  const auto& results = described.body.results;
+  if (results.empty() || results.front().configs.empty()) return std::nullopt;
+  const auto& config = results.front().configs.front();
+  // The default follows the new replication factor, and always leaves a spare replica.
+  if (config.config_source == source_default) return 1;
+  const auto text = config.value.value_or("");
   std::size_t value = 0;
   if (std::from_chars(text.data(), text.data() + text.size(), value).ec != std::errc()) return std::nullopt;
   return value;

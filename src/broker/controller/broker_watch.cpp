@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/brokers.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "liveness/unreachable_timeout.hpp"
 
@@ -21,6 +22,9 @@ constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 constexpr duration brokers_follow_within = std::chrono::seconds(3);
 
 constexpr duration lag_sample_interval = std::chrono::milliseconds(500);
+
+// Long enough for an orchestrator to provision the next broker's host and volume.
+constexpr duration cluster_formation_timeout = std::chrono::minutes(30);
 
 // With a shorter timeout, the fsyncs of a snapshot transfer could fence a healthy broker.
 duration stale_metadata_timeout(const broker_config& config) {
@@ -48,6 +52,21 @@ bool has_other_disks(const metadata::broker_registered& known, const controller:
   const auto& had = known.directories;
   const auto& has = asking.directories;
   return !had.empty() && std::find_first_of(had.begin(), had.end(), has.begin(), has.end()) == had.end();
+}
+
+// The next look() repeats a decision that fails, and continues one that is incomplete.
+void apply_replication_defaults(const shard_context& shard, active_controller& decides,
+                                const metadata::image& committed, const std::map<broker_id, time_point>& known_since) {
+  const bool has_timed_out = !known_since.empty() && std::ranges::all_of(known_since, [&](const auto& known) {
+    return shard.now.steady >= known.second + cluster_formation_timeout;
+  });
+  const auto decide = [&config = shard.config(), has_timed_out](const metadata::image& image) {
+    auto records = controller::reconcile_min_isr(image, config);
+    return records.empty() ? controller::continue_cluster_formation(image, config, has_timed_out) : records;
+  };
+  if (decide(committed).empty()) return;
+  decides.submit([decide](const metadata::image& image, random_source&) { return decide(image); },
+                 [](const result<void>&) {});
 }
 
 }  // namespace
@@ -146,6 +165,7 @@ void broker_watch::look() {
     fence_if_served(id, controller::expire_session, "no heartbeat within broker.session.timeout.ms");
   sample_metadata_lag(since);
   fence_stale_brokers();
+  apply_replication_defaults(shard_, decides_, *state_.committed(), known_since_);
   look_later();
 }
 
@@ -260,6 +280,7 @@ void broker_watch::walk_later(duration wait) {
 // Looks at some partitions at a time, so that other work comes in between.
 void broker_watch::step() {
   JD_ASSERT(walking_, shard_.node_id().value());
+  apply_replication_defaults(shard_, decides_, *state_.committed(), known_since_);
   const auto from = *walking_;
   const auto is_refused = std::make_shared<bool>(false);  // outlives this step: later answers go there, too
   decides_.submit(

@@ -3,6 +3,7 @@
 
 #include "derive.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "partition_transitions.hpp"
@@ -88,7 +89,7 @@ class cluster_event_builder {
   void operator()(const metadata::partition_changed& r) { transitions_.add(r); }
 
   void operator()(const metadata::config_changed& r) {
-    if (is_bootstrap()) return;
+    if (is_bootstrap() || r.type == controller::controller_state_resource) return;
     auto& e = add(event_type::config_changed);
     switch (r.type) {
       case config_resource::topic: e.with("topic", r.name); break;

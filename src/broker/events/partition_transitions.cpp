@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "value_lists.hpp"
 
@@ -63,7 +63,7 @@ void partition_transitions::add(const metadata::partition_changed& change) {
         .resource = &image.configs(metadata::config_resource::topic, topic_->name()),
         .dynamic_default = &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
         .static_broker = &before_.static_config};
-    min_isr_ = static_cast<std::size_t>(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers));
+    min_isr_ = static_cast<std::size_t>(controller::min_isr_setting(image, layers));
     stores_records_ = !coordinator::find_state_topic(topic_->name());
   }
   if (!topic_->has(change.partition)) return;
@@ -120,13 +120,15 @@ void partition_transitions::compare_isr(const state& old, const state& now) {
   }
   if (auto added = list_brokers(now.isr, old.isr); !added.empty()) note(event_type::isr_expanded, {}, std::move(added));
   // With a minimum of one, these would only repeat that the partition is offline or online.
-  if (is_under_min_isr(old) == is_under_min_isr(now) || min_isr_ == 1) return;
-  note(is_under_min_isr(now) ? event_type::under_min_isr : event_type::min_isr_restored, std::to_string(min_isr_),
+  const auto minimum = resolve_min_isr(static_cast<std::int32_t>(min_isr_),
+                                       std::max(old.replication_factor(), now.replication_factor()));
+  if (is_under_min_isr(old) == is_under_min_isr(now) || minimum == 1) return;
+  note(is_under_min_isr(now) ? event_type::under_min_isr : event_type::min_isr_restored, std::to_string(minimum),
        std::to_string(now.isr.size()));
 }
 
 bool partition_transitions::is_under_min_isr(const state& s) const noexcept {
-  return s.isr.size() < s.effective_min_isr(static_cast<std::int64_t>(min_isr_));
+  return s.isr.size() < controller::required_isr(s, static_cast<std::int32_t>(min_isr_));
 }
 
 std::string_view partition_transitions::why_unavailable(broker_id id, const state& now,

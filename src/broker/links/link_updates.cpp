@@ -2,7 +2,6 @@
 #include "handlers/ask_coordinator.hpp"
 #include "handlers/decisions.hpp"
 #include "jackdaw/controller/cluster_links.hpp"
-#include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "links_feature.hpp"
@@ -19,14 +18,6 @@ struct link_update : change<protocol::update_cluster_link_request, controller::u
     may_raise_to_level_4 = !control_shard.metadata->voter_blocking_format(metadata::link_history_level);
   }
 };
-
-// A dedicated controller uses the brokers' value unless its own file has one.
-std::int16_t default_replication_factor_for(const broker_config& config, const metadata::image& image) {
-  const std::string key = "default.replication.factor";
-  if (config.is_broker || config.settings.contains(key)) return config.default_replication_factor;
-  const auto configured = parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(image, key));
-  return configured ? static_cast<std::int16_t>(configured->integer()) : config.default_replication_factor;
-}
 
 void respond_to_link_update(link_update& c) {
   const auto& outcome = c.reply.outcome;
@@ -86,9 +77,8 @@ void handle_update_cluster_link(request_ptr r) {
   run_change(
       std::move(c),
       [](link_update& it, const metadata::image& image, random_source& random) {
-        const auto replicas = default_replication_factor_for(it.config(), image);
-        return controller::update_cluster_link(
-            {image, it.config(), random, replicas, it.older_voter, it.may_raise_to_level_4}, it.asked);
+        return controller::update_cluster_link({image, it.config(), random, it.older_voter, it.may_raise_to_level_4},
+                                               it.asked);
       },
       respond_to_link_update);
 }

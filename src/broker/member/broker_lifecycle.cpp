@@ -11,6 +11,7 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 
@@ -106,6 +107,7 @@ registration_request broker_lifecycle::registration() const {
   r.registration.fast_failover = failover_.policy();
   r.registration.node_listener = shard_.config().inter_broker_listener;
   r.registration.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
+  controller::register_static_min_isr(shard_.config(), *r.registration.coordinator_settings);
   return r;
 }
 

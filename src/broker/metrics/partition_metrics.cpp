@@ -1,6 +1,7 @@
 #include "partition_metrics.hpp"
 
 #include <algorithm>
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "tiered_trail.hpp"
 
 namespace jackdaw::broker {
@@ -48,7 +49,7 @@ void partition_metrics::add(const metadata::topic& topic, partition_id id) {
 }
 
 std::size_t partition_metrics::min_isr(const metadata::topic& topic, const metadata::partition_state& state) {
-  return state.effective_min_isr(shard_.partitions.min_insync_replicas(topic));
+  return controller::required_isr(state, shard_.partitions.min_insync_replicas(topic));
 }
 
 void partition_metrics::add_state(const metadata::topic& topic, const metadata::partition_state& state,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 
 namespace jackdaw::broker {
@@ -118,6 +119,7 @@ void partition_changes::count_election(const metadata::topic& topic, const metad
 void partition_changes::apply_settings(const metadata::delta& change) {
   bool of_all = change.before->skipped_producer_ids() != change.after->skipped_producer_ids();
   for (const auto& c : change.configs) of_all = of_all || c.type == metadata::config_resource::broker;
+  of_all = of_all || controller::changes_default_min_isr(*change.before, *change.after);
   const auto changed = [this](partition& p, const metadata::topic& topic) { roles_.settings_changed(p, topic); };
   if (of_all) {
     configs_.forget_all();

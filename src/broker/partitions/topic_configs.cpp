@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "topic_settings.hpp"
@@ -40,7 +41,7 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
         2 * std::min<std::int64_t>(shard_.config().remote.snapshot_interval_ms, INT32_MAX);
   }
   m.log = std::make_shared<const log::log_config>(std::move(of_log));
-  m.leader.min_insync_replicas = settings.min_insync_replicas;
+  m.leader.min_insync_replicas = controller::min_isr_setting(*shard_.image, layers);
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
   const auto& own = shard_.image->configs(metadata::config_resource::topic, topic.name());
   const auto throttled = [&](std::string_view key) {

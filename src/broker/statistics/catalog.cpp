@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "partitions/topic_settings.hpp"
 
@@ -78,9 +79,10 @@ class degraded_counter {
 
   void add(const metadata::topic& topic) {
     const bool has_own = !view_.image->configs(metadata::config_resource::topic, topic.name()).empty();
-    const auto min_isr = has_own ? min_isr_of(topic.name()) : default_min_isr_;
+    const auto configured = has_own ? min_isr_of(topic.name()) : default_min_isr_;
     for (std::int32_t i = 0; i < topic.partition_count(); ++i) {
       const auto& p = topic.partition(partition_id{i});
+      const auto min_isr = resolve_min_isr(configured, p.replication_factor());
       const bool has_spare = p.isr.size() < 2 || std::cmp_greater(p.isr.size(), min_isr);
       if (has_spare && p.isr.size() == p.replicas.size() && p.leader == p.replicas[0]) continue;
       set_symptom(p, min_isr);
@@ -99,7 +101,7 @@ class degraded_counter {
   static constexpr std::size_t other_topics_max = 4;
 
   std::int32_t min_isr_of(std::string_view topic) const {
-    return setting<std::int32_t>(*view_.image, view_.server->config, topic, "min.insync.replicas");
+    return controller::min_isr_setting(*view_.image, layers_for_topic(*view_.image, view_.server->config, topic));
   }
 
   void set_symptom(const metadata::partition_state& p, std::int32_t min_isr) {

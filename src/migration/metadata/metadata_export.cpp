@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/protocol/messages/access_control_entry_record.hpp"
 #include "jackdaw/protocol/messages/client_quota_record.hpp"
 #include "jackdaw/protocol/messages/config_record.hpp"
@@ -72,7 +73,8 @@ class image_exporter {
     add_features();
     for (const auto& [id, broker] : image_.brokers()) add_broker(*broker);
     for (const auto& [resource, configs] : image_.all_configs()) {
-      if (resource.type != config_resource::topic) add_configs(resource);
+      if (resource.type != config_resource::topic && resource.type != controller::controller_state_resource)
+        add_configs(resource);
     }
     std::int64_t unallocated = 0;
     for (const auto& [id, topic] : image_.topics()) {

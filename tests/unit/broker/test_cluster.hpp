@@ -215,16 +215,16 @@ class test_cluster {
       cluster.end_calls_to(id);
       config_input input;
       std::string voters;
-      for (const auto& n : cluster.nodes_) {
-        const auto number = std::to_string(n->id.value());
-        voters += (voters.empty() ? "" : ",") + number + "@node" + number + ":9093";
-      }
+      for (const auto& n : cluster.nodes_)
+        voters += "," + std::to_string(n->id.value()) + "@node" + std::to_string(n->id.value()) + ":9093";
       input.overrides = {"log.dirs=/data",
                          "node.id=" + std::to_string(id.value()),
                          "process.roles=broker,controller",
                          "controller.listener.names=CONTROLLER",
                          "listeners=PLAINTEXT://:9092,CONTROLLER://:9093",
-                         "controller.quorum.voters=" + voters,
+                         "controller.quorum.voters=" + voters.substr(1),
+                         "default.replication.factor=1",
+                         "min.insync.replicas=1",
                          "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"};
       for (auto setting : cluster.settings_) {
         if (const auto at = setting.find("{id}"); at != std::string::npos)

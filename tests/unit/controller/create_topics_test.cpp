@@ -87,6 +87,7 @@ TEST(create_topics, minus_one_is_the_brokers_default) {
   broker_config config;
   config.num_partitions = 4;
   config.default_replication_factor = 2;
+  config.settings["default.replication.factor"] = "2";
   const auto d = decide(cluster().brokers(3), {{"t", -1, -1}}, config);
   EXPECT_EQ(d.reply[0].partition_count, 4);
   EXPECT_EQ(d.reply[0].replication_factor, 2);

@@ -29,7 +29,7 @@ class linked_cluster_test : public ::testing::Test {
     return request;
   }
   verdict send(const link_request& request) {
-    auto reply = commit(update_cluster_link({c_.image(), config_, random_, 1, older_voter_, !older_voter_}, request));
+    auto reply = commit(update_cluster_link({c_.image(), config_, random_, older_voter_, !older_voter_}, request));
     results_ = std::move(reply.mirrors);
     return reply.outcome;
   }

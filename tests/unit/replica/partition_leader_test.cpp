@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "jackdaw/base/random.hpp"
+#include "jackdaw/base/replica_counts.hpp"
 
 namespace jackdaw::replica {
 namespace {
@@ -34,6 +35,14 @@ TEST(partition_leader, one_replica_satisfies_any_min_insync_replicas) {
   auto l = make({b1}, {b1}, offset{0}, offset{0}, 2);
   EXPECT_TRUE(l.has_enough_replicas());
   EXPECT_TRUE(l.appended(offset{3}, t0));
+}
+
+TEST(partition_leader, default_min_isr_is_2_from_three_replicas) {
+  auto l = make({b1, b2}, {b1}, offset{0}, offset{0}, unset_min_isr);
+  l.isr_decided(std::vector{b1, b2, b3}, std::vector{b1}, 8, t0, 1);
+  EXPECT_TRUE(l.has_enough_replicas());
+  l.isr_decided(std::vector{b1, b2, b3}, std::vector{b1}, 9, t0, 0);
+  EXPECT_FALSE(l.has_enough_replicas());
 }
 
 TEST(partition_leader, an_adding_replica_does_not_raise_the_minimum_isr) {

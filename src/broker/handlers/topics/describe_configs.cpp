@@ -11,6 +11,7 @@
 #include "handlers/records/dead_letter_queue.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 #include "jackdaw/protocol/messages/list_config_resources.hpp"
@@ -193,6 +194,11 @@ class configs_answer {
     for (const auto* key : keys_of(scope)) {
       if (!wants(resource, key->name)) continue;
       auto value = describe(scope, *key, layers);
+      if (const auto text = replication_default(resource, scope, *key, layers)) {
+        // The cluster-wide resource lists only stored configs.
+        const auto source = only_set ? value.source : config_source::default_config;
+        value = {text, source, {{std::string(key->name), text, source}}};
+      }
       const bool is_set = value.source != config_source::default_config;
       if (!is_set && (only_set || key->internal)) continue;
       if (!is_set && scope == config_scope::topic && wants_all(resource) && is_unused_queue_key(*key, layers)) continue;
@@ -203,6 +209,20 @@ class configs_answer {
       }
       add_key(row, scope, *key, value);
     }
+  }
+
+  // The defaults that depend on the cluster. For a broker, they are those of a new topic.
+  std::optional<std::string> replication_default(const resource_asked& resource, config_scope scope,
+                                                 const config_key& key, const config_layers& layers) const {
+    if (key.name != min_isr_key && key.name != replication_factor_key) return std::nullopt;
+    const auto& config = r_.home().config();
+    const auto* topic = scope == config_scope::topic ? image_->find_topic(resource.resource_name) : nullptr;
+    const auto factor = topic != nullptr && topic->partition_count() > 0
+                            ? topic->partition(partition_id{0}).replication_factor()
+                            : static_cast<std::size_t>(controller::default_replication_factor(*image_, config));
+    if (key.name == min_isr_key) return controller::raised_min_isr(*image_, layers, factor);
+    if (config.settings.contains(key.name)) return std::nullopt;
+    return std::to_string(factor);
   }
 
   void add_key(result_row& row, config_scope scope, const config_key& key, const described_value& value) {

@@ -9,6 +9,7 @@
 #include "entry/internal_writer.hpp"
 #include "entry/remote_groups.hpp"
 #include "handlers/handler_waits.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 #include "member/cluster_member.hpp"
@@ -66,7 +67,11 @@ task<> create_state_topic(shard_state& shard, std::string name) {
   t.num_partitions = static_cast<std::int32_t>(number("num.partitions", 1));
   const auto brokers = std::max<std::int64_t>(1, static_cast<std::int64_t>(shard.image->brokers().size()));
   const auto replicas = std::min(brokers, number("replication.factor", 3));
-  t.replication_factor = static_cast<std::int16_t>(replicas);
+  // With the default, a topic that is created while the cluster is forming gets more replicas later.
+  const bool is_default = !shard.config().settings.contains(settings.prefix + "replication.factor") &&
+                          replicas < full_replication_factor &&
+                          replicas == controller::default_replication_factor(*shard.image, shard.config());
+  t.replication_factor = static_cast<std::int16_t>(is_default ? -1 : replicas);
   for (const auto& [key, value] : settings.configs) t.configs.push_back({key, value, {}});
   const auto segment_bytes = std::to_string(number("segment.bytes", 100 << 20));
   t.configs.push_back({"segment.bytes", segment_bytes, {}});

@@ -1,11 +1,11 @@
 // CreateTopics, DeleteTopics, CreatePartitions, and topics that are created because clients asked for them.
 #include <algorithm>
-#include <type_traits>
 
 #include "auto_create.hpp"
 #include "handlers/decisions.hpp"
 #include "handlers/handler_waits.hpp"
 #include "handlers/records/dead_letter_queue.hpp"
+#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "member/cluster_member.hpp"
@@ -38,7 +38,12 @@ void add_configs(request& r, const controller::created_topic& topic,
   layers.resource = &topic.configs;
   auto& configs = row.configs.emplace();
   for (const auto* key : keys_of(config_scope::topic)) {
-    const auto value = effective(config_scope::topic, *key, layers);
+    auto value = effective(config_scope::topic, *key, layers);
+    if (key->name == min_isr_key) {
+      if (auto raised =
+              controller::raised_min_isr(*r.home().image, layers, static_cast<std::size_t>(topic.replication_factor)))
+        value = {std::move(raised), config_source::default_config};
+    }
     if (value.source == config_source::default_config && (key->internal || is_unused_queue_key(*key, layers))) continue;
     auto& c = configs.emplace_back();
     c.name = key->name;
@@ -97,17 +102,14 @@ void answer_grown(grow_change& c) {
 
 // The file of a controller apart from brokers may say nothing of new topics: then the brokers' files count.
 void take_sizes_of_brokers(const shard_state& shard, protocol::create_topics_request& asked) {
-  if (shard.config().is_broker) return;
-  const auto take = [&shard](auto& number, const std::string& key) {
-    if (number != -1 || shard.config().settings.contains(key)) return;
-    const auto configured =
-        parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(*shard.image, key));
-    if (configured) number = static_cast<std::decay_t<decltype(number)>>(configured->integer());
-  };
+  constexpr std::string_view key = "num.partitions";
+  if (shard.config().is_broker || shard.config().settings.contains(key)) return;
+  const auto configured =
+      parse(key_named(config_scope::broker, key), coordinator::setting_of_brokers(*shard.image, key));
+  if (!configured) return;
   for (auto& t : asked.topics) {
-    if (!t.assignments.empty()) continue;
-    take(t.num_partitions, "num.partitions");
-    take(t.replication_factor, "default.replication.factor");
+    if (t.assignments.empty() && t.num_partitions == -1)
+      t.num_partitions = static_cast<std::int32_t>(configured->integer());
   }
 }
 
@@ -172,7 +174,8 @@ task<> create_with_defaults(shard_state& shard, asker client, std::vector<std::s
     auto& t = message.topics.emplace_back();
     t.name = name;
     t.num_partitions = shard.config().num_partitions;
-    t.replication_factor = shard.config().default_replication_factor;
+    const bool is_configured = shard.config().settings.contains(replication_factor_key);
+    t.replication_factor = is_configured ? shard.config().default_replication_factor : std::int16_t{-1};
   }
   if (!unreserved.empty()) co_await call(shard, to_this_node(client), message);
   end_creation(shard, names);
