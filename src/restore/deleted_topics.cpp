@@ -7,6 +7,7 @@
 
 #include "jackdaw/restore/snapshots.hpp"
 #include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 
 namespace jackdaw::restore {
 namespace {
@@ -114,9 +115,25 @@ result<void> add_upload_times(tier::object_store& store, const std::string& pref
   return {};
 }
 
+// A broker that was offline at the deletion records a later time than the snapshots.
+result<void> apply_final_logs(tier::object_store& store, std::span<const std::string> roots, const uuid& id,
+                              timestamp_ms undo_start, std::optional<deleted_topic>& topic) {
+  for (const auto& root : roots.subspan(static_cast<std::size_t>(tier::first_root_of_cluster(roots).value()))) {
+    const auto loaded = tier::load_topic_definition(store, root, id);
+    if (!loaded) return loaded.error();
+    if (!*loaded || (!topic && (*loaded)->deleted_at < undo_start)) continue;
+    const auto& last = **loaded;
+    const auto deleted_at =
+        std::min(last.deleted_at, topic ? topic->deleted_at.value_or(last.deleted_at) : last.deleted_at);
+    topic = deleted_topic{last.name, id, last.partition_count, deleted_at};
+  }
+  return {};
+}
+
 }  // namespace
 
-result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store, const metadata::image& current) {
+result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store, const metadata::image& current,
+                                                       timestamp_ms undo_start) {
   std::map<uuid, timestamp_ms> uploaded_at;
   for (const auto& root : current.remote_roots()) {
     for (const auto& prefix : {tier::topics_prefix(root), tier::backups_prefix(root)}) {
@@ -132,6 +149,8 @@ result<std::vector<deleted_topic>> list_deleted_topics(tier::object_store& store
   for (const auto& [id, at] : uploaded_at) {
     auto found = history.find(id, at);
     if (!found) return found.error();
+    if (const auto done = apply_final_logs(store, current.remote_roots(), id, undo_start, *found); !done)
+      return done.error();
     if (*found) topics.push_back(std::move(**found));
   }
   return topics;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "expired_records.hpp"
+#include "final_logs.hpp"
 #include "group_plan.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/base/streams_topics.hpp"
@@ -92,25 +93,37 @@ result<std::vector<producer_id>> committed_at_end_of(tier::object_store& store, 
   return committed;
 }
 
+void report_missing_final_upload(topic_plan& plan, std::string_view name) {
+  plan.lacks_final_upload = true;
+  plan.losses.push_back(fmt::format(
+      "The last records of {} are not in the bucket. Try again when its brokers have logged \"Final upload complete\". "
+      "If the undo period did not cover the topic at its deletion, these records are lost",
+      name));
+}
+
 class topic_planner {
  public:
-  topic_planner(tier::object_store& store, const snapshot& source, const uuid& topic, const earlier_state* earlier)
-      : store_(store), source_(source), topic_(*source.image->find_topic(topic)), earlier_(earlier) {}
+  topic_planner(tier::object_store& store, const snapshot& source, const uuid& topic, const earlier_state* earlier,
+                const final_logs* finals = nullptr)
+      : store_(store), source_(source), topic_(*source.image->find_topic(topic)), earlier_(earlier), finals_(finals) {}
 
   result<topic_plan> run(const job_runner& runner) {
-    if (const auto done = survey_topic(runner); !done) return done.error();
-    out_.restore_point = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
+    if (const auto done = finals_ != nullptr ? survey_deleted_topic(runner) : survey_topic(runner); !done)
+      return done.error();
+    const auto taken_at = bucket_.checkpoint ? bucket_.checkpoint->taken_at : source_.taken_at;
+    const auto definition =
+        finals_ != nullptr ? last_definition() : tier::topic_definition::of(*source_.image, topic_, taken_at);
+    out_.restore_point = definition.deleted_at;
     out_.source = topic_.id();
-    out_.configs = source_.image->configs(metadata::config_resource::topic, topic_.name());
+    out_.configs = definition.configs;
+    out_.replication_factor = definition.replication_factor;
     if (earlier_ != nullptr) revert_configs();
     std::erase_if(out_.configs, [](const auto& config) { return !is_restored_topic_config(config.first); });
     protect_again();
-    const auto& first = topic_.partition(partition_id{0});
-    out_.replication_factor = static_cast<std::int16_t>(first.replicas.size() - first.removing_replicas.size());
     for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {
       if (const auto added = add_partition(partition_id{p}); !added) return added.error();
     }
-    report_checkpoint();
+    if (finals_ == nullptr) report_checkpoint();
     add_offsets();
     return std::move(out_);
   }
@@ -128,6 +141,27 @@ class topic_planner {
     if (done) done = apply_checkpoint(store_, image, runner, bucket_);
     if (done && !bucket_.checkpoint) done = find_transactional_uploads(store_, source_, runner, bucket_);
     return done && earlier_ != nullptr ? add_expired_backups(store_, image, *earlier_, bucket_) : done;
+  }
+
+  const tier::topic_definition& last_definition() const { return finals_->begin()->second.log.topic; }
+
+  // No checkpoint is needed, because the logs no longer change. A partition without a final log keeps all uploads.
+  result<void> survey_deleted_topic(const job_runner& runner) {
+    const auto& image = *source_.image;
+    auto surveyed = survey_bucket(store_, image, runner);
+    if (!surveyed) return surveyed.error();
+    bucket_ = std::move(*surveyed);
+    auto done = earlier_ != nullptr ? add_expired_segments(store_, image, *earlier_, bucket_) : result<void>();
+    const auto expired = earlier_ != nullptr ? tier::expired_segments::include : tier::expired_segments::omit;
+    for (const auto& [p, last] : *finals_)
+      end_before_final_upload(bucket_.partitions[{topic_.id(), p}], bucket_.backups[{topic_.id(), p}], last, expired);
+    if (done && earlier_ != nullptr) done = add_expired_backups(store_, image, *earlier_, bucket_);
+    for (const auto& [p, last] : *finals_) append_final_upload(bucket_.partitions[{topic_.id(), p}], last);
+    for (std::int32_t p = 0; p < topic_.partition_count(); ++p) {
+      if (finals_->contains(partition_id{p}) || !last_definition().is_allocated(partition_id{p})) continue;
+      report_missing_final_upload(out_, fmt::format("{}-{}", topic_.name(), p));
+    }
+    return done;
   }
 
   void revert_configs() {
@@ -267,6 +301,7 @@ class topic_planner {
   const snapshot& source_;
   const metadata::topic& topic_;
   const earlier_state* earlier_;  // null: only the records that existed at the restore point
+  const final_logs* finals_;      // null, or not empty
   survey bucket_;
   tier::checkpoint newest_;
   topic_plan out_;
@@ -292,6 +327,98 @@ result<topic_plan> plan_from_snapshot(tier::object_store& store, snapshot source
   tier::earlier_store earlier(store, at);
   topic_store objects(earlier, topic);
   return topic_planner(objects, source, topic, before).run(run);
+}
+
+// Plans the restore of a topic that the running cluster lacks.
+class deleted_topic_planner {
+ public:
+  deleted_topic_planner(tier::object_store& store, const running_cluster& cluster, std::string_view name,
+                        const uuid& topic, const job_runner& run)
+      : store_(store), cluster_(cluster), name_(name), topic_(topic), run_(run) {}
+
+  result<void> load() {
+    auto loaded = load_best_final_logs(store_, cluster_.image->remote_roots(), topic_);
+    if (!loaded) return loaded.error();
+    finals_ = std::move(*loaded);
+    return {};
+  }
+
+  // `until` follows the last snapshot that has the topic, if there is one.
+  result<topic_plan> plan_to_end(timestamp_ms until, const earlier_state* before) const {
+    auto source = load_snapshot_before(store_, cluster_.image->remote_roots(), until);
+    if (!source && source.error().code != errc::not_found) return source.error();
+    const bool has_topic = source && source->image->find_topic(topic_) != nullptr;
+    if (!finals_.empty())
+      return plan_from_final_logs(has_topic ? std::move(*source) : snapshot{{}, until, cluster_.image, {}, {}}, before);
+    if (!has_topic)
+      return fail(errc::not_found, "The bucket has no snapshot with the deleted topic. Repeat the command");
+    auto plan = plan_from_snapshot(store_, std::move(*source), topic_, until, before, run_);
+    if (plan && cluster_.undo_ms > 0) report_missing_final_upload(*plan, name_);
+    return plan;
+  }
+
+  // `source` is the last snapshot before `time`, and has the topic.
+  result<topic_plan> plan_from(snapshot source, restore_range range, timestamp_ms time) const {
+    const auto deleted_at = find_deletion_time(store_, cluster_.image->remote_roots(), topic_, source.key);
+    if (!deleted_at) return deleted_at.error();
+    const auto until = std::min(deleted_at->value_or(cluster_.now), cluster_.now);
+    if (range == restore_range::since) {
+      tier::earlier_store earlier(store_, time);
+      const auto before = load_earlier_state(earlier, std::move(source), topic_);
+      return before ? plan_to_end(until, &*before) : before.error();
+    }
+    auto whole = plan_to_end(until, nullptr);
+    if (!whole || time >= until || is_time_of_deletion(time)) return whole;
+    auto plan = plan_from_snapshot(store_, std::move(source), topic_, time, nullptr, run_);
+    if (plan) report_later_records(*plan, *whole);
+    return plan;
+  }
+
+ private:
+  // The brokers apply a deletion at slightly different times.
+  bool is_time_of_deletion(timestamp_ms time) const {
+    constexpr std::int64_t tolerance_ms = 1000;
+    return !finals_.empty() && add_ms(time, tolerance_ms) >= finals_.begin()->second.log.topic.deleted_at;
+  }
+
+  result<topic_plan> plan_from_final_logs(snapshot source, const earlier_state* before) const {
+    auto image = image_with_only(source.image, topic_);
+    if (image) image = image_with_definition(*image, finals_.begin()->second.log.topic);
+    if (!image) return image.error();
+    source.image = std::move(*image);
+    topic_store objects(store_, topic_);
+    return topic_planner(objects, source, topic_, before, &finals_).run(run_);
+  }
+
+  void report_later_records(topic_plan& plan, const topic_plan& whole) const {
+    for (std::size_t p = 0; p < whole.partitions.size(); ++p) {
+      const offset from = p < plan.partitions.size() ? plan.partitions[p].tail.end : offset{0};
+      const offset end = whole.partitions[p].tail.end;
+      if (end <= from) continue;
+      plan.losses.push_back(
+          fmt::format("Offsets {} to {} of {}-{} are from after the restore point, and were deleted "
+                      "with the topic. To restore them too, use --since instead of --at",
+                      from.value(), end.value() - 1, name_, p));
+    }
+    if (whole.lacks_final_upload) report_missing_final_upload(plan, name_);
+  }
+
+  tier::object_store& store_;
+  const running_cluster& cluster_;
+  std::string_view name_;
+  uuid topic_;
+  const job_runner& run_;
+  final_logs finals_;
+};
+
+// No snapshot need have the topic whose listed deletion time this is.
+result<std::optional<uuid>> find_topic_deleted_at(tier::object_store& store, const running_cluster& cluster,
+                                                  std::string_view name, timestamp_ms at) {
+  const auto deleted = list_deleted_topics(store, *cluster.image, cluster.undo_start());
+  if (!deleted) return deleted.error();
+  const auto found =
+      std::ranges::find_if(*deleted, [&](const auto& t) { return t.name == name && t.deleted_at == at; });
+  return found != deleted->end() ? std::optional(found->id) : std::nullopt;
 }
 
 // The subjects of a new name do not exist, so validation would reject every record.
@@ -377,10 +504,29 @@ result<topic_plan> plan_topic_since(tier::object_store& store, std::span<const s
   return plan_from_snapshot(store, std::move(*last), *id, until, &*before, run);
 }
 
+result<topic_plan> plan_topic_restore(tier::object_store& store, const running_cluster& cluster, std::string_view name,
+                                      restore_range range, timestamp_ms time, const job_runner& run) {
+  const auto& roots = cluster.image->remote_roots();
+  auto source = load_snapshot_before(store, roots, time);
+  const auto id = source ? find_topic_id(*source, name, time) : source.error();
+  if (!id && id.error().code != errc::not_found) return id.error();
+  if (id && cluster.image->find_topic(*id) != nullptr) {
+    return range == restore_range::since ? plan_topic_since(store, roots, name, time, cluster.now, run)
+                                         : plan_topic(store, roots, name, time, run);
+  }
+  const auto listed = range == restore_range::at ? find_topic_deleted_at(store, cluster, name, time)
+                                                 : result<std::optional<uuid>>(std::optional<uuid>());
+  if (!listed) return listed.error();
+  if (!*listed && !id) return id.error();
+  deleted_topic_planner planner(store, cluster, name, *listed ? **listed : *id, run);
+  if (const auto loaded = planner.load(); !loaded) return loaded.error();
+  return *listed ? planner.plan_to_end(time, nullptr) : planner.plan_from(std::move(*source), range, time);
+}
+
 void name_restored_topic(topic_plan& plan, std::string_view original_name, std::string_view new_name) {
   if (new_name != original_name) return disable_subject_validation(plan);
   plan.warnings.emplace_back(
-      "Records after the checkpoint are not restored, and new records reuse their offsets. Reset consumers that store "
+      "If the topic had records after the restore point, new records reuse their offsets. Reset consumers that store "
       "offsets outside the cluster");
 }
 

@@ -6,6 +6,7 @@
 #include "tier.pb.h"
 #include "wire_message.hpp"
 #include "wire_range.hpp"
+#include "wire_sources.hpp"
 
 namespace jackdaw::tier {
 namespace {
@@ -38,14 +39,7 @@ source_archive decode_archive(const wire::TailPlan::Archive& in) {
 }
 
 tail_plan decode_tail_plan(const wire::TailPlan& in) {
-  tail_plan plan{offset{in.start()}, offset{in.end()}, {}, {}};
-  for (const auto& entry : in.sources()) {
-    auto& source = plan.sources.emplace_back();
-    source.key = entry.key();
-    for (const auto& part : entry.chunks())
-      source.chunks.push_back(
-          {offset{part.end()}, part.position(), part.size_bytes(), part.crc(), {part.max_timestamp()}});
-  }
+  tail_plan plan{offset{in.start()}, offset{in.end()}, decode_sources(in), {}};
   for (const auto id : in.committed()) plan.committed.push_back(producer_id{id});
   if (in.archive().segments().empty()) return plan;
   plan.archive = decode_archive(in.archive());
@@ -68,18 +62,7 @@ result<void> store_tail_plan(object_store& store, const std::string& key, const 
   out.set_start(plan.archive.segments.empty() ? plan.start.value() : -1);
   if (!plan.archive.segments.empty()) encode_archive(plan.archive, *out.mutable_archive());
   out.set_end(plan.end.value());
-  for (const auto& source : plan.sources) {
-    auto& entry = *out.add_sources();
-    entry.set_key(source.key);
-    for (const auto& part : source.chunks) {
-      auto& encoded = *entry.add_chunks();
-      encoded.set_end(part.end.value());
-      encoded.set_position(part.position);
-      encoded.set_size_bytes(part.size_bytes);
-      encoded.set_crc(part.crc);
-      encoded.set_max_timestamp(part.max_timestamp.value);
-    }
-  }
+  encode_sources(plan.sources, out);
   for (const auto id : plan.committed) out.add_committed(id.value());
   std::vector<std::byte> content;
   append_frame(content, as_bytes(out.SerializeAsString()));

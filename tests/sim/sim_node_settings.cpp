@@ -38,6 +38,7 @@ constexpr std::array tiered_settings{"jackdaw.remote.storage.url=file:///simulat
                                      "jackdaw.remote.storage.orphan.grace.ms=6000",  // as in store_audit.hpp
                                      "jackdaw.remote.storage.restart.grace.ms=1000",
                                      "jackdaw.remote.storage.snapshot.interval.ms=4000",
+                                     "jackdaw.log.remote.backup=compacted",  // whatever undo period a run draws
                                      "remote.log.manager.task.interval.ms=200",
                                      "remote.log.manager.task.retry.backoff.ms=50",
                                      "remote.log.manager.task.retry.backoff.max.ms=500",

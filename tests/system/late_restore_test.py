@@ -59,11 +59,23 @@ class LateRestore(unittest.TestCase):
             self.restore(topic.name, '--since', since, '--execute')
             self.assertEqual(TieredTopic(self.cluster, topic.name).read(), topic.written)
 
+    def test_a_restore_of_one_time_fails_if_later_records_were_deleted(self):
+        topic = self.cluster.topic('omitted', **BACKED_UP).write_tail()
+        self.wait_for_checkpoint(topic)
+        restore = ('omitted', '--at', now_ms(), '--as', 'omitted-copy', '--execute')
+        time.sleep(1.1)   # a time within a second of a topic's deletion selects all records
+        topic.write_tail().delete_records(20)
+        self.assertRegex(self.attempt(*restore).stderr, 'Offsets 10 to 19 .* --since')
+        topic.delete()
+        self.assertRegex(self.attempt(*restore).stderr, 'Offsets 10 to 19 .* --since')
+        self.restore(*restore, '--allow-incomplete')
+        self.assertEqual(TieredTopic(self.cluster, 'omitted-copy').read(), topic.written[:10])
+
     def test_records_that_were_deleted_before_their_upload_are_a_loss(self):
         topic = self.cluster.topic('unsaved', jackdaw_remote_max_local_only_ms=100).write_tail()
         self.wait_for_checkpoint(topic)
         since = now_ms()
-        topic.configure(jackdaw_remote_max_local_only_ms=3_600_000)
+        topic.configure(jackdaw_remote_max_local_only_ms=-1, jackdaw_remote_backup='none')
         time.sleep(0.2)
         topic.write_tail().delete_records(20)
         done = self.attempt('unsaved', '--since', since, '--as', 'unsaved-copy', '--execute')

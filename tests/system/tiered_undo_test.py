@@ -8,10 +8,13 @@ from tiered import HOUR, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTo
 from tiered_backup_test import LOCAL, backed_up
 from tiered_restore_test import SNAPSHOTS, cli, end_offsets, jackdaw, restore
 
+# The active segments of tiered topics stay local.
+SETTINGS = [SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}', 'jackdaw.log.remote.backup=compacted']
+
 
 class Undo(unittest.TestCase):
     def test_deleted_objects_wait_until_they_are_purged_or_due(self):
-        cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
+        cluster = self.enterContext(TieredCluster(SETTINGS))
         cluster.wait_for_claim()
         cluster.wait_for_snapshot()
         bucket = ('--from', f'file://{cluster.store}')
@@ -45,7 +48,7 @@ class Undo(unittest.TestCase):
             cluster.topic(f'other-{time.monotonic_ns()}', **LOCAL)
             return max(snapshots).with_suffix('.snapshot.obsolete').exists()
         wait_for(has_rotated)
-        self.assertEqual([topic.objects('.log') for topic in topics], objects)
+        self.assertEqual([path for paths in objects for path in paths if not path.exists()], [])
         self.assertEqual(ends('--before', before_ms), expected)
         self.assertGreater(sum(cluster.metric(node, 'jackdaw_remote_deletions_waiting_bytes') for node in (1, 2, 3)), 0)
 
@@ -59,7 +62,7 @@ class Undo(unittest.TestCase):
         wait_for(lambda: any(path.exists() for path in snapshots), False)
 
     def test_a_topic_restore_postpones_the_deletion_of_its_source(self):
-        cluster = self.enterContext(TieredCluster([SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}']))
+        cluster = self.enterContext(TieredCluster(SETTINGS))
         cluster.wait_for_claim()
         cluster.wait_for_snapshot()
         command = ('-b', cluster.servers(), 'topic', 'restore')

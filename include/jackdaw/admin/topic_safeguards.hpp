@@ -13,7 +13,7 @@ namespace jackdaw::admin {
 struct topic_safeguards {
   std::optional<bool> is_protected;
   std::optional<std::int64_t> undo_ms;  // 0: the cluster has no undo period, or does not upload the topic
-  bool follows_checkpoints = true;      // false: a tiered topic that uploads only rolled segments, or none
+  bool covers_all_records = true;       // false: a tiered topic that uploads only rolled segments, or none
 };
 
 // Sends no request that the broker would log as an authorization failure, if the caller can describe the topic.

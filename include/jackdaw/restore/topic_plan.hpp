@@ -37,7 +37,23 @@ struct topic_plan {
   std::vector<planned_offset> offsets;
   std::vector<std::string> losses;  // the operator must accept these
   std::vector<std::string> warnings;
+  bool lacks_final_upload = false;  // one of the losses, which ends when the upload completes
 };
+
+struct running_cluster {
+  metadata::image_ptr image;
+  timestamp_ms now;
+  std::int64_t undo_ms = 0;
+
+  timestamp_ms undo_start() const noexcept { return subtract_ms(now, undo_ms); }
+};
+
+enum class restore_range : bool { at, since };
+
+// Like plan_topic() or plan_topic_since(). A deleted topic continues to its last record, unless `at` asks for an
+// earlier state; the later records are then a loss.
+result<topic_plan> plan_topic_restore(tier::object_store& store, const running_cluster& cluster, std::string_view name,
+                                      restore_range range, timestamp_ms time, const job_runner& run);
 
 // The newest snapshot that this cluster stored before `at`. errc::not_found if none is old enough.
 result<snapshot> load_snapshot_before(tier::object_store& store, std::span<const std::string> roots, timestamp_ms at);

@@ -34,8 +34,9 @@ topic_restore topic_restore_of(std::string name, const protocol::restore_topic_r
   return out;
 }
 
-// Retention can delete records after the newest checkpoint, which then are in neither topic.
-void report_later_deletions(net::client& client, const std::string& topic, const uuid& source, topic_restore& plan) {
+// Records that were deleted after the restore point would be in neither topic.
+void report_later_deletions(net::client& client, const std::string& topic, const uuid& source,
+                            const topic_restore_order& order, topic_restore& plan) {
   const auto starts = attempt([&] {
     need(client.refresh_metadata(std::vector{topic}));
     const auto* live = client.metadata().topic(topic);
@@ -43,17 +44,18 @@ void report_later_deletions(net::client& client, const std::string& topic, const
     return list_offsets(client, topic, all_partitions(*live), earliest_offset);
   });
   if (!starts) {
-    return plan.warnings.push_back("Cannot check whether records were deleted after the newest checkpoint: " +
-                                   std::string(starts.error().reason()));
+    return plan.losses.push_back("Cannot check whether records were deleted after the restore point: " +
+                                 std::string(starts.error().reason()));
   }
   for (const auto& [p, start] : *starts) {
     const auto index = static_cast<std::size_t>(p.value());
     const offset end = index < plan.partitions.size() ? plan.partitions[index].end : offset{0};
     if (start <= end) continue;
-    plan.losses.push_back(fmt::format(
-        "Offsets {} to {} of {}-{} are deleted, and in no checkpoint yet. Correct the retention, and try again after "
-        "the next checkpoint",
-        end.value(), start.value() - 1, topic, p.value()));
+    const char* explanation =
+        order.through_newest ? "in no checkpoint yet. Correct the retention, and try again after the next checkpoint"
+                             : "from after the restore point. To restore them too, use --since instead of --at";
+    plan.losses.push_back(fmt::format("Offsets {} to {} of {}-{} are deleted, and {}", end.value(), start.value() - 1,
+                                      topic, p.value(), explanation));
   }
 }
 
@@ -86,7 +88,7 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
   if (code != protocol::error_code::none)
     throw refused("failed to restore " + topic_named(topic), code, response.body.error_message);
   auto plan = topic_restore_of(name, response.body);
-  if (validate_only && order.through_newest) report_later_deletions(client, topic, response.body.source_topic_id, plan);
+  if (validate_only) report_later_deletions(client, topic, response.body.source_topic_id, order, plan);
   return plan;
 }
 
@@ -111,11 +113,11 @@ topic_restore preview_topic_restore(net::client& client, const std::string& topi
 
 topic_restore start_topic_restore(coordinators& directory, const std::string& topic, const topic_restore_order& order) {
   std::set<std::string> groups(order.groups.begin(), order.groups.end());
-  if (order.all_groups || order.through_newest) {
+  if (order.all_groups || !order.allow_incomplete) {
     const auto preview = preview_topic_restore(directory.client(), topic, order);
     for (const auto& entry : preview.offsets) groups.insert(entry.group);
     // The broker does not know of the losses that report_later_deletions() finds.
-    if (!preview.losses.empty() && !order.allow_incomplete && order.through_newest) {
+    if (!preview.losses.empty() && !order.allow_incomplete) {
       throw refused("failed to restore " + topic_named(topic), protocol::error_code::invalid_request,
                     "The restore would be incomplete, so nothing was changed. " + preview.losses.front() +
                         ". The preview lists all losses. To accept them, allow an incomplete restore");

@@ -48,17 +48,17 @@ topic_safeguards read_topic_safeguards(net::client& client, const std::string& t
   const bool is_compacted = configs["cleanup.policy"].find("compact") != std::string::npos;
   const bool is_tiered = configs["remote.storage.enable"] == "true";
   const bool is_uploaded = is_tiered || backup == "all" || (backup == "compacted" && is_compacted);
+  const bool has_objective = backup == "all" || configs["jackdaw.remote.max.local.only.ms"] != "-1";
   return {configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0,
-          !is_tiered || (backup == "all" && configs["jackdaw.remote.max.local.only.ms"] == "-1" &&
-                         configs["remote.log.copy.disable"] != "true")};
+          !is_tiered || (has_objective && configs["remote.log.copy.disable"] != "true")};
 }
 
 std::string describe_undo(const topic_safeguards& safeguards) {
   if (!safeguards.undo_ms) return "This is permanent, unless the cluster has an undo period and uploads the topic.";
   if (*safeguards.undo_ms == 0) return "This is permanent: no undo period covers the topic.";
-  return std::string(safeguards.follows_checkpoints ? "Records up to the last complete checkpoint"
-                                                    : "Only the segments that are already in tiered storage") +
-         " can be restored for " + format_long_duration(*safeguards.undo_ms) + "; later records are lost.";
+  const auto period = format_long_duration(*safeguards.undo_ms);
+  if (safeguards.covers_all_records) return "The records can be restored for " + period + ".";
+  return "The segments that are in tiered storage can be restored for " + period + "; later records can be lost.";
 }
 
 }  // namespace jackdaw::admin

@@ -8,7 +8,7 @@ constexpr key_row broker_remote_table[] = {
     {"jackdaw.log.remote.backup", string, "compacted", one_of("none,compacted,all"), cluster_wide, medium, honoured, "",
      "Which topics without tiered storage are backed up to the object store: `none`, `compacted` (`cleanup.policy` "
      "contains `compact`) or `all`. With `all`, `jackdaw.remote.max.local.only.ms` of tiered topics defaults to two "
-     "snapshot intervals."},
+     "snapshot intervals. The default is `all` if `jackdaw.remote.storage.undo.ms` is greater than 0."},
     {"jackdaw.log.remote.max.local.only.ms", int64, "-1", at_least(-1), cluster_wide, medium, honoured, "",
      "Time after its arrival at which a record of a tiered or backed-up topic is uploaded. A tiered topic's segment is "
      "rolled early if necessary. It overrides the copy lag. -1 means no limit."},
@@ -100,7 +100,8 @@ constexpr key_row broker_remote_table[] = {
     {"jackdaw.remote.storage.undo.ms", &remote_dynamic_config::undo_ms, "0", at_least(0), cluster_wide, high, honoured,
      "",
      "How long deleted records and old metadata snapshots stay in the object store, so that any time within this "
-     "period can be restored. A change also applies to the objects that already wait."},
+     "period can be restored. It covers all topics unless `jackdaw.log.remote.backup` is set. A change also applies to "
+     "the objects that already wait."},
     {"jackdaw.remote.storage.url", &remote_storage_config::url, null, any, read_only, high, honoured, "",
      "Location of tiered storage: `s3://BUCKET/PREFIX`, `azblob://CONTAINER/PREFIX`, `gs://BUCKET/PREFIX`, or "
      "`file:///PATH` for a directory that all brokers share."},

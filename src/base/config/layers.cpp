@@ -52,6 +52,16 @@ std::string converted(const config_key& key, const config_synonym_rule& rule, st
   return std::to_string(*number > most / rule.times ? most : *number * rule.times);
 }
 
+// An undo period covers every topic, unless a setting selects the backups.
+std::optional<std::string_view> default_of(const config_key& key, const config_layers& layers) {
+  if (key.name != "jackdaw.remote.backup" && key.name != "jackdaw.log.remote.backup") return key.fallback;
+  for (const layer& l : broker_layers(layers)) {
+    if (const std::string* undo_ms = find_in(l.map, "jackdaw.remote.storage.undo.ms"))
+      return config_text::to_number<std::int64_t>(config_text::trim(*undo_ms)).value_or(0) > 0 ? "all" : *key.fallback;
+  }
+  return key.fallback;
+}
+
 }  // namespace
 
 effective_value effective(config_scope scope, const config_key& key, const config_layers& layers) {
@@ -65,7 +75,7 @@ effective_value effective(config_scope scope, const config_key& key, const confi
       if (const std::string* text = find_in(l.map, rule.name)) return {converted(key, rule, *text), l.source};
     }
   }
-  if (key.fallback) return {std::string(*key.fallback), config_source::default_config};
+  if (const auto fallback = default_of(key, layers)) return {std::string(*fallback), config_source::default_config};
   for (const config_synonym_rule& rule : rules) {
     const config_key* synonym = find_key(config_scope::broker, rule.name);
     if (synonym != nullptr && synonym->fallback)
@@ -92,11 +102,12 @@ void add_explicit(const std::vector<config_synonym_rule>& rules, const config_la
   }
 }
 
-void add_defaults(const std::vector<config_synonym_rule>& rules, std::vector<config_synonym>& out) {
+void add_defaults(const std::vector<config_synonym_rule>& rules, const config_layers& layers,
+                  std::vector<config_synonym>& out) {
   for (const config_synonym_rule& rule : rules) {
     const config_key* key = find_key(config_scope::broker, rule.name);
     if (key != nullptr && key->fallback)
-      out.push_back({std::string(rule.name), std::string(*key->fallback), config_source::default_config});
+      out.push_back({std::string(rule.name), std::string(*default_of(*key, layers)), config_source::default_config});
   }
 }
 
@@ -107,7 +118,7 @@ std::vector<config_synonym> settings_from_key(std::string_view name, const std::
                                               const config_layers& layers) {
   std::vector<config_synonym> all;
   add_explicit(chain, layers, all);
-  add_defaults(chain, all);
+  add_defaults(chain, layers, all);
   all.erase(all.begin(), std::find_if(all.begin(), all.end(), [name](const auto& s) { return s.name == name; }));
   return all;
 }

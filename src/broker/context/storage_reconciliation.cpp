@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "deleted_logs.hpp"
 #include "directory_notes.hpp"
 #include "directory_survey.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
@@ -44,6 +45,12 @@ bool is_doubtful(const metadata::image& image, const std::set<std::string>& dele
   const auto* topic = image.find_topic(tp.topic);
   return deleted_names.contains(tp.topic) || !has_replica(topic, tp.partition, self) ||
          topic->partition(tp.partition).is_unallocated;
+}
+
+std::string removed_path(log::disk& d, const log::log_directory& directory, const log::topic_partition& tp,
+                         timestamp_ms now, const uuid& unique) {
+  const bool awaits_upload = is_marked_deleted_log(d, directory.partition_path(tp));
+  return awaits_upload ? deleted_log_path(d, directory.path(), tp, now) : directory.deleted_path(tp, unique);
 }
 
 log::orphan_reason reason_of_orphan(const std::optional<uuid>& id) {
@@ -102,7 +109,8 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
       set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
       return true;
     }
-    if (what == fate::removed && rename_log(out, found.directory, path, directory.deleted_path(tp, unique)))
+    if (what == fate::removed &&
+        rename_log(out, found.directory, path, removed_path(disk_, directory, tp, now, unique)))
       out.removed.push_back(tp);
     if (what != fate::orphan) return what != fate::stays;
     if (const auto end = expected_end(image, tp, found, self)) vanished_.emplace(tp, *end);
@@ -195,7 +203,8 @@ void storage::settle_namesakes(reconciliation& out, const metadata::image& image
     const auto id = log::topic_id_of(disk_, path);
     if (fate_of(image, deleted, tp, id, self) != fate::removed) {
       set_aside(out, other.directory, path, tp, log::orphan_reason::unknown_topic, now);
-    } else if (rename_log(out, other.directory, path, directories_[other.directory]->deleted_path(tp, unique))) {
+    } else if (rename_log(out, other.directory, path,
+                          removed_path(disk_, *directories_[other.directory], tp, now, unique))) {
       out.removed.push_back(tp);
     }
   }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "context/deleted_logs.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
@@ -39,7 +40,7 @@ void partition_changes::apply(const metadata::delta& change) {
     const auto* topic = change.before->find_topic(t.id);
     if (topic == nullptr) continue;
     configs_.forget(t.id);
-    remove_topic(*topic);
+    remove_topic(*change.before, *topic);
     table_.activity().forget(t.id);
   }
   apply_settings(change);
@@ -57,7 +58,8 @@ void partition_changes::apply(const metadata::delta& change) {
   if (!gone.empty()) events_.topics_left(std::move(gone));
 }
 
-void partition_changes::remove_topic(const metadata::topic& topic) {
+void partition_changes::remove_topic(const metadata::image& before, const metadata::topic& topic) {
+  const auto definition = tier::topic_definition::of(before, topic, shard_.now.wall);
   const auto& unexpected = shard_.storage().unexpected_logs();
   for (std::int32_t i = 0; i < topic.partition_count(); ++i) {
     const partition_key key{topic.id(), partition_id{i}};
@@ -66,12 +68,25 @@ void partition_changes::remove_topic(const metadata::topic& topic) {
       continue;
     }
     const log::topic_partition name{topic.name(), key.partition};
-    if (shard_.owner_of(key.topic_id, key.partition) == shard_.id())
-      remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
+    if (shard_.owner_of(key.topic_id, key.partition) == shard_.id()) remove_deleted(before, definition, key.partition);
     // This shard may own the partition of a new topic of that name, whichever shard owned the old one.
     opener_.forget_directory(name);
   }
   opener_.forget_preferences(topic.name());
+}
+
+void partition_changes::remove_deleted(const metadata::image& before, const tier::topic_definition& topic,
+                                       partition_id partition) {
+  const partition_key key{topic.id, partition};
+  const log::topic_partition name{topic.name, partition};
+  const bool may_keep = !taken_.has_log(name) && keeps_deleted_logs(shard_, *shard_.image);
+  auto deleted = may_keep ? describe_deleted_log(shard_, before, topic, partition) : std::nullopt;
+  if (const auto* p = deleted ? table_.find(key) : nullptr) {
+    deleted->start = p->log().log_start_offset();
+    deleted->recovery_point = p->log().recovery_point();
+  }
+  remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
+  if (deleted && taken_.has_log(name)) to_upload_.emplace(key, std::move(*deleted));
 }
 
 void partition_changes::apply_partitions(const metadata::delta& change) {
@@ -217,6 +232,9 @@ void partition_changes::discard_directory(std::size_t directory, const log::topi
 
 void partition_changes::discard_all(std::vector<unwanted_directory> unwanted) {
   if (unwanted.empty()) return;
+  for (auto& u : unwanted) {
+    if (auto kept = to_upload_.extract({u.topic, u.name.partition})) u.to_upload = std::move(kept.mapped());
+  }
   if (is_closing_) {
     held_.insert(held_.end(), unwanted.begin(), unwanted.end());
     return;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <vector>
 
 #include "context/shard_context.hpp"
@@ -55,7 +56,8 @@ class partition_changes {
 
  private:
   void apply_settings(const metadata::delta& change);
-  void remove_topic(const metadata::topic& topic);
+  void remove_topic(const metadata::image& before, const metadata::topic& topic);
+  void remove_deleted(const metadata::image& before, const tier::topic_definition& topic, partition_id partition);
   void apply_partitions(const metadata::delta& change);
   void count_election(const metadata::topic& topic, const metadata::partition_state& before,
                       const metadata::partition_state& after);
@@ -78,8 +80,9 @@ class partition_changes {
   flush_rounds& flushes_;
   log_mover& mover_;
   log_cleaner& cleaner_;
-  std::vector<unwanted_directory> unwanted_;  // of the change that is being applied
-  std::vector<unwanted_directory> held_;      // until all logs are closed
+  std::vector<unwanted_directory> unwanted_;              // of the change that is being applied
+  std::vector<unwanted_directory> held_;                  // until all logs are closed
+  std::map<partition_key, tier::deleted_log> to_upload_;  // until their directories are discarded
   bool is_closing_ = false;
   taken_names taken_;
   task_scope tasks_;

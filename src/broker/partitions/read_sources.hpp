@@ -68,6 +68,8 @@ class remote_source {
   // Commits the log start offset of a partition that this broker leads. errc::closed if the leader or the generation
   // has changed. Only with an object store.
   virtual task<result<void>> commit_log_start(partition_key key, offset start) = 0;
+  // Whether the undo period needs records below `end` that the leader has not uploaded yet. Starts their upload.
+  virtual bool awaits_upload(partition& p, offset end) = 0;
 
  protected:
   ~remote_source() = default;

@@ -11,8 +11,8 @@
 
 namespace jackdaw::broker {
 
-cluster_state::cluster_state(publish_function publish, published_function published)
-    : publish_(std::move(publish)), published_(std::move(published)) {
+cluster_state::cluster_state(publish_function publish, published_function published, deletion_observer deleting)
+    : publish_(std::move(publish)), published_(std::move(published)), deleting_(std::move(deleting)) {
   restore(committed_, {});
 }
 
@@ -88,7 +88,9 @@ topics_effect effect_on_topics(const metadata::record& r, bool adds_partitions) 
 void cluster_state::note_deletion(const metadata::record& r) {
   const auto* d = std::get_if<metadata::topic_deleted>(&r);
   const auto* topic = d != nullptr ? builder_->current().find_topic(d->id) : nullptr;
-  if (topic != nullptr) deleted_topics_.insert({topic->name(), topic->id()});
+  if (topic == nullptr) return;
+  deleted_topics_.insert({topic->name(), topic->id()});
+  if (deleting_) deleting_(builder_->current(), *topic);
 }
 
 result<void> cluster_state::apply_records(const std::vector<metadata::record>& records, effect_of_entry& effect) {

@@ -30,7 +30,10 @@ class cluster_state {
   // Told, on shard 0, when the image applies to all new requests.
   using published_function = unique_function<void(const metadata::image_ptr& image)>;
 
-  cluster_state(publish_function publish, published_function published);
+  // Gets the last state of each topic that an entry deletes, until take_deleted_topics().
+  using deletion_observer = unique_function<void(const metadata::image& before, const metadata::topic& topic)>;
+
+  cluster_state(publish_function publish, published_function published, deletion_observer deleting = nullptr);
 
   // At start: the state that the log's entries come on top of.
   void restore(metadata::image_ptr image, state_parts parts);
@@ -87,6 +90,7 @@ class cluster_state {
 
   publish_function publish_;
   published_function published_;
+  deletion_observer deleting_;
   metadata::image_ptr committed_ = metadata::image::empty();
   std::unique_ptr<metadata::image_builder> builder_;
   state_parts parts_;

@@ -9,6 +9,7 @@
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/broker/storage.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 
 namespace jackdaw::broker {
 
@@ -20,6 +21,8 @@ class state_publication {
 
   // The change, and those behind it, wait while the logs are compared. `applied` is called when every shard has it.
   void publish(cluster_state& state, cluster_state::delta_ptr change, unique_function<void()> applied);
+  // The topic was deleted before this process could serve, so its logs may still need their final upload.
+  void note_deletion(const metadata::image& before, const metadata::topic& topic);
 
  private:
   task<> compare_logs(cluster_state* state, metadata::image_ptr image);
@@ -30,6 +33,7 @@ class state_publication {
   bool are_logs_compared_ = false;  // or a worker does it
   // While the logs are compared: the change that lets this process serve, and those behind it.
   std::vector<std::pair<cluster_state::delta_ptr, unique_function<void()>>> held_;
+  std::vector<tier::deleted_log> to_upload_;
   // Not in the quorum's scope: the checkpoints must match the reconciled directories, even during a shutdown.
   task_scope tasks_{shard_.tasks};
 };

@@ -79,14 +79,17 @@ void end_backup(led_backup& led) {
 
 }  // namespace
 
-bool is_backed_up(const metadata::image& image, const broker_config& config, const metadata::topic& topic) {
-  if (!metadata::has_remote_ownership(image) || image.is_tiered(topic.id())) return false;
-  const auto layers = layers_for_topic(image, config, topic.name());
+bool selects_backup(std::string_view topic, const config_layers& layers) {
   const auto mode = setting<std::string>(config_scope::topic, "jackdaw.remote.backup", layers);
-  if (mode == "none" || controller::is_internal_topic(topic.name())) return false;
+  if (mode == "none" || controller::is_internal_topic(topic)) return false;
   const auto policy = setting<config_list>(config_scope::topic, "cleanup.policy", layers);
   if (mode != "all" && std::ranges::find(policy, "compact") == policy.end()) return false;
   return !setting<bool>(config_scope::topic, "jackdaw.schema.registry.view", layers);
+}
+
+bool is_backed_up(const metadata::image& image, const broker_config& config, const metadata::topic& topic) {
+  return metadata::has_remote_ownership(image) && !image.is_tiered(topic.id()) &&
+         selects_backup(topic.name(), layers_for_topic(image, config, topic.name()));
 }
 
 // ---- partition selection
@@ -214,6 +217,15 @@ bool backup_leaders::sample(tier::log_sample& sample, tier::checkpoint_id id, ti
   if (p != nullptr) led->request_upload(*p);
   start_steps(led);
   return true;
+}
+
+void backup_leaders::upload_until(const partition_key& key, offset end) {
+  const auto found = led_.find(key);
+  if (found == led_.end()) return;
+  auto& led = found->second;
+  const auto* p = observe(led);
+  if (p != nullptr && !led->upload.is_running && led->state.stored().to < end) led->request_upload(*p);
+  start_steps(led);
 }
 
 void backup_leaders::release_pins(std::size_t directory) {

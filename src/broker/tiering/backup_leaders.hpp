@@ -7,6 +7,7 @@
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
+#include "jackdaw/base/config.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/tier/checkpoint.hpp"
 
@@ -17,6 +18,8 @@ class remote_commits;
 class partition;
 struct led_backup;
 
+// Whether these settings select a backup for a topic that is not tiered.
+bool selects_backup(std::string_view topic, const config_layers& layers);
 // False for tiered and internal topics, and below level 4. Looks up settings, so call it once per topic. Brokers can
 // disagree, because a default can be static.
 bool is_backed_up(const metadata::image& image, const broker_config& config, const metadata::topic& topic);
@@ -34,6 +37,9 @@ class backup_leaders {
   // The stored range is empty if it is not known yet. Returns false, and changes nothing, unless this shard leads and
   // backs up the partition. `restorable` is the newest complete checkpoint, or negative.
   bool sample(tier::log_sample& sample, tier::checkpoint_id id, tier::checkpoint_id restorable);
+
+  // Starts an upload without waiting for a checkpoint, if the backup ends below `end`.
+  void upload_until(const partition_key& key, offset end);
 
   // The log directory is low on space, and pinned segments may have been deleted.
   void release_pins(std::size_t directory);

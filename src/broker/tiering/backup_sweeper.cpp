@@ -6,6 +6,7 @@
 
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/backup.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
@@ -28,7 +29,7 @@ struct backup_topic_cursor {
     for (const auto& object : page->objects) {
       const auto slash = object.key.find('/', prefix.size());
       after = slash == std::string::npos ? object.key : object.key.substr(0, slash) + '0';  // '0' follows '/'
-      if (!tier::parse_backup_key(object.key)) continue;
+      if (!tier::parse_backup_key(object.key) && !tier::is_final_log_key(object.key)) continue;
       const auto topic = parse_uuid(std::string_view(object.key).substr(prefix.size(), slash - prefix.size()));
       if (topic && (topics.empty() || topics.back() != *topic)) topics.push_back(*topic);
     }

@@ -58,15 +58,18 @@ task<std::uint64_t> free_space_in(shard_state& s, std::size_t directory) {
   co_return co_await evict_on_all_shards(s, directory, std::move(plan));
 }
 
-task<> release_backup_pins_if_low(shard_state& s, std::size_t directory) {
-  const auto configured = s.config().remote.min_free_bytes;
-  const std::string path = s.storage().directory_path(directory);
-  const bool is_low = co_await on_worker(s, work_class::bulk, [&, &disk = s.disk()] {
-    const auto free = disk.free_bytes(path);
-    const auto total = disk.total_bytes(path);
-    return free && total && *free < min_free_bytes(configured, *total);
-  });
-  if (!is_low) co_return;
+// Records that are kept only for their upload must not fill the disk.
+task<> release_unuploaded_if_low(shard_state& s, std::size_t directory) {
+  auto& pools = tiering_pools_of(s);
+  std::uint64_t missing_bytes = 0;
+  if (pools.backup_pins.used() != 0 || s.dynamic.remote.undo_ms > 0)
+    missing_bytes = co_await missing_free_bytes(s, directory);
+  if (missing_bytes == 0) {
+    pools.low_directories.lock()->erase(directory);
+    co_return;
+  }
+  pools.low_directories.lock()->insert(directory);
+  if (pools.backup_pins.used() == 0) co_return;
   post_to_each_shard(s, [directory](shard_state& there) {
     if (const auto* tiers = tiering_of(there)) tiers->backups->release_pins(directory);
   });
@@ -80,8 +83,7 @@ task<> keep_space_free(shard_state& control_shard, std::size_t directory) {
   while (!control_shard.storage().is_failed(directory)) {
     co_await pause(control_shard, std::chrono::seconds(1));
     co_await maintain_ballast(control_shard, directory);
-    if (tiering_pools_of(control_shard).backup_pins.used() != 0)
-      co_await release_backup_pins_if_low(control_shard, directory);
+    co_await release_unuploaded_if_low(control_shard, directory);
     if (control_shard.image->remote_topics().empty()) continue;
     control_shard.pools().append_allowances[directory].bytes = 0;  // the ballast and the cache may have grown
     const auto evicted_bytes = co_await free_space_in(control_shard, directory);

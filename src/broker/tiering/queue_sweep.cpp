@@ -10,6 +10,7 @@
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 #include "jackdaw/tier/location.hpp"
 #include "jackdaw/tier/tail_plan.hpp"
 #include "partitions/topic_settings.hpp"
@@ -223,7 +224,8 @@ task<result<void>> queue_sweep::delete_backup(tier::queued_deletion entry) {
     std::vector<std::string> keys;
     const bool is_obsolete = is_obsolete_backup(shard_, entry.backup_root, entry.topic);
     for (const auto& object : page->objects) {
-      if (is_obsolete && tier::parse_backup_key(object.key)) keys.push_back(object.key);
+      if (is_obsolete && (tier::parse_backup_key(object.key) || tier::is_final_log_key(object.key)))
+        keys.push_back(object.key);
     }
     return remove_objects(shard_, std::move(keys), "backup is obsolete");
   };

@@ -4,6 +4,9 @@
 
 #include "backup_leaders.hpp"
 #include "backup_recovery.hpp"
+#include "jackdaw/base/streams_topics.hpp"
+#include "jackdaw/log/tiered.hpp"
+#include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/backup.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
 #include "leader_reconciler.hpp"
@@ -14,6 +17,7 @@
 #include "store_jobs.hpp"
 #include "tiered_logs.hpp"
 #include "tiering.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -116,6 +120,46 @@ void tiered_partitions::limit(const partition& p, deletion_limits& limits) const
   const auto* hold = p.find_attachment<backup_hold>();
   if (hold != nullptr && p.as_leading() != nullptr && shard_.now.steady < hold->until)
     limits.removals_below = std::min(limits.removals_below, hold->from);
+  limits.retention_below = std::min(limits.retention_below, deletable_end(p));
+}
+
+// Kafka Streams continually deletes the repartition records that it has processed.
+bool tiered_partitions::keeps_unuploaded_records(const partition& p) const {
+  return store_ != nullptr && shard_.dynamic.remote.undo_ms > 0 && p.as_leading() != nullptr &&
+         metadata::has_remote_ownership(*shard_.image) && !is_repartition_topic(p.name().topic) &&
+         !tiering_pools_of(shard_).is_low_on_space(p.directory());
+}
+
+// An undo period can only bring back the records that were uploaded before their deletion.
+offset tiered_partitions::deletable_end(const partition& p) const {
+  constexpr offset unlimited{INT64_MAX};
+  if (!keeps_unuploaded_records(p)) return unlimited;
+  const auto& config = p.log().config();
+  if (!config.remote_storage_enable) {
+    const auto* hold = p.find_attachment<backup_hold>();
+    return hold != nullptr && shard_.now.steady < hold->until ? std::max(hold->from, p.log().log_start_offset())
+                                                              : unlimited;
+  }
+  if (config.remote_max_local_only_ms < 0 || config.remote_log_copy_disable) return unlimited;
+  const auto& remote = metadata::log_or_empty(shard_.image->find_remote_log(p.topic_id(), p.name().partition));
+  // No upload can succeed after a gap between the tiers.
+  const offset end = std::max(remote.end, p.log().log_start_offset());
+  return end < p.log().local_log_start_offset() ? unlimited : end;
+}
+
+bool tiered_partitions::awaits_upload(partition& p, offset end) {
+  if (!keeps_unuploaded_records(p)) return false;
+  const bool is_tiered = p.log().config().remote_storage_enable;
+  if (!is_tiered) store_->backups->upload_until(p.key(), end);
+  if (end <= deletable_end(p)) return false;
+  if (!is_tiered) return true;
+  if (end > p.last_stable_offset()) return false;  // the upload would wait for the transaction
+  const auto segments = log::local_segments(p.log(), end - 1);
+  if (!segments.empty() && segments.front().is_active && p.may_start(operation::roll) &&
+      p.maintain([this](log::partition_log& log) { return log.roll(shard_.now.wall); }))
+    partitions_.flush(p);
+  store_->leaders->check_soon(p.key());
+  return true;
 }
 
 // ---- the bucket

@@ -5,6 +5,7 @@
 //   - After an unclean election, it first loads lost records from the backup (backup_recovery.hpp).
 //   - The log start offset follows the committed start of the remote log.
 //   - Retention and compaction wait for a restore, and the leader's cleaner for the backup.
+//   - With an undo period, the leader's retention and DeleteRecords wait for the upload.
 #pragma once
 
 #include <memory>
@@ -45,7 +46,10 @@ class tiered_partitions final : private partition_extension, private remote_sour
   task<result<backed_up_records>> read_backup(partition_key key, offset from) override;
   task<std::optional<log_truncation>> find_restart(partition_key key, leader_epoch epoch, offset earliest) override;
   task<result<void>> commit_log_start(partition_key key, offset start) override;
+  bool awaits_upload(partition& p, offset end) override;
 
+  bool keeps_unuploaded_records(const partition& p) const;
+  offset deletable_end(const partition& p) const;
   restart_loader& loader();
 
   shard_context& shard_;

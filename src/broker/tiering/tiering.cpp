@@ -2,6 +2,7 @@
 
 #include "backup_leaders.hpp"
 #include "backup_sweeper.hpp"
+#include "final_uploader.hpp"
 #include "partitions/partition_store.hpp"
 #include "remote_commits.hpp"
 #include "remote_leaders.hpp"
@@ -17,6 +18,7 @@ tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_
   reads = std::make_unique<remote_reads>(shard, partitions);
   if (shard.id() != shard_id{0}) return;
   backup_sweeps = std::make_unique<backup_sweeper>(shard, partitions);
+  final_uploads = std::make_unique<final_uploader>(shard);
   owner = std::make_unique<root_owner>(shard, *commits);
   maintenance = std::make_unique<store_maintenance>(shard, partitions, *commits, *backup_sweeps);
 }
@@ -28,6 +30,7 @@ void tiering::apply(const metadata::delta& change) {
   leaders->apply(change);
   backups->apply(change);
   if (backup_sweeps) backup_sweeps->apply(change);
+  if (final_uploads) final_uploads->apply(change);
   if (maintenance) maintenance->apply(change);
 }
 
@@ -36,6 +39,7 @@ void tiering::stop() {
   leaders->stop();
   backups->stop();
   if (backup_sweeps) backup_sweeps->stop();
+  if (final_uploads) final_uploads->stop();
   reads->stop();
   if (maintenance) maintenance->stop();
 }

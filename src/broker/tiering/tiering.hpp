@@ -10,6 +10,7 @@ namespace jackdaw::broker {
 
 class backup_leaders;
 class backup_sweeper;
+class final_uploader;
 class partition_store;
 class remote_commits;
 class remote_leaders;
@@ -31,6 +32,7 @@ class tiering {
   std::unique_ptr<remote_leaders> leaders;        // uploads, retention and deletion for the partitions led here
   std::unique_ptr<backup_leaders> backups;        // the same for partitions that are backed up
   std::unique_ptr<backup_sweeper> backup_sweeps;  // on shard 0
+  std::unique_ptr<final_uploader> final_uploads;  // on shard 0
   std::unique_ptr<remote_reads> reads;
   std::unique_ptr<root_owner> owner;               // on shard 0
   std::unique_ptr<store_maintenance> maintenance;  // on shard 0: the marker, and deleted topics

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "bad_objects.hpp"
@@ -38,6 +39,10 @@ struct tiering_pools final : feature_pools {
   void set_limits(const dynamic_config& settings, time_point now) override;
   void revoke_grants() override;
 
+  bool is_low_on_space(std::size_t directory) { return low_directories.lock()->contains(directory); }
+
+  // Those with less than jackdaw.remote.storage.min.free.bytes. Measured only while that can release records.
+  guarded<std::set<std::size_t>> low_directories;
   std::atomic<marker_state> remote_marker{marker_state::unknown};
   guarded<broker::bad_objects> bad_objects;
   // Downloads of replica state. A restore holds a chunk in memory for each slot, and leaves some slots to the others.

@@ -22,6 +22,12 @@
 namespace jackdaw::broker {
 namespace {
 
+constexpr duration final_upload_wait = std::chrono::seconds(10);
+
+restore::running_cluster running_cluster_of(const shard_state& shard) {
+  return {shard.image, shard.now.wall, shard.dynamic.remote.undo_ms};
+}
+
 controller::verdict verdict_of_bucket(const result<void>& outcome) {
   if (outcome) return {};
   const auto& why = outcome.error();
@@ -57,20 +63,7 @@ class topic_restorer {
 
   task<controller::verdict> run() {
     auto verdict = check_request();
-    const store_job make_plan = [this, now = shard_.now.wall,
-                                 roots = shard_.image->remote_roots()](tier::object_store& store) -> result<void> {
-      const restore::job_runner in_order = [](std::size_t count, const std::function<void(std::size_t)>& job) {
-        for (std::size_t i = 0; i < count; ++i) job(i);
-      };
-      const timestamp_ms at{message_.at_ms};
-      auto planned = message_.through_newest
-                         ? restore::plan_topic_since(store, roots, message_.topic, at, now, in_order)
-                         : restore::plan_topic(store, roots, message_.topic, at, in_order);
-      if (!planned) return planned.error();
-      plan_ = std::move(*planned);
-      return {};
-    };
-    if (verdict.ok()) verdict = co_await read_checkpoints(shard_, make_plan);
+    if (verdict.ok()) verdict = co_await make_plan();
     if (verdict.ok()) verdict = complete_plan();
     keys_.resize(plan_.partitions.size());
     // Validating first leaves no tail plans behind if the controller rejects the topic.
@@ -97,6 +90,26 @@ class topic_restorer {
 
  private:
   using code = protocol::error_code;
+
+  // A restore can directly follow the deletion, so it briefly waits for the final uploads.
+  task<controller::verdict> make_plan() {
+    const auto deadline = shard_.now.steady + final_upload_wait;
+    for (duration delay = std::chrono::milliseconds(100);; delay *= 2) {
+      const store_job plan = [this, cluster = running_cluster_of(shard_)](tier::object_store& store) -> result<void> {
+        const restore::job_runner in_order = [](std::size_t count, const std::function<void(std::size_t)>& job) {
+          for (std::size_t i = 0; i < count; ++i) job(i);
+        };
+        const auto range = message_.through_newest ? restore::restore_range::since : restore::restore_range::at;
+        auto planned = restore::plan_topic_restore(store, cluster, message_.topic, range, {message_.at_ms}, in_order);
+        if (!planned) return planned.error();
+        plan_ = std::move(*planned);
+        return {};
+      };
+      auto verdict = co_await read_checkpoints(shard_, plan);
+      if (!verdict.ok() || !plan_.lacks_final_upload || shard_.now.steady + delay > deadline) co_return verdict;
+      co_await pause(shard_, delay);
+    }
+  }
 
   // A restore copies records and configs, so it needs the permissions of a client that would copy them. The controller
   // checks the creation again.
@@ -282,8 +295,8 @@ task<> handle_list_deleted_topics(request_ptr r) {
   if (!r->decode(message)) co_return;
   auto& shard = r->home();
   std::vector<restore::deleted_topic> topics;
-  const store_job list = [&topics, image = shard.image](tier::object_store& store) -> result<void> {
-    auto found = restore::list_deleted_topics(store, *image);
+  const store_job list = [&topics, cluster = running_cluster_of(shard)](tier::object_store& store) -> result<void> {
+    auto found = restore::list_deleted_topics(store, *cluster.image, cluster.undo_start());
     if (!found) return found.error();
     topics = std::move(*found);
     return {};

@@ -10,6 +10,7 @@
 #include "jackdaw/restore/snapshots.hpp"
 #include "jackdaw/tier/deletion_queue.hpp"
 #include "jackdaw/tier/discovery.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 #include "kit/terminal.hpp"
 #include "remote_options.hpp"
 #include "storage_restore.hpp"
@@ -47,7 +48,8 @@ std::string topic_name_in_backup(tier::object_store& bucket, const metadata::ima
     const tier::log_location where{image.remote_roots(), topic, {}, partition_id{partition}, parsed->chain};
     if (const auto index = tier::load_listed_index(bucket, where, object)) return index->topic_name;
   }
-  return {};
+  const auto definition = from_bucket(tier::load_topic_definition(bucket, image.remote_roots().back(), topic));
+  return definition ? definition->name : std::string();
 }
 
 void add_obsolete_backups(tier::object_store& bucket, const metadata::image& image, waiting_topics& found) {

@@ -43,8 +43,9 @@ std::int64_t deletion_time_of(context& ctx, const std::string& topic) {
   std::erase_if(deleted, [&topic](const deleted_topic& t) { return t.topic != topic; });
   if (deleted.size() == 1) return deleted.front().deleted_ms;
   if (deleted.empty()) {
-    throw failure{exit_status::usage, "the bucket has no deleted " + topic_named(topic),
-                  "see --list. For a topic that still exists, specify --since or --at"};
+    throw failure{
+        exit_status::usage, "the bucket has no deleted " + topic_named(topic),
+        "see --list, and retry if the topic was just deleted. For a topic that still exists, specify --since or --at"};
   }
   std::vector<std::string> times;
   for (const auto& t : deleted) times.push_back(format_time(t.deleted_ms));

@@ -29,7 +29,7 @@ inline json_type describe(tag<admin::deleted_topic>) {
   using T = admin::deleted_topic;
   return object_type("DeletedTopic",
                      {field("topic", &T::topic).searchable(), field("id", &T::id), field("partitions", &T::partitions),
-                      field("deleted_ms", &T::deleted_ms, "As `at_ms`, it selects the topic's last checkpoint")});
+                      field("deleted_ms", &T::deleted_ms, "As `at_ms`, it selects the topic's last records")});
 }
 
 inline json_type describe(tag<admin::topic_safeguards>) {
@@ -58,7 +58,7 @@ inline json_type describe(tag<admin::topic_restore>) {
   using T = admin::topic_restore;
   return object_type("TopicRestore",
                      {field("topic", &T::topic, "The new topic"), field("id", &T::id, "Null in a preview"),
-                      field("restore_point_ms", &T::restore_point_ms, "The time of the checkpoint"),
+                      field("restore_point_ms", &T::restore_point_ms, "The time of the checkpoint, or of the deletion"),
                       field("replication_factor", &T::replication_factor), field("configs", &T::configs),
                       field("partitions", &T::partitions), field("offsets", &T::offsets),
                       field("losses", &T::losses, "Records that cannot be restored"), field("warnings", &T::warnings),

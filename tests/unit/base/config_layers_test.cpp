@@ -36,6 +36,18 @@ TEST(config_layers, a_default_lists_the_brokers_default) {
   EXPECT_EQ(synonyms(d), (rows{{"log.cleanup.policy", "delete", config_source::default_config}}));
 }
 
+TEST(config_layers, an_undo_period_backs_up_all_topics_unless_a_setting_selects_them) {
+  maps m;
+  m.file["jackdaw.remote.storage.undo.ms"] = "1000";
+  EXPECT_EQ(describe_topic("jackdaw.remote.backup", m).text, "all");
+  EXPECT_EQ(describe_broker("jackdaw.log.remote.backup", m).text, "all");
+  m.all["jackdaw.remote.storage.undo.ms"] = "0";
+  EXPECT_EQ(describe_topic("jackdaw.remote.backup", m).text, "compacted");
+  m.all.clear();
+  m.file["jackdaw.log.remote.backup"] = "compacted";
+  EXPECT_EQ(describe_topic("jackdaw.remote.backup", m).text, "compacted");
+}
+
 TEST(config_layers, a_default_in_another_unit_is_not_listed) {
   const auto d = describe_topic("retention.ms", {});
   EXPECT_EQ(d.text, "604800000");

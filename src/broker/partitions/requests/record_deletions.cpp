@@ -45,6 +45,9 @@ void record_deletions::begin(partition& p, offset before, duration at_most, dele
   const offset start = before.value() == -1 ? p.high_watermark() : before;
   if (start > p.high_watermark() || start.value() < 0)
     return done(partition_problem{error_code::offset_out_of_range, "the offset is above the high watermark"});
+  const auto deadline = shard_.now.steady + std::max(at_most, duration::zero());
+  if (sources_.remote != nullptr && sources_.remote->awaits_upload(p, start))
+    return tasks_.spawn(begin_after_upload(p.key(), start, deadline, std::move(done), from));
   commit_state commit;
   if (shard_.image->is_tiered(p.topic_id())) {
     if (sources_.remote == nullptr || !shard_.server().remote_store)
@@ -58,9 +61,32 @@ void record_deletions::begin(partition& p, offset before, duration at_most, dele
     shard_.report_event(deleted);
   }
   if (const auto reached = low_watermark(p); !commit && reached >= start) return done(reached);
-  const auto deadline = shard_.now.steady + std::max(at_most, duration::zero());
   tasks_.spawn(then_call(wait_for_replicas(p.key(), start, deadline, std::move(commit)), std::move(done)));
   progress_.cursors().wake(p);  // replicas learn of the new start at once, not when their fetch ends
+}
+
+basic_result<partition*, partition_problem> record_deletions::find_led(const partition_key& key) const {
+  if (is_closed_) return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
+  auto* p = table_.find(key);
+  if (p == nullptr || p->as_leading() == nullptr)
+    return partition_problem{error_code::not_leader_or_follower, "another broker leads this partition now"};
+  return p;
+}
+
+task<> record_deletions::begin_after_upload(partition_key key, offset start, time_point deadline,
+                                            deletion_function done, events::origin from) {
+  constexpr duration poll_interval = std::chrono::milliseconds(20);
+  while (shard_.now.steady < deadline) {
+    co_await waiting_[key].wait_until(shard_, shard_.now.steady + poll_interval);
+    const auto p = find_led(key);
+    if (!p) co_return done(p.error());
+    if (!sources_.remote->awaits_upload(**p, start))
+      co_return begin(**p, start, deadline - shard_.now.steady, std::move(done), from);
+  }
+  done(partition_problem{
+      error_code::request_timed_out,
+      "no records were deleted, because the undo period requires their upload first. Check the object "
+      "store and retry, or set jackdaw.remote.backup=none on the topic"});
 }
 
 // The commit continues after the request has timed out.
@@ -80,13 +106,11 @@ record_deletions::commit_state record_deletions::begin_commit(const partition& p
 task<deletion_outcome> record_deletions::wait_for_replicas(partition_key key, offset start, time_point deadline,
                                                            commit_state commit) {
   while (true) {
-    if (is_closed_) co_return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
-    const auto* p = table_.find(key);
-    if (p == nullptr || p->as_leading() == nullptr)
-      co_return partition_problem{error_code::not_leader_or_follower, "another broker leads this partition now"};
+    const auto p = find_led(key);
+    if (!p) co_return p.error();
     if (!commit || commit->has_value()) {
       if (commit && !commit->value()) co_return problem_of_start_commit(commit->value().error());
-      if (const auto reached = low_watermark(*p); reached >= start) co_return reached;
+      if (const auto reached = low_watermark(**p); reached >= start) co_return reached;
     }
     const bool has_news = co_await waiting_[key].wait_until(shard_, deadline);
     if (!has_news)

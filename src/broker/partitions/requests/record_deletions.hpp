@@ -1,6 +1,6 @@
 // DeleteRecords: a log's start moves up at once, and the request is answered when the logs of all replicas in sync
 // start there, too. Otherwise the next leader could bring back deleted records. A tiered log's start is committed to
-// the metadata log instead, and every replica follows that.
+// the metadata log instead, and every replica follows that. With an undo period, the records are uploaded first.
 #pragma once
 
 #include <map>
@@ -40,6 +40,9 @@ class record_deletions {
   using commit_state = std::shared_ptr<std::optional<result<void>>>;
 
   static offset low_watermark(const partition& p);
+  basic_result<partition*, partition_problem> find_led(const partition_key& key) const;
+  task<> begin_after_upload(partition_key key, offset start, time_point deadline, deletion_function done,
+                            events::origin from);
   commit_state begin_commit(const partition& p, offset start, const events::origin& from);
   // `commit` is null if there is nothing to commit.
   task<deletion_outcome> wait_for_replicas(partition_key key, offset start, time_point deadline, commit_state commit);

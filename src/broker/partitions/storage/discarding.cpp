@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "context/deleted_logs.hpp"
 #include "jackdaw/base/random.hpp"
 
 namespace jackdaw::broker {
@@ -17,9 +18,12 @@ std::string discarded_name(const log::topic_partition& tp, const uuid& unique) {
 struct renaming {
   std::string from;
   std::string to;
-  uuid topic;
+  const unwanted_directory* unwanted;
   result<void> outcome{};
+  result<void> marked{};
   bool was_there = false;
+
+  bool is_kept() const { return was_there && unwanted->to_upload && marked; }
 };
 
 // A rename can need disk space. The segments go first: after a crash, partition.metadata must still identify them.
@@ -30,6 +34,23 @@ result<void> remove_in_place(log::disk& d, const std::string& directory) {
     if (entry.name != "partition.metadata") static_cast<void>(d.remove(directory + '/' + entry.name));
   }
   return d.remove_all(directory);
+}
+
+void rename_all(log::disk& d, std::vector<renaming>& renamings, timestamp_ms now) {
+  std::vector<renaming*> to_keep;
+  for (auto& r : renamings) {
+    const auto& topic = r.unwanted->topic;
+    r.was_there = d.exists(r.from) && log::topic_id_of(d, r.from).value_or(topic) == topic;
+    if (r.is_kept()) to_keep.push_back(&r);
+  }
+  d.do_together(to_keep.size(), [&](std::size_t i) {
+    to_keep[i]->marked = mark_deleted_log(d, to_keep[i]->from, *to_keep[i]->unwanted->to_upload);
+  });
+  for (auto& r : renamings) {
+    if (r.is_kept()) r.to = deleted_log_path(d, log::parent_directory(r.from), r.unwanted->name, now);
+    if (r.was_there) r.outcome = d.rename(r.from, r.to);
+    if (!r.outcome && r.outcome.error().code == errc::no_space) r.outcome = remove_in_place(d, r.from);
+  }
 }
 
 // Each path is a job of its own, so that other removals don't wait behind all of a large topic.
@@ -54,21 +75,21 @@ task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted) {
   std::vector<renaming> renamings;
   for (const auto& u : unwanted) {
     const auto from = shard.storage().directory_path(u.directory) + '/' + log::directory_name(u.name);
-    renamings.push_back({from, discarded_path(shard, u.directory, u.name), u.topic});
+    renamings.push_back({from, discarded_path(shard, u.directory, u.name), &u});
   }
-  co_await on_worker(shard, work_class::bulk, [&renamings, &disk = shard.disk()] {
-    for (auto& r : renamings) {
-      r.was_there = disk.exists(r.from) && log::topic_id_of(disk, r.from).value_or(r.topic) == r.topic;
-      if (r.was_there) r.outcome = disk.rename(r.from, r.to);
-      if (!r.outcome && r.outcome.error().code == errc::no_space) r.outcome = remove_in_place(disk, r.from);
-    }
-  });
+  co_await on_worker(shard, work_class::bulk,
+                     [&renamings, now = shard.now.wall, &disk = shard.disk()] { rename_all(disk, renamings, now); });
   std::vector<std::string> to_remove;
   for (auto& r : renamings) {
+    if (!r.marked) {
+      shard.log(log_level::warning,
+                fmt::format("Deleted topic's log removed without its final upload (partition={}): {}",
+                            log::directory_name(r.unwanted->name), to_string(r.marked.error())));
+    }
     if (!r.outcome) {
       shard.log(log_level::error,
                 fmt::format("Failed to delete log (path={}): {}", r.from, to_string(r.outcome.error())));
-    } else if (r.was_there) {
+    } else if (r.was_there && !r.is_kept()) {
       to_remove.push_back(std::move(r.to));
     }
   }

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "context/waits.hpp"
 #include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/tier/final_upload.hpp"
 
 namespace jackdaw::broker {
 
@@ -20,7 +22,8 @@ void remove_unused(shard_context& shard, std::vector<std::string> paths);
 struct unwanted_directory {
   std::size_t directory = 0;  // index into the storage's data directories
   log::topic_partition name;
-  uuid topic;  // a directory of that name that belongs to another topic stays
+  uuid topic;                                    // a directory of that name that belongs to another topic stays
+  std::optional<tier::deleted_log> to_upload{};  // the log is kept for its final upload (context/deleted_logs.hpp)
 };
 // Discards the directories that exist. Their names are free when the task ends.
 task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted);
