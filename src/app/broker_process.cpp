@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "audit_writer.hpp"
+#include "configured_users.hpp"
 #include "console_host.hpp"
 #include "heap_trimmer.hpp"
 #include "http_admission.hpp"
@@ -281,6 +282,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const char* const java_options = std::getenv("KAFKA_OPTS");
   auto secured = open_secure_listeners(config, java_options == nullptr ? "" : java_options);
   if (!secured) return secured.error();
+  add_configured_users(*secured, config);
   const auto of_image = read_image_variables(environment_variables(environ), disk::whole_file);
   if (!of_image) return of_image.error();
   if (auto written = write_first_users(config, *of_image); !written) return written.error();

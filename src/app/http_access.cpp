@@ -20,16 +20,16 @@ bool authenticates_clients(const broker_config& config, const listener_config& l
 }
 
 // One authenticating listener suffices, because the others may be behind a firewall.
-bool do_listeners_need_sign_in(const broker_config& config) {
+bool do_listeners_need_sign_in(const broker_config& config, const std::vector<listener_config>& endpoint) {
   const auto is_remote = [](const listener_config& l) { return !is_loopback(l.host); };
-  const bool is_console_remote = std::ranges::any_of(config.console_listeners, is_remote);
+  const bool is_endpoint_remote = std::ranges::any_of(endpoint, is_remote);
   bool has_inter_broker_mtls = false;
   bool has_equally_open_listener = false;
   for (const auto& l : config.listeners) {
     const bool has_mtls = effective_client_auth(config, l) == "required";
     if (has_sasl(l.security) || (has_mtls && l.name != config.inter_broker_listener)) return true;
     has_inter_broker_mtls |= has_mtls;
-    has_equally_open_listener |= !has_mtls && (is_remote(l) || !is_console_remote);
+    has_equally_open_listener |= !has_mtls && (is_remote(l) || !is_endpoint_remote);
   }
   return config.is_authorization_enforced || (has_inter_broker_mtls && !has_equally_open_listener);
 }
@@ -114,7 +114,12 @@ bool has_own_setting(const broker_config& config, const listener_config& l, std:
 }
 
 bool needs_console_sign_in(const broker_config& config) {
-  return do_listeners_need_sign_in(config) || !setting<std::string>(config, "jackdaw.console.oidc.issuer.url").empty();
+  return do_listeners_need_sign_in(config, config.console_listeners) ||
+         !setting<std::string>(config, "jackdaw.console.oidc.issuer.url").empty();
+}
+
+bool needs_registry_credentials(const broker_config& config) {
+  return needs_console_sign_in(config) || do_listeners_need_sign_in(config, config.registry_listeners);
 }
 
 http_access http_access_of(const broker_config& config, const std::vector<listener_config>& endpoint) {

@@ -34,6 +34,8 @@ struct http_access {
 http_access http_access_of(const broker_config& config, const std::vector<listener_config>& endpoint);
 
 bool needs_console_sign_in(const broker_config& config);
+// The registry can delete schemas, so it requires credentials whenever a console at its address would.
+bool needs_registry_credentials(const broker_config& config);
 
 // Whether `key` is set with the listener's prefix.
 bool has_own_setting(const broker_config& config, const listener_config& l, std::string_view key);

@@ -56,6 +56,19 @@ http_admission::caller_handler http_admission::with_audit(audit::access_path pat
   };
 }
 
+http_admission::caller_handler http_admission::unless_brokers_authenticate(caller_handler answer) const {
+  return [this, answer = std::move(answer)](const broker::outside_caller& requester, http::request asked,
+                                            http::responder respond) {
+    if (!requester.proof.empty()) return answer(requester, std::move(asked), std::move(respond));
+    host_.run_at(shard_id_, [this, answer, requester, asked = std::move(asked),
+                             respond = std::move(respond)]() mutable {
+      if (logins_->may_brokers_authenticate_clients())
+        return respond(login_refusal("Authentication required: use the schema registry of a broker, not a controller"));
+      answer(requester, std::move(asked), std::move(respond));
+    });
+  };
+}
+
 http::handler http_admission::for_callers(caller_handler handler, audit::access_path path) const {
   return [this, path, handler = std::move(handler)](http::request asked, http::responder respond) {
     const auto* node = node_.load();
@@ -66,7 +79,11 @@ http::handler http_admission::for_callers(caller_handler handler, audit::access_
           "Cannot verify the client certificate: this node has not caught up with the metadata quorum, so its "
           "dynamic TLS configs may be stale"));
     }
-    const auto answer = node->info().audit ? with_audit(path, asked, respond, handler) : handler;
+    auto answer = handler;
+    if (path == audit::access_path::registry && !node->info().config.is_broker && !rules_.has_logins &&
+        !rules_.allows_anonymous)
+      answer = unless_brokers_authenticate(std::move(answer));
+    if (node->info().audit) answer = with_audit(path, asked, respond, std::move(answer));
     auto greeting = greet(rules_, asked);
     if (auto* refusal = std::get_if<http::response>(&greeting)) return respond(std::move(*refusal));
     if (const auto* requester = std::get_if<broker::outside_caller>(&greeting))

@@ -40,6 +40,8 @@ class http_admission {
   // Makes `respond` complete the audit record, and returns a handler that adds the caller to it and calls `answer`.
   caller_handler with_audit(audit::access_path path, const http::request& asked, http::responder& respond,
                             caller_handler answer) const;
+  // The listeners of a dedicated controller do not show whether the cluster's clients must authenticate.
+  caller_handler unless_brokers_authenticate(caller_handler answer) const;
   void check(broker::node& node, security::http_credentials given, std::string address,
              http_logins::outcome_function done) const;
 

@@ -123,17 +123,19 @@ http_logins::http_logins(const broker::server_info& server, accepted_credentials
       right_(server.login_secret),
       refused_(server.login_secret) {}
 
-bool http_logins::uses_scram_fallback() const {
-  if (!accepted_.has_scram_fallback) return false;
+bool http_logins::may_brokers_authenticate_clients() const {
   const auto image = broker::metadata_image_of(shard_);
-  bool has_brokers = false;
   for (const auto& [id, registration] : image->brokers()) {
-    has_brokers = true;
     for (const auto& endpoint : registration->endpoints) {
-      if (may_authenticate_clients(config_, endpoint)) return false;
+      if (may_authenticate_clients(config_, endpoint)) return true;
     }
   }
-  return has_brokers;
+  return false;
+}
+
+bool http_logins::uses_scram_fallback() const {
+  return accepted_.has_scram_fallback && !broker::metadata_image_of(shard_)->brokers().empty() &&
+         !may_brokers_authenticate_clients();
 }
 
 security::stored_passwords http_logins::stored_passwords_of(const std::string& user) const {

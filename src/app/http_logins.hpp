@@ -52,6 +52,8 @@ class http_logins {
 
   // Secret. Changes with any of the user's passwords, and is empty for an unknown user.
   std::string credential_of(const std::string& user) const;
+  // Judged by the listeners of all registered brokers.
+  bool may_brokers_authenticate_clients() const;
   const accepted_credentials& accepted() const noexcept { return accepted_; }
   broker::shard& shard() const noexcept { return shard_; }
 

@@ -18,17 +18,15 @@ bool asks_for_login(const broker_config& config, const listener_config& l) {
          (has_tls(l.security) && value_of_listener(config, l.name, "ssl.client.auth").text() == "required");
 }
 
-std::vector<listener_config> all_http_listeners(const broker_config& config) {
-  auto all = config.http_listeners;
-  all.insert(all.end(), config.registry_listeners.begin(), config.registry_listeners.end());
-  all.insert(all.end(), config.console_listeners.begin(), config.console_listeners.end());
-  return all;
-}
-
 bool do_clients_log_in(const broker_config& config) {
   if (config.is_authorization_enforced) return true;
   const auto& all = config.listeners.empty() ? config.controller_listeners : config.listeners;
   return !all.empty() && std::all_of(all.begin(), all.end(), [&](const auto& l) { return asks_for_login(config, l); });
+}
+
+bool requires_credentials(const broker_config& config, const listener_config& endpoint) {
+  if (endpoint.name == "CONSOLE") return needs_console_sign_in(config);
+  return do_clients_log_in(config) || (endpoint.name == "REGISTRY" && needs_registry_credentials(config));
 }
 
 bool is_trusted_by(const http::request& asked, const std::string& listener) {
@@ -79,11 +77,9 @@ result<http_rules> http_rules_of(const broker_config& config, const std::vector<
   http_rules rules{do_clients_log_in(config), config.http_allows_anonymous, http_access_of(config, endpoint)};
   if (endpoint.empty()) return rules;
   const auto& l = endpoint.front();
-  if (l.name == "CONSOLE") {
-    rules.has_logins = needs_console_sign_in(config);
-    // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
-    rules.allows_anonymous = false;
-  }
+  rules.has_logins = requires_credentials(config, l);
+  // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
+  if (l.name == "CONSOLE") rules.allows_anonymous = false;
   constexpr std::string_view key = "ssl.principal.mapping.rules";
   auto own = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
   if (!own) return fail(own.error().code, fmt::format("Invalid {} for {}: {}", key, url_of(l), own.error().detail));
@@ -102,10 +98,12 @@ bool has_second_factor(const http_rules& rules, const http::request& asked) {
 }
 
 std::string warning_of_readable_passwords(const broker_config& config) {
-  if (!do_clients_log_in(config) && !needs_console_sign_in(config)) return {};
   std::string open;
-  for (const auto& l : do_clients_log_in(config) ? all_http_listeners(config) : config.console_listeners) {
-    if (!has_tls(l.security) && !is_loopback(l.host)) open += (open.empty() ? "" : ", ") + url_of(l);
+  for (const auto* endpoint : {&config.http_listeners, &config.registry_listeners, &config.console_listeners}) {
+    for (const auto& l : *endpoint) {
+      if (!has_tls(l.security) && !is_loopback(l.host) && requires_credentials(config, l))
+        open += (open.empty() ? "" : ", ") + url_of(l);
+    }
   }
   if (open.empty()) return {};
   return fmt::format("Passwords are sent unencrypted to {}. Use https://, or restrict access to a trusted network",

@@ -7,6 +7,8 @@
 #include <boost/url/rfc/pchars.hpp>
 #include <boost/url/url.hpp>
 
+#include "jackdaw/base/url_secrets.hpp"
+
 namespace jackdaw::net {
 
 std::string escape_invalid_bytes(std::string_view path_and_query) {
@@ -44,12 +46,6 @@ std::optional<std::string> resolve_relative(std::string_view path_and_query, std
   return percent_decode(std::string(resolved.encoded_target()));
 }
 
-std::string redact_user_info(std::string url) {
-  const auto scheme_end = url.find("://");
-  const auto authority = scheme_end == std::string::npos ? 0 : scheme_end + 3;
-  const auto at = url.rfind('@');  // a mistyped password can contain '/' or '?'
-  if (at != std::string::npos && at >= authority) url.replace(authority, at - authority, "***");
-  return url;
-}
+std::string redact_user_info(std::string url) { return hide_url_secrets(std::move(url)); }
 
 }  // namespace jackdaw::net

@@ -55,7 +55,8 @@ class ClientFiles(unittest.TestCase):
         self.assertNotIn('hidden', seen.stdout)
 
     def test_each_way_to_say_who_logs_in(self):
-        self.admin('user', 'add', 'alice', '--password', 's=1,')
+        subprocess.run(['kafka-configs', '--bootstrap-server', f'127.0.0.1:{self.broker.port}', '--alter', '--user', 'alice',
+                        '--add-config', 'SCRAM-SHA-512=[password=s=1,]'], executable=BIN / 'jackdaw', check=True, capture_output=True)
         (self.folder / 'jaas.conf').write_text(f'KafkaClient {{ {PLAIN} username="alice" password="a secret"; }};')
         (self.folder / 'secrets').write_text('of.alice=a secret\n')
         sasl = 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism='

@@ -5,7 +5,6 @@ import pathlib
 import re
 import signal
 import socket
-import subprocess
 import time
 import unittest
 
@@ -196,15 +195,20 @@ class Sessions(unittest.TestCase):
         token, hmac = (re.search(f'{key}="(.*?)"', client)[1] for key in ('username', 'password'))
         cookie = wait_until(lambda: sign_in(self.cluster, token, hmac))
         self.cluster.jackdaw('token', 'revoke', '--owner', 'carol', user='alice', status=None)
-        for flags, expected in ([], 'remain valid: 1;'), (['--revoke-tokens'], 'revoked: 1'):
-            self.cluster.jackdaw('user', 'add', 'carol', '--password', 'secret')
-            done = subprocess.run([*self.cluster.cli(), 'user', 'remove', 'carol', *flags], capture_output=True, text=True, check=True)
-            self.assertIn(expected, done.stdout + done.stderr)
+        self.cluster.jackdaw('user', 'add', 'carol', '--password', 'secret')
+        self.cluster.api().delete('/users/carol')
         wait_until(lambda: self.principals(cookie) == {None})
 
-    def test_open_connections_of_a_deleted_user_create_no_tokens(self):
+    def test_open_connections_of_a_deleted_user_create_no_tokens_and_close(self):
         def create_token(client):
             return api.errors(api.patiently(lambda: client.ask('create_delegation_token', 2, rejected, renewers=[], max_lifetime_ms=-1)))
+
+        def is_closed(client):
+            try:
+                self.assertEqual(create_token(client), rejected)   # this broker has not seen the removal yet
+            except ConnectionError:
+                return True
+            return False
 
         def connect(port):
             client = self.enterContext(api.Connection(port))
@@ -219,7 +223,8 @@ class Sessions(unittest.TestCase):
         clients = [wait_until(lambda port=port: connect(port)) for port in self.cluster.ports.values()]
         self.assertEqual([create_token(client) for client in clients], [set()] * len(clients))
         self.cluster.jackdaw('user', 'remove', 'dave')
-        self.assertEqual([create_token(client) for client in clients], [rejected] * len(clients))
+        for client in clients:
+            wait_until(lambda client=client: is_closed(client))
 
     def test_ends_with_the_password_and_the_user(self):
         for change in ('add', 'bob', '--password', 'second'), ('remove', 'bob'):

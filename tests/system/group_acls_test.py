@@ -24,7 +24,7 @@ DENIED = {'TOPIC_AUTHORIZATION_FAILED'}
 
 
 def authenticate(client, groups):
-    parts = ({'alg': 'none'}, {'sub': 'alice', 'exp': int(time.time()) + 3600, 'groups': groups})
+    parts = ({'alg': 'none'}, {'sub': 'alice', 'exp': int(time.time()) + 3600} | ({} if groups is None else {'groups': groups}))
     token = ''.join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip('=') + '.' for part in parts)
     client.ask('sasl_handshake', 1, mechanism='OAUTHBEARER')
     client.ask('sasl_authenticate', 2, auth_bytes=f'n,,\x01auth=Bearer {token}\x01\x01'.encode())
@@ -81,6 +81,7 @@ class GroupAcls(unittest.TestCase):
         self.assertEqual((describe(before_claim, 'own-secret'), create(before_claim, 'own-secret2')), (DENIED, DENIED))
         for node in WITH_CLAIM:
             self.check_broker(node)
+            self.check_token_without_claim(node)
         self.check_broker_without_claim()
         self.check_pattern_subscription()
         explained = self.admin('acl', 'explain', 'alice', 'describe', 'own-secret', '--member-of', 'temps', '--member-of', 'ops')
@@ -107,6 +108,13 @@ class GroupAcls(unittest.TestCase):
         authenticate(client, [*MANY, 'temps'])
         for topic in ('ops-log', 'own-secret'):
             self.assertEqual((describe(client, topic), create(client, topic + '2')), (DENIED, DENIED))
+
+    def check_token_without_claim(self, node):
+        client = self.alice(node)
+        authenticate(client, None)
+        for topic, expected in (('ops-log', DENIED), ('own-secret', DENIED), ('own-last', set())):
+            self.assertEqual((describe(client, topic), create(client, topic + '2')), (expected, expected))
+        api.patiently(lambda: client.ask('create_delegation_token', 2, renewers=[], max_lifetime_ms=-1))
 
     def check_broker_without_claim(self):
         client = self.alice(WITHOUT_CLAIM, 'ops', 'temps')

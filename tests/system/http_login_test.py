@@ -174,8 +174,8 @@ class HttpLogin(unittest.TestCase):
         self.assertLessEqual(session['expires_at_ms'] / 1000, time.time() + 600)
 
     def other_proofs(self):
-        admins = (self.keys / 'node-1.properties').read_text().split('user_admin="')[1].split('"')[0]
-        self.assertEqual(self.get('/metrics', basic('admin', admins))[0], 200, 'a user of PLAIN')
+        admins = (self.keys / 'admin.properties').read_text().split('password="')[1].split('"')[0]
+        self.assertEqual(self.get('/metrics', basic('admin', admins))[0], 200)
         self.assertEqual(self.get('/subjects', port=self.registry)[0], 401)
         self.assertEqual(self.get('/subjects', basic('admin', admins), port=self.registry)[::2], (200, '[]'))
         self.assertEqual(self.get('/metrics', 'Bearer ' + self.token('prometheus', groups=[f'{n:036}' for n in range(900)]))[0], 200)

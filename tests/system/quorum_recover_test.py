@@ -230,7 +230,7 @@ class Recovery(RecoveryCase):
             node.launch()
         (folder / 'controller').write_text(f'security.protocol=SSL\nssl.keystore.type=PEM\nssl.keystore.location={folder}/node-1.pem\n'
                                            f'ssl.truststore.type=PEM\nssl.truststore.location={folder}/ca.pem\n')
-        self.plan([])
+        self.plan([], '-b', f'localhost:{port}', '--controller-config', folder / 'controller')
         denied = jackdaw('--config', folder / 'alice', '-b', f'localhost:{port}', 'quorum', 'recover', '--execute')
         self.assertIn('CLUSTER_AUTHORIZATION_FAILED', denied.stderr)
         # Only the surviving node knows this SCRAM user and its ACL.

@@ -79,6 +79,14 @@ class RegistryScram(unittest.TestCase):
                 self.node(*quorum, 'node.id=3', 'process.roles=broker', *settings, extra=extra)
                 self.wait_for_status(401, alice, controller, broker)
 
+    def test_a_dedicated_controller_does_not_bypass_the_brokers_authentication(self):
+        port = free_port()
+        common = ('jackdaw.cluster.id=5L6g3nShT-eMCtK--X86sw', f'controller.quorum.voters=1@127.0.0.1:{port}',
+                  'controller.listener.names=CONTROLLER', 'authorizer.class.name=')
+        controller = self.node(*common, 'node.id=1', 'process.roles=controller', f'listeners=CONTROLLER://127.0.0.1:{port}', port=port)
+        self.wait_for_status(200, None, controller, self.node(*common, 'node.id=2', 'process.roles=broker'))
+        self.wait_for_status(401, None, controller, self.node(*common, 'node.id=3', 'process.roles=broker', extra='SASL_PLAINTEXT'))
+
     def wait_for_status(self, status, login, *nodes):
         wait_until(lambda: all(self.status(node.registry, login) == status for node in nodes), f'status {status}')
 

@@ -30,7 +30,7 @@ class SavedFiles(unittest.TestCase):
         keys, port, registry = self.save('keys.pem', pem), free_port(), free_port()
         self.jaas = self.save('jaas.conf', f'KafkaServer {{\n {PLAIN} user_alice="café";\n}};\n'
                                            f'KafkaClient {{\n {PLAIN} username="alice" password="café";\n}};\n')
-        broker = Broker(['sasl.enabled.mechanisms=PLAIN', f'ssl.keystore.location={keys}',
+        broker = Broker(['sasl.enabled.mechanisms=PLAIN', f'ssl.keystore.location={keys}', 'jackdaw.http.allow.anonymous=true',
                          f'jackdaw.schema.registry.listeners=http://127.0.0.1:{registry}'])
         broker.arguments = [self.save('server.properties', 'num.partitions=1\nbroker.rack=zürich\n'), *broker.arguments,
                             '--override', f'listeners=PLAINTEXT://127.0.0.1:{broker.port},SASL_SSL://localhost:{port}']

@@ -47,6 +47,7 @@ class SecurityInit(unittest.TestCase):
         made = self.admin('topic', 'create', 'orders', '-r', '3')
         self.assertEqual(made.returncode, 0, made.stderr + ''.join(node.output()[-1500:] for node in nodes))
         self.mistakes_of_a_first_hour()
+        self.change_admin_password()
         self.one_user(nodes)
         self.newer_certificate(nodes)
 
@@ -72,6 +73,15 @@ class SecurityInit(unittest.TestCase):
         bob.write_text(settings.replace('"right"', '"wrong"'))
         refused = self.jackdaw('topic', 'list', user=bob)
         self.assertEqual(refused.returncode, 2, refused.stderr)
+
+    def change_admin_password(self):
+        old = shutil.copy(self.keys / 'admin.properties', self.folder / 'old.properties')
+        changed = self.admin('user', 'add', 'admin', '--print-client', 'java')
+        self.assertEqual(changed.returncode, 0, changed.stderr)
+        for path in self.keys / 'admin.properties', self.folder / 'jackdaw/tested.properties':
+            path.write_text(changed.stdout)
+        wait_until_each(self.servers, lambda server: self.jackdaw('-b', server, 'topic', 'list', user=old),
+                        lambda said: said.returncode == 2)
 
     def one_user(self, nodes):
         added = self.admin('user', 'add', 'alice', '--print-client', 'java', '--ca', self.keys / 'ca.pem')

@@ -31,11 +31,19 @@ struct credential_change {
   std::int32_t iterations = metadata::scram_iterations_min;
 };
 
+// As Kafka's tools do, this changes only the specified credentials.
 void change_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes);
+
+// The following operations fail for a user whose password is in a node's configuration, where it would remain valid.
 
 // Fails if the user exists, instead of replacing a password that is in use.
 void create_scram_user(net::client& client, const std::string& user, const credential_change& credential);
-// Applies to all mechanisms of an existing user, so that the old password stops working. Null deletes the user.
-void replace_scram_password(net::client& client, const std::string& user, const std::optional<std::string>& password);
+// Applies to all mechanisms of an existing user, so that the old password stops working.
+void replace_scram_password(net::client& client, const std::string& user, const std::string& password);
+// Creates or replaces `credential`, and gives its password to the user's other mechanism too.
+void set_scram_password(net::client& client, const std::string& user, const credential_change& credential);
+void delete_scram_credential(net::client& client, const std::string& user, metadata::scram_mechanism mechanism);
+// Deletes all credentials. With the last one, the cluster revokes the user's delegation tokens and connections.
+void remove_scram_user(net::client& client, const std::string& user);
 
 }  // namespace jackdaw::admin

@@ -17,7 +17,8 @@ const char* registry_advice(const registry_answer& answer) {
   }
   if (answer.status == 401) {
     return "provide credentials with --registry https://user:password@host, or basic.auth.user.info in the --config "
-           "file; for a bearer token, set bearer.auth.credentials.source there";
+           "file; to send the brokers' password, set basic.auth.credentials.source=SASL_INHERIT there; for a bearer "
+           "token, set bearer.auth.credentials.source";
   }
   return answer.status == 403 ? "permission denied; contact the registry's administrator. Jackdaw's registry uses the "
                                 "topic's ACLs; see: jackdaw acl explain --help"

@@ -1,10 +1,12 @@
 #include "jackdaw/admin/scram_requests.hpp"
 
+#include <algorithm>
+#include <array>
 #include <deque>
 
-#include <algorithm>
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
+#include "jackdaw/protocol/sole_password_tag.hpp"
 
 namespace jackdaw::admin {
 
@@ -19,9 +21,11 @@ net::answer<protocol::describe_user_scram_credentials_response> describe_credent
   return answered;
 }
 
-void change_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes) {
+namespace {
+
+void alter_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes,
+                       protocol::alter_user_scram_credentials_request request) {
   std::deque<std::string> kept;  // the bytes that the request has views of
-  protocol::alter_user_scram_credentials_request request;
   for (const auto& c : changes) {
     const auto mechanism = static_cast<std::int8_t>(c.mechanism);
     if (!c.password) {
@@ -39,6 +43,29 @@ void change_credentials(net::client& client, const std::string& user, const std:
   }
 }
 
+// A request can change only one credential of a user.
+void change_sole_password(net::client& client, const std::string& user, const credential_change& change) {
+  protocol::alter_user_scram_credentials_request request;
+  request.unknown_tags.add({protocol::sole_password_tag, {}});
+  alter_credentials(client, user, {change}, std::move(request));
+}
+
+std::vector<scram_credential_info> credentials_of_user(net::client& client, const std::string& user) {
+  const auto users = list_scram_users(client);
+  const auto found = std::ranges::find(users, user, &scram_user::name);
+  return found == users.end() ? std::vector<scram_credential_info>() : found->credentials;
+}
+
+failure unknown_scram_user(const std::string& user) {
+  return {failure_kind::not_found, "user '" + user + "' has no SCRAM credentials"};
+}
+
+}  // namespace
+
+void change_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes) {
+  alter_credentials(client, user, changes, {});
+}
+
 std::vector<scram_user> list_scram_users(net::client& client) {
   const auto response = describe_credentials(client);
   std::vector<scram_user> users;
@@ -51,17 +78,42 @@ std::vector<scram_user> list_scram_users(net::client& client) {
 }
 
 void create_scram_user(net::client& client, const std::string& user, const credential_change& credential) {
-  if (std::ranges::count(list_scram_users(client), user, &scram_user::name) != 0)
+  if (!credentials_of_user(client, user).empty())
     throw failure(failure_kind::already_exists, "user '" + user + "' already exists");
-  change_credentials(client, user, {credential});
+  change_sole_password(client, user, credential);
 }
 
-void replace_scram_password(net::client& client, const std::string& user, const std::optional<std::string>& password) {
-  const auto users = list_scram_users(client);
-  const auto found = std::ranges::find(users, user, &scram_user::name);
-  if (found == users.end()) throw failure(failure_kind::not_found, "user '" + user + "' has no SCRAM credentials");
-  // A request can change only one credential of a user.
-  for (const auto& c : found->credentials) change_credentials(client, user, {{c.mechanism, password, c.iterations}});
+void replace_scram_password(net::client& client, const std::string& user, const std::string& password) {
+  const auto credentials = credentials_of_user(client, user);
+  if (credentials.empty()) throw unknown_scram_user(user);
+  for (const auto& c : credentials) change_sole_password(client, user, {c.mechanism, password, c.iterations});
+}
+
+void set_scram_password(net::client& client, const std::string& user, const credential_change& credential) {
+  for (const auto& c : credentials_of_user(client, user)) {
+    if (c.mechanism != credential.mechanism)
+      change_sole_password(client, user, {c.mechanism, credential.password, c.iterations});
+  }
+  change_sole_password(client, user, credential);
+}
+
+void delete_scram_credential(net::client& client, const std::string& user, metadata::scram_mechanism mechanism) {
+  change_sole_password(client, user, {mechanism});
+}
+
+void remove_scram_user(net::client& client, const std::string& user) {
+  // The listing broker may lag, so both mechanisms are tried. A listed one is last, because a user who removes itself
+  // can send no further request.
+  const auto listed = credentials_of_user(client, user);
+  std::array mechanisms{metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512};
+  if (!listed.empty() && listed.front().mechanism == mechanisms.front()) std::ranges::reverse(mechanisms);
+  bool existed = false;
+  for (const auto mechanism : mechanisms) {
+    const auto deleted = attempt([&] { delete_scram_credential(client, user, mechanism); });
+    if (!deleted && deleted.error().code != error_code::resource_not_found) throw deleted.error();
+    existed = existed || deleted.has_value();
+  }
+  if (!existed) throw unknown_scram_user(user);
 }
 
 }  // namespace jackdaw::admin

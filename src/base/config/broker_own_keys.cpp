@@ -105,6 +105,10 @@ constexpr key_row broker_own_table[] = {
      "warnings instead of blockers, and a node starts although it cannot enforce their access restrictions."},
     {"jackdaw.import.kafka.skip.nodes", list, "", items, read_only, low, honoured, "",
      "IDs of lost Kafka nodes that an import does not wait for. Use the same value on all controllers."},
+    {"jackdaw.initial.scram.credential", password, null, any, read_only, low, honoured,
+     "`jackdaw security init` sets it for the administrator",
+     "SCRAM credential that the controllers store when they create a new cluster, in the format of `jackdaw storage "
+     "format --add-scram`. It has no effect on an existing or restored cluster."},
     {"jackdaw.lazy.partitions.threshold", &broker_config::lazy_partitions_threshold, "1000", at_least(-1), read_only,
      low, honoured, "",
      "Number of partitions in the cluster above which new partitions get their logs only at the first write. That "
@@ -159,8 +163,8 @@ constexpr key_row broker_own_table[] = {
      "`$.realm_access.roles`. If unset, tokens have no groups."},
     {"jackdaw.oauth.groups.claim.required", boolean, "false", any, read_only, low, honoured,
      "the prefix `listener.name.NAME.` sets it for one listener",
-     "Reject tokens and single sign-on users that lack the groups claim. If `false`, they have no groups, so no "
-     "group's DENY ACL applies to them."},
+     "Reject tokens and single sign-on users that lack the groups claim. If `false`, every group's DENY ACL "
+     "applies to them, and no group's ALLOW ACL does."},
     {"jackdaw.orphans.retention.ms", &broker_config::orphans_retention_ms, "604800000", at_least(-1), read_only, low,
      honoured, "",
      "Retention time of orphaned logs, which were quarantined because their partitions are not in the cluster "

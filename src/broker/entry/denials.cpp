@@ -33,8 +33,8 @@ void denials::tell(const caller& requester, metadata::acl_operation what, metada
   std::string_view hint = requester.groups.empty() ? "" : ", with --member-of for each group in the client's token";
   if (asker_of(requester).has_unknown_groups())
     hint =
-        ". Every group's DENY ACL also applies, because the client used a delegation token or a listener without "
-        "jackdaw.oauth.groups.claim";
+        ". Every group's DENY ACL also applies, because the client used a delegation token, a token without the "
+        "groups claim, or a listener without jackdaw.oauth.groups.claim";
   shard_.log(log_level::warning, fmt::format("Authorization failed: denied {2} on {3} (principal={0} host={1}). Run "
                                              "`jackdaw acl explain {0} {2} {3}` to see the cause and the fix{4}",
                                              user, requester.host, operation, resource, hint));

@@ -99,6 +99,10 @@ void request::deliver(reply r) {
   // The connection may have gone while the request was away; its sink leads nowhere then.
   const auto* from = client();
   if (from == nullptr) return;
+  // A client that revokes its own access still gets the result of that request.
+  if (!from->refusal.empty() && api_->key != protocol::api_key::alter_user_scram_credentials &&
+      api_->key != protocol::api_key::revoke_delegation_tokens)
+    return sink(reply::close_connection(from->refusal));
   if (r.what != reply::action::close && !skips_activity_) note_answer(*from, r);
   if (!last_words_.empty()) {
     r.what = reply::action::close;

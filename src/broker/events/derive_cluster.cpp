@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "derive.hpp"
+#include "jackdaw/base/url_secrets.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/security/acl_words.hpp"
@@ -25,10 +26,10 @@ config_scope scope_of_resource(config_resource type) {
 }
 
 // An unknown key may hold a secret too.
-std::string_view loggable_value(const metadata::config_changed& r, const std::string* value) {
+std::string loggable_value(const metadata::config_changed& r, const std::string* value) {
   if (value == nullptr) return "[default]";
   const auto* key = find_key(scope_of_resource(r.type), controller::key_without_listener(r.key));
-  return key == nullptr || key->is_sensitive() ? "[hidden]" : std::string_view(*value);
+  return key == nullptr || key->is_sensitive() ? "[hidden]" : hide_url_secrets_in_setting(r.key, *value);
 }
 
 std::string quota_text(const double* value) { return value != nullptr ? fmt::format("{}", *value) : "[none]"; }

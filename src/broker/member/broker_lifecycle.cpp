@@ -10,6 +10,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "jackdaw/controller/credentials.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
@@ -108,6 +109,7 @@ registration_request broker_lifecycle::registration() const {
   r.registration.node_listener = shard_.config().inter_broker_listener;
   r.registration.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
   controller::register_static_min_isr(shard_.config(), *r.registration.coordinator_settings);
+  r.registration.coordinator_settings->merge(controller::configured_users_in(shard_.config().settings));
   return r;
 }
 

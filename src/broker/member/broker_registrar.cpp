@@ -1,5 +1,6 @@
 #include "broker_registrar.hpp"
 
+#include "first_users.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
@@ -71,7 +72,7 @@ void broker_registrar::on(const registration_request& request, answer_function d
   auto decided = std::make_shared<controller::registered>();
   submit(
       [this, request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
-       &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
+       &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source& random) {
         std::vector<metadata::record> records;
         if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
           decided->outcome = controller::refuse(
@@ -90,6 +91,8 @@ void broker_registrar::on(const registration_request& request, answer_function d
         if (request.is_complement) return records;  // another process has taken over its id
         if (image.cluster_id().empty()) {
           records = controller::records_of_new_cluster(request.cluster_id, config);
+          const auto initial = records_of_initial_credential(config, random).value();  // validated at startup
+          records.insert(records.end(), initial.begin(), initial.end());
           records.insert(records.end(), users.begin(), users.end());
         }
         auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));

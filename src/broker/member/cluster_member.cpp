@@ -61,6 +61,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   auto users = records_of_first_users(shard_);
   if (!users) return ready(users.error());
   first_users_ = std::move(*users);
+  if (auto valid = records_of_initial_credential(shard_.config(), shard_.random); !valid) return ready(valid.error());
   const bool is_broker = shard_.config().is_broker;
   if (is_broker) lifecycle_.start(std::exchange(ready, nullptr));
   state_.restore(std::move(restored->image), std::move(restored->parts));

@@ -12,4 +12,8 @@ namespace jackdaw::broker {
 // be read.
 result<std::vector<metadata::record>> records_of_first_users(const shard_context& control_shard);
 
+// The credential of jackdaw.initial.scram.credential, if that is set. Unlike the users above, it is not written when a
+// cluster is restored: it stays in the configuration, and would bring back a password that was changed since.
+result<std::vector<metadata::record>> records_of_initial_credential(const broker_config& config, random_source& random);
+
 }  // namespace jackdaw::broker

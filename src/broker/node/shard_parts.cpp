@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <functional>
+#include "clients/revoked_access.hpp"
 #include "context/calls.hpp"
 #include "context/disk_monitor.hpp"
 #include "context/node_pools.hpp"
@@ -151,6 +152,15 @@ void mark_unknown_groups(shard_state& shard, const metadata::delta& change) {
   }
 }
 
+// Such a connection closes instead of sending its next response, including that of a fetch which is already waiting.
+void reject_revoked_connections(shard_state& shard, const metadata::delta& change) {
+  if (change.credentials.empty() && change.tokens.empty()) return;
+  for (auto& [id, c] : shard.connections) {
+    if (const auto reason = revocation_reason(*change.after, *c.from); !reason.empty())
+      c.refusal = "access revoked for " + c.from->name + ": " + std::string(reason);
+  }
+}
+
 }  // namespace
 
 void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
@@ -162,6 +172,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   note_lost_brokers(*change);
   note_settings(*change);
   mark_unknown_groups(*this, *change);
+  reject_revoked_connections(*this, *change);
   quotas.apply(*change);
   note_subscriptions(*change);
   if (is_in_service) {

@@ -74,17 +74,17 @@ std::string settings_of_node(const secured_cluster& cluster, std::size_t index) 
       "node.id={}\nprocess.roles=broker,controller\njackdaw.cluster.id={}\nlog.dirs={}/data/{}\n{}{}"
       "\n# The node reloads these files when they change.\n"
       "ssl.keystore.location={}/{}.pem\nssl.truststore.location={}/ca.pem\n"
-      "\n# Create users with `jackdaw user add`. The administrator's password is set below.\n"
+      "\n# Manage users with `jackdaw user`. SCRAM users can also authenticate with PLAIN.\n"
       "listener.name.clients.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN\n"
-      "listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required "
-      "user_{}=\"{}\";\n"
+      "# Creates the administrator with the cluster. It has no effect afterward.\n"
+      "jackdaw.initial.scram.credential={}\n"
       "\n# Grant permissions with `jackdaw acl add`.\n"
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:{}{}\n"
       "\n# Health checks (unauthenticated), metrics (require Describe on the cluster) and the schema registry.\n"
       "jackdaw.http.listeners=https://:{}\njackdaw.schema.registry.listeners=https://:{}\n",
       name, index + 1, cluster.id, cluster.directory, name, listeners(cluster, index),
       has_others ? "default.replication.factor=3\nmin.insync.replicas=2\n" : "", cluster.directory, name,
-      cluster.directory, cluster.admin, cluster.password, cluster.admin,
+      cluster.directory, cluster.admin_credential, cluster.admin,
       has_others ? ';' + in_each(cluster, ';', super_user) : "", first_http_port + place_on_host(cluster, index),
       first_registry_port + place_on_host(cluster, index));
 }

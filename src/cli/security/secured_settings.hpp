@@ -11,9 +11,9 @@ struct secured_cluster {
   std::string id;
   std::vector<std::string> hosts;  // of its nodes 1, 2, ...; nodes on one host get ports of their own
   std::uint16_t first_port = 9092;
-  std::string directory;  // where keys and data lie on each of them, without a '/' at the end
-  std::string admin;      // logs in by PLAIN, and may do everything
-  std::string password;
+  std::string directory;         // where keys and data lie on each of them, without a '/' at the end
+  std::string admin;             // a SCRAM user, and a super user
+  std::string admin_credential;  // as `storage format --add-scram` takes it
 };
 
 // "node-2": its files begin with that, and its certificate is in this name.

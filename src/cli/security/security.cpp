@@ -10,8 +10,10 @@
 #include "authority.hpp"
 #include "client_snippets.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
+#include "jackdaw/base/base64.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/security/scram.hpp"
 #include "kit/client_properties.hpp"
 #include "kit/verbs.hpp"
 #include "secured_settings.hpp"
@@ -81,6 +83,14 @@ void tell_what_next(const context& ctx, const secured_cluster& cluster, const st
   ctx.note(text.substr(0, text.size() - 1));
 }
 
+// Salted, so that the nodes' files do not contain the password itself.
+std::string initial_credential(const std::string& user, const std::string& password) {
+  const auto salt = new_password();
+  const auto salted =
+      security::salted_password_of(metadata::scram_mechanism::sha_512, password, salt, metadata::scram_iterations_min);
+  return fmt::format("SCRAM-SHA-512=[name={},salt={},saltedpassword={}]", user, to_base64(salt), to_base64(salted));
+}
+
 void init(context& ctx, const init_options& o) {
   secured_cluster cluster;
   auto random = seeded_random();
@@ -95,7 +105,8 @@ void init(context& ctx, const init_options& o) {
   cluster.directory = fs::absolute(o.directory).lexically_normal().string();
   while (cluster.directory.size() > 1 && cluster.directory.ends_with('/')) cluster.directory.pop_back();
   cluster.admin = o.admin;
-  cluster.password = new_password();
+  const auto password = new_password();
+  cluster.admin_credential = initial_credential(o.admin, password);
   const auto made = need(authority::make("Jackdaw cluster"));
   const auto keys = need(made.keys());
   const fs::path directory(cluster.directory);
@@ -103,8 +114,8 @@ void init(context& ctx, const init_options& o) {
   write_new(directory / "ca.key", keys.key, owner_only);
   write_new(directory / "ca.pem", keys.certificates, everybody_reads);
   for (std::size_t i = 0; i < cluster.hosts.size(); ++i) write_node(cluster, made, i);
-  const client_login login{bootstrap_of(cluster), true, cluster.directory + "/ca.pem", "PLAIN", cluster.admin,
-                           cluster.password};
+  const client_login login{bootstrap_of(cluster), true,          cluster.directory + "/ca.pem",
+                           "SCRAM-SHA-512",       cluster.admin, password};
   const auto properties = *snippet_for("java", login);
   write_new(directory / "admin.properties", properties, owner_only);
   if (!o.name.empty()) {

@@ -28,7 +28,7 @@ void list_users(context& ctx, const list_users_options&) {
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
-// ---- add, remove
+// ---- add
 
 struct user_options {
   std::string name;
@@ -37,7 +37,6 @@ struct user_options {
   std::string mechanism = "SCRAM-SHA-512";
   std::string client;
   std::string authority;
-  bool revokes_tokens = false;
 };
 
 // Empty if neither option is set.
@@ -51,14 +50,19 @@ std::string specified_password(const user_options& o) {
   return password;
 }
 
+metadata::scram_mechanism parse_scram_mechanism(const std::string& name) {
+  const auto mechanism = security::scram_mechanism_named(name);
+  if (!mechanism) throw usage("'" + name + "' is not a supported mechanism: " + mechanisms_known);
+  return *mechanism;
+}
+
 void add_user(context& ctx, const user_options& o) {
-  const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
+  const auto mechanism = parse_scram_mechanism(o.mechanism);
   if (!o.client.empty() && !snippet_for(o.client, {}))
     throw usage("unknown client '" + o.client + "': expected java, librdkafka, python, kafkajs or go");
   const auto specified = specified_password(o);
   const auto password = specified.empty() ? new_password() : specified;
-  change_credentials(ctx.client(), o.name, {{*mechanism, password}});
+  set_scram_password(ctx.client(), o.name, {mechanism, password});
   ctx.note("user '" + o.name + "' can authenticate with " + o.mechanism);
   if (specified.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
@@ -69,29 +73,28 @@ void add_user(context& ctx, const user_options& o) {
   ctx.print(*snippet_for(o.client, login));
 }
 
-void remove_user(context& ctx, const user_options& o) {
-  const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
-  change_credentials(ctx.client(), o.name, {{*mechanism}});
-  ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);
-  if (o.revokes_tokens) {
-    const auto count = revoke_tokens(ctx.client(), o.name);
-    ctx.note("delegation tokens of user '" + o.name + "' revoked: " + std::to_string(count));
-    return;
-  }
-  // The credential is deleted even if the cluster cannot count the tokens, as Kafka and release 0.2.0 cannot.
-  const auto remaining = attempt([&] { return revoke_tokens(ctx.client(), o.name, true); });
-  if (!remaining) {
-    ctx.note("any delegation tokens of this user remain valid; see: jackdaw token list");
-  } else if (*remaining != 0) {
-    ctx.note("delegation tokens of this user that remain valid: " + std::to_string(*remaining) +
-             "; to revoke them, run: jackdaw token revoke --owner '" + o.name + "'");
-  }
-}
+// ---- remove
 
-void add_name(command verb, user_options& o) {
-  verb.add_option("name", o.name, "User name").required();
-  verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512").show_default();
+struct remove_user_options {
+  std::string name;
+  std::string mechanism;
+  bool revokes_tokens = false;
+};
+
+void remove_user(context& ctx, const remove_user_options& o) {
+  if (!o.mechanism.empty()) {
+    delete_scram_credential(ctx.client(), o.name, parse_scram_mechanism(o.mechanism));
+    ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);
+    if (!o.revokes_tokens) return;
+  } else {
+    remove_scram_user(ctx.client(), o.name);
+    ctx.note("user '" + o.name + "' removed");
+  }
+  // Kafka and release 0.5.0 keep the tokens of a removed user.
+  const auto revoked = attempt([&] { return revoke_tokens(ctx.client(), o.name); });
+  if (!revoked && o.revokes_tokens) throw revoked.error();
+  ctx.note(revoked ? "delegation tokens of user '" + o.name + "' revoked"
+                   : "cannot confirm that the user's delegation tokens are revoked; see: jackdaw token list");
 }
 
 }  // namespace
@@ -103,7 +106,8 @@ void add_user_noun(command app, context& ctx) {
   add_verb<user_options>(
       noun, ctx, "add", "Create a user or change a user's password",
       [](command verb, user_options& o) {
-        add_name(verb, o);
+        verb.add_option("name", o.name, "User name").required();
+        verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512").show_default();
         verb.add_option("-p,--password", o.password, "Password (default: generate and print one)");
         verb.add_option("--password-file", o.password_file, "File that contains the password, or - for standard input");
         verb.add_option("--print-client", o.client,
@@ -111,12 +115,13 @@ void add_user_noun(command app, context& ctx) {
         verb.add_option("--ca", o.authority, "CA certificate file for --print-client (default: from --config)");
       },
       add_user);
-  add_verb<user_options>(
-      noun, ctx, "remove", "Delete a user's SCRAM credential",
-      [](command verb, user_options& o) {
-        add_name(verb, o);
+  add_verb<remove_user_options>(
+      noun, ctx, "remove", "Remove a SCRAM user, and revoke its delegation tokens and connections",
+      [](command verb, remove_user_options& o) {
+        verb.add_option("name", o.name, "User name").required();
+        verb.add_option("-m,--mechanism", o.mechanism, "Delete only this credential: SCRAM-SHA-256 or SCRAM-SHA-512");
         verb.add_flag("--revoke-tokens", o.revokes_tokens,
-                      "Also expire the delegation tokens that the user owns or requested");
+                      "Revoke the delegation tokens even if --mechanism leaves the user a credential");
       },
       remove_user);
 }

@@ -73,7 +73,7 @@ nothing put_password(api_call& call, const user_path& path, const password_body&
 }
 
 nothing delete_user(api_call& call, const user_path& path) {
-  admin::replace_scram_password(call.client, path.user, std::nullopt);
+  admin::remove_scram_user(call.client, path.user);
   return {};
 }
 
@@ -86,7 +86,9 @@ void add_user_routes(route_table& routes) {
                 {"changePassword", "Change a password", "Applies to all of the user's SCRAM mechanisms."},
                 put_password);
   routes.change("DELETE", "/users/{user}",
-                {"deleteUser", "Delete a user's SCRAM credentials", "The user's ACLs and quotas remain."}, delete_user);
+                {"deleteUser", "Remove a SCRAM user",
+                 "Also revokes the user's delegation tokens, sessions and connections. ACLs and quotas remain."},
+                delete_user);
 }
 
 }  // namespace jackdaw::console

@@ -74,6 +74,7 @@ http::response session_response(const broker::server_info& server, const authent
     status.signed_in = user->method.has_value();
     status.principal = caller_principal(user->caller);
     status.groups = user->caller.groups;
+    std::erase(*status.groups, security::unknown_groups);
     status.authenticated_by = user->method;
     if (user->session_expires) status.expires_at_ms = user->session_expires->value;
     status.read_only = server.config.is_console_read_only;

@@ -22,7 +22,8 @@ const boost::json::value* find_nested_claim(const boost::json::object& claims, c
 // Entra ID replaces a long list with a reference (OpenID Connect Core, 5.6.2), or with `hasgroups`.
 bool has_claim_overage(const boost::json::object& claims, const claim_path& path);
 
-// Sorted and distinct. An absent claim means no groups; a claim that cannot be read completely is an error.
+// Sorted and distinct. An absent claim yields unknown_groups, because a client can omit it by not requesting a scope.
+// A claim that cannot be read completely is an error.
 result<std::vector<std::string>> groups_in(const boost::json::object& claims, const claim_path& path);
 
 }  // namespace jackdaw::security

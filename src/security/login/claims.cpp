@@ -5,6 +5,7 @@
 
 #include "claim_lookup.hpp"
 #include "jackdaw/base/text.hpp"
+#include "jackdaw/security/access.hpp"
 
 namespace jackdaw::security {
 namespace {
@@ -132,7 +133,7 @@ result<std::vector<std::string>> groups_in(const boost::json::object& claims, co
                         "was replaced by an overage reference because the user has too many groups: configure the "
                         "identity provider to send only the groups that are assigned to this application");
   const auto* claim = find_claim(claims, path);
-  if (claim == nullptr && !crosses_non_object(claims, path)) return std::vector<std::string>();
+  if (claim == nullptr && !crosses_non_object(claims, path)) return std::vector{std::string(unknown_groups)};
   std::optional<std::vector<std::string>> names;
   if (claim != nullptr) names = group_names_of(*claim);
   if (!names) return groups_error(path, "is not an array of strings or a comma-separated string");

@@ -7,6 +7,7 @@
 
 #include "claim_filter.hpp"
 #include "digests.hpp"
+#include "jackdaw/security/access.hpp"
 #include "jackdaw/security/login_policy.hpp"
 
 namespace jackdaw::security {
@@ -95,7 +96,7 @@ std::vector<std::string> session_group_names::resolve(const session_signer& sign
   if (hashes.empty()) return {};
   if (auto name = signer.cookie_name(); name != cookie_name_ || acls_version_ != image.acls_made_by()) {
     constexpr std::string_view prefix = "Group:";
-    std::set<std::string> in_acls;
+    std::set<std::string> in_acls{std::string(unknown_groups)};
     for (const auto& entry : image.acls()) {
       if (entry.key.principal.starts_with(prefix)) in_acls.insert(entry.key.principal.substr(prefix.size()));
     }

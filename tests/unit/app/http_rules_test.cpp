@@ -107,6 +107,19 @@ broker_config config_with_protocols(const std::string& protocols, std::vector<st
   return config_of(std::move(more));
 }
 
+TEST(http_rules, the_registry_requires_credentials_whenever_a_console_at_its_address_would) {
+  const auto is_required = [](const std::string& protocols, const std::string& registry) {
+    const auto config = config_of({"listeners=CLIENTS://localhost:9092,NODES://:9093", "ssl.client.auth=required",
+                                   "inter.broker.listener.name=NODES", "listener.security.protocol.map=" + protocols,
+                                   "jackdaw.schema.registry.listeners=" + registry});
+    return http_rules_of(config, config.registry_listeners, {}).value().has_logins;
+  };
+  EXPECT_FALSE(is_required("CLIENTS:PLAINTEXT,NODES:PLAINTEXT", "http://:8081"));
+  EXPECT_TRUE(is_required("CLIENTS:SASL_PLAINTEXT,NODES:PLAINTEXT", "http://localhost:8081"));
+  EXPECT_FALSE(is_required("CLIENTS:PLAINTEXT,NODES:SSL", "http://localhost:8081"));
+  EXPECT_TRUE(is_required("CLIENTS:PLAINTEXT,NODES:SSL", "http://:8081"));
+}
+
 http_access access_with(const std::string& protocols, std::vector<std::string> more = {}) {
   const auto config = config_with_protocols(protocols, std::move(more));
   return http_access_of(config, config.console_listeners);

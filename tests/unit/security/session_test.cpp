@@ -70,6 +70,8 @@ TEST(console_session, fits_the_most_groups_and_resolves_them_by_the_current_acls
   EXPECT_TRUE(after_acl_for("User:" + groups[0]).empty());
   EXPECT_TRUE(after_acl_for("Group:*").empty());  // not a wildcard
   EXPECT_EQ(after_acl_for("Group:" + groups.back()), std::vector<std::string>{groups.back()});
+  const std::vector<std::string> unknown{""};
+  EXPECT_EQ(names.resolve(signer, *builder.finish({}).after, signer.hash_groups(unknown)), unknown);
 
   claims.group_hashes.clear();  // as release 0.2.0 parses the cookie
   EXPECT_FALSE(signer.verify(cookie, claims, "stored"));

@@ -19,14 +19,15 @@ TEST(userinfo, missing_groups_come_from_userinfo) {
     const auto token =
         verify_token(to_base64url(R"({"alg":"none"})") + '.' + to_base64url(claims) + '.', rules, sign_in_time);
     if (!token) return std::string(token.error().code == errc::invalid_argument ? "rejected" : "unknown");
-    return token->groups.empty() ? std::string("none") : token->groups.front();
+    if (token->groups.empty()) return std::string("none");
+    return token->groups.front().empty() ? std::string("no claim") : token->groups.front();
   };
   const std::string member = R"({"sub":"a","g":["x"]})";
   const std::string no_claim = R"({"sub":"a"})";
   EXPECT_EQ(groups("", member), "x");
   EXPECT_EQ(groups("", "e30." + to_base64url(member) + ".c2ln"), "x");
-  EXPECT_EQ(groups("", no_claim), "none");
-  EXPECT_EQ(groups("", std::string(R"({"sub":"a","g":null})")), "none");
+  EXPECT_EQ(groups("", no_claim), "no claim");
+  EXPECT_EQ(groups("", std::string(R"({"sub":"a","g":null})")), "no claim");
   EXPECT_EQ(groups("", std::string(R"({"sub":"a","_claim_names":{"g":"s"}})")), "rejected");
   EXPECT_EQ(groups("", std::string(R"({"sub":"b","g":["x"]})")), "unknown");
   EXPECT_EQ(groups("", std::string("<html>")), "unknown");

@@ -169,7 +169,8 @@ TEST(web_tokens, groups_are_complete_or_the_token_is_rejected) {
   EXPECT_EQ(groups_of("groups", R"("groups":"CN=b,O=c")"), "CN=b;CN=b,O=c;O=c;");
   EXPECT_EQ(groups_of("groups", R"("groups":" a ")"), "a;");
   EXPECT_EQ(groups_of("groups", R"("groups":"a,\tb")"), "a;b;");
-  EXPECT_EQ(groups_of("groups", R"("other":1)"), "");
+  EXPECT_EQ(groups_of("groups", R"("other":1)"), ";") << "unknown_groups";
+  EXPECT_EQ(groups_of("groups", R"("groups":[])"), "");
   EXPECT_EQ(groups_of("https://a.example/g", R"("https://a.example/g":["a"])"), "a;");
   for (const char* path : {"r.g", "$.r.g", "$['r']['g']"})
     EXPECT_EQ(groups_of(path, R"("r":{"g":["a"]})"), "a;") << path;

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <set>
 
+#include "clients/revoked_access.hpp"
 #include "context/waits.hpp"
+#include "entry/rights.hpp"
 #include "handlers/decisions.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
@@ -48,14 +50,6 @@ task<std::string> id_of_token(shard_state& shard, std::string hmac) {
 error_code why_no_tokens(const request& r) {
   if (may_not_use_tokens(r)) return error_code::delegation_token_request_not_allowed;
   return token_secret_of(r.home()).empty() ? error_code::delegation_token_auth_disabled : error_code::none;
-}
-
-// The open connection of a deleted user must not replace the tokens that an administrator has revoked. The controller
-// checks this, because the metadata of the user's broker can lag.
-bool is_deleted_user(const metadata::image& image, const caller& from) {
-  using enum metadata::scram_mechanism;
-  return from.is_scram_user && image.find_credential({from.identity.name, sha_256}) == nullptr &&
-         image.find_credential({from.identity.name, sha_512}) == nullptr;
 }
 
 std::pair<std::string_view, std::string_view> parts_of_principal(std::string_view principal) {
@@ -102,7 +96,8 @@ bool may_not_use_tokens(const request& r) {
   if (!r.came_directly()) return false;
   const auto& from = r.from();
   // A token that a group's ACL gave access to would outlive the membership.
-  return from.proof.empty() || from.proof == token_proof || (!from.groups.empty() && !from.may_do_everything);
+  const bool has_groups = !from.groups.empty() && !asker_of(from).has_unknown_groups();
+  return from.proof.empty() || from.proof == token_proof || (has_groups && !from.may_do_everything);
 }
 
 void handle_create_delegation_token(request_ptr r) {
@@ -128,7 +123,8 @@ void handle_create_delegation_token(request_ptr r) {
   run_change(
       std::move(c),
       [wish](token_creation& it, const metadata::image& image, random_source& random) {
-        if (is_deleted_user(image, it.r->from())) {
+        // The user's broker may not have seen the removal yet.
+        if (!revocation_reason(image, it.r->from()).empty()) {
           controller::decision<controller::made_token> rejected;
           rejected.reply.outcome.code = error_code::delegation_token_request_not_allowed;
           return rejected;

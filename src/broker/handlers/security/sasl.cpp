@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "clients/client_login.hpp"
+#include "clients/revoked_access.hpp"
 #include "context/waits.hpp"
 #include "entry/logged_lines.hpp"
 #include "entry/request_observer.hpp"
@@ -111,13 +112,17 @@ std::optional<proven_login> proven_by(const shard_state& shard, const connection
                       login.user};
 }
 
-void let_in(const shard_state& shard, connection& c, proven_login login) {
-  c.from = shard.caller_on(c.info, {std::move(login.identity), std::move(login.groups), std::move(login.token_id)},
-                           std::move(login.proof));
+// Returns the reason if the user was removed during the exchange, which read the credential in its first step.
+std::string_view let_in(const shard_state& shard, connection& c, proven_login login) {
+  auto from = shard.caller_on(c.info, {std::move(login.identity), std::move(login.groups), std::move(login.token_id)},
+                              std::move(login.proof));
+  if (const auto reason = revocation_reason(*shard.image, *from); !reason.empty()) return reason;
+  c.from = std::move(from);
   if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
   c.quotas.reset();  // quotas belong to the user, and cached permissions to the user and its groups
   c.rights.reset();
   if (shard.observer) shard.observer->authenticated(c, c.login->mechanism());
+  return {};
 }
 
 // With the outcome `done` the connection belongs to the user. A client that logs in again on its connection must stay
@@ -127,14 +132,16 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   auto outcome = c.login->step(as_text(token), shard.now.steady);
   if (outcome.what != sasl_outcome::state::done) return outcome;
   auto login = proven_by(shard, c, outcome);
-  if (login && (!was_in || login->identity == c.from->identity)) {
-    let_in(shard, c, *std::move(login));
-    return outcome;
+  if (!login) {
+    outcome.reason = "the delegation token has expired";
+  } else if (was_in && login->identity != c.from->identity) {
+    outcome.reason = "re-authentication cannot change the principal from " + c.from->name;
+  } else {
+    outcome.reason = let_in(shard, c, *std::move(login));
+    if (outcome.reason.empty()) return outcome;
   }
   c.login->refuse();
   outcome.what = sasl_outcome::state::failed;
-  outcome.reason =
-      login ? "re-authentication cannot change the principal from " + c.from->name : "the delegation token has expired";
   return outcome;
 }
 

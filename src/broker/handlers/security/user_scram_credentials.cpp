@@ -87,7 +87,7 @@ void handle_alter_user_scram_credentials(request_ptr r) {
   run_change(
       std::move(c),
       [](credential_change& it, const metadata::image& image, random_source&) {
-        return controller::alter_scram_credentials(image, it.asked, credential_from);
+        return controller::alter_scram_credentials(image, it.config().settings, it.asked, credential_from);
       },
       answer_credentials);
 }

@@ -10,6 +10,7 @@
 #include "handlers/handlers.hpp"
 #include "handlers/records/dead_letter_queue.hpp"
 #include "internal_topics.hpp"
+#include "jackdaw/base/url_secrets.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
@@ -240,7 +241,7 @@ class configs_answer {
     auto& c = row.configs.emplace_back();
     c.name = named.name;
     c.is_sensitive = named.key == nullptr || named.key->is_sensitive();
-    c.value = text_of(c.is_sensitive, value.text);
+    c.value = text_of(c.is_sensitive, named.name, value.text);
     c.read_only = named.is_read_only;
     c.config_source = static_cast<std::int8_t>(source_of(scope, value.source));
     constexpr std::int8_t unknown_type = 0;
@@ -251,7 +252,7 @@ class configs_answer {
     for (const auto& synonym : value.synonyms) {
       auto& s = c.synonyms.emplace_back();
       s.name = r_.keep(synonym.name);
-      s.value = text_of(c.is_sensitive, synonym.value);
+      s.value = text_of(c.is_sensitive, named.name, synonym.value);
       s.source = static_cast<std::int8_t>(source_of(scope, synonym.source));
     }
   }
@@ -264,9 +265,10 @@ class configs_answer {
     return source;
   }
 
-  std::optional<std::string_view> text_of(bool is_sensitive, const std::optional<std::string>& text) {
+  std::optional<std::string_view> text_of(bool is_sensitive, std::string_view key,
+                                          const std::optional<std::string>& text) {
     if (is_sensitive || !text) return std::nullopt;
-    return r_.keep(*text);
+    return r_.keep(hide_url_secrets_in_setting(key, *text));
   }
 
   request& r_;

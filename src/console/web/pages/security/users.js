@@ -60,7 +60,7 @@ function deleteUser(user) {
       toast(`Deleted user ${user}`);
     },
   }, isSelf(user) && notice('danger', 'You will lock yourself out: you are signed in as this user.'),
-  'Clients and brokers that use these credentials cannot authenticate again. The user’s ACLs and quotas remain.');
+  'The user’s connections close, and its sessions and delegation tokens are revoked. ACLs and quotas remain.');
 }
 
 /** @type {import('../../lib/kit.js').Column<User>[]} */
