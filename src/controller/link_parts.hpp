@@ -37,6 +37,10 @@ decision<verdict> update_mirrored_access(const metadata::image& image, const met
 // For a failback: adds the record that makes the link own the local ACLs in `request.acls`, which must not be null.
 void take_over_acls(const metadata::image& image, const metadata::cluster_link& current, const link_request& request,
                     std::vector<metadata::record>& records);
+// For a failback: a mirror rejects writes by itself, and the fence of an earlier promotion would block the producers
+// after the next failover.
+void remove_fences(const metadata::image& image, const std::vector<std::string_view>& topics,
+                   std::vector<metadata::record>& records);
 
 // The source is not trusted, and must not be able to exhaust this cluster with partitions.
 std::int64_t mirror_partitions_left(const metadata::image& image, const metadata::cluster_link& current);

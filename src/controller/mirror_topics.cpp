@@ -43,6 +43,7 @@ class mirror_updater {
     // At the end, so that the partition records before them merge into one.
     out_.records.insert(out_.records.end(), states_.begin(), states_.end());
     remember_failbacks(image_, with_new_source_, out_.records);
+    remove_fences(image_, attached_, out_.records);
     if (is_atomic && !std::ranges::all_of(out_.reply, &verdict::ok)) {
       out_.records.clear();
       std::ranges::replace_if(out_.reply, &verdict::ok,
@@ -82,8 +83,8 @@ class mirror_updater {
       case mirror_change::restart: return restart(*mirror, u);
       case mirror_change::promote:
         return is_stopped(mirror->state) || mirror->state == mirror_state::recopying ? wrong_state(*mirror, u)
-                                                                                     : promote(*topic, *mirror);
-      case mirror_change::fail_over: return promote(*topic, *mirror);
+                                                                                     : promote(*topic, *mirror, u);
+      case mirror_change::fail_over: return promote(*topic, *mirror, u);
       default: return reject_update("Unknown mirror change {}", u.change);
     }
   }
@@ -265,7 +266,7 @@ class mirror_updater {
     return {};
   }
 
-  verdict promote(const metadata::topic& topic, mirror_topic mirror) {
+  verdict promote(const metadata::topic& topic, mirror_topic mirror, const mirror_update& u) {
     if (!mirror.is_read_only()) return {};
     const auto highest = highest_leader_epoch(topic);
     if (highest.value() > INT32_MAX - 2 * link::promotion_epoch_step)
@@ -273,6 +274,9 @@ class mirror_updater {
     mirror.state = mirror_state::promoted;
     mirror.detail.clear();
     mirror.checkpoints.clear();
+    if (!u.checkpoints.empty()) {
+      if (auto v = set_checkpoints(topic, u, mirror); !v.ok()) return v;
+    }
     mirror.promoted_epoch = highest + link::promotion_epoch_step;
     set_epochs(topic, mirror.promoted_epoch);
     resolve_tiering_conflict(image_, topic.name(), out_.records);
@@ -297,6 +301,7 @@ class mirror_updater {
     for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
     if (old != nullptr && old->source_cluster_id != link_.source_cluster_id) with_new_source_.insert(topic.id());
     store(topic.id(), std::move(mirror));
+    attached_.push_back(topic.name());
     return followed.outcome;
   }
 
@@ -313,6 +318,7 @@ class mirror_updater {
   protocol::create_topics_request creations_;
   std::vector<metadata::record> states_;
   std::set<uuid> with_new_source_;
+  std::vector<std::string_view> attached_;
   decision<std::vector<verdict>> out_;
 };
 

@@ -28,6 +28,7 @@ constexpr std::array<omission_labels, omission_kind_count> labels_by_kind{{
     {"quota", "Quotas", "Quota", "Quotas"},
     {"schema", "Schemas", "Subject", "Subjects"},
     {"unchecked", "Not checked", "Not checked:", "Not checked:"},
+    {"source_only", "Records only at the source", "Records only at the source in", "Records only at the source in"},
 }};
 
 // A kind from a later release counts as `source`.
@@ -65,7 +66,12 @@ std::string_view name_of(omission_kind kind) noexcept { return labels_by_kind[in
 
 bool names_topic(const omission& entry) noexcept {
   using enum omission_kind;
-  return !entry.name.empty() && (entry.kind == topic || entry.kind == records || entry.kind == config);
+  constexpr std::array kinds{topic, records, config, unchecked, source_only};
+  return !entry.name.empty() && std::ranges::count(kinds, entry.kind) != 0;
+}
+
+bool is_about_source_only_records(const omission& entry) noexcept {
+  return entry.kind == omission_kind::source_only || (entry.kind == omission_kind::unchecked && !entry.name.empty());
 }
 
 void completeness_report::add(std::vector<omission> more) {

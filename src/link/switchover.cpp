@@ -107,7 +107,7 @@ topic_verdict fence_verdict(const topic_acls& acls, std::string_view topic) {
   if (acls.has_any(topic)) return {};
   return {topic_outcome::rejected,
           "the topic has no ACL at the source, so a fence would also block its consumers and this link. Add ACLs that "
-          "allow them, or stop the producers and promote without --fence."};
+          "allow them, or stop the producers and promote with --no-fence."};
 }
 
 std::optional<topic_verdict> failback_verdict(const metadata::image& image, const metadata::topic& local,

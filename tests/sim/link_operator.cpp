@@ -41,6 +41,7 @@ protocol::alter_cluster_link_request link_request(jackdaw::link::action action) 
   request.action = static_cast<std::int8_t>(action);
   request.timeout_ms = operator_timeout_ms;
   request.quiet_ms = 200;
+  request.skipped_checks = static_cast<std::int32_t>(jackdaw::link::promotion_check::fence);  // there is no authorizer
   if (action == jackdaw::link::action::recopy) request.topics = ".*";
   return request;
 }

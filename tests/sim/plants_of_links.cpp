@@ -1,5 +1,6 @@
 // Injected bugs of cluster links. They change the Fetch requests of a link, or the linker puts them between the broker
 // and its cores (--wrap).
+#include "jackdaw/link/offset_barrier.hpp"
 #include "jackdaw/link/switchover.hpp"
 #include "jackdaw/link/sync_plan.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
@@ -64,6 +65,8 @@ decltype(rules::promotion_verdict) true_promotion asm("__real_" JACKDAW_PROMOTIO
 decltype(rules::promotion_verdict) seen_promotion asm("__wrap_" JACKDAW_PROMOTION_VERDICT);
 decltype(rules::capped_offset) true_cap asm("__real_" JACKDAW_CAPPED_OFFSET);
 decltype(rules::capped_offset) seen_cap asm("__wrap_" JACKDAW_CAPPED_OFFSET);
+decltype(rules::find_uncopied_output) true_uncopied asm("__real_" JACKDAW_FIND_UNCOPIED_OUTPUT);
+decltype(rules::find_uncopied_output) seen_uncopied asm("__wrap_" JACKDAW_FIND_UNCOPIED_OUTPUT);
 decltype(rules::fork_point_of) true_fork asm("__real_" JACKDAW_FORK_POINT_OF);
 decltype(rules::fork_point_of) seen_fork asm("__wrap_" JACKDAW_FORK_POINT_OF);
 
@@ -77,6 +80,13 @@ rules::topic_verdict seen_promotion(std::span<const rules::partition_progress> l
 
 std::optional<source_commit> seen_cap(source_commit committed, offset mirror_end) {
   return true_cap(std::move(committed), injected_link_bug == link_bug::keeps_offsets ? offset{INT64_MAX} : mirror_end);
+}
+
+// The offset barrier would hide these two bugs, because it also waits for the mirrors.
+std::optional<rules::uncopied_output> seen_uncopied(const metadata::image& image, const rules::offset_barrier& barrier,
+                                                    const rules::mirror_progress& progress) {
+  if (injected_link_bug == link_bug::keeps_offsets || injected_link_bug == link_bug::promotes_early) return std::nullopt;
+  return true_uncopied(image, barrier, progress);
 }
 
 std::optional<metadata::fork_point> seen_fork(const metadata::fork_point& before_promotion,

@@ -95,7 +95,8 @@ class Links(unittest.TestCase):
         self.standby.jackdaw('link', 'failover', 'dr', '--execute')
         wait_until(lambda: self.api.get('/links/dr')['promoted'] == 2, 'the failover')
         self.assertIsNone(self.api.get('/topics/orders')['mirror'])
-        self.assertLessEqual(set(self.problems()), {'link_sync_failing'})
+        self.assertLessEqual(set(self.problems()), {'link_sync_failing', 'link_source_unchecked'})
+        wait_until(lambda: 'link_source_unchecked' in self.problems(), 'the finding for the lost source')
 
     def test_reports_each_state_of_a_link(self):
         self.check_mirroring()

@@ -45,7 +45,7 @@ class Access(LinkTest):
         self.wait_for(target, is_listed)
 
     def promote(self, target, topic):
-        target.link('promote', '--topics', topic, '--quiet-period', '100ms', '--execute')
+        target.promote(topics=topic)
 
     def test_promoted_topic_keeps_its_acls_while_mirrors_follow(self):
         source, target = self.linked_with(('alice', *ORDERS), ('bob', *ORDERS), ('bob', *OFFERS), ('carol', *PREFIX), ('dan', *PREFIX))

@@ -128,7 +128,8 @@ class BadSource(LinkTest):
         self.assert_mirrored(self.source, self.target, 'orders')
         self.target.link('sync')
         self.proxy.on_request['list_groups'] = lambda _: self.proxy.on_response.update(metadata=raise_epoch)
-        done = self.target.link('promote', '--topics', 'orders', '--quiet-period', '0ms', '--wait', '0ms', '--execute', check=False)
+        done = self.target.link('promote', '--no-fence', '--topics', 'orders', '--quiet-period', '0ms', '--wait', '0ms', '--execute',
+                                check=False)
         self.assertIn('changed during the promotion', done.stdout)
         self.assertEqual(self.target.state('orders'), 'mirroring')
 
@@ -225,7 +226,8 @@ class BadSource(LinkTest):
         self.link()
         self.wait_for(self.target, lambda: 'OFFSET_OUT_OF_RANGE' in self.target.mirror('orders').get('fetch_error', ''))
         self.wait_for(self.target, lambda: self.target.mirror('empty').get('lag_records'), 0)
-        done = self.target.link('promote', '--topics', 'empty', '--quiet-period', '0ms', '--wait', '200ms', '--execute', check=False)
+        done = self.target.link('promote', '--no-fence', '--topics', 'empty', '--quiet-period', '0ms', '--wait', '200ms', '--execute',
+                                check=False)
         self.assertEqual(done.returncode, 1)
         self.assertEqual([self.target.state(topic) for topic in ('orders', 'empty')], ['mirroring'] * 2)
         self.proxy.on_response.clear()

@@ -33,7 +33,7 @@ class Failback(LinkTest):
 
     def test_prefix_whose_literal_copy_was_deleted_rejects_the_failback(self):
         primary, standby = self.linked_pair('offers', 'orders')
-        standby.link('promote', '--topics', 'offers', '--quiet-period', '100ms', '--execute')
+        standby.promote(topics='offers')
         primary.run('acl', 'add', 'alice', 'read', *PREFIX)
         self.wait_for(standby, lambda: grants(standby), {('User:alice', 'orders')})
         standby.link('failover', '--execute')
@@ -55,7 +55,7 @@ class Failback(LinkTest):
             primary.run('acl', 'add', user, 'read', *ORDERS)
         primary.link_to(standby, '--acls')
         primary.link('failback', '--execute', '--allow-local-acls')
-        fix = self.rejection(primary, 'promote', '--topics', 'orders', '--quiet-period', '100ms')
+        fix = self.rejection(primary, 'promote', '--no-fence', '--topics', 'orders', '--quiet-period', '100ms')
         self.assertEqual(fix, ['acl', 'remove', 'User:alice', 'read', *ORDERS])
         self.assertEqual(primary.state('orders'), 'mirroring')
         primary.promote('--allow-local-acls')
@@ -99,8 +99,8 @@ class Failback(LinkTest):
         fix = ['acl', 'remove', 'User:eve', 'read', *PAY]
         self.assertEqual(self.rejection(primary, 'failback'), fix)
         primary.link('failback', '--execute', '--allow-local-acls')
-        primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
-        self.assertEqual(self.rejection(primary, 'promote', '--topics', 'payroll', '--quiet-period', '100ms'), fix)
+        primary.promote(topics='orders')
+        self.assertEqual(self.rejection(primary, 'promote', '--no-fence', '--topics', 'payroll', '--quiet-period', '100ms'), fix)
 
     def withhold_payroll(self, deletes_link=False):
         primary, standby = self.linked_pair('orders')
@@ -144,7 +144,7 @@ class Failback(LinkTest):
         primary.link_to(standby, '--acls')
         primary.link('failback', '--execute')
         if promotes:
-            primary.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
+            primary.promote(topics='orders')
         if deletes:
             primary.run('topic', 'delete', 'orders')
         if recreates_link:

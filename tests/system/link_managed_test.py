@@ -197,7 +197,7 @@ class Managed(LinkTest):
         for api in 'DescribeConfigs', 'ListGroups':
             self.wait_for(self.target, lambda api=api: f'does not support {api}' in self.target.link('describe', check=False).stdout)
         self.wait_for(self.target, lambda: 'a transaction is open' in self.target.link(
-            'promote', '--topics', '.*', '--quiet-period', '100ms', check=False).stdout)
+            'promote', '--no-fence', '--topics', '.*', '--quiet-period', '100ms', check=False).stdout)
         producer.end(True)
         done = self.target.promote()
         self.assertIn('above the high watermark', done.stdout + done.stderr)

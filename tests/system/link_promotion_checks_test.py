@@ -13,7 +13,7 @@ def text(done):
 
 
 def plan(site):
-    return text(site.link('promote', '--topics', '.*', '--quiet-period', '100ms', check=False))
+    return text(site.link('promote', '--no-fence', '--topics', '.*', '--quiet-period', '100ms', check=False))
 
 
 def commit_in_transaction(site, group, offset):
@@ -108,7 +108,7 @@ class Checks(LinkTest):
         middle.link('pause')
         first.write('orders', numbers(10, 20))
         self.assert_not_promoted(last, 'is paused')
-        self.assertNotIn('is paused', text(last.link('promote', '--topics', '.*', '--allow-mirror-source')))
+        self.assertNotIn('is paused', text(last.link('promote', '--no-fence', '--topics', '.*', '--allow-mirror-source')))
         middle.link('resume')
         self.assert_mirrored(first, last, 'orders')
         self.assertIn('themselves mirrors', text(last.promote()))
@@ -128,7 +128,7 @@ class Checks(LinkTest):
         self.assert_mirrored(source, target, 'orders')
         source.delete_records('orders', 4)
         self.assert_not_promoted(target, "below the source's log start offset 4")
-        self.assertNotIn('log start offset', text(target.link('promote', '--topics', '.*', '--allow-deleted-records')))
+        self.assertNotIn('log start offset', text(target.link('promote', '--no-fence', '--topics', '.*', '--allow-deleted-records')))
         del proxy.on_response['fetch']
         source.delete_records('orders', 6)
         target.promote()

@@ -62,7 +62,7 @@ class Replication(LinkTest):
         self.assert_epochs_are_valid(self.source, self.target, 'epochs')
         self.change_leader(self.target, 'epochs')
         self.assert_epochs_are_valid(self.source, self.target, 'epochs')
-        self.target.link('promote', '--topics', 'epochs', '--quiet-period', '100ms', '--execute')
+        self.target.promote(topics='epochs')
         self.target.write('epochs', [b'local'])
         self.assert_epochs_are_valid(self.source, self.target, 'epochs')
 
@@ -98,7 +98,7 @@ class Replication(LinkTest):
         producer.end(is_committed=True)
         self.source.commit('billing', 'orders', 4)
         self.wait_for(self.target, lambda: self.target.committed('billing', 'orders'), 4)
-        self.target.link('promote', '--topics', 'orders', '--quiet-period', '100ms', '--execute')
+        self.target.promote(topics='orders')
         for partition in range(3):
             self.target.write('orders', [b'5'], partition)
             wait_for(lambda index=partition: self.target.values('orders', index), numbers(6))

@@ -77,7 +77,7 @@ class Report(LinkTest):
         self.wait_for(target, lambda: names(report_of(target, 'describe'), 'group'), ['billing'])
         self.assertIn('Topics audit, payments: ', target.link('sync').stdout)
         self.assertIn(f'Link {LINK} does not copy everything (3 omissions)', target.run('cluster', 'explain').stderr)
-        self.assertIn('Topics audit, payments: ', target.link('promote', '--topics', '.*', check=False).stdout)
+        self.assertIn('Topics audit, payments: ', target.link('promote', '--no-fence', '--topics', '.*', check=False).stdout)
 
         source.stop()
         self.wait_for(target, lambda: bool(target.link_status()['links'][0]['sync_error']))

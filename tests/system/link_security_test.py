@@ -200,7 +200,7 @@ class AccessRules(LinkTest):
         source.run('acl', 'add', 'mallory', 'alter', '--cluster')
         target.link_to(source, '--acls')
         self.wait_for(target, lambda: target.state('orders'), 'mirroring')
-        target.promote('--fence')
+        target.promote(fence=True)
         target.link('sync')
         self.assertEqual([acl['principal'] for acl in target.json('acl', 'list')], ['User:alice'])
         self.assertEqual(len(source.json('acl', 'list')), 4)

@@ -68,7 +68,7 @@ class Skips(LinkTest):
         self.assert_mirrored(source, target, 'app-repartition')
         self.wait_for(target, lambda: [target.values('orders'), target.values('promoted')], [kept, kept])
         self.assertEqual(skips(target), [(10, 10, 19)])
-        target.link('promote', '--topics', 'promoted', '--quiet-period', '100ms', '--execute')
+        target.promote(topics='promoted')
         self.assertEqual((target.state('promoted'), target.values('promoted')), ('promoted', kept))
         target.run('config', 'set', 'broker', 'default', 'jackdaw.log.deletion.protection=false')
         self.assert_mirrored(source, target, 'orders')

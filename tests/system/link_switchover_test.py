@@ -19,8 +19,8 @@ class Promotion(LinkTest):
     def test_mirror_rejects_writes_with_a_retriable_error_until_the_promotion_is_executed(self):
         source, target = self.linked()
         self.assertTrue(target.is_read_only('orders'))
-        for command in 'promote', 'failover':
-            self.assertFalse(target.json('link', command, LINK, '--topics', 'orders')['executed'])
+        for command, *options in ('promote', '--no-fence'), ('failover',):
+            self.assertFalse(target.json('link', command, LINK, '--topics', 'orders', *options)['executed'])
             self.assertTrue(target.is_read_only('orders'))
         target.promote()
         source.write('orders', [b'too late'])
@@ -35,7 +35,7 @@ class Promotion(LinkTest):
         source, target = self.linked()
         source.create('payments')
         self.wait_for(target, lambda: target.state('payments'), 'mirroring')
-        target.link('promote', '--topics', 'payments', '--quiet-period', '100ms', '--execute')
+        target.promote(topics='payments')
         self.assertEqual([target.is_read_only(topic) for topic in ('orders', 'payments')], [True, False])
         source.write('orders', numbers(10, 20))
         self.assert_mirrored(source, target, 'orders')
@@ -52,7 +52,7 @@ class Promotion(LinkTest):
         try:
             wait_for(lambda: target.offset('orders') > 10)
             done = target.link('promote', '--topics', 'orders', '--quiet-period', '30s', '--wait', '300ms', '--execute', '-o', 'json',
-                               check=False)
+                               '--no-fence', check=False)
         finally:
             stop.set()
             writer.join()
@@ -94,9 +94,9 @@ class Promotion(LinkTest):
             source.write(topic, numbers(10))
         target.link_to(source)
         self.assert_mirrored(source, target, 'orders')
-        target.link('promote', '--topics', 'orders', '--fence')
+        target.link('promote', '--topics', 'orders')
         source.write('orders', [b'10'])
-        target.link('promote', '--topics', 'orders', '--fence', '--quiet-period', '100ms', '--execute')
+        target.promote(topics='orders', fence=True)
         with self.assertRaisesRegex(ValueError, 'TOPIC_AUTHORIZATION_FAILED'):
             source.write('orders', [b'fenced'])
         self.assertEqual(source.write('payments', [b'10']), 10)
@@ -109,14 +109,14 @@ class Promotion(LinkTest):
         source.create('orders')
         target.link_to(source)
         self.wait_for(target, lambda: target.state('orders'), 'mirroring')
-        done = target.promote('--fence', '--wait', '500ms', check=False)
+        done = target.promote(fence=True, check=False)
         self.assertEqual(done.returncode, 1)
         self.assertIn('no ACL at the source', done.stdout + done.stderr)
         self.assertEqual((source.json('acl', 'list'), target.state('orders')), ([], 'mirroring'))
 
-    def test_fence_fails_if_the_source_has_no_authorizer(self):
+    def test_promotion_is_rejected_if_the_source_has_no_authorizer(self):
         _, target = self.linked()
-        self.assertEqual(target.promote('--fence', '--wait', '500ms', check=False).returncode, 1)
+        self.assertRegex(target.promote(fence=True, check=False).stderr, 'no authorizer.*--no-fence')
         self.assertTrue(target.is_read_only('orders'))
 
 

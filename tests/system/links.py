@@ -174,8 +174,10 @@ class Site:
     def link(self, command, *options, check=True):
         return self.run('link', command, LINK, *options, check=check)
 
-    def promote(self, *options, check=True):
-        return self.link('promote', '--topics', '.*', '--quiet-period', '100ms', '--execute', *options, check=check)
+    def promote(self, *options, topics='.*', fence=False, check=True):
+        """Without a fence by default, because most sources of the tests have no authorizer."""
+        return self.link('promote', '--topics', topics, '--quiet-period', '100ms', '--execute', *([] if fence else ['--no-fence']),
+                         *options, check=check)
 
     def link_status(self):
         return self.request('describe_cluster_links', 0, name=LINK, detail=2)

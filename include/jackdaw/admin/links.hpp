@@ -98,7 +98,6 @@ struct link_request {
   bool validate_only = false;
   std::vector<link::setting_change> settings{};  // for create and alter
   std::optional<std::string> topics{};           // for promote, failover and failback; nothing: all
-  bool fence = false;                            // for promote
   std::chrono::milliseconds quiet_period{2000};  // for promote
   std::int32_t skipped_checks = 0;               // for promote: bits of link::promotion_check
 };

@@ -13,7 +13,7 @@
 
 namespace jackdaw::link {
 
-inline constexpr std::size_t omission_kind_count = static_cast<std::size_t>(omission_kind::unchecked) + 1;
+inline constexpr std::size_t omission_kind_count = static_cast<std::size_t>(omission_kind::source_only) + 1;
 // The limit is per kind, so that many topics cannot hide one group.
 inline constexpr std::size_t omissions_per_kind_max = 250;
 
@@ -21,6 +21,8 @@ inline constexpr std::size_t omissions_per_kind_max = 250;
 std::string_view name_of(omission_kind kind) noexcept;
 // Whether the entry's name is that of a topic.
 bool names_topic(const omission& entry) noexcept;
+// Whether it reports such records in a promoted topic, or that it is unknown whether there are any.
+bool is_about_source_only_records(const omission& entry) noexcept;
 
 struct completeness_report {
   std::int64_t age_ms = -1;  // -1: the clusters have not been fully compared, so more may be missing

@@ -17,7 +17,8 @@ enum class omission_kind : std::int8_t {
   acl = 5,
   quota = 6,
   schema = 7,
-  unchecked = 8,  // a comparison that was not made, so it is unknown whether anything is missing
+  unchecked = 8,    // a comparison that was not made, so it is unknown whether anything is missing
+  source_only = 9,  // records that the named topic lacks after its promotion or failover
 };
 
 struct omission {

@@ -35,7 +35,13 @@ enum class topic_outcome : std::int8_t {
 
 // The checks of a promotion that an operator can override: the bits of `skipped_checks`. A failback also
 // checks `local_acls`.
-enum class promotion_check : std::int32_t { stale_offsets = 1, mirror_source = 2, deleted_records = 4, local_acls = 8 };
+enum class promotion_check : std::int32_t {
+  stale_offsets = 1,
+  mirror_source = 2,
+  deleted_records = 4,
+  local_acls = 8,
+  fence = 16
+};
 
 enum class mirror_change : std::int8_t {
   create = 0,

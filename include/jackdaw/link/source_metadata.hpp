@@ -22,6 +22,7 @@ struct source_topic {
   std::int16_t replication_factor = -1;
   std::vector<source_partition> partitions;
   bool mirrors_this_cluster = false;  // a read-only mirror of a local topic; Metadata does not report this
+  leader_epoch promoted_epoch{};      // likewise, of such a mirror that was promoted
 
   bool is_usable() const noexcept { return error == protocol::error_code::none && !partitions.empty(); }
   // False only if both IDs are known.

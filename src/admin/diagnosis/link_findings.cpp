@@ -92,6 +92,33 @@ link_problem link_incomplete(const link_description& owner) {
            std::move(why), "review the omissions before a promotion or failover: jackdaw link describe " + owner.name}};
 }
 
+// Also for a paused link, because a failover pauses it.
+void add_source_only_records(const link_description& owner, std::vector<link_problem>& out) {
+  const auto first_of = [&owner](link::omission_kind kind) {
+    return std::ranges::find_if(owner.report.entries, [kind](const link::omission& entry) {
+      return entry.kind == kind && link::is_about_source_only_records(entry);
+    });
+  };
+  if (const auto found = first_of(link::omission_kind::source_only); found != owner.report.entries.end()) {
+    out.push_back({"link_source_only_records",
+                   finding_severity::warning,
+                   owner.name,
+                   {fmt::format("Promoted topics of link {} lack records that exist only at the source", owner.name),
+                    fmt::format("topic {}: {}", found->name, found->reason),
+                    "recover them before the source's retention deletes them. List all ranges: jackdaw link describe " +
+                        owner.name}});
+  }
+  if (const auto found = first_of(link::omission_kind::unchecked); found != owner.report.entries.end()) {
+    out.push_back(
+        {"link_source_unchecked",
+         finding_severity::info,
+         owner.name,
+         {fmt::format("Link {} cannot compare its promoted topics with the source", owner.name),
+          fmt::format("topic {}: it is unknown {}", found->name, found->reason),
+          "restore access to the source. If it is lost or shut down, run: jackdaw link delete " + owner.name}});
+  }
+}
+
 // Each mirror counts once, for its worst problem.
 void add_link_problems(const link_description& owner, const mirror_list& unpromoted, std::vector<link_problem>& out) {
   std::map<metadata::mirror_state, mirror_list> stopped;
@@ -107,6 +134,7 @@ void add_link_problems(const link_description& owner, const mirror_list& unpromo
     }
   }
   for (const auto& [state, mirrors] : stopped) out.push_back(mirrors_stopped(owner, mirrors));
+  add_source_only_records(owner, out);
   if (owner.is_paused) {
     if (!unpromoted.empty()) out.push_back(link_left_paused(owner));
     return;

@@ -43,7 +43,7 @@ protocol::alter_cluster_link_request to_link_message(const link_request& request
     if (value) setting.value = as_bytes(*value);
   }
   if (request.topics) out.topics = *request.topics;
-  out.fence = request.fence;
+  out.fence = (request.skipped_checks & static_cast<std::int32_t>(link::promotion_check::fence)) == 0;
   out.skipped_checks = request.skipped_checks;
   out.quiet_ms = static_cast<std::int32_t>(std::min<std::int64_t>(request.quiet_period.count(), INT32_MAX));
   return out;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "access_updates.hpp"
@@ -10,6 +11,7 @@
 #include "jackdaw/controller/mirror_access.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/access.hpp"
 
 namespace jackdaw::broker {
@@ -55,8 +57,19 @@ task<result<void>> sync_quotas(const link_session* session, std::vector<link::om
 }
 
 link::topic_verdict fence_failure(const error& why) {
-  if (why.code != errc::unsupported) return {topic_outcome::waiting, "cannot fence: " + why.detail};
-  return {topic_outcome::rejected, "cannot fence: " + why.detail + ". Stop the producers and promote without --fence."};
+  return {why.code == errc::unsupported ? topic_outcome::rejected : topic_outcome::waiting,
+          fmt::format("cannot fence the source: {}. Fix that, or stop the producers and promote with --no-fence.",
+                      why.detail)};
+}
+
+// False if the source does not report permissions. CreateAcls then shows it.
+task<bool> lacks_alter_on_cluster(source_client* source) {
+  protocol::describe_cluster_request request;
+  request.include_cluster_authorized_operations = true;
+  const auto response = co_await call(to_source(*source), request);
+  if (!response || response->body.error_code != error_code::none) co_return false;
+  const auto granted = response->body.cluster_authorized_operations;
+  co_return granted >= 0 && (granted & 1 << static_cast<int>(metadata::acl_operation::alter)) == 0;
 }
 
 task<result<void>> create_fences(source_client* source, const std::vector<metadata::acl>* fences) {
@@ -75,7 +88,9 @@ task<result<void>> create_fences(source_client* source, const std::vector<metada
   if (!response) co_return response.error();
   for (const auto& row : response->body.results) {
     if (row.error_code == error_code::none) continue;
-    co_return fail(row.error_code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
+    constexpr error_code permanent[] = {error_code::cluster_authorization_failed, error_code::security_disabled,
+                                        error_code::policy_violation, error_code::invalid_request};
+    co_return fail(std::ranges::count(permanent, row.error_code) != 0 ? errc::unsupported : errc::busy,
                    link::source_error("CreateAcls", row.error_code));
   }
   co_return result<void>();
@@ -309,21 +324,31 @@ task<result<void>> sync_schemas(shard_context& shard, link::registry_settings fr
   co_return *pending->value;
 }
 
-task<> fence_ready_topics(const link_session* session, const link::source_metadata* source, bool validate_only,
-                          link_result* promotion) {
-  auto read = co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::topic);
-  if (!read) co_return promotion->hold_ready_topics(fence_failure(read.error()));
-  const link::topic_acls acls(std::move(*read));
+task<std::vector<metadata::acl>> plan_fences(source_client* source, link_result* promotion) {
   std::vector<metadata::acl> missing;
+  auto read = co_await read_source_acls(source, source_client::any_broker, metadata::resource_type::topic);
+  if (!read) {
+    promotion->hold_ready_topics(fence_failure(read.error()));
+    co_return missing;
+  }
+  const link::topic_acls acls(std::move(*read));
   for (auto& topic : promotion->topics) {
     if (topic.verdict.outcome != topic_outcome::ready || acls.has_fence(topic.name)) continue;
     topic.verdict = link::fence_verdict(acls, topic.name);
     missing.push_back(link::fence_marker_of(topic.name));
     missing.push_back(link::fence_of(topic.name));
   }
-  if (validate_only || promotion->has(topic_outcome::rejected)) co_return;
-  if (!missing.empty()) {
-    const auto created = co_await create_fences(&session->source, &missing);
+  if (missing.empty()) co_return missing;
+  const bool is_denied = co_await lacks_alter_on_cluster(source);
+  if (is_denied)
+    promotion->hold_ready_topics(fence_failure({errc::unsupported, "the link's user lacks ALTER on the cluster"}));
+  co_return missing;
+}
+
+task<> fence_ready_topics(const link_session* session, const link::source_metadata* source,
+                          const std::vector<metadata::acl>* missing, link_result* promotion) {
+  if (!missing->empty()) {
+    const auto created = co_await create_fences(&session->source, missing);
     if (!created) co_return promotion->hold_ready_topics(fence_failure(created.error()));
     co_await pause(session->shard, fence_settling_time);
   }

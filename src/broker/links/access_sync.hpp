@@ -48,9 +48,11 @@ task<result<void>> check_access_permissions(source_client* source);
 result<void> check_local_authorizer(const shard_context& shard, const metadata::config_map& before,
                                     const link::settings& after);
 
-// Denies writes to the ready topics of `promotion`, unless `validate_only`. A topic remains ready once every source
-// broker enforces its fence.
-task<> fence_ready_topics(const link_session* session, const link::source_metadata* source, bool validate_only,
-                          link_result* promotion);
+// Returns the ACLs that the source lacks to deny writes to the ready topics of `promotion`, and changes nothing there.
+// Rejects the topics that cannot be fenced.
+task<std::vector<metadata::acl>> plan_fences(source_client* source, link_result* promotion);
+// A topic remains ready once every source broker enforces its fence.
+task<> fence_ready_topics(const link_session* session, const link::source_metadata* source,
+                          const std::vector<metadata::acl>* missing, link_result* promotion);
 
 }  // namespace jackdaw::broker

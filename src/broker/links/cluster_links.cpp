@@ -39,6 +39,11 @@ void cluster_links::apply(const metadata::delta& change) {
     if (parts.fetcher) parts.fetcher->resume();
   }
   update_syncs();
+  for (const auto& id : change.mirrors) {
+    const auto& mirror = *shard_.image->find_mirror(id);
+    const auto owner = links_.find(mirror.link);
+    if (!mirror.is_read_only() && owner != links_.end() && owner->second.sync) owner->second.sync->on_promotion();
+  }
 }
 
 void cluster_links::stop() {
@@ -46,12 +51,16 @@ void cluster_links::stop() {
   links_.clear();
 }
 
-// Null if the link is paused, or its settings are invalid. The link coordinator reports the latter.
+// Null if the link's settings are invalid. The link coordinator reports the latter.
 std::unique_ptr<source_client> cluster_links::client_of(const metadata::cluster_link& stored) const {
   auto settings = link::parse_settings(stored.settings);
-  if (stored.is_paused || !settings) return nullptr;
+  if (!settings) return nullptr;
   return std::make_unique<source_client>(shard_, std::move(*settings), stored.source_cluster_id,
                                          shard_.pools().features.get<link_pools>().of(stored.id));
+}
+
+std::unique_ptr<source_client> cluster_links::fetch_client_of(const metadata::cluster_link& stored) const {
+  return stored.is_paused ? nullptr : client_of(stored);
 }
 
 void cluster_links::update_link(const std::string& name) {
@@ -63,7 +72,7 @@ void cluster_links::update_link(const std::string& name) {
   const auto before = std::exchange(parts.stored, *found);
   if (before && before->settings == parts.stored->settings && before->is_paused == parts.stored->is_paused) return;
   parts.sync.reset();
-  if (parts.fetcher) parts.fetcher->connect(client_of(*parts.stored));
+  if (parts.fetcher) parts.fetcher->connect(fetch_client_of(*parts.stored));
   for (const auto& [id, mirror] : shard_.image->mirrors()) {
     if (mirror->link_id == parts.stored->id) update_topic(id);
   }
@@ -105,7 +114,7 @@ void cluster_links::update_partition(const uuid& id, partition_id p) {
   if (!parts.fetcher) {
     parts.fetcher =
         std::make_unique<mirror_fetcher>(shard_, link_identity{mirror->link, mirror->link_id}, parts.received_bytes);
-    parts.fetcher->connect(client_of(*parts.stored));
+    parts.fetcher->connect(fetch_client_of(*parts.stored));
   }
   const bool is_active = mirror->state == metadata::mirror_state::mirroring && !parts.stored->is_paused;
   const auto& configs = shard_.image->configs(metadata::config_resource::topic, topic.name());

@@ -45,6 +45,7 @@ class cluster_links {
   void update_topic(const uuid& id);
   void update_partition(const uuid& id, partition_id p);
   std::unique_ptr<source_client> client_of(const metadata::cluster_link& stored) const;
+  std::unique_ptr<source_client> fetch_client_of(const metadata::cluster_link& stored) const;
 
   shard_context& shard_;
   std::map<std::string, link_parts, std::less<>> links_;

@@ -12,6 +12,8 @@ constexpr duration future_mirrors_interval = std::chrono::milliseconds(200);
 // After a timeout, automatic topic creation does not wait for that source.
 constexpr duration future_mirrors_backoff = std::chrono::seconds(10);
 
+}  // namespace
+
 task<result<void>> mark_mirrors_of_this_cluster(shard_context& shard, source_client* source,
                                                 link::source_metadata* topics) {
   protocol::describe_cluster_links_request request;
@@ -27,14 +29,12 @@ task<result<void>> mark_mirrors_of_this_cluster(shard_context& shard, source_cli
     co_return fail(errc::busy, link::source_error("DescribeClusterLinks", code));
   for (const auto& mirror : response->body.mirrors) {
     const auto found = topics->topics.find(mirror.name);
-    if (found == topics->topics.end()) continue;
-    found->second.mirrors_this_cluster = mirror.source_cluster_id == shard.image->cluster_id() &&
-                                         metadata::mirror_state{mirror.state} != metadata::mirror_state::promoted;
+    if (found == topics->topics.end() || mirror.source_cluster_id != shard.image->cluster_id()) continue;
+    found->second.mirrors_this_cluster = metadata::mirror_state{mirror.state} != metadata::mirror_state::promoted;
+    found->second.promoted_epoch = mirror.promoted_epoch;
   }
   co_return result<void>();
 }
-
-}  // namespace
 
 task<result<link::topic_selection>> select_source_topics(shard_context& shard, source_client* source, uuid link_id,
                                                          link::source_metadata* topics) {

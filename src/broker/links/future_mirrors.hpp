@@ -12,7 +12,10 @@
 
 namespace jackdaw::broker {
 
-// link::select_topics(), after it has set source_topic::mirrors_this_cluster in `topics`.
+// Sets source_topic::mirrors_this_cluster and source_topic::promoted_epoch in `topics`.
+task<result<void>> mark_mirrors_of_this_cluster(shard_context& shard, source_client* source,
+                                                link::source_metadata* topics);
+// link::select_topics(), after it has marked these mirrors.
 task<result<link::topic_selection>> select_source_topics(shard_context& shard, source_client* source, uuid link_id,
                                                          link::source_metadata* topics);
 

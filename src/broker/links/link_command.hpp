@@ -20,11 +20,11 @@ struct link_command {
   asker sender;
   std::vector<link::setting_change> settings{};
   std::optional<link::name_pattern> topics{};
-  bool fences = false;
   duration quiet{};
   std::int32_t skipped_checks = 0;
 
   bool skips(link::promotion_check check) const { return (skipped_checks & static_cast<std::int32_t>(check)) != 0; }
+  bool fences() const { return !skips(link::promotion_check::fence); }
   bool selects(std::string_view topic) const { return !topics || topics->matches(topic); }
 };
 

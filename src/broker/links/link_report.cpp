@@ -52,8 +52,8 @@ task<> check_leader(const link_session* session, broker_id leader, link::source_
 }
 
 task<> compare_offsets_and_access(const link_session* session, const link::source_metadata* source, sync_parts* parts,
-                                  link::comparison* into, std::string* first_error) {
-  const auto offsets = co_await parts->offsets.run(session, source, nullptr);
+                                  const link_command* command, link::comparison* into, std::string* first_error) {
+  const auto offsets = co_await parts->offsets.run(session, source, &parts->topics, command);
   if (offsets.error.empty()) {
     into->record(compared_part::offsets, parts->offsets.omissions(), session->shard.now.steady);
   } else {
@@ -97,7 +97,7 @@ task<link_result> run_dry_round(const link_session* session, const link_command*
   sync_parts parts;
   const auto source = co_await parts.topics.run(session, command, &parts.access);
   if (!source) co_return source_failure(source.error().detail);
-  co_await finish_round(session, &*source, &parts, into);
+  co_await finish_round(session, &*source, &parts, nullptr, into);
   link_result out;
   for (const auto& [name, reason] : parts.topics.skipped())
     out.topics.push_back({name, {link::topic_outcome::rejected, reason}});
@@ -123,14 +123,14 @@ task<> compare_in_dry_run(const link_session* session, const link_command* comma
 }  // namespace
 
 task<std::string> finish_round(const link_session* session, const link::source_metadata* source, sync_parts* parts,
-                               link::comparison* into) {
+                               const link_command* command, link::comparison* into) {
   auto first_error = parts->topics.error();
   into->record(compared_part::topics, parts->topics.omissions(), session->shard.now.steady);
   if (session->source.settings().registry.url.empty())
     into->record(compared_part::schemas, unlinked_schemas(session->source.settings(), *source),
                  session->shard.now.steady);
   std::vector<task<>> steps;
-  steps.push_back(compare_offsets_and_access(session, source, parts, into, &first_error));
+  steps.push_back(compare_offsets_and_access(session, source, parts, command, into, &first_error));
   steps.push_back(compare_brokers(session, source, into));
   co_await when_all(std::move(steps));
   co_return first_error;

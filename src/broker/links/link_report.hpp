@@ -7,9 +7,9 @@
 namespace jackdaw::broker {
 
 // Records the topics that `parts` has just synchronized, and runs the rest of the round except for the schemas. Returns
-// the first error, or an empty string.
+// the first error, or an empty string. `command` is null unless an operator has started the round.
 task<std::string> finish_round(const link_session* session, const link::source_metadata* source, sync_parts* parts,
-                               link::comparison* into);
+                               const link_command* command, link::comparison* into);
 
 // Fills the report of a create or alter command, whose topics are in `out`. Only a dry run reads configs, groups and
 // ACLs: otherwise a large source would delay the command, and the link's first round reads them anyway.

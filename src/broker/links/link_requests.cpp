@@ -13,6 +13,7 @@
 #include "link_shards.hpp"
 #include "link_sync.hpp"
 #include "links_feature.hpp"
+#include "promoted_topics.hpp"
 #include "switchover.hpp"
 
 namespace jackdaw::broker {
@@ -46,7 +47,6 @@ result<link_command> read_link_command(const request& r, const protocol::alter_c
   }
   if (command.what == link::action::recopy && !asked.topics)
     return fail(errc::invalid_argument, "A recopy requires a topic pattern");
-  command.fences = asked.fence;
   command.skipped_checks = asked.skipped_checks;
   command.quiet = duration_of_ms(std::max(asked.quiet_ms, 0));
   return command;
@@ -107,6 +107,8 @@ task<link_result> run_link_command(shard_state& shard, const link_command* comma
       break;
     default: out = co_await change_link_state(shard, identity, command);
   }
+  if (command->what == link::action::remove && out.outcome.ok())
+    out.warnings = co_await compare_for_deletion(shard, current.get(), command);
   out.source_cluster_id = current->source_cluster_id;
   complete_report(*image, current->id, *command, out.report);
   co_return out;

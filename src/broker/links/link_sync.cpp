@@ -49,6 +49,9 @@ link_sync::link_sync(shard_context& shard, link_identity link, std::unique_ptr<s
     return;
   }
   session_.emplace(link_session{shard, link_, *source_});
+  tasks_.spawn(watch_promoted_topics());
+  is_active_ = !shard.image->find_link(link_.name)->is_paused;
+  if (!is_active_) return;
   tasks_.spawn(run());
   tasks_.spawn(watch_health());
   if (!source_->settings().registry.url.empty()) tasks_.spawn(follow_schemas());
@@ -64,7 +67,7 @@ link_sync::~link_sync() {
 
 task<link_result> link_sync::submit(link_command command) {
   const auto added = std::make_shared<job>(job{std::move(command)});
-  if (source_) {
+  if (is_active_) {
     jobs_.push_back(added);
     submitted_.wake_all();
   } else {
@@ -84,7 +87,30 @@ std::string link_sync::error() const { return round_error_.empty() ? schema_erro
 
 link_sync_status link_sync::status() const {
   const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(time_without_sync());
-  return {synced_at_ ? age.count() : -1, error(), parts_.topics.skipped(), compared_.report(shard_.now.steady)};
+  return {synced_at_ ? age.count() : -1, error(), parts_.topics.skipped(), report()};
+}
+
+link::completeness_report link_sync::report() const {
+  auto out = compared_.report(shard_.now.steady);
+  out.add(promoted_.omissions(*shard_.image));
+  out.add(promoted_.not_yet_compared(*shard_.image, link_.id));
+  return out;
+}
+
+void link_sync::on_promotion() {
+  has_new_promotion_ = true;
+  promotions_.wake_all();
+}
+
+// Apart from the rounds, because a failover pauses the link.
+task<> link_sync::watch_promoted_topics() {
+  while (true) {
+    co_await next_turn(shard_);
+    has_new_promotion_ = false;
+    co_await promoted_.compare(&*session_);
+    if (!has_new_promotion_)
+      co_await promotions_.wait_until(shard_, shard_.now.steady + source_->settings().sync_interval);
+  }
 }
 
 task<> link_sync::run() {
@@ -111,7 +137,8 @@ task<link_result> link_sync::execute(const link_command* command) {
   if (command->what == link::action::sync) {
     auto synced = co_await sync_round(command);
     const auto progress = co_await progress_of_mirrors(shard_, link_.name);
-    synced.report = compared_.report(shard_.now.steady);
+    co_await promoted_.compare(&*session_);
+    synced.report = report();
     add_fetch_failures(*shard_.image, link_.id, progress.mirrors, synced.report);
     co_return synced;
   }
@@ -134,6 +161,7 @@ task<link_result> link_sync::promote(const link_command* command) {
   latest.replace_entries(part::offsets, parts_.offsets.omissions());
   latest.replace_entries(part::access, parts_.access.omissions());
   out.report = latest.report(shard_.now.steady);
+  out.report.add(promoted_.omissions(*shard_.image));
   co_return out;
 }
 
@@ -141,7 +169,7 @@ task<link_result> link_sync::sync_round(const link_command* command) {
   const auto source = co_await parts_.topics.run(&*session_, command, &parts_.access);
   auto problem = source ? std::string() : source.error().detail;
   if (!source) compared_.record_failure(link::comparison::part::topics, {}, problem);
-  if (source) problem = co_await finish_round(&*session_, &*source, &parts_, &compared_);
+  if (source) problem = co_await finish_round(&*session_, &*source, &parts_, command, &compared_);
   if (source && command != nullptr) co_await schema_round();
   round_error_ = std::move(problem);
   if (!error().empty()) co_return source_failure(error());

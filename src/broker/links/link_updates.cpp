@@ -34,6 +34,7 @@ struct mirrored_offsets_outcome {
   std::vector<std::string_view> skipped_groups;  // views into the request, or into `group_names`
   std::vector<protocol::mirror_offsets_response::offset_conflict> conflicts{};
   std::shared_ptr<const void> group_names{};
+  std::vector<std::string_view> held_groups{};
 };
 
 // On shard 0.
@@ -48,7 +49,7 @@ struct offset_mirroring_run {
     if (--unfinished != 0) return;
     if (error == protocol::error_code::none && job.is_out_of_memory())
       error = protocol::error_code::coordinator_not_available;
-    done({error, job.skipped_groups(), job.conflicts(), job.group_names()});
+    done({error, job.skipped_groups(), job.conflicts(), job.group_names(), job.held_groups()});
   }
 };
 
@@ -98,6 +99,7 @@ void handle_mirror_offsets(request_ptr r) {
         response.skipped_groups = std::move(outcome.skipped_groups);
         response.reports_conflicts = true;  // 0.3.0 brokers require it
         response.conflicts = std::move(outcome.conflicts);
+        response.held_groups = std::move(outcome.held_groups);
         it.respond(response);
       });
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "context/calls.hpp"
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
@@ -80,6 +81,15 @@ task<std::vector<std::string>> query_upstream_mirrors(const link_session* sessio
   co_return std::vector<std::string>();
 }
 
+void reject_unfenceable_mirrors(const std::set<std::string>& mirrors, link_result& out) {
+  for (auto& topic : out.topics) {
+    if (!mirrors.contains(topic.name)) continue;
+    topic.verdict = {topic_outcome::rejected,
+                     "cannot fence the source: its topic is itself a mirror, whose producers write to another cluster. "
+                     "Stop them there, and promote with --no-fence."};
+  }
+}
+
 // By topic and partition; -1 is unknown.
 using local_log_starts = std::map<std::string, std::vector<offset>, std::less<>>;
 
@@ -140,15 +150,14 @@ void check_group_offsets(const synced_offsets& synced, const link_command& comma
 }
 
 task<> check_source_is_primary(const link_session* session, const link_command* command, link_result* out) {
-  if (command->skips(link::promotion_check::mirror_source)) co_return;
+  if (command->skips(link::promotion_check::mirror_source) && !command->fences()) co_return;
   // The lag costs the source a request to each of its brokers, so it is requested only for a chain.
   auto mirrors = co_await query_upstream_mirrors(session, link::detail_level::metadata, out);
+  if (command->fences()) co_return reject_unfenceable_mirrors({mirrors.begin(), mirrors.end()}, *out);
   if (!mirrors.empty()) mirrors = co_await query_upstream_mirrors(session, link::detail_level::topics, out);
   if (mirrors.empty()) co_return;
-  out->warnings.push_back(
-      "These source topics are themselves mirrors. Stop their producers at the primary cluster, which --fence does not "
-      "reach: " +
-      some_names(mirrors));
+  out->warnings.push_back("These source topics are themselves mirrors. Stop their producers at the primary cluster: " +
+                          some_names(mirrors));
 }
 
 task<> check_log_starts(const link_session* session, const metadata::image* image, const source_ends* ends,

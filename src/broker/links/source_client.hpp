@@ -28,6 +28,7 @@ constexpr version_range source_versions(protocol::api_key key) noexcept {
     case api_key::create_acls:
     case api_key::describe_acls: return {1, 3};
     case api_key::describe_client_quotas: return {0, 1};
+    case api_key::describe_cluster:
     case api_key::describe_cluster_links: return {0, 0};
     case api_key::describe_configs: return {1, 4};
     case api_key::fetch: return {5, 15};

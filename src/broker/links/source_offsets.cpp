@@ -115,14 +115,15 @@ task<std::vector<link::source_offsets>> list_source_offsets(source_client* clien
   const auto leaders = by_leader(*asked);
   std::vector<task<>> parts;
   for (const auto& [id, led] : leaders) {
-    if (kinds != offset_kinds::for_promotion) {
+    if (kinds == offset_kinds::start_and_end) {
       parts.push_back(list_bounds_at_leader(client, asked, &led, &out));
       continue;
     }
     // The ListOffsets requests are pipelined. Their order does not matter, because a promotion reads the offsets
-    // again and requires the same values.
+    // again and requires the same values, and an offset barrier uses each value by itself.
     parts.push_back(list_one_at_leader(client, asked, &led, start_query, &out));
-    parts.push_back(list_one_at_leader(client, asked, &led, last_stable_query, &out));
+    if (kinds == offset_kinds::for_promotion)
+      parts.push_back(list_one_at_leader(client, asked, &led, last_stable_query, &out));
     parts.push_back(list_one_at_leader(client, asked, &led, log_end_query, &out));
   }
   co_await when_all(std::move(parts));

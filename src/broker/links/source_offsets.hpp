@@ -20,7 +20,7 @@ void add_partitions(source_partition_list& to, const std::string& name, const li
 
 // A promotion needs the log start, the last stable offset and the log end: while a follower of the source is down,
 // writes continue above a high watermark that stands still, and they are acknowledged later.
-enum class offset_kinds : std::uint8_t { start_and_end, for_promotion };
+enum class offset_kinds : std::uint8_t { start_and_end, start_and_log_end, for_promotion };
 
 // These return one result for each partition, in order. It is -1 where the leader did not return one.
 task<std::vector<link::source_offsets>> list_source_offsets(source_client* client, const source_partition_list* asked,

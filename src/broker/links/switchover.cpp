@@ -36,15 +36,23 @@ std::span<const link::partition_progress> progress_of(const link_progress& all, 
   return found != all.mirrors.end() ? std::span(found->second) : std::span<const link::partition_progress>();
 }
 
+// The high watermarks are stored, so that the source can be compared with them after the copied records have expired.
 void add_switches(protocol::update_cluster_link_request& request, link::mirror_change change,
-                  const selected_mirrors& selected, const link_result& results) {
+                  const selected_mirrors& selected, const link_progress& progress, const link_result& results) {
   for (const auto& topic : results.topics) {
-    if (topic.verdict.outcome == topic_outcome::ready)
-      request.mirrors.push_back(link::update_of(change, *selected.at(topic.name).topic));
+    if (topic.verdict.outcome != topic_outcome::ready) continue;
+    const auto& local = selected.at(topic.name);
+    auto& update = request.mirrors.emplace_back(link::update_of(change, *local.topic));
+    const auto partitions = progress_of(progress, local);
+    const bool is_recopying = local.mirror->state == metadata::mirror_state::recopying;
+    for (std::int32_t p = 0; p < std::ssize(partitions); ++p) {
+      const auto end = is_recopying ? offset{0} : partitions[static_cast<std::size_t>(p)].high_watermark;
+      if (end != no_offset) update.checkpoints.push_back({partition_id{p}, end, request.now_ms, 0, false, {}});
+    }
   }
 }
 
-// A topic that was moved away with a fence, and has come back by a failback, still has it.
+// A promotion in another cluster can have fenced this one.
 void warn_of_local_fences(const metadata::image& image, link_result& out) {
   std::vector<std::string> fenced;
   for (const auto& topic : out.topics) {
@@ -84,7 +92,8 @@ class promotion {
     if (wait_for_new_topics(*source, parts->topics)) co_return std::move(out_);
     if (out_.topics.empty()) co_return no_matching_mirror(command_);
     if (out_.has(topic_outcome::rejected) || !out_.has(topic_outcome::ready)) co_return std::move(out_);
-    if (command_.fences) co_await fence_ready_topics(&session_, source, command_.validate_only, &out_);
+    if (command_.fences()) co_await fence(source, parts);
+    if (!out_.outcome.ok()) co_return std::move(out_);
     const auto ends = co_await read_ends(source);
     co_await compare_with(&ends);
     if (auto unchecked = link::unchecked_in_promotion(session_.source.features()); !unchecked.empty())
@@ -97,7 +106,7 @@ class promotion {
     co_await check_unchanged(source, &ends);
     if (!is_ready()) co_return std::move(out_);
     auto request = session_.request(link::action::update_mirrors);
-    add_switches(request, link::mirror_change::promote, selected_, out_);
+    add_switches(request, link::mirror_change::promote, selected_, progress_, out_);
     co_await apply_to_ready_topics(session_.shard, &command_, std::move(request), &out_);
     co_return std::move(out_);
   }
@@ -122,6 +131,24 @@ class promotion {
       out_.warnings.push_back("These source topics match, but are not mirrored: " + some_names(left_behind));
     warn_of_local_fences(*image_, out_);
     warn_of_placeholder_acls(*session_.shard.image, out_);
+  }
+
+  task<> fence(const link::source_metadata* source, sync_parts* parts) {
+    const auto missing = co_await plan_fences(&session_.source, &out_);
+    if (command_.validate_only || out_.has(topic_outcome::rejected) || !out_.has(topic_outcome::ready)) co_return;
+    if (!missing.empty()) {
+      // A promotion that another check rejects must not stop the source's producers.
+      auto dry_run = command_;
+      dry_run.validate_only = true;
+      promotion plan(session_, dry_run, image_);
+      auto planned = co_await plan.run(source, parts);
+      if (!planned.outcome.ok() || planned.has(topic_outcome::rejected)) {
+        out_.outcome = std::move(planned.outcome);
+        out_.topics = std::move(planned.topics);
+        co_return;
+      }
+    }
+    co_await fence_ready_topics(&session_, source, &missing, &out_);
   }
 
   // This shard's image may not yet have the mirrors that were just created.
@@ -154,10 +181,10 @@ class promotion {
   }
 
   task<> compare_with(const source_ends* ends) {
-    const auto progress = co_await progress_of_mirrors(session_.shard, session_.link.name);
+    progress_ = co_await progress_of_mirrors(session_.shard, session_.link.name);
     for (auto& topic : out_.topics) {
       const auto& local = selected_.at(topic.name);
-      const auto partitions = progress_of(progress, local);
+      const auto partitions = progress_of(progress_, local);
       topic.lag = link::lag_of(partitions);
       if (topic.verdict.outcome == topic_outcome::ready)
         topic.verdict = link::promotion_verdict(partitions, ends_of(*ends, topic.name), command_.quiet);
@@ -179,7 +206,7 @@ class promotion {
     if (std::ranges::any_of(selected_,
                             [](const auto& entry) { return !entry.second.mirror->failback_forks().empty(); }))
       parts->access.warn_of_local_acls(session_, out_);
-    const auto synced = co_await parts->offsets.run(&session_, source, &command_);
+    const auto synced = co_await parts->offsets.run(&session_, source, &parts->topics, &command_);
     if (!synced.error.empty()) out_.hold_ready_topics({topic_outcome::waiting, "cannot copy offsets: " + synced.error});
     check_group_offsets(synced, command_, out_);
     if (!synced.unchecked.empty()) {
@@ -243,6 +270,7 @@ class promotion {
   const link_command& command_;
   metadata::image_ptr image_;
   selected_mirrors selected_;
+  link_progress progress_;
   link_result out_;
 };
 
@@ -278,7 +306,7 @@ task<link_result> fail_over_mirrors(shard_context& shard, link_identity link, co
   co_await rewind_before_failover(shard, link, &progress.mirrors, command->validate_only, &out);
   if (!out.outcome.ok()) co_return out;
   auto request = link_request(shard, link, command->topics ? link::action::update_mirrors : link::action::failover);
-  add_switches(request, link::mirror_change::fail_over, selected, out);
+  add_switches(request, link::mirror_change::fail_over, selected, progress, out);
   co_await apply_to_ready_topics(shard, command, std::move(request), &out);
   co_return out;
 }

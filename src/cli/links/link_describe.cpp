@@ -1,6 +1,8 @@
 // jackdaw link list|describe
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "jackdaw/admin/broker_ids.hpp"
 #include "link.hpp"
 
@@ -198,8 +200,14 @@ std::string mirror_problems(const mirror_description& mirror, bool is_paused) {
 // A failover pauses the link on purpose, so resuming is not suggested then.
 std::string link_next_step(const link_listing& listing, const link_description& one) {
   const auto totals = total_mirrors(listing, one.name);
-  if (totals.promoted != 0 && totals.mirroring + totals.stopped == 0)
-    return fmt::format("All topics are promoted. If the link is no longer needed: jackdaw link delete {}\n", one.name);
+  if (totals.promoted != 0 && totals.mirroring + totals.stopped == 0) {
+    const bool may_lack_records = std::ranges::any_of(one.report.entries, link::is_about_source_only_records);
+    return fmt::format("All topics are promoted. {}: jackdaw link delete {}\n",
+                       may_lack_records ? "Keep the link until you have recovered the records that exist only at the "
+                                          "source, or the source is lost. Then run"
+                                        : "The link reports later writes at the source. Once that is shut down, run",
+                       one.name);
+  }
   if (!one.is_paused) return {};
   return fmt::format(
       "The link is paused, so the lag in records is the last known one. To continue: jackdaw link resume {}\n",

@@ -16,6 +16,7 @@ struct switchover_options {
   std::string name;
   text_option topics;
   bool fence = false;
+  bool no_fence = false;
   bool allow_stale_offsets = false;
   bool allow_mirror_source = false;
   bool allow_deleted_records = false;
@@ -49,13 +50,14 @@ std::int32_t skipped_promotion_checks(const switchover_options& o) {
   using check = link::promotion_check;
   const auto bit = [](bool is_set, check which) { return is_set ? static_cast<std::int32_t>(which) : 0; };
   return bit(o.allow_stale_offsets, check::stale_offsets) | bit(o.allow_mirror_source, check::mirror_source) |
-         bit(o.allow_deleted_records, check::deleted_records) | bit(o.allow_local_acls, check::local_acls);
+         bit(o.allow_deleted_records, check::deleted_records) | bit(o.allow_local_acls, check::local_acls) |
+         bit(o.no_fence, check::fence);
 }
 
 // Sends the request until it settles, and prints the topics of the last response.
 switchover_outcome run_switchover(context& ctx, const switchover_options& o, link::action action,
                                   std::string_view verb) {
-  link_request request{.name = o.name, .action = action, .validate_only = !o.execute, .fence = o.fence};
+  link_request request{.name = o.name, .action = action, .validate_only = !o.execute};
   request.skipped_checks = skipped_promotion_checks(o);
   request.quiet_period = std::chrono::milliseconds(need(parse_duration_ms(o.quiet_period)));
   const std::chrono::milliseconds wait(need(parse_duration_ms(o.wait)));
@@ -100,7 +102,7 @@ std::string unfence_advice(const link_result& result) {
   }
   const bool is_listed = !topics.empty() && topics.size() <= listed_max;
   return fmt::format(
-      ". If --fence created the ACL DENY User:* WRITE, it remains at the source on {}. To allow writes there again, "
+      ". If the source was fenced, the ACL DENY User:* WRITE remains there on {}. To allow writes there again, "
       "run{}: jackdaw -b SOURCE acl remove '*' write --deny --topic {}",
       is_listed ? fmt::format("{}", fmt::join(topics, ", ")) : "the selected topics",
       topics.size() == 1 ? "" : " for each topic", topics.size() == 1 ? topics.front() : "TOPIC");
@@ -108,14 +110,20 @@ std::string unfence_advice(const link_result& result) {
 
 // What a failed `promote --execute` leaves behind.
 std::string promotion_aftermath(const switchover_options& o, const switchover_outcome& out) {
-  if (!out.error)
-    return ". Nothing was promoted; it is safe to run the command again" + (o.fence ? unfence_advice(out.result) : "");
+  const auto is_unfenceable = [](const link_topic_result& t) {
+    return t.outcome == link::topic_outcome::rejected && t.message.find("--no-fence") != std::string::npos;
+  };
+  if (!out.error) {
+    const bool may_be_fenced = !o.no_fence && std::ranges::none_of(out.result.topics, is_unfenceable);
+    return ". Nothing was promoted; it is safe to run the command again" +
+           (may_be_fenced ? unfence_advice(out.result) : "");
+  }
   if (!is_transient_link_failure(*out.error) && out.result.topics.empty()) return {};
   // A lost attempt may have succeeded. Removing the fence would then leave both clusters writable, so it is not
   // advised.
   return fmt::format(
       ". It is safe to run the command again{}. To check which topics are promoted: jackdaw link describe {}",
-      o.fence ? "; an ACL that --fence created remains at the source" : "", o.name);
+      o.no_fence ? "" : "; if the source was fenced, it remains so", o.name);
 }
 
 void print_switchover_summary(const context& ctx, const std::string& text) {
@@ -131,6 +139,7 @@ bool may_have_diverged(const link_topic_result& topic) {
 }
 
 void run_link_promote(context& ctx, const switchover_options& o) {
+  if (o.fence && o.no_fence) throw failure(exit_status::usage, "Specify only one of --fence and --no-fence");
   const auto out = run_switchover(ctx, o, link::action::promote, "promote");
   if (auto why = switchover_failure(o, out)) {
     if (o.execute) why->text += promotion_aftermath(o, out);
@@ -141,7 +150,7 @@ void run_link_promote(context& ctx, const switchover_options& o) {
                                     topics_are(out.result.topics.size()) + " promoted and writable on this cluster.");
   print_switchover_summary(
       ctx, fmt::format("Nothing was changed. Add --execute to {}wait for zero lag and promote {}.",
-                       o.fence ? "block writes at the source, " : "",
+                       o.no_fence ? "" : "block writes at the source, ",
                        count_topics(out.result.topics.size() - out.result.count(link::topic_outcome::done))));
 }
 
@@ -200,7 +209,8 @@ option add_switchover_options(command verb, switchover_options& o, std::string_v
 void add_promote_options(command verb, switchover_options& o) {
   o.wait = "60s";
   add_switchover_options(verb, o, "Mirror topics to promote: a regular expression that matches whole names").required();
-  verb.add_flag("--fence", o.fence, "First block writes at the source with the ACL DENY User:* WRITE");
+  verb.add_flag("--fence", o.fence, "First block writes at the source with the ACL DENY User:* WRITE (default)");
+  verb.add_flag("--no-fence", o.no_fence, "Leave the source writable; records written there later are not copied");
   verb.add_option("--quiet-period", o.quiet_period, "How long the source's end offsets must not move").show_default();
   verb.add_option("--wait", o.wait, "How long to wait for zero lag and for open transactions").show_default();
   verb.add_flag("--allow-stale-offsets", o.allow_stale_offsets,

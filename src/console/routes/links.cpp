@@ -115,10 +115,11 @@ inline json_type describe(tag<admin::skipped_topic>) {
 inline json_type describe(tag<link::omission>) {
   using T = link::omission;
   const auto kind = +[](const T& entry) { return std::string(link::name_of(entry.kind)); };
-  return object_type("LinkOmission",
-                     {computed("kind", kind, "source, topic, records, config, group, acl, quota, schema or unchecked"),
-                      field("name", &T::name, "Empty if the entry concerns all of its kind").searchable(),
-                      field("reason", &T::reason).searchable()});
+  return object_type(
+      "LinkOmission",
+      {computed("kind", kind, "source, topic, records, config, group, acl, quota, schema, source_only or unchecked"),
+       field("name", &T::name, "Empty if the entry concerns all of its kind").searchable(),
+       field("reason", &T::reason).searchable()});
 }
 
 namespace {

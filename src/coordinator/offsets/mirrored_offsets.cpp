@@ -73,6 +73,18 @@ committed_offset sanitized_offset(const protocol::mirror_offsets_request::source
   return o;
 }
 
+// Lowers `o` to the stored offset, which must not expire meanwhile, and returns whether it did. The log start offset is
+// the minimum: without a valid offset, a consumer would start at the log end by default.
+bool hold_offset(committed_offset& o, const stored_offset* old, offset log_start) {
+  const offset limit = std::max(old != nullptr ? old->offset : no_offset, log_start);
+  if (o.offset <= limit) return false;
+  const bool keeps_old = old != nullptr && old->offset == limit;
+  o.offset = limit;
+  o.leader_epoch = keeps_old ? old->leader_epoch : leader_epoch{};
+  o.metadata = keeps_old ? std::string(old->metadata) : std::string();
+  return true;
+}
+
 // The nodes' clocks differ, and an offset from before `since` would be mistaken for one from before the failback.
 void stamp_mirrored(const metadata::image& image, const group_entry* group, metadata::offsets_committed& record,
                     timestamp_ms now) {
@@ -305,6 +317,7 @@ void offset_mirroring::copy_group(group_runtime& runtime, const source_group& gr
   const auto fresh_since = subtract_ms(now, runtime.settings().offsets_retention_ms / refreshes_per_retention);
   metadata::offsets_committed record{std::string(group.group_id), {}};
   bool is_skipped = group_cause.has_value();
+  bool is_held = false;
   for (const auto& source : group.offsets) {
     if (source.committed_offset < offset{0}) continue;
     if (!accepts_topic(image, source.topic_id)) {
@@ -320,10 +333,13 @@ void offset_mirroring::copy_group(group_runtime& runtime, const source_group& gr
       is_skipped = true;
       const auto* local = find_local_offset(entry, o);
       add_conflict(conflict_at(group.group_id, source, *cause, local != nullptr ? local->offset : no_offset));
-    } else if (entry == nullptr || !is_stored_since(*entry, o, std::max(fresh_since, mirror.since))) {
-      record.offsets.push_back(std::move(o));
+      continue;
     }
+    if (request_.is_held && hold_offset(o, find_local_offset(entry, o), source.log_start_offset)) is_held = true;
+    if (o.offset >= offset{0} && (entry == nullptr || !is_stored_since(*entry, o, std::max(fresh_since, mirror.since))))
+      record.offsets.push_back(std::move(o));
   }
+  if (is_held) held_.push_back(group.group_id);
   if (is_skipped) skipped_.push_back(group.group_id);
   if (record.offsets.empty() || request_.validate_only) return;
   if (refuse_growth(runtime, record.group, record.offsets)) {

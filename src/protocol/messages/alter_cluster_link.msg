@@ -14,8 +14,9 @@ request
     value: bytes ?
   # For promote, failover and failback: a regular expression. Null selects all topics.
   topics: string ? = null
-  # For promote.
+  # Only brokers up to 0.5.0 read this. Later ones fence unless `skipped_checks` has that bit.
   fence: boolean
+  # For promote.
   quiet_ms: int32 = 2000
   # For promote: the bits of link::promotion_check that the operator overrides.
   skipped_checks: int32 tag 0

@@ -17,6 +17,8 @@ request
       committed_offset: int64 as offset
       committed_leader_epoch: int32 as leader_epoch = -1
       metadata: string
+      # With `is_held`: the source's log start offset.
+      log_start_offset: int64 as offset = -1 tag 0
   # Only reports conflicts. The link ID is zero, so that a controller that ignores this field rejects the request.
   validate_only: boolean tag 0
   # For a recopy or a failback, instead of `groups`: rewinds higher group offsets to these limits. `conflicts` lists the
@@ -27,6 +29,8 @@ request
     end_offset: int64 as offset
   # `rewinds` has the log end offsets before a failover, sorted by topic ID and index. Running groups are rewound too.
   for_failover: boolean tag 2
+  # The mirrors may lack the output that belongs to these offsets. No group advances, except to the log start offset.
+  is_held: boolean tag 3
 
 response
   error_code: int16 as error_code
@@ -43,3 +47,5 @@ response
     cause: int8
     local_offset: int64 as offset = -1
     offset_at_source: int64 as offset = -1
+  # With `is_held`: the groups that remain behind the source.
+  held_groups: [string] tag 2

@@ -45,7 +45,7 @@ request
       epoch: int32 as leader_epoch
       end_offset: int64 as offset
       missing_offsets: int64
-    # For checkpoint.
+    # For checkpoint. For promote and fail_over: the high watermarks that are known.
     checkpoints: [checkpoint] tag 0
       partition: int32 as partition_id
       end_offset: int64 as offset

@@ -33,7 +33,7 @@ class mirrored_offsets : public coordinator_fixture {
     protocol::mirror_offsets_request r;
     r.name = "dr";
     r.link_id = link_id;
-    r.groups.push_back({"g", {{mirror_id, 0, offset{value}, leader_epoch{7}, "m", {}}}, {}});
+    r.groups.push_back({"g", {{mirror_id, 0, offset{value}, leader_epoch{7}, "m", no_offset, {}}}, {}});
     return r;
   }
   // Returns the skipped groups. The records stay in flight.
@@ -45,6 +45,7 @@ class mirrored_offsets : public coordinator_fixture {
       take(out);
     }
     conflicts = job.conflicts();
+    held = job.held_groups();
     return job.skipped_groups();
   }
   group_names copy(std::int64_t value) {
@@ -68,7 +69,26 @@ class mirrored_offsets : public coordinator_fixture {
 
   metadata::mirror_topic mirror{"dr", link_id, "source", {}};
   std::vector<offset_mirroring::conflict> conflicts;
+  group_names held;
 };
+
+TEST_F(mirrored_offsets, advance_only_to_the_log_start_while_they_are_held) {
+  const auto hold = [this](std::int64_t value, std::int64_t log_start) {
+    auto request = source_offset(value);
+    request.is_held = true;
+    request.groups[0].offsets[0].log_start_offset = offset{log_start};
+    send(std::move(request));
+    store();
+    return stored().offset.value();
+  };
+  EXPECT_EQ(hold(20, 3), 3);
+  copy(10);
+  EXPECT_EQ(hold(20, 3), 10);
+  EXPECT_EQ(held, group_names{"g"});
+  EXPECT_EQ(hold(20, 12), 12);
+  EXPECT_EQ(hold(5, 3), 5);
+  EXPECT_EQ(held, group_names{});
+}
 
 TEST_F(mirrored_offsets, follow_the_source_in_both_directions_after_a_snapshot) {
   EXPECT_EQ(copy(10), group_names{});
@@ -153,9 +173,9 @@ TEST_F(mirrored_offsets, drop_invalid_values_from_the_source) {
   auto& offsets = invalid.groups[0].offsets;
   offsets[0].committed_leader_epoch = leader_epoch{1001};
   offsets[0].metadata = "\xff";
-  offsets.push_back({mirror_id, 1, offset{5}, {}, "", {}});
-  offsets.push_back({mirror_id, 0, offset{-7}, {}, "", {}});
-  offsets.push_back({uuid{9, 9}, 0, offset{5}, {}, "", {}});
+  offsets.push_back({mirror_id, 1, offset{5}, {}, "", no_offset, {}});
+  offsets.push_back({mirror_id, 0, offset{-7}, {}, "", no_offset, {}});
+  offsets.push_back({uuid{9, 9}, 0, offset{5}, {}, "", no_offset, {}});
   send(invalid);
   store();
   EXPECT_EQ(table.find("g")->offsets().size(), 1U);

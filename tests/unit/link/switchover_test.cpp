@@ -87,7 +87,8 @@ TEST(link_failback, keeps_nothing_if_the_source_has_deleted_the_fork) {
 }
 
 TEST(link_offsets, are_capped_at_the_mirrors_end) {
-  const protocol::mirror_offsets_request::source_offset committed{{}, 0, offset{20}, leader_epoch{6}, "", {}};
+  const protocol::mirror_offsets_request::source_offset committed{{}, 0,         offset{20}, leader_epoch{6},
+                                                                  "", no_offset, {}};
   EXPECT_EQ(capped_offset(committed, offset{20})->committed_leader_epoch, leader_epoch{6});
   EXPECT_EQ(capped_offset(committed, offset{15})->committed_offset, offset{15});
   EXPECT_EQ(capped_offset(committed, offset{15})->committed_leader_epoch, leader_epoch{});

@@ -30,6 +30,8 @@ class offset_mirroring {
   const std::vector<std::string_view>& skipped_groups() const noexcept { return skipped_; }
   // For each skipped group and topic, one offset: preferably one below the source's, then one above it.
   const std::vector<conflict>& conflicts() const noexcept { return conflicts_; }
+  // Groups that a request with `is_held` has left behind the source.
+  const std::vector<std::string_view>& held_groups() const noexcept { return held_; }
   // The results of a rewind have views into these names, which are not in the request.
   std::shared_ptr<const void> group_names() const noexcept { return names_; }
   // Whether new offsets were left out because the coordinator's memory limit is reached.
@@ -51,6 +53,7 @@ class offset_mirroring {
   std::string next_to_rewind_;  // the lowest name that has not been visited
   std::size_t next_group_ = 0;
   std::vector<std::string_view> skipped_;
+  std::vector<std::string_view> held_;
   std::vector<conflict> conflicts_;
   std::shared_ptr<std::deque<std::string>> names_ = std::make_shared<std::deque<std::string>>();
   bool is_out_of_memory_ = false;
