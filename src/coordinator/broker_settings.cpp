@@ -26,6 +26,12 @@ bool is_for_new_topics(const config_key& key) noexcept {
   return key.name == "num.partitions" || key.name == "default.replication.factor";
 }
 
+// The retention of offsets follows that of their topic, which a dedicated controller's own file does not define.
+bool is_for_topic_retention(const config_key& key) noexcept {
+  return key.name == "log.retention.ms" || key.name == "log.retention.minutes" || key.name == "log.retention.hours" ||
+         key.name == "log.cleanup.policy";
+}
+
 bool is_for_acls(const config_key& key) noexcept {
   return key.name == super_users_key || key.name == open_key || key.name == groups_claim_key;
 }
@@ -113,7 +119,7 @@ std::vector<const config_key*> keys_in_use(const metadata::image& image) {
     if (!b->coordinator_settings) continue;
     for (const auto& [name, value] : *b->coordinator_settings) {
       const auto* key = find_key(config_scope::broker, name);  // null: of a later release
-      if (key != nullptr && !is_for_acls(*key)) keys.push_back(key);
+      if (key != nullptr && !is_for_acls(*key) && !is_for_topic_retention(*key)) keys.push_back(key);
     }
   }
   const auto by_name = [](const config_key* a, const config_key* b) { return a->name < b->name; };
@@ -179,7 +185,8 @@ config_map settings_to_register(const config_map& configuration) {
     }
     const auto* key = find_key(config_scope::broker, name);
     if (key == nullptr) continue;
-    if (is_for_coordinator(*key) || is_for_new_topics(*key) || (has_acls && is_for_acls(*key)))
+    if (is_for_coordinator(*key) || is_for_new_topics(*key) || is_for_topic_retention(*key) ||
+        (has_acls && is_for_acls(*key)))
       registered.emplace(name, value);
   }
   return registered;

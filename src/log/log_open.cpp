@@ -7,6 +7,7 @@
 #include "jackdaw/log/partition_survey.hpp"
 #include "log_opener.hpp"
 #include "segment_recovery.hpp"
+#include "txn_index_check.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -390,6 +391,7 @@ result<void> log_opener::finish_opening() {
     say("all records are below the log start offset " + std::to_string(start.value()));
     if (auto emptied = log.truncate_fully_and_start_at(start); !emptied) return emptied;
   }
+  expect_lost_txn_indexes(s.segments, s.producers.transactions_end());
   log.drop_snapshots_below(s.segments.front().base());
   log.epochs_.truncate_from_start(log.log_start_);
   s.producers.synced_to(options.clean_shutdown ? log.log_end_ : log.recovery_point_);

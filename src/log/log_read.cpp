@@ -6,6 +6,7 @@
 #include "log_state.hpp"
 #include "lookup.hpp"
 #include "txn_index.hpp"
+#include "txn_index_check.hpp"
 
 namespace jackdaw::log {
 
@@ -170,6 +171,8 @@ aborted_lookup partition_log::find_aborted(offset from) const {
       job.unverified_.push_back({first.base(), first.base(), first.size_bytes()});
     job.unverified_.push_back({s.base(), s.end(), s.size_bytes()});
   }
+  job.unverified_indexes_ = unverified_txn_indexes(std::span(state_->segments).subspan(state_->segment_of(from)), from,
+                                                   state_->segments.front().base());
   job.unwritten_ = state_->unwritten_aborts;
   job.compactions_ = state_->compactions;
   return job;
@@ -211,6 +214,15 @@ result<void> aborted_lookup::verify_before(offset end) {
   return {};
 }
 
+result<void> aborted_lookup::verify_indexes(offset searched_to, offset upper_bound) {
+  for (; verified_index_count_ < unverified_indexes_.size(); ++verified_index_count_) {
+    const auto& next = unverified_indexes_[verified_index_count_];
+    if (next.base > searched_to || !may_end_transactions_below(*disk_, directory_, next, upper_bound)) break;
+    if (auto verified = verify_txn_index(*disk_, directory_, next, unwritten_); !verified) return verified;
+  }
+  return {};
+}
+
 result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound) {
   std::vector<aborted_transaction> found;
   if (is_truncating_) return fail(errc::busy, directory_ + " is being truncated");
@@ -235,6 +247,7 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
     const auto verified = verify_before(needs_all || unverified_.size() < 3 ? searched_to : unverified_[2].base);
     if (!verified && needs_all) return verified.error();
   }
+  if (auto verified = verify_indexes(searched_to, upper_bound); !verified) return verified.error();
   for (const auto& one : unwritten_) add(one);
   return found;
 }

@@ -62,6 +62,9 @@ class segment {
   offset aborted_until() const noexcept { return aborted_until_; }
   // `last` is the offset of the last marker in the index; by default it isn't known.
   void set_has_txn_index(offset last = offset{INT64_MAX}) noexcept { aborted_until_ = last; }
+  // Aborted transactions with records below this offset may be missing from the index (txn_index_check.hpp).
+  offset txn_index_verified_from() const noexcept { return txn_index_verified_from_; }
+  void set_txn_index_verified_from(offset from) noexcept { txn_index_verified_from_ = from; }
 
   // The segment was found on the disk. Before note_batch it must be rewound.
   void set_found(offset end, std::uint64_t size_bytes) noexcept;
@@ -180,6 +183,7 @@ class segment {
   bool times_known_ = false;
   bool expects_no_gap_ = false;
   offset aborted_until_ = no_offset;
+  offset txn_index_verified_from_{0};
   timestamp_ms max_timestamp_{-1};
   offset max_timestamp_offset_ = no_offset;
   std::int64_t last_time_entry_ = -1;  // the entry's timestamp

@@ -74,6 +74,11 @@ void read_cache::note_verified(const aborted_lookup& lookup) {
     segment& own = s->segments[s->segment_of(verified.base)];
     if (own.base() == verified.base) own.end_verified();
   }
+  for (const auto& verified : std::span(lookup.unverified_indexes_).first(lookup.verified_index_count_)) {
+    segment& own = s->segments[s->segment_of(verified.base)];
+    if (own.base() == verified.base)
+      own.set_txn_index_verified_from(std::min(own.txn_index_verified_from(), verified.from));
+  }
 }
 
 void read_cache::release_newest_batch() noexcept {

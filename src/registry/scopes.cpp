@@ -15,24 +15,38 @@ std::array<std::string, 3> scopes_of(const subject_name& subject) {
 
 }  // namespace
 
-const metadata::registry_settings& settings_in_scope(const registry_table& table, const subject_name& subject) {
-  static const metadata::registry_settings no_settings;
+metadata::registry_settings settings_in_scope(const registry_table& table, const subject_name& subject) {
+  metadata::registry_settings merged;
   for (const auto& scope : scopes_of(subject)) {
-    if (const auto* settings = table.find_settings(scope)) return *settings;
+    const auto* settings = table.find_settings(scope);
+    if (settings == nullptr) continue;
+    const auto inherit = [&](auto field) {
+      if (!(merged.*field)) merged.*field = settings->*field;
+    };
+    using fields = metadata::registry_settings;
+    inherit(&fields::compatibility_level);
+    inherit(&fields::compatibility_group);
+    inherit(&fields::normalize);
+    inherit(&fields::validate_fields);
+    inherit(&fields::default_metadata);
+    inherit(&fields::override_metadata);
+    inherit(&fields::default_rule_set);
+    inherit(&fields::override_rule_set);
+    if (scope == subject.full()) inherit(&fields::alias);
   }
-  return no_settings;
+  return merged;
+}
+
+std::optional<std::string> policy_name_in_scope(const registry_table& table, const subject_name& subject) {
+  for (const auto& scope : scopes_of(subject)) {
+    if (auto policy = own_policy(table, scope)) return policy;
+  }
+  return std::nullopt;
 }
 
 schema::compatibility_policy policy_in_scope(const registry_table& table, const subject_name& subject) {
-  const bool is_lenient = own_policy(table, scope_of_settings(table, subject)) == "LENIENT";
+  const bool is_lenient = policy_name_in_scope(table, subject) == "LENIENT";
   return is_lenient ? schema::compatibility_policy::lenient : schema::compatibility_policy::strict;
-}
-
-std::string scope_of_settings(const registry_table& table, const subject_name& subject) {
-  for (const auto& scope : scopes_of(subject)) {
-    if (table.find_settings(scope)) return scope;
-  }
-  return subject.full();
 }
 
 registry_mode mode_in_scope(const registry_table& table, const subject_name& subject) {

@@ -1,6 +1,8 @@
 // What holds for a subject: its own settings and mode, else its context's, else everybody's.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "jackdaw/registry/registry_table.hpp"
@@ -11,12 +13,10 @@
 
 namespace jackdaw::registry {
 
-// Without any, settings that say nothing.
-const metadata::registry_settings& settings_in_scope(const registry_table& table, const subject_name& subject);
-// That of the scope whose settings count.
+// Each field comes from the nearest scope that sets it. An alias is not inherited.
+metadata::registry_settings settings_in_scope(const registry_table& table, const subject_name& subject);
+std::optional<std::string> policy_name_in_scope(const registry_table& table, const subject_name& subject);
 schema::compatibility_policy policy_in_scope(const registry_table& table, const subject_name& subject);
-// The nearest scope that has settings; the subject's own if none has.
-std::string scope_of_settings(const registry_table& table, const subject_name& subject);
 registry_mode mode_in_scope(const registry_table& table, const subject_name& subject);
 
 schema::compatibility level_of(const metadata::registry_settings& settings, std::string_view otherwise);

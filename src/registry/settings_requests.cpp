@@ -36,12 +36,19 @@ constexpr std::string_view supported_settings[] = {
     sent_level,       shown_level,       "compatibilityPolicy", "compatibilityGroup", "alias",          "normalize",
     "validateFields", "defaultMetadata", "overrideMetadata",    "defaultRuleSet",     "overrideRuleSet"};
 
-// The settings of exactly this scope.
-rest_decision show(const inquiry& q, const std::string& scope) {
-  const auto* own = q.table.find_settings(scope);
-  metadata::registry_settings settings = own ? *own : metadata::registry_settings();
+rest_decision show_effective(const inquiry& q, const subject_name& scope) {
+  auto settings = settings_in_scope(q.table, scope);
   if (!settings.compatibility_level) settings.compatibility_level = q.options.default_level;
-  return answer_json(json_of_settings(settings, own_policy(q.table, scope), shown_level));
+  return answer_json(json_of_settings(settings, policy_name_in_scope(q.table, scope), shown_level));
+}
+
+// Clients require a level in the response, so it is the effective one.
+rest_decision show_own(const inquiry& q, const subject_name& scope) {
+  const auto* own = q.table.find_settings(scope.full());
+  auto settings = own != nullptr ? *own : metadata::registry_settings();
+  settings.compatibility_level = settings_in_scope(q.table, scope).compatibility_level;
+  if (!settings.compatibility_level) settings.compatibility_level = q.options.default_level;
+  return answer_json(json_of_settings(settings, own_policy(q.table, scope.full()), shown_level));
 }
 
 // Clients send settings that they don't use as null, or with the value that describes this registry anyway.
@@ -120,9 +127,10 @@ bool holds_a_policy(const subject_name& scope) { return without_policy_prefix(sc
 refusable<rest_decision> get_settings(const inquiry& q) {
   const subject_name scope = q.scope();
   if (holds_a_policy(scope)) return invalid_subject(scope.full());
-  if (q.table.find_settings(scope.full())) return show(q, scope.full());
-  if (!is_for_everybody(scope) && !q.is_set("defaultToGlobal")) return level_not_configured(scope.full());
-  return show(q, scope_of_settings(q.table, scope));
+  if (q.is_set("defaultToGlobal")) return show_effective(q, scope);
+  if (q.table.find_settings(scope.full()) != nullptr) return show_own(q, scope);
+  if (!is_for_everybody(scope)) return level_not_configured(scope.full());
+  return show_effective(q, scope);
 }
 
 refusable<rest_decision> put_settings(const inquiry& q) {
@@ -140,7 +148,6 @@ refusable<rest_decision> put_settings(const inquiry& q) {
   if (!settings) return settings.error();
   if (const auto writable = check_writable(q.table, scope); !writable && !q.is_mirroring()) return writable.error();
   rest_decision decision = answer_json(json_of_settings(*settings, policy, sent_level));
-  // Settings that say nothing would still hide those of the context and of everybody.
   if (policy || *settings != metadata::registry_settings()) {
     decision.changes.push_back({metadata::registry_settings_stored{name, std::move(*settings)}});
   } else if (old) {
@@ -156,7 +163,7 @@ refusable<rest_decision> delete_settings(const inquiry& q) {
   const auto* old = q.table.find_settings(scope.full());
   if (!old && !is_for_everybody(scope)) return subject_not_found(scope.full());
   if (const auto writable = check_writable(q.table, scope); !writable) return writable.error();
-  rest_decision decision = show(q, scope.full());
+  rest_decision decision = show_own(q, scope);
   if (old) decision.changes.push_back({metadata::registry_settings_stored{scope.full(), std::nullopt}});
   store_policy(q.table, scope.full(), std::nullopt, decision.changes);
   return decision;

@@ -84,13 +84,22 @@ struct read_outcome {
   std::optional<cold_read> cold;
 };
 
+// A segment that had no transaction index when the log was opened (src/log/txn_index_check.hpp).
+struct unverified_txn_index {
+  offset base;
+  offset end;
+  std::uint64_t size_bytes = 0;
+  offset from;                          // of the records whose transactions are verified
+  bool continues_transactions = false;  // of earlier segments are verified too
+};
+
 // The aborted transactions that a read_committed reader must know of (KIP-98). Made on the log's thread; run() reads
 // files unless needs_disk() is false: then it may run anywhere.
 class aborted_lookup {
  public:
   bool needs_disk() const noexcept {
     return std::any_of(indexes_.begin(), indexes_.end(), [](const auto& i) { return i.known == nullptr; }) ||
-           !unverified_.empty();
+           !unverified_.empty() || !unverified_indexes_.empty();
   }
   // The transactions with records in [from, upper_bound). errc::busy if the log was being truncated, or has lost its
   // oldest records since, and the reader's with them. errc::io, errc::corrupt. Check partition_log::is_current before
@@ -104,6 +113,7 @@ class aborted_lookup {
       : disk_(&d), directory_(std::move(directory)), from_(from) {}
 
   result<void> verify_before(offset end);
+  result<void> verify_indexes(offset searched_to, offset upper_bound);
 
   disk* disk_;
   std::string directory_;
@@ -120,7 +130,9 @@ class aborted_lookup {
     std::uint64_t size_bytes;
   };
   std::vector<segment_extent> unverified_;
-  std::size_t verified_count_ = 0;              // of those, by run()
+  std::size_t verified_count_ = 0;  // of those, by run()
+  std::vector<unverified_txn_index> unverified_indexes_;
+  std::size_t verified_index_count_ = 0;
   std::vector<aborted_transaction> unwritten_;  // not in an index yet
   std::uint32_t compactions_ = 0;
   bool is_truncating_ = false;

@@ -22,7 +22,7 @@ class read_cache {
 
   // `slice` is the result of a cold read of this log. Other readers of its bytes then need no verification.
   void note_verified(const read_slice& slice);
-  // The same for the segment ends that the lookup has checked.
+  // The same for the segment ends and transaction indexes that the lookup has checked.
   void note_verified(const aborted_lookup& lookup);
   // `slice` is the slice_content::no_records of a cold read from `from`. Some consumers never advance over the empty
   // batches at the end of a log, and each of their fetches would read them again.

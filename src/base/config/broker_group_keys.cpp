@@ -161,7 +161,8 @@ constexpr key_row broker_group_table[] = {
     {"offsets.retention.check.interval.ms", int64, "600000", at_least(1), read_only, high, honoured, "",
      "How often expired committed offsets are deleted."},
     {"offsets.retention.minutes", int32, "10080", at_least(1), read_only, high, honoured, "",
-     "How long the committed offsets of an empty group are retained."},
+     "How long the committed offsets of an empty group are retained. If it is not set, they are retained as long as "
+     "their topic's records, for at least seven days and at most a year."},
     {"offsets.topic.compression.codec", int32, "0", any, read_only, high, ignored, no_offsets_topic,
      "Compression codec of the `__consumer_offsets` topic."},
     {"offsets.topic.num.partitions", int32, "50", at_least(1), read_only, high, honoured, made_when_read,

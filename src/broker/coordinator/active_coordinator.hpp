@@ -15,6 +15,7 @@
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/coordinator/group_coordinator.hpp"
+#include "jackdaw/coordinator/offsets/new_partition_offsets.hpp"
 #include "proposer.hpp"
 #include "session_reporter.hpp"
 #include "state/cluster_state.hpp"
@@ -55,6 +56,9 @@ class active_coordinator {
   // `done` gets a code for each group.
   void remove_groups(std::vector<std::string> groups, unique_function<void(std::vector<code>)> done,
                      const events::origin& from = {});
+
+  // Stores offset 0 for partitions that are about to be created. POLICY_VIOLATION: the offsets exceed the memory limit.
+  void start_new_partitions(std::vector<coordinator::new_partitions> topics, unique_function<void(code)> done);
 
   // Any other request to the core: `ask(part, waiter, now, effects)` makes it, and `done` gets the answer.
   // `from` is set for admin requests, whose changes are reported as events.
@@ -127,6 +131,7 @@ class active_coordinator {
   void expire_offsets();
   void expire_transactional_ids();
   void take_turn(const std::shared_ptr<turns>& t);
+  void store_next(const std::shared_ptr<coordinator::new_partition_offsets>& offsets, unique_function<void(code)> done);
   // Lets the core work on one group or transaction by `ask(effects)`. If its state makes no sense, its clients get an
   // error, and all other groups go on.
   template <class Ask>

@@ -69,4 +69,30 @@ void active_coordinator::remove_groups(std::vector<std::string> groups, unique_f
   in_turns(remove_some, [r](bool) { r->answered(); });
 }
 
+void active_coordinator::start_new_partitions(std::vector<coordinator::new_partitions> topics,
+                                              unique_function<void(code)> done) {
+  const auto offsets = std::make_shared<coordinator::new_partition_offsets>(std::move(topics));
+  in_turns([this, offsets] { return offsets->find_next_group(core_.groups); },
+           [this, offsets, done = std::move(done)](bool is_active) mutable {
+             if (!is_active) return done(error_code::not_coordinator);
+             if (!offsets->fits_in_memory(core_.groups)) return done(error_code::policy_violation);
+             store_next(offsets, std::move(done));
+           });
+}
+
+// Only one step is in flight, so that commits do not queue behind all of them.
+void active_coordinator::store_next(const std::shared_ptr<coordinator::new_partition_offsets>& offsets,
+                                    unique_function<void(code)> done) {
+  if (offsets->is_done()) return done(error_code::none);
+  const auto w = waiting_.add<rows_answer>([this, offsets, done = std::move(done)](const rows_answer& a) mutable {
+    if (a.error != error_code::none) return done(a.error);
+    host_.env().post(control_shard_id, [this, offsets, alive = std::weak_ptr<char>(alive_),
+                                        done = std::move(done)](broker::shard&) mutable {
+      if (alive.expired()) return done(error_code::not_coordinator);
+      store_next(offsets, std::move(done));
+    });
+  });
+  act(w, [&](auto& effects) { offsets->propose_next(core_, w, effects); });
+}
+
 }  // namespace jackdaw::broker

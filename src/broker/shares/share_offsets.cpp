@@ -90,7 +90,8 @@ void describe_all(const offsets_description& d, const share_progress_of_group& g
                   protocol::describe_share_group_offsets_response::describe_share_group_offsets_response_group& row) {
   for (const auto& p : g.partitions) {
     const auto* topic = d.found.image->find_topic(p.topic);
-    if (topic == nullptr || !is_allowed(*d.r, acl_operation::describe, resource_type::topic, topic->name())) continue;
+    if (topic == nullptr || !topic->has(p.partition)) continue;
+    if (!is_allowed(*d.r, acl_operation::describe, resource_type::topic, topic->name())) continue;
     if (row.topics.empty() || row.topics.back().topic_id != p.topic) {
       auto& t = row.topics.emplace_back();
       t.topic_id = p.topic;

@@ -7,6 +7,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "offset_retention.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -129,6 +130,25 @@ std::optional<timestamp_ms> empty_since(const group_entry& entry) {
   return stored->state_since;
 }
 
+// Looks up a topic's retention only for old offsets, and once for consecutive offsets of that topic.
+class offset_expiry {
+ public:
+  offset_expiry(const surroundings& around, timestamp_ms now) : around_(around), now_(now) {}
+
+  bool has_expired(const std::string& topic, const stored_offset& o, timestamp_ms unused_since) {
+    if (o.expires_at.value >= 0) return now_ >= o.expires_at;
+    if (now_ < add_ms(unused_since, around_.settings.offsets_retention_ms)) return false;
+    if (std::exchange(topic_, topic) != topic) retention_ms_ = offset_retention_ms(around_, topic);
+    return now_ >= add_ms(unused_since, retention_ms_);
+  }
+
+ private:
+  const surroundings& around_;
+  timestamp_ms now_;
+  std::optional<std::string_view> topic_;
+  std::int64_t retention_ms_ = 0;
+};
+
 }  // namespace
 
 // An offset's retention counts from when the group stops using the offset (KIP-211).
@@ -140,13 +160,12 @@ bool offset_requests::expire_group(const group_entry& entry, sweep_position& pos
   metadata::offsets_removed gone;
   gone.group = position.name;
   timestamp_ms newest;
+  offset_expiry expiry(runtime_.around(), now.wall);
   const auto next = visit_offsets(entry.offsets(), position.offset, budget, [&](const auto& key, const auto& o) {
     const bool may_be_read = use.has_members && (!use.is_by_topic || !use.is_settled || use.has_topic(key.topic));
     if (may_be_read || entry.is_unstable(key)) return;
     // Offsets may be set for a group that has stopped long ago.
-    const auto base = std::max(since.value_or(o.committed_at), o.committed_at);
-    const auto ends = o.expires_at.value >= 0 ? o.expires_at : add_ms(base, runtime_.settings().offsets_retention_ms);
-    if (now.wall < ends) return;
+    if (!expiry.has_expired(key.topic, o, std::max(since.value_or(o.committed_at), o.committed_at))) return;
     add_removal(gone, key, budget);
     newest = std::max(newest, o.committed_at);
   });

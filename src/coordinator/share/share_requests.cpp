@@ -96,6 +96,21 @@ void share_requests::initialize_partitions(const std::string& group,
   effects.records.push_back(record_of(group, head, std::move(added)));
 }
 
+void share_requests::start_at_zero(const std::string& group, const uuid& topic, partition_id first, partition_id end,
+                                   std::vector<metadata::record>& records) const {
+  const auto* state = newest(group);
+  JD_ASSERT(state != nullptr, group);
+  std::vector<share_partition_change> added;
+  for (auto index = first.value(); index < end.value(); ++index) {
+    const partition_id partition{index};
+    if (state->find(share_partition_key{topic, partition}) != nullptr) continue;
+    added.push_back(
+        {topic, partition, share_partition_change::kind::begun_anew, next_state_epoch(nullptr), leader_epoch{0}});
+    added.back().start = offset{0};
+  }
+  for (auto& r : records_of(group, state, std::move(added))) records.push_back(std::move(r));
+}
+
 // ---- leaders
 
 namespace {

@@ -4,6 +4,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "log_upkeep.hpp"
 #include "swap_names.hpp"
+#include "txn_index_check.hpp"
 
 namespace jackdaw::log {
 
@@ -35,6 +36,7 @@ compaction_job compaction_job::prepare(const partition_log& log, const cleanable
   r->truncations = log.truncations();
   r->now = now;
   r->unverified = unverified_ends(s->segments);
+  r->unverified_indexes = unverified_txn_indexes(s->segments, s->segments.front().base(), s->segments.front().base());
   for (const segment& one : s->segments) {
     if (one.has_txn_index()) r->txn_indexes.push_back(one.base());
     if (one.end() > range.to || &one == &s->last()) continue;

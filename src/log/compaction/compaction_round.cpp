@@ -2,11 +2,16 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "txn_index.hpp"
+#include "txn_index_check.hpp"
 
 namespace jackdaw::log {
 
 result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint64_t bytes_max) {
   JD_ASSERT(!ready, directory);
+  if (!unverified_indexes.empty()) {
+    if (auto verified = verify_last_index(d); !verified) return verified.error();
+    return step::more;
+  }
   if (!has_aborted) {
     if (auto read = read_aborted(d); !read) return read.error();
   }
@@ -24,6 +29,17 @@ result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint
   if (!finished) return finished.error();
   if (*finished) take_rewritten();
   return ready ? step::segment_ready : step::more;
+}
+
+result<void> compaction_job::round::verify_last_index(disk& d) {
+  const auto& last = unverified_indexes.back();
+  if (!sources.empty() && may_end_transactions_below(d, directory, last, sources.back().end())) {
+    auto verified = verify_txn_index(d, directory, last, aborted);
+    if (!verified && verified.error().code == errc::corrupt) corrupt_index = last.base;
+    if (!verified && verified.error().code != errc::busy) return verified;  // busy: retention has deleted the segment
+  }
+  unverified_indexes.pop_back();
+  return {};
 }
 
 // The markers of records in the range may lie in later segments.

@@ -28,11 +28,12 @@ struct compaction_job::round {
   std::shared_ptr<const log_config> config;
   std::uint32_t truncations = 0;
   timestamp_ms now;
-  std::vector<segment> sources;              // segments that may be cleaned, clean or not, oldest first
-  offset corrupt_index = no_offset;          // in the segment whose index is corrupt, or whose end is lost
-  std::vector<offset> txn_indexes;           // of these and of all later segments
-  unverified_ends unverified;                // the same
-  std::vector<aborted_transaction> aborted;  // first those that no file has yet; then all
+  std::vector<segment> sources;                          // segments that may be cleaned, clean or not, oldest first
+  offset corrupt_index = no_offset;                      // in the segment whose index is corrupt, or whose end is lost
+  std::vector<offset> txn_indexes;                       // of these and of all later segments
+  unverified_ends unverified;                            // the same
+  std::vector<unverified_txn_index> unverified_indexes;  // the same; the last one is verified first
+  std::vector<aborted_transaction> aborted;              // first those that no file has yet; then all
   batches_of_producers last_of_producers;
 
   // ---- of the cleaning
@@ -53,6 +54,7 @@ struct compaction_job::round {
   totals done;
 
   result<step> run_slice(disk& d, std::uint64_t bytes_max);
+  result<void> verify_last_index(disk& d);
   result<void> read_aborted(disk& d);
   void begin_rewriting();
   bool begin_next_segment(disk& d);

@@ -35,14 +35,22 @@ class segment_walk {
     if (!open_ && has_lost_end()) open_ = {{next_, next_}, position_, 0, epoch_};
     if (open_) open_->lacks_aborts = indexes_ && indexes_->expects_no_gap;
     if (open_) close_range(damage.offsets.end);
-    const auto corrupt = std::ranges::find_if(txn_indexes, [](const auto& one) { return one.second.is_corrupt(); });
-    if (corrupt != txn_indexes.end()) damage.corrupt_txn_index = corrupt->first;
+    const auto corrupt = std::ranges::find_if(txn_indexes, [](const index_to_check& one) {
+      return (one.is_required || one.index.exists()) && one.index.is_corrupt();
+    });
+    if (corrupt != txn_indexes.end()) damage.corrupt_txn_index = corrupt->base;
     if (damage.corrupt_txn_index == no_offset && find_later_gap) damage.corrupt_txn_index = find_later_gap();
     return true;
   }
 
+  struct index_to_check {
+    offset base;
+    txn_index index;
+    bool is_required = false;  // otherwise it exists only if a reader has marked it as lost
+  };
+
   segment_damage damage;
-  std::vector<std::pair<offset, txn_index>> txn_indexes;                                       // to check at the end
+  std::vector<index_to_check> txn_indexes;                                                     // to check at the end
   std::function<std::optional<leader_epoch>(const epoch_check::batch_epochs&)> correct_epoch;  // can be empty
   std::function<offset()> find_later_gap;                                                      // the same
 
@@ -251,8 +259,8 @@ result<corruption_scan> corruption_scan::prepare(const partition_log& log, disk&
     return epochs.correction(d, batch);
   };
   for (const segment& one : std::span(s->segments).subspan(index)) {
-    if (one.has_txn_index() && one.is_placed())
-      walk->txn_indexes.emplace_back(one.base(), txn_index(d, log.directory(), one.base()));
+    if (!one.is_placed() || (!one.has_txn_index() && one.txn_index_verified_from() <= one.base())) continue;
+    walk->txn_indexes.push_back({one.base(), txn_index(d, log.directory(), one.base()), one.has_txn_index()});
   }
   walk->find_later_gap = [&d, directory = log.directory(),
                           later = unverified_ends(std::span(s->segments).subspan(index + 1))] {

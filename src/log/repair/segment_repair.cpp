@@ -47,7 +47,8 @@ struct segment_repair::rewrite {
 result<void> segment_repair::rewrite::open(disk& d) {
   if (const auto free = d.free_bytes(directory); free && *free < source.size_bytes() + source.size_bytes() / 4)
     return fail(errc::no_space, "the disk has no space for a copy of the segment");
-  if (adds_aborts() || (source.has_txn_index() && txn_index(d, directory, source.base()).is_corrupt(end)))
+  const txn_index stored(d, directory, source.base());
+  if (adds_aborts() || ((source.has_txn_index() || stored.exists()) && stored.is_corrupt(end)))
     expected = replacement_aborts;
   if (auto loaded = expected ? expected->load(d) : result<void>(); !loaded) return loaded;
   auto opened = source.log_file(d, directory);
@@ -138,7 +139,7 @@ result<void> segment_repair::rewrite::finish(disk& d) {
   auto aborted = replayed != nullptr ? *replayed : is_required ? stored.read_required() : stored.read();
   if (!aborted && aborted.error().code == errc::busy) return aborted.error();
   if (!aborted) return fail(errc::unsupported, "the transaction index is corrupt: " + aborted.error().detail);
-  const bool has_txn_index = source.has_txn_index() || !aborted->empty();
+  const bool has_txn_index = source.has_txn_index() || stored.exists() || !aborted->empty();
   return writer.finish_segment(d, end, std::move(*aborted), has_txn_index);
 }
 
@@ -183,6 +184,7 @@ bool segment_repair::put_into(partition_log& log, timestamp_ms now) {
   rewrite& r = *rewrite_;
   segment made = r.writer.take();
   made.note_arrival(r.source.last_arrival());
+  if (!made.has_txn_index()) made.set_txn_index_verified_from(r.source.txn_index_verified_from());
   if (r.lacks_aborts() && r.next < r.end) made.expect_no_gap();
   if (log.truncations() != r.truncations || log.directory() != r.directory ||
       !replace_segments(log, std::move(made), {&r.source, 1}, add_ms(now, log.config().file_delete_delay_ms)))

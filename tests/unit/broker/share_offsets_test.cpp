@@ -141,8 +141,7 @@ TEST_F(share_offsets, a_letter_waits_until_its_record_can_be_read) {
   EXPECT_THAT(read_all(b, "dlq.t", 0), ElementsAre("0:v1"));
 }
 
-TEST_F(share_offsets, committed_records_only_where_the_group_wants_that) {
-  EXPECT_EQ(alter(b, group_type, "g", "share.isolation.level", "read_committed"), error_code::none);
+TEST_F(share_offsets, only_committed_records_are_delivered_by_default) {
   join(b);
   protocol::init_producer_id_request init;
   init.transactional_id = "tx";

@@ -37,7 +37,7 @@ TEST_F(broker_settings, a_registration_has_what_the_coordinator_needs_and_no_mor
                         {"group.consumer.max.size", "7"},
                         {"transaction.max.timeout.ms", "3600000"},
                         {"transaction.state.log.min.isr", "1"},
-                        {"log.retention.ms", "1"},
+                        {"log.segment.bytes", "1048576"},
                         {"ssl.keystore.password", "secret"},
                         {"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}};
   const config_map expected{{"offsets.retention.minutes", "525600"},

@@ -93,7 +93,7 @@ TEST_F(missing_segment, later_segments_are_verified_only_once) {
   restart_without(4);
   auto lookup = log->find_aborted(offset{6});
   EXPECT_TRUE(lookup.needs_disk());
-  ASSERT_TRUE(lookup.run(offset{8}));
+  ASSERT_TRUE(lookup.run(offset{11}));
   read_cache(*log).note_verified(lookup);
   EXPECT_FALSE(log->find_aborted(offset{6}).needs_disk());
 }

@@ -32,6 +32,18 @@ TEST_F(registry_settings_calls, empty_settings_leave_everybodys_level_in_force) 
   EXPECT_EQ(add_schema("a", "long").status, 409);
 }
 
+TEST_F(registry_settings_calls, a_subject_inherits_each_field_that_it_omits) {
+  call("PUT", {"config"}, R"({"compatibility":"FULL"})");
+  add_schema("a", "int");
+  configure("a", R"({"normalize":true})");
+  EXPECT_EQ(add_schema("a", "long").status, 409);
+  EXPECT_EQ(call("GET", {"config", "a"}).body, R"({"normalize":true,"compatibilityLevel":"FULL"})");
+  configure(":.c:", R"({"compatibilityPolicy":"LENIENT","validateFields":true})");
+  configure(":.c:a", R"({"compatibility":"FORWARD"})");
+  EXPECT_EQ(call("GET", {"config", ":.c:a"}, "", {{"defaultToGlobal", "true"}}).body,
+            R"({"validateFields":true,"compatibilityLevel":"FORWARD","compatibilityPolicy":"LENIENT"})");
+}
+
 TEST_F(registry_settings_calls, unsupported_settings_are_refused_by_name_and_change_nothing) {
   for (const std::string name : {"validateNewSchemas", "validateRules", "aliasForDeks", "compatability"}) {
     const auto answer = configure("a", R"({"compatibility":"NONE",")" + name + "\":false}");

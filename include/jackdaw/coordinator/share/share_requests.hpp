@@ -51,6 +51,10 @@ class share_requests {
   // Describes the committed state.
   share_description describe(const std::string& group) const;
 
+  // Adds a record that starts the partitions from `first` to `end` at offset 0, except those that the group has.
+  void start_at_zero(const std::string& group, const uuid& topic, partition_id first, partition_id end,
+                     std::vector<metadata::record>& records) const;
+
   // One step of the sweep that removes the progress in deleted topics.
   sweep_progress forget_topics(const metadata::image& image, const sweep_position& from, waiter w,
                                coordinator_effects& out);

@@ -91,7 +91,9 @@ class row_writer {
     if (group_ == nullptr) return;
     for (const auto& [key, o] : group_->offsets()) {
       turn_to(key.topic, is_allowed);
-      if (is_allowed_ && is_of(o, topic_)) add({key.topic, key.partition}, &o);
+      // Offsets of new partitions are stored before the partitions exist.
+      const bool is_premature = topic_ != nullptr && !topic_->has(key.partition) && o.offset == offset{0};
+      if (is_allowed_ && is_of(o, topic_) && !is_premature) add({key.topic, key.partition}, &o);
     }
   }
   void add(std::string_view name, const std::vector<partition_id>& partitions) {

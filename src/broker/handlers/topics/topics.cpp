@@ -9,6 +9,7 @@
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "member/cluster_member.hpp"
+#include "new_partitions.hpp"
 #include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
@@ -89,15 +90,15 @@ void answer_deleted(delete_change& c) {
   c.r->respond(message);
 }
 
-void answer_grown(grow_change& c) {
-  protocol::create_partitions_response message;
-  for (const auto& topic : c.reply) {
-    auto& row = message.results.emplace_back();
-    row.name = topic.name;
-    row.error_code = topic.outcome.code;
-    row.error_message = sentence_of(*c.r, topic.outcome);
-  }
-  c.r->respond(message);
+void add_partitions(request_ptr r) {
+  auto c = decode_change<grow_change>(std::move(r));
+  if (!c) return;
+  run_change(
+      std::move(c),
+      [](grow_change& it, const metadata::image& image, random_source& random) {
+        return controller::create_partitions(image, it.asked, random, it.quota(), it.lazy_threshold);
+      },
+      [](grow_change& it) { respond_grown(*it.r, it.reply); });
 }
 
 // The file of a controller apart from brokers may say nothing of new topics: then the brokers' files count.
@@ -140,16 +141,7 @@ void handle_delete_topics(request_ptr r) {
       answer_deleted);
 }
 
-void handle_create_partitions(request_ptr r) {
-  auto c = decode_change<grow_change>(std::move(r));
-  if (!c) return;
-  run_change(
-      std::move(c),
-      [](grow_change& it, const metadata::image& image, random_source& random) {
-        return controller::create_partitions(image, it.asked, random, it.quota(), it.lazy_threshold);
-      },
-      answer_grown);
-}
+void handle_create_partitions(request_ptr r) { store_initial_offsets(std::move(r), add_partitions); }
 
 namespace {
 
