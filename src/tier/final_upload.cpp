@@ -76,7 +76,8 @@ std::vector<std::byte> frame_of_message(const google::protobuf::MessageLite& mes
   return content;
 }
 
-result<void> store_final_log(object_store& store, std::string_view root, std::string_view name, const final_log& stored) {
+result<void> store_final_log(object_store& store, std::string_view root, std::string_view name,
+                             const final_log& stored) {
   wire::FinalLog out;
   deleted_log_to_wire(stored.log, *out.mutable_log());
   out.set_end(stored.end.value());

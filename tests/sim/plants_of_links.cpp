@@ -85,7 +85,8 @@ std::optional<source_commit> seen_cap(source_commit committed, offset mirror_end
 // The offset barrier would hide these two bugs, because it also waits for the mirrors.
 std::optional<rules::uncopied_output> seen_uncopied(const metadata::image& image, const rules::offset_barrier& barrier,
                                                     const rules::mirror_progress& progress) {
-  if (injected_link_bug == link_bug::keeps_offsets || injected_link_bug == link_bug::promotes_early) return std::nullopt;
+  if (injected_link_bug == link_bug::keeps_offsets || injected_link_bug == link_bug::promotes_early)
+    return std::nullopt;
   return true_uncopied(image, barrier, progress);
 }
 

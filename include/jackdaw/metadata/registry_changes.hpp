@@ -68,7 +68,7 @@ struct registered_schema {
 
 // ---- what was configured for a subject, a context or the whole registry
 
-// Fields that aren't set have no effect; a subject's settings take the place of its context's as a whole.
+// A subject inherits each field that it does not set from its context, and the context from the registry.
 struct registry_settings {
   std::optional<std::string> compatibility_level;
   std::optional<std::string> compatibility_group;  // only versions with the same value of this property are compared
