@@ -71,8 +71,9 @@ class FinalUpload(unittest.TestCase):
         deletions = json.loads(cli('-b', cluster.servers(), '-o', 'json', 'topic', 'restore', '--list'))
         self.assertEqual([row['id'] for row in deletions], [second.id, first.id])
         for row, topic in zip(deletions, (second, first), strict=True):
-            cli('-b', cluster.servers(), 'topic', 'restore', 'orders', '--at', row['deleted'], '--as', f'copy-{len(topic.written)}', '--execute')
-            self.assertEqual(TieredTopic(cluster, f'copy-{len(topic.written)}').read(), topic.written)
+            copy = f'copy-{len(topic.written)}'
+            cli('-b', cluster.servers(), 'topic', 'restore', 'orders', '--at', row['deleted'], '--as', copy, '--execute')
+            self.assertEqual(TieredTopic(cluster, copy).read(), topic.written)
 
     def test_a_follower_or_a_returning_broker_uploads(self):
         cluster = self.start(SNAPSHOTS)
