@@ -112,14 +112,10 @@ class BalanceBySize(unittest.TestCase):
         self.assertIn('the plan is outdated', self.jackdaw(f'reassign run --file - {LIMIT}', FAILED, plan).stderr)
         self.assertCountEqual(self.replicas()[0], NODES)
 
-    def test_lowering_the_replication_factor_of_all_topics_can_be_interrupted(self):
+    def test_lowering_the_replication_factor_needs_topic_names(self):
         self.start_cluster()
         self.jackdaw('topic create t -p 1 -r 3')
-        with subprocess.Popen([BIN / 'jackdaw', '-b', self.cluster.servers(), 'reassign', 'run', '-r', '1'],
-                              stderr=subprocess.PIPE, text=True) as command:
-            self.assertTrue(any('deletes replicas of' in line for line in command.stderr))
-            command.send_signal(signal.SIGINT)
-            self.assertEqual(command.wait(30), FAILED)
+        self.assertIn('would delete replicas', self.jackdaw(f'reassign run -r 1 {LIMIT}', USAGE).stderr)
         self.assertCountEqual(self.replicas()[0], NODES)
 
     def test_a_repeated_run_takes_over_its_reassignments(self):

@@ -120,12 +120,13 @@ class Records(unittest.TestCase):
         self.assertEqual(self.contents(self.copy), self.contents(self.topic) * 2)
         self.assertEqual(list(self.folder.glob('*.tmp-*')), [])
 
-    def test_an_import_rejects_tombstones_that_it_cannot_place(self):
+    def test_tombstones_that_cannot_be_placed_are_rejected(self):
         self.jackdaw('topic', 'add-partitions', self.topic, '--total', '8')
         self.jackdaw('produce', self.topic, '--partition', '7', '--key-separator', ':', text=''.join(f'k{i}:v\n' for i in range(20)))
         rows = '{"key": "new", "value": "v", "partition": 7}\n' * 30_000 + '{"key": "k1", "value_format": "null", "partition": 7}\n'
         command = 'record', 'import', self.topic
         self.assertIn('--allow-misplaced-tombstones', self.jackdaw(*command, self.file('all.jsonl', rows), status=USAGE).stderr)
+        self.assertIn('--partition', self.jackdaw('produce', self.topic, '--key', 'k1', '--tombstone', status=USAGE).stderr)
         tombstone = self.file('tombstone.jsonl', rows.splitlines()[-1])
         self.jackdaw(*command, tombstone, '--keep-partitions')
         self.jackdaw(*command, tombstone, '--allow-misplaced-tombstones')

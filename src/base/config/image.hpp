@@ -36,6 +36,8 @@ inline constexpr const char* apache_config_file = "/mnt/shared/config/server.pro
 // Both in search order.
 std::vector<std::string> bitnami_config_directories(const variable_list& environment);
 std::vector<std::string> bitnami_config_files(const variable_list& environment);
+// Fails if KAFKA_CONF_FILE is missing, because the node would start without its authentication and ACLs.
+result<void> check_named_file(const variable_list& environment, read_file_function read_file);
 void warn_of_unread_files(given_settings& given, read_file_function read_file);
 // After read_listeners: reports the variables that Bitnami's file replaces.
 void check_ignored_variables(settings& to, const broker_config& config, const given_settings& given);

@@ -72,14 +72,19 @@ std::vector<std::string> bitnami_config_files(const variable_list& environment) 
   return files;
 }
 
+result<void> check_named_file(const variable_list& environment, read_file_function read_file) {
+  const auto path = variable_value(environment, "KAFKA_CONF_FILE");
+  // Bitnami's image generates its own files, so deployments name them without mounting them.
+  if (read_file == nullptr || path.empty() || std::ranges::count(bitnami_config_files({}), path) > 0) return {};
+  if (!is_missing(path, read_file)) return {};
+  return fail(errc::not_found, "Configuration file not found: " + path + ". Check KAFKA_CONF_FILE and the mounts");
+}
+
 void warn_of_unread_files(given_settings& given, read_file_function read_file) {
   if (read_file == nullptr) return;
-  for (const std::string name : {"KAFKA_CONF_FILE", "KAFKA_MOUNTED_CONF_DIR"}) {
-    const auto value = variable_value(given.environment, name);
-    const auto path = name == "KAFKA_CONF_FILE" ? value : value + "/server.properties";
-    if (!value.empty() && is_missing(path, read_file))
-      given.warnings.push_back("Configuration file not found: " + path + ". Check " + name + " and the mounts");
-  }
+  const auto mounted = variable_value(given.environment, "KAFKA_MOUNTED_CONF_DIR");
+  if (const auto path = mounted + "/server.properties"; !mounted.empty() && is_missing(path, read_file))
+    given.warnings.push_back("Configuration file not found: " + path + ". Check KAFKA_MOUNTED_CONF_DIR and the mounts");
   auto files = bitnami_config_files(given.environment);
   files.insert(files.end(), {apache_config_file, "/opt/kafka/config/server.properties", "/etc/kafka/server.properties",
                              "/etc/kafka/kafka.properties"});

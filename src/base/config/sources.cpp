@@ -93,6 +93,7 @@ result<void> add_image_sources(const config_input& input, given_settings& to) {
   if (environment) environment = with_file_variables(*environment, input.read_file);
   if (!environment) return environment.error();
   to.environment = std::move(*environment);
+  if (auto checked = check_named_file(to.environment, input.read_file); !checked) return checked;
   auto files = bitnami_config_files(to.environment);
   files.insert(files.begin(), apache_config_file);
   if (auto added = add_first_file(input, files, to); !added) return added;

@@ -100,7 +100,8 @@ void add_link_options(command verb, link_options& o) {
   add("--schema-registry", o.schema_registry, "URL of the source's schema registry; schemas keep their IDs");
   add("--bandwidth", o.bandwidth, "Bytes per second that each broker may fetch: 50M (default: unlimited)");
   add("--memory", o.memory, "Memory for fetched records on each broker (default: 64M)");
-  verb.add_option("--replicas", o.replicas, "Replication factor of new mirror topics (default: the source's)")
+  verb.add_option("--replicas", o.replicas,
+                  "Replication factor of new mirror topics (default: the source's, or this cluster's if higher)")
       .within(1, INT16_MAX);
   add("--sync-interval", o.sync_interval, "How often topics, configs and group offsets are copied (default: 5s)");
   verb.add_flag("--dry-run", o.dry_run, "Check the settings and list what would not be copied, but change nothing");

@@ -127,10 +127,14 @@ void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
   plan.key = as_text(*key);
 }
 
-void add_key_hash(context& ctx, const std::string& topic, record_plan& plan) {
+void add_key_hash(context& ctx, const produce_options& o, record_plan& plan) {
   if (plan.partition || (!plan.key && !plan.lines.key_separator)) return;
   auto memory = cli_record_memory();
-  const auto check = check_key_hash(ctx.client(), topic, memory);
+  const auto check = check_key_hash(ctx.client(), o.topic, memory);
+  if (o.is_tombstone && check.has_other_placement) {
+    throw usage("the tombstone may delete nothing, because the keys of topic '" + o.topic +
+                "' follow no known hash; find the key with jackdaw record search, and add --partition");
+  }
   plan.hash = check.hash;
   if (check.warning) warn_about_records(*check.warning);
 }
@@ -294,7 +298,7 @@ void produce(context& ctx, const produce_options& o) {
   check_default_formats(ctx, o, plan);
   // After that: nothing is registered for a topic that isn't there.
   add_schemas(ctx, o, plan);
-  add_key_hash(ctx, o.topic, plan);
+  add_key_hash(ctx, o, plan);
   if (o.verbose) report_deliveries(*to);
   catch_interrupts();
   const auto fed = attempt([&] {

@@ -1,6 +1,4 @@
 // jackdaw reassign run|cancel
-#include <cstdio>
-
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/replication_throttle.hpp"
@@ -17,22 +15,15 @@ struct run_options {
   bool no_wait = false;
 };
 
-// `-r 1` is easily mistaken for `--remove 1`. A prompt or an error would break existing scripts.
-void delay_replica_deletion(context& ctx, const reassignment_plan& plan) {
-  constexpr std::chrono::seconds delay{10};
+// `-r 1` is easily mistaken for `--remove 1`.
+void reject_replica_deletion(const reassignment_plan& plan) {
   std::set<std::string> topics;
   for (const auto& m : moves_of(plan.net_moves())) {
     if (m.to.size() < m.from.size()) topics.insert(m.topic);
   }
   if (topics.empty()) return;
-  catch_interrupts();
-  const auto warning = "warning: --replicas applies to all topics, and deletes replicas of " +
-                       counted(topics.size(), "topic") + " in " + std::to_string(delay.count()) +
-                       " seconds; press Ctrl-C to stop. To move replicas off a broker, use --remove\n";
-  std::fputs(warning.c_str(), stderr);
-  for (const auto end = net::client::clock::now() + delay; net::client::clock::now() < end;) {
-    if (!pause(ctx.client())) throw failure{exit_status::failed, "interrupted; nothing was changed"};
-  }
+  throw usage("--replicas would delete replicas of " + counted(topics.size(), "topic") + ", such as '" +
+              *topics.begin() + "'; name the topics to change. To move replicas off a broker, use --remove");
 }
 
 void await_resumed_moves(context& ctx, const resumable_plan& plan, const move_throttle& throttle) {
@@ -48,7 +39,7 @@ void await_resumed_moves(context& ctx, const resumable_plan& plan, const move_th
 void run(context& ctx, const run_options& o) {
   const auto plan = make_plan(ctx, o.plan);
   note_plan_warnings(ctx, plan);
-  if (o.plan.replicas != 0 && o.plan.topics.empty()) delay_replica_deletion(ctx, plan);
+  if (o.plan.replicas != 0 && o.plan.topics.empty()) reject_replica_deletion(plan);
   const stage_options options{parse_throttle(o.plan.throttle), o.plan.replicas == 0, o.plan.disk_limit_percent,
                               !o.no_wait};
   const bool is_resumed = !plan.in_progress.empty();

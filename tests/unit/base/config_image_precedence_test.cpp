@@ -20,10 +20,9 @@ TEST_F(config_image, bitnami_file_replaces_variables) {
        {"KAFKA_SUPER_USERS", "User:old"},
        {"KAFKA_TLS_SSL_CLIENT_AUTH", "none"},
        {"KAFKA_KRAFT_CLUSTER_ID", "id"},
-       {"KAFKA_MOUNTED_CONF_DIR", "/mounted/"},
-       {"KAFKA_CONF_FILE", "/own"}});
+       {"KAFKA_MOUNTED_CONF_DIR", "/mounted/"}});
   for (const char* path :
-       {bitnami_properties, "/mounted/server.properties", "/opt/bitnami/kafka/config/server.properties", "/own"}) {
+       {bitnami_properties, "/mounted/server.properties", "/opt/bitnami/kafka/config/server.properties"}) {
     files[path] = std::string("process.roles=broker,controller\nlisteners=SSL://:1\nbroker.rack=") + path;
     EXPECT_EQ(setting("broker.rack"), path);
     EXPECT_EQ(setting("listeners"), "SSL://:1");
@@ -160,12 +159,21 @@ TEST_F(config_image, accepts_single_broker_with_zookeeper_settings) {
   }
 }
 
+TEST_F(config_image, named_file_must_exist_and_comes_first) {
+  set({{"KAFKA_CONF_FILE", bitnami_properties}});
+  EXPECT_EQ(problems(in), "");
+  set({{"KAFKA_CONF_FILE", "/own"}});
+  files["/opt/bitnami/kafka/config/server.properties"] = "process.roles=broker,controller\nbroker.rack=other";
+  EXPECT_THAT(problems(in), HasSubstr("Configuration file not found: /own"));
+  files["/own"] = "process.roles=broker,controller\nbroker.rack=own";
+  EXPECT_EQ(setting("broker.rack"), "own");
+}
+
 TEST_F(config_image, partial_bitnami_file_is_completed_by_other_sources) {
-  set({{"KAFKA_CFG_BROKER_RACK", "variable"}, {"KAFKA_CFG_NUM_PARTITIONS", "2"}, {"KAFKA_CONF_FILE", "/none"}});
+  set({{"KAFKA_CFG_BROKER_RACK", "variable"}, {"KAFKA_CFG_NUM_PARTITIONS", "2"}});
   files["/opt/bitnami/kafka/config/server.properties"] = "broker.rack=appended";
   EXPECT_EQ(setting("broker.rack"), "appended");
   EXPECT_EQ(setting("num.partitions"), "2");
-  EXPECT_THAT(warnings(in), Contains(HasSubstr("Configuration file not found: /none")));
   files[bitnami_properties] = "process.roles=broker,controller\nbroker.rack=mounted\nnum.partitions=3";
   EXPECT_EQ(setting("broker.rack"), "appended");
   EXPECT_EQ(setting("num.partitions"), "3");

@@ -41,7 +41,7 @@ TEST_F(config_image, a_variable_may_name_the_file_with_its_value) {
   EXPECT_EQ(loaded(in).num_partitions, 7);
   EXPECT_EQ(loaded(in).cluster_id, "7");
   EXPECT_EQ(setting("listener.name.a.ssl.key.password"), "7");
-  set({{"KAFKA_CONF_FILE", "/none"}, {"KAFKA_TLS_TRUSTSTORE_FILE", "/none"}});
+  set({{"KAFKA_CONF_FILE", "/bitnami/kafka/config/server.properties"}, {"KAFKA_TLS_TRUSTSTORE_FILE", "/none"}});
   EXPECT_EQ(problems(in), "") << "these are paths themselves";
 }
 
