@@ -16,8 +16,8 @@ OPERATOR = ['listener.name.controller.plain.sasl.jaas.config=org.apache.kafka.co
             'username="node" password="node-secret" user_node="node-secret" user_app="app-secret" user_guest="guest-secret";']
 # docs/security/audit-records.md: these only read, and an Envelope's record is that of the request inside it.
 NOT_RECORDED = {'envelope', 'get_replica_log_info', 'read_share_group_state'}
-ONLY_IN_ENVELOPE = {'call_schema_registry', 'create_restored_topic', 'describe_statistics', 'fetch_group_state', 'mirror_offsets',
-                    'revoke_sessions', 'update_cluster_link'}
+ONLY_IN_ENVELOPE = {'create_restored_topic', 'describe_statistics', 'fetch_group_state', 'mirror_offsets', 'revoke_sessions',
+                    'update_cluster_link'}
 
 
 def sample_request(name):
@@ -74,19 +74,21 @@ class OneNode(unittest.TestCase):
     def test_apis_that_are_never_advertised(self):
         # Jackdaw's own APIs have the keys from 20000.
         own = {name for name, description in codec.apis().items() if description.key > 20_000}
-        self.assertEqual(own - self.hidden - advertised(self.cluster.ports[1]).keys(), ONLY_IN_ENVELOPE)
+        self.assertEqual(own - self.hidden - advertised(self.cluster.ports[1]).keys(), ONLY_IN_ENVELOPE | {'call_schema_registry'})
         for name in sorted(ONLY_IN_ENVELOPE):
             with connect(self.cluster, 'guest') as client:
                 client.send_request(name, 0, **sample_request(name))
                 audit_records.wait_for(self.cluster, [(operation_of(name), 'User:guest', 'denied')])
             with self.connect_as_node('app') as client:
                 send_in_envelope(client, name, 0, 'User:admin')
+        with self.connect_as_node('app') as client:
+            send_in_envelope(client, 'call_schema_registry', 0, 'User:admin')
         forwarded = [r for r in self.final_records() if r.client_id == 'forwarded' and r.operation != 'feature_changed']
         self.assertEqual([r.line for r in forwarded if r.principal != 'User:admin' or r.result == 'denied'
                           or 'forwarded by User:app' not in r.line], [])
         # A registry call is recorded by its route.
         self.assertEqual({r.operation for r in forwarded},
-                         {'GET /subjects', *map(operation_of, ONLY_IN_ENVELOPE - {'call_schema_registry'})})
+                         {'GET /subjects', *map(operation_of, ONLY_IN_ENVELOPE)})
 
     def test_a_change_that_is_forwarded_in_the_name_of_a_node(self):
         versions = {'add_partitions_to_txn': 3, 'allocate_producer_ids': 0, 'alter_remote_logs': 0, 'assign_replicas_to_dirs': 0,

@@ -189,6 +189,9 @@ class Records(unittest.TestCase):
                                       (('--record', '0:1,0:2'), 'c'), (('--skip-resent',), 'ad'), ((), ''),
                                       (('--include-resent',), 'abcbde')):
                 self.assertEqual(resent(destination, *to, *options), expected, options)
+        self.jackdaw('topic', 'delete', other)
+        self.jackdaw('topic', 'create', other, '-p', '1')
+        self.assertEqual(resent(other, '--to', other), 'abcbde')
 
     def test_a_resend_rejects_conditions_that_would_select_everything(self):
         self.jackdaw('produce', self.topic, '-v', '{"status": "PAID"}')

@@ -97,7 +97,8 @@ class UserAccess(unittest.TestCase):
         self.broker.start()
         self.assert_authenticates(False, 'first', 'secret')
         self.assert_authenticates(True, 'first', 'changed')
-        self.assertIn('removed', self.jackdaw('user', 'remove', 'first', config=self.config('first', 'changed')))
+        self.assertIn('cannot remove itself', self.jackdaw('user', 'remove', 'first', config=self.config('first', 'changed'), status=2))
+        self.jackdaw('user', 'remove', 'first')
         self.broker.stop()
         self.broker.start()
         for password in 'secret', 'changed':
@@ -123,6 +124,20 @@ class UserAccess(unittest.TestCase):
         self.assertEqual((status(), status(Authorization=basic('first', 'secret'))), (401, 200))
         self.jackdaw('user', 'remove', 'first')
         self.assertEqual(status(Authorization=basic('first', 'secret')), 401)
+
+    def test_a_write_needs_a_format_without_access_to_the_registry(self):
+        registry = Api(self.registry_port, {'Authorization': basic('first', 'secret')})
+        for topic in 'orders', 'plain':
+            self.jackdaw('topic', 'create', topic)
+        registry.fetch('POST', '/subjects/orders-value/versions', {'schema': '"string"'})
+        rows = self.broker.folder / 'rows.csv'
+        rows.write_text('value\ntext\n')
+        self.assertIn('has a schema', self.jackdaw('produce', 'orders', '-v', 'text', status=2))
+        self.assertIn('has a schema', self.jackdaw('record', 'import', 'orders', rows, status=1))
+        self.assertNotIn('schema', self.jackdaw('produce', 'plain', '-v', 'text') + self.jackdaw('record', 'import', 'plain', rows))
+        with api.Connection(self.broker.port) as client, self.assertRaises(api.Refused):
+            client.ask('call_schema_registry', 0, method='DELETE', segments=['subjects', 'orders-value'])
+        self.assertEqual(registry.fetch('GET', '/subjects').body, ['orders-value'])
 
     def test_describe_configs_hides_the_password_in_a_url(self):
         with api.Connection(self.broker.port) as client:

@@ -65,8 +65,8 @@ class registry_client {
   std::shared_ptr<registry_transport> transport_;  // copies of a client share it
 };
 
-// The built-in registry, with the permissions of the client's caller; it needs no registry listener. Only a client
-// inside a node can reach it. Sends nothing until it is used. `client` must outlive the result.
+// The built-in registry, with the permissions of the client's caller; it needs no registry listener. A client
+// outside a node can only list subjects. Sends nothing until it is used. `client` must outlive the result.
 registry_client cluster_registry(net::client& client);
 
 // What a registry refused, with what to do about it.

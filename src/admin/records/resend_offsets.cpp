@@ -14,19 +14,25 @@ using resent_by_partition = std::map<partition_id, resent_offsets>;
 
 constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
 
-// A topic name cannot contain a colon.
-std::string resend_group_of(const resend_request& request) {
-  return "jackdaw-resend." + request.search.topic + (request.destination ? ':' + *request.destination : "");
+// A topic name cannot contain a colon. A recreated destination has another ID, and none of the resent records.
+std::string resend_group_of(net::client& client, const resend_request& request) {
+  auto group = "jackdaw-resend." + request.search.topic;
+  if (!request.destination) return group;
+  const auto& name = *request.destination;
+  const auto id_of = [&] {
+    return client.metadata().topic(name) != nullptr ? client.metadata().topic(name)->id : uuid{};
+  };
+  if (id_of().is_zero()) need(client.refresh_metadata(std::vector{name}));
+  return group + ':' + name + ':' + to_string(id_of());
 }
 
 coordinators resend_coordinators(net::client& client, const resend_request& request) {
   return request.is_in_node ? coordinators::in_node(client) : coordinators(client);
 }
 
-resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_request& resend,
-                                         const std::set<partition_id>& partitions) {
+resent_by_partition fetch_resent_offsets(coordinators& directory, const std::string& group,
+                                         const resend_request& resend, const std::set<partition_id>& partitions) {
   constexpr std::int16_t last_version_with_one_group = 7;
-  const auto group = resend_group_of(resend);
   protocol::offset_fetch_request request;
   request.group_id = group;
   auto& wanted = request.topics.emplace().emplace_back();
@@ -51,11 +57,10 @@ resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_r
 
 // Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
 // which a commit specifies its own retention.
-void commit_resend_position(coordinators& directory, const resend_request& resend, partition_id id,
-                            resent_offsets resent) {
+void commit_resend_position(coordinators& directory, const std::string& group, const resend_request& resend,
+                            partition_id id, resent_offsets resent) {
   constexpr std::int16_t last_version_with_retention = 4;
   constexpr std::chrono::milliseconds retention = std::chrono::years{10};
-  const auto group = resend_group_of(resend);
   const auto metadata = resent.fit_metadata();
   protocol::offset_commit_request request;
   request.group_id = group;
@@ -107,9 +112,8 @@ std::int64_t wanted_offset_count(const resend_request& request, const std::vecto
   return count;
 }
 
-failure untracked_resend(const resend_request& request, const failure& cause) {
-  failure why{cause.status, "Cannot track the resent records in group '" + resend_group_of(request) +
-                                "': " + std::string(cause.reason())};
+failure untracked_resend(const std::string& group, const failure& cause) {
+  failure why{cause.status, "Cannot track the resent records in group '" + group + "': " + std::string(cause.reason())};
   why.code = cause.code;
   if (cause.code == protocol::error_code::group_authorization_failed) why.text += ". Grant READ on the group";
   if (cause.status != failure_kind::unreachable)
@@ -122,7 +126,8 @@ failure unknown_resend_progress(const resend_request& request, partition_id part
           "Cannot skip the resent records: earlier resends wrote too many separate ranges between offsets " +
               std::to_string(unknown.low.value()) + " and " + std::to_string(unknown.high.value()) + " of " +
               record_partition_name(request.search.topic, partition) +
-              ". Start after them. To accept duplicates instead, " + std::string(include_resent_advice)};
+              ". Start after them, or exclude the resent records with a filter and " +
+              std::string(include_resent_advice)};
 }
 
 }  // namespace
@@ -132,9 +137,10 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   if (ranges.empty()) return std::nullopt;
   std::set<partition_id> partitions;
   for (const auto& range : ranges) partitions.insert(range.partition);
+  const auto group = resend_group_of(client, request);
   auto directory = resend_coordinators(client, request);
-  auto resent = attempt([&] { return fetch_resent_offsets(directory, request, partitions); });
-  if (!resent && request.skips_resent) throw untracked_resend(request, resent.error());
+  auto resent = attempt([&] { return fetch_resent_offsets(directory, group, request, partitions); });
+  if (!resent && request.skips_resent) throw untracked_resend(group, resent.error());
   if (!resent) return std::nullopt;
   std::vector<resend_range> remaining;
   for (const auto& range : ranges) {
@@ -150,7 +156,7 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   if (request.skips_resent) ranges = std::move(remaining);
   if (count == 0) return std::nullopt;
   const auto covered = counted(static_cast<std::uint64_t>(count), "offset") +
-                       " that an earlier resend already covered (group '" + resend_group_of(request) + "').";
+                       " that an earlier resend already covered (group '" + group + "').";
   if (!request.skips_resent) return "Records may be delivered twice: this range has " + covered;
   return "Skipped " + covered + " To resend them, " + std::string(include_resent_advice) + '.';
 }
@@ -158,14 +164,15 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
                                                  const resend_state& state) {
   const auto partition = state.batch.offsets.empty() ? state.ranges.front().partition : state.batch.partition;
+  const auto group = resend_group_of(client, request);
   auto directory = resend_coordinators(client, request);
   const auto done = attempt([&] {
-    auto resent = fetch_resent_offsets(directory, request, {partition})[partition];
+    auto resent = fetch_resent_offsets(directory, group, request, {partition})[partition];
     add_written_batch(resent, request, state);
-    commit_resend_position(directory, request, partition, std::move(resent));
+    commit_resend_position(directory, group, request, partition, std::move(resent));
   });
   if (done) return std::nullopt;
-  if (request.skips_resent) throw untracked_resend(request, done.error());
+  if (request.skips_resent) throw untracked_resend(group, done.error());
   return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
 }
 

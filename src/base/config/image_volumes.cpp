@@ -85,16 +85,17 @@ std::string_view named_volume(const std::vector<mount_point>& mounts) {
   return own != nullptr && above != nullptr && !above->is_anonymous ? beside_image_volume : std::string_view();
 }
 
-// Also recognizes a named volume at a path that no Kafka image uses, if that path can only be meant for the data.
+// Also recognizes a mount at a path that no Kafka image uses, if that path can only be meant for the data.
 std::string_view intended_volume(const std::vector<mount_point>& mounts, const config_list& directories) {
   if (const auto named = named_volume(mounts); !named.empty()) return named;
   const auto is_on_volume = [&mounts](const std::string& directory) { return !is_ephemeral(mounts, directory); };
   if (std::ranges::any_of(directories, is_on_volume)) return {};
   constexpr std::string_view endings[] = {"/kafka/data", "/kafka-data", "/kafka-logs", "/kraft-combined-logs"};
   for (const auto& m : mounts) {
-    const bool is_for_data = m.path == "/data" || m.path == "/kafka" ||
+    // A bind mount at these two paths often holds scripts or sample files.
+    const bool is_for_data = (m.is_volume && (m.path == "/data" || m.path == "/kafka")) ||
                              std::ranges::any_of(endings, [&m](auto ending) { return m.path.ends_with(ending); });
-    if (m.is_volume && !m.is_anonymous && is_for_data) return m.path;
+    if (!m.is_anonymous && is_for_data) return m.path;
   }
   return {};
 }

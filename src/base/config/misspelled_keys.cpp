@@ -26,10 +26,11 @@ bool is_within_edits(std::string_view a, std::string_view b, std::size_t edits) 
          (is_transposed && is_within_edits(a.substr(2), b.substr(2), edits - 1));
 }
 
-// A key without its case and its kind of separators.
+// A key without its case, its kind of separators, and the invisible characters of text that was pasted from a web page.
 struct key_spelling {
   explicit key_spelling(std::string_view key) {
     for (const char c : to_lower(key)) {
+      if (static_cast<unsigned char>(c) >= 0x80) continue;
       if (c == '.' || c == '_' || c == '-') {
         words.emplace_back();
         continue;
@@ -83,6 +84,25 @@ std::optional<std::string> intended_broker_key(std::string_view key) {
   return found;
 }
 
+// Whether `longer` has one more word. Another first word than `kafka` can be a vendor's prefix.
+bool has_extra_word(const key_spelling& longer, const key_spelling& shorter, bool allows_any_prefix) {
+  if (longer.words.size() != shorter.words.size() + 1) return false;
+  const auto [extra, rest] = std::ranges::mismatch(longer.words, shorter.words);
+  return std::equal(extra + 1, longer.words.end(), rest) &&
+         (extra != longer.words.begin() || allows_any_prefix || *extra == "kafka");
+}
+
+// A missing or extra word usually makes another program's key, so this covers only the keys whose default admits
+// everyone or deletes records.
+std::optional<std::string> intended_protective_key(std::string_view key) {
+  const key_spelling written(key);
+  for (const char* name : {"authorizer.class.name", "log.retention.ms", "log.retention.hours", "log.cleanup.policy"}) {
+    const key_spelling known(name);
+    if (has_extra_word(known, written, true) || has_extra_word(written, known, false)) return name;
+  }
+  return std::nullopt;
+}
+
 // For listener.name.LISTENER[.MECHANISM].KEY with a misspelled KEY or a misspelled `listener.name`.
 std::optional<std::string> intended_listener_key(std::string_view key) {
   const auto parts = split(key, '.');
@@ -134,8 +154,10 @@ bool is_superseded(const config_setting& setting, const std::string& intended, c
                    const broker_config& config) {
   const auto origin = from.origin(intended);
   if (origin == "default") return false;
-  return config.settings.at(intended) == setting.value ||
-         (is_variable_origin(origin) && is_variable_origin(setting.origin));
+  const auto& value = config.settings.at(intended);
+  const bool is_number = setting.value.find_first_not_of("-0123456789") == std::string::npos;
+  return value == setting.value || (is_variable_origin(origin) && is_variable_origin(setting.origin) && !is_number &&
+                                    value.find(setting.value) != std::string::npos);
 }
 
 std::optional<std::string> intended_key(const config_setting& setting, const settings& from,
@@ -144,6 +166,7 @@ std::optional<std::string> intended_key(const config_setting& setting, const set
   auto intended = intended_certificate_key(setting.key, from, config);
   if (!intended && !from.has(setting.key)) intended = intended_listener_key(setting.key);
   if (!intended && !from.has(setting.key)) intended = intended_broker_key(setting.key);
+  if (!intended && !from.has(setting.key)) intended = intended_protective_key(setting.key);
   if (!intended || *intended == setting.key || is_superseded(setting, *intended, from, config)) return std::nullopt;
   return intended;
 }

@@ -44,10 +44,6 @@ constexpr api_entry node_row(api_key key, std::int16_t first, std::int16_t last,
   return {key, first, last, handle, first, {{cluster_action, cluster}}, audience::nodes};
 }
 
-constexpr api_entry part_row(api_key key, void (*handle)(request_ptr)) {
-  return {key, 0, 0, handle, 0, {}, audience::parts};
-}
-
 // Apis that the active controller answers. One is repeatable if it only reads, or if a second execution does no harm.
 constexpr api_entry by_controller(api_entry e) {
   e.by = answerer::controller;

@@ -137,7 +137,7 @@ import_progress validate_import_file(context& ctx, import_request request, impor
 
 void run_record_import(context& ctx, const import_command_options& o) {
   ctx.use = "produce " + word_for_shell(o.topic);
-  const auto registry = o.records.uses_destination_schemas ? connect_registry(ctx) : connect_optional_registry(ctx);
+  const auto registry = o.records.uses_destination_schemas ? connect_registry(ctx) : connect_import_registry(ctx);
   import_request request{.topic = o.topic, .options = o.records, .registry = &registry};
   if (!o.proto.empty()) request.options.proto_file = read_text(o.proto);
   if (o.encoding == "utf-8") request.options.encoding = file_encoding::utf8;

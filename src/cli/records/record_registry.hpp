@@ -8,6 +8,8 @@ namespace jackdaw::cli {
 
 // Like connect_registry. If the user has specified no registry, the default address is optional.
 registry_client connect_optional_registry(const context& ctx);
+// The same for a write, where an unreachable registry must not hide a subject.
+registry_client connect_import_registry(context& ctx);
 
 // Call it before text is written without a specified format. Throws if the topic's subject for one of the parts has a
 // schema, because the text would break its consumers. The client must have the cluster's metadata.

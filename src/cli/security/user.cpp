@@ -63,7 +63,7 @@ void add_user(context& ctx, const user_options& o) {
   const auto specified = specified_password(o);
   const auto password = specified.empty() ? new_password() : specified;
   set_scram_password(ctx.client(), o.name, {mechanism, password});
-  ctx.note("user '" + o.name + "' can authenticate with " + o.mechanism);
+  ctx.note(o.mechanism + " password of user '" + o.name + "' set");
   if (specified.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
   auto login = find_login(ctx, o.authority);
@@ -81,7 +81,14 @@ struct remove_user_options {
   bool revokes_tokens = false;
 };
 
+// The only administrator would lock everyone out.
+void reject_own_removal(const net::client_options& own, const remove_user_options& o) {
+  if (own.identity.user != o.name || (!o.mechanism.empty() && o.mechanism != own.mechanism)) return;
+  throw usage("user '" + o.name + "' cannot remove itself; run the command as another administrator");
+}
+
 void remove_user(context& ctx, const remove_user_options& o) {
+  reject_own_removal(ctx.client().options(), o);
   if (!o.mechanism.empty()) {
     delete_scram_credential(ctx.client(), o.name, parse_scram_mechanism(o.mechanism));
     ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);

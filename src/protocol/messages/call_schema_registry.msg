@@ -1,5 +1,5 @@
-# Jackdaw-specific: one call to the schema registry REST API. Only the HTTP server of a broker sends it, in an Envelope
-# if the active controller must handle it; client connections never do. See docs/development/formats/forwarding.md.
+# Jackdaw-specific: one call to the schema registry REST API. The HTTP server of a broker sends it, in an Envelope if
+# the active controller must handle it. A client can only list subjects. See docs/development/formats/forwarding.md.
 api call_schema_registry 20001
 versions 0
 flexible 0

@@ -168,6 +168,12 @@ TEST_F(config_image, only_a_data_volume_of_the_user_restricts_the_log_directory)
   EXPECT_EQ(problems(in), "");
 }
 
+TEST_F(config_image, bind_mount_for_data_must_be_used) {
+  set({{"KAFKA_LOG_DIRS", "/tmp/kraft-combined-logs"}});
+  mount("/kafka-data", "/project/data");
+  EXPECT_THAT(problems(in), HasSubstr("log.dirs=/kafka-data"));
+}
+
 TEST_F(config_image, clients_need_certificates_wherever_the_keys_are) {
   set({{"KAFKA_CFG_LISTENERS", "SSL://:1"},
        {"KAFKA_CFG_SSL_KEYSTORE_LOCATION", "/own.jks"},

@@ -17,6 +17,11 @@ TEST(misspelled_keys, fail_startup_with_the_correct_key) {
         {"authoriser.class.names", "authorizer.class.name"},
         {"log.retention.huors", "log.retention.hours"},
         {"log.retention.days", "log.retention.hours"},
+        {"authorizer.class.name\u00a0", "authorizer.class.name"},
+        {"authorizer.class", "authorizer.class.name"},
+        {"kafka.authorizer.class.name", "authorizer.class.name"},
+        {"log.retention.time.ms", "log.retention.ms"},
+        {"retention.ms", "log.retention.ms"},
         {"LOG_RETENTION_MS", "log.retention.ms"},
         {"min.in.sync.replica", "min.insync.replicas"},
         {"ssl.clinet.auth", "ssl.client.auth"},
@@ -50,6 +55,8 @@ TEST(misspelled_keys, include_environment_variables) {
   EXPECT_EQ(problems(in), "");
   in.environment.emplace_back("KAFKA_CFG_SUPER_USER", "User:admin");
   EXPECT_THAT(problems(in), HasSubstr("KAFKA_CFG_SUPER_USER: unknown key super.user; did you mean super.users?"));
+  in.environment = {{"KAFKA_LOG_RETENTION_HOURS", "168"}, {"KAFKA_LOG_RETENTION_DAYS", "365"}};
+  EXPECT_THAT(problems(in), HasSubstr("unknown key log.retention.days"));
 }
 
 TEST(default_listeners, bind_the_loopback_address_that_is_advertised) {

@@ -70,6 +70,11 @@ registry::right_check check_for(const request& r, const std::shared_ptr<refused_
   };
 }
 
+// The registry's listener can require credentials that a Kafka listener does not, so a client only lists subjects.
+bool is_subject_listing(const call_schema_registry_request& asked) {
+  return asked.method == "GET" && !asked.is_for_newest && asked.segments.size() == 1 && asked.segments[0] == "subjects";
+}
+
 void respond(request& r, const registry_answer& given, bool is_newest) {
   call_schema_registry_response answer;
   answer.error_code = given.error;
@@ -84,6 +89,7 @@ void respond(request& r, const registry_answer& given, bool is_newest) {
 }  // namespace
 
 bool may_be_answered_anywhere(const request& r) {
+  if (r.came_directly()) return true;  // in an Envelope, it would pass for a call of the registry's listener
   call_schema_registry_request asked;
   if (!r.peek(asked) || asked.is_for_newest) return false;
   asked.body = {};  // only the method and the path count
@@ -93,6 +99,8 @@ bool may_be_answered_anywhere(const request& r) {
 task<> handle_schema_registry(request_ptr r) {
   call_schema_registry_request asked;
   if (!r->decode(asked)) co_return;
+  if (r->came_directly() && !is_subject_listing(asked))
+    co_return respond(*r, {error_code::invalid_request, "a Kafka listener only lists subjects"}, false);
   if (r->is_refused())
     co_return respond(*r, {error_code::not_controller, "no active controller responded; try again"}, false);
   const auto refused = std::make_shared<refused_right>();
