@@ -105,10 +105,8 @@ std::vector<metadata::record> reconcile_min_isr(const metadata::image& image, co
   const auto origin = min_isr_origin(image);
   if (!stored || origin == explicit_origin) return {};
   if (*stored != 1) return {origin_record(explicit_origin)};
-  // Kafka and earlier releases store the controller's value when they enable ELR. If the controller has a value, a
-  // stored 1 is either that value or a later override.
-  if (origin.empty() && (!keeps_eligible_replicas(image) || config.settings.contains(min_isr_key)))
-    return {origin_record(explicit_origin)};
+  // Kafka and earlier releases store 1 when they enable ELR, and then ignore a value that is added to the files.
+  if (origin.empty() && !keeps_eligible_replicas(image)) return {origin_record(explicit_origin)};
   if (const auto configured = highest_static_min_isr(image, config)) {
     std::vector<metadata::record> out{origin_record(explicit_origin)};
     if (*configured != 1) out.push_back(cluster_min_isr_record(*configured));

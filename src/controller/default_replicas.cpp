@@ -42,12 +42,17 @@ void add_provisional_replicas(const metadata::image& image, const broker_config&
   for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
     const auto& state = topic.partition(partition_id{p});
     if (std::to_string(state.replicas.size()) != given || !state.removing_replicas.empty()) continue;
-    auto target = state.replicas;
-    for (std::size_t i = 0; i < brokers.size() && target.size() < wanted; ++i) {
-      const auto id = brokers[(i + static_cast<std::size_t>(p)) % brokers.size()].id;
-      if (!target.contains(id)) target = with(target, id);
+    std::vector<broker_id> ids(state.replicas.begin(), state.replicas.end());
+    const auto turn = std::hash<uuid>()(topic.id()) % 1024 + static_cast<std::size_t>(p);
+    for (std::size_t i = 0; i < brokers.size() && ids.size() < wanted; ++i) {
+      const auto id = brokers[(i + turn) % brokers.size()].id;
+      if (std::ranges::count(ids, id) == 0) ids.push_back(id);
     }
-    if (target == state.replicas) continue;
+    if (ids.size() == state.replicas.size()) continue;
+    // Otherwise the first broker would remain the preferred leader of every partition.
+    std::ranges::sort(ids);
+    std::ranges::rotate(ids, ids.begin() + static_cast<std::ptrdiff_t>(turn % ids.size()));
+    const metadata::broker_list target{std::span<const broker_id>(ids)};
     if (auto next = next_state(rules, topic, state, with_reassignment(state, target), leader_choice::keep))
       out.emplace_back(metadata::partition_changed{topic.id(), partition_id{p}, std::move(*next)});
   }
@@ -66,7 +71,8 @@ std::optional<std::int16_t> configured_replication_factor(const metadata::image&
 
 std::int16_t default_replication_factor(const metadata::image& image, const broker_config& config) {
   if (const auto configured = configured_replication_factor(image, config)) return *configured;
-  const auto brokers = std::ssize(brokers_for_placement(image));
+  // A cordon is temporary, and a topic would keep its fewer replicas.
+  const auto brokers = static_cast<std::ptrdiff_t>(image.brokers().size());
   return static_cast<std::int16_t>(std::clamp<std::ptrdiff_t>(brokers, 1, full_replication_factor));
 }
 

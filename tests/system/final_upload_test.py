@@ -3,6 +3,7 @@
 import json
 import unittest
 
+import api
 from tiered import EARLIEST, HOUR, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic, wait_for
 from tiered_restore_consistent_test import Application, advance, committed_records
 from tiered_restore_test import SNAPSHOTS, cli, jackdaw
@@ -113,6 +114,15 @@ class FinalUpload(unittest.TestCase):
             topic.write_segments(2).wait_for_offset(EARLIEST, 3 * SEGMENT)
             topic.delete()
             self.assertEqual(self.restored(topic, '--since', since), topic.written)
+
+    def test_delete_records_waits_for_an_open_transaction(self):
+        cluster = self.start(SNAPSHOTS)
+        cluster.topic('orders').write_tail()
+        invoices = cluster.topic('invoices')
+        cluster.topic('state', **ORDINARY, cleanup_policy='compact')
+        advance([Application(cluster, 'east')], 3)   # the last transaction is open
+        self.assertRaises(api.Refused, invoices.delete_records, -1)
+        invoices.wait_for_offset(EARLIEST, 0)
 
 
 if __name__ == '__main__':

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A switchover loses no record unnoticed: the fence, the later comparison with the source, and offsets that wait for the output."""
+import os
 import pathlib
 import tempfile
 import unittest
@@ -40,6 +41,25 @@ class Fence(LinkTest):
         target.commit('billing', 'orders', 2)
         source.commit('billing', 'orders', 10)
         self.assert_rejected(source, target, 'would process records again')
+
+    def test_a_lagging_mirror_leaves_the_source_writable(self):
+        source, target = self.fenceable()
+        target.link('alter', '--bandwidth', '16K')
+        for _ in range(30):
+            source.write('orders', [os.urandom(100_000)])
+        self.wait_for(target, lambda: target.json('link', 'describe', LINK)['topics'][0]['lag_ms'] > 2000)
+        self.assertNotEqual(target.link('promote', '--topics', 'orders', '--execute', '--wait', '1s', check=False).returncode, 0)
+        source.write('orders', [b'last'])
+        self.assertEqual(source.values('orders')[-1], b'last')
+
+    def test_a_failover_names_the_stopped_mirror_that_held_the_groups(self):
+        source, target = self.fenceable()
+        source.run('topic', 'delete', 'orders')
+        source.create('orders')
+        self.wait_for(target, lambda: target.state('orders'), 'source_recreated')
+        source.stop()
+        target.restart()
+        self.assertIn('offsets were held: orders', target.link('failover').stderr)
 
     def test_promotion_is_rejected_if_the_producers_write_to_a_third_cluster(self):
         first, middle = self.fenceable()

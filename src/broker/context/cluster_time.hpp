@@ -13,6 +13,7 @@ namespace jackdaw::broker {
 
 // Nothing has expired by this time.
 inline constexpr timestamp_ms expiry_suspended{INT64_MIN};
+inline constexpr duration expiry_suspension_max = std::chrono::hours(1);  // after a forward jump
 
 // Each time is given as its difference from the steady clock. The two are equal unless no majority has ever agreed.
 struct cluster_time {

@@ -79,6 +79,28 @@ void warn_of_placeholder_acls(const metadata::image& image, link_result& out) {
       some_names(closed));
 }
 
+// While such a mirror caught up behind a fence, neither cluster would accept writes.
+bool is_far_behind(const topic_result& topic) {
+  constexpr std::int64_t lag_max_ms = 2000;
+  return topic.verdict.outcome == topic_outcome::waiting &&
+         (!topic.lag.error.empty() || topic.lag.unknown_partitions > 0 || topic.lag.ms > lag_max_ms);
+}
+
+// The completeness report that lists the held groups does not survive a restart.
+void warn_of_held_groups(const metadata::image& image, const uuid& link, link_result& out) {
+  std::vector<std::string> stopped;
+  for (const auto& [name, local] : select_mirrors(image, link, link_command{})) {
+    const auto state = local.mirror->state;
+    if (local.mirror->is_read_only() && state != metadata::mirror_state::mirroring &&
+        state != metadata::mirror_state::source_deleted)
+      stopped.emplace_back(name);
+  }
+  if (stopped.empty()) return;
+  out.warnings.push_back(
+      "Groups can reprocess all records since these mirrors stopped, because their offsets were held: " +
+      some_names(stopped));
+}
+
 class promotion {
  public:
   promotion(const link_session& session, const link_command& command, metadata::image_ptr image)
@@ -145,6 +167,11 @@ class promotion {
       if (!planned.outcome.ok() || planned.has(topic_outcome::rejected)) {
         out_.outcome = std::move(planned.outcome);
         out_.topics = std::move(planned.topics);
+        co_return;
+      }
+      if (std::ranges::any_of(planned.topics, is_far_behind)) {
+        out_.topics = std::move(planned.topics);
+        out_.hold_ready_topics({topic_outcome::waiting, "the source is fenced when all mirrors have caught up"});
         co_return;
       }
     }
@@ -303,6 +330,7 @@ task<link_result> fail_over_mirrors(shard_context& shard, link_identity link, co
   add_fetch_failures(*image, link.id, progress.mirrors, out.report);
   warn_of_local_fences(*image, out);
   warn_of_placeholder_acls(*image, out);
+  warn_of_held_groups(*image, link.id, out);
   co_await rewind_before_failover(shard, link, &progress.mirrors, command->validate_only, &out);
   if (!out.outcome.ok()) co_return out;
   auto request = link_request(shard, link, command->topics ? link::action::update_mirrors : link::action::failover);

@@ -13,7 +13,6 @@ namespace {
 
 constexpr std::int64_t may_differ_ms = 60'000;  // transaction_requests::clock_skew_max_ms depends on it
 constexpr std::int64_t leap_ms = 3'600'000;
-constexpr duration suspect_for = std::chrono::hours(1);
 // Nodes say their time every few seconds. One that has been silent for so long may have been given another clock.
 constexpr duration known_for = std::chrono::minutes(1);
 constexpr duration complains_after = std::chrono::minutes(5);
@@ -69,7 +68,7 @@ void cluster_clock::compare(const std::set<broker_id>& others, bool is_one_away,
 void cluster_clock::compare_with_past(now_t now) {
   const auto leap = last_ ? ahead_of_steady(now) - ahead_of_steady(*last_) : 0;
   if (leap > leap_ms) leapt_at_ = now.steady;
-  if (leap < -leap_ms || (leapt_at_ && now.steady - *leapt_at_ >= suspect_for)) leapt_at_.reset();
+  if (leap < -leap_ms || (leapt_at_ && now.steady - *leapt_at_ >= expiry_suspension_max)) leapt_at_.reset();
   last_ = now;
 }
 
@@ -84,6 +83,10 @@ std::string cluster_clock::troubles(now_t now) const {
     if (std::abs(ahead_ms) <= may_differ_ms) continue;
     differences += fmt::format("{} node {} is {} s {}", differences.empty() ? "" : ",", node.value(),
                                std::abs(ahead_ms) / 1000, ahead_ms > 0 ? "ahead" : "behind");
+  }
+  if (differences.empty() && leapt_at_) {
+    return "Expiration by time is paused for up to an hour, because the clock has jumped forward or this node was "
+           "stopped for over an hour. retention.bytes and DeleteRecords still free disk space";
   }
   if (differences.empty()) return {};
   return fmt::format("Clock skew detected relative to this node:{}. {}. Synchronize the clocks with NTP", differences,

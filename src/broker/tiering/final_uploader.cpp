@@ -97,7 +97,12 @@ task<> final_uploader::find_logs(std::size_t directory) {
     // A quorum recovery can bring the topic back.
     if (shard_.image->find_topic(kept->upload.deleted().topic.id) != nullptr) continue;
     logs_.emplace(kept->upload.directory(), kept);
-    if (!has_final_upload(shard_, kept->upload.deleted().topic)) tasks_.spawn(remove(kept));
+    if (!has_final_upload(shard_, kept->upload.deleted().topic)) {
+      tasks_.spawn(remove(kept));
+      continue;
+    }
+    shard_.log(log_level::info,
+               "Deleted topic's log kept until its final upload (path=" + kept->upload.directory() + ')');
   }
 }
 

@@ -153,7 +153,6 @@ bool tiered_partitions::awaits_upload(partition& p, offset end) {
   if (!is_tiered) store_->backups->upload_until(p.key(), end);
   if (end <= deletable_end(p)) return false;
   if (!is_tiered) return true;
-  if (end > p.last_stable_offset()) return false;  // the upload would wait for the transaction
   const auto segments = log::local_segments(p.log(), end - 1);
   if (!segments.empty() && segments.front().is_active && p.may_start(operation::roll) &&
       p.maintain([this](log::partition_log& log) { return log.roll(shard_.now.wall); }))

@@ -82,13 +82,13 @@ struct remove_user_options {
 };
 
 // The only administrator would lock everyone out.
-void reject_own_removal(const net::client_options& own, const remove_user_options& o) {
+void reject_own_removal(const net::client_security& own, const remove_user_options& o) {
   if (own.identity.user != o.name || (!o.mechanism.empty() && o.mechanism != own.mechanism)) return;
   throw usage("user '" + o.name + "' cannot remove itself; run the command as another administrator");
 }
 
 void remove_user(context& ctx, const remove_user_options& o) {
-  reject_own_removal(ctx.client().options(), o);
+  reject_own_removal(ctx.client().options().security, o);
   if (!o.mechanism.empty()) {
     delete_scram_credential(ctx.client(), o.name, parse_scram_mechanism(o.mechanism));
     ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);

@@ -69,14 +69,14 @@ class replication_defaults : public ::testing::Test {
   random_source random_{1};
 };
 
-TEST_F(replication_defaults, fenced_brokers_count_and_cordoned_ones_do_not) {
+TEST_F(replication_defaults, fenced_and_cordoned_brokers_count) {
   c_.brokers(4).config(config_resource::broker, "4", "cordoned.log.dirs", "*");
   c_.fence(3);
   create("fenced");
   c_.config(config_resource::broker, "3", "cordoned.log.dirs", "*");
   create("cordoned");
   EXPECT_EQ(replicas("fenced"), 3U);
-  EXPECT_EQ(replicas("cordoned"), 2U);
+  EXPECT_EQ(c_.image().find_topic("cordoned"), nullptr);
 }
 
 TEST_F(replication_defaults, a_factor_that_a_broker_sets_applies_literally) {
@@ -95,10 +95,22 @@ TEST_F(replication_defaults, topics_of_a_forming_cluster_gain_replicas_unless_th
   join(2);
   create("second");
   join(3);
-  EXPECT_EQ(ids(c_.state("first").replicas), (std::vector{1, 2, 3}));
+  EXPECT_EQ(replicas("first"), 3U);
   EXPECT_EQ(replicas("second"), 3U);
   EXPECT_EQ(replicas("chosen"), 1U);
   EXPECT_TRUE(c_.image().configs(controller_state_resource, to_string(c_.id_of("first"))).empty());
+}
+
+TEST_F(replication_defaults, topics_of_a_forming_cluster_spread_their_preferred_leaders) {
+  bootstrap();
+  join(1);
+  const auto names = {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"};
+  for (const char* name : names) create(name);
+  join(2);
+  join(3);
+  std::set<broker_id> preferred;
+  for (const char* name : names) preferred.insert(c_.state(name).replicas[0]);
+  EXPECT_EQ(preferred.size(), 3U);
 }
 
 TEST_F(replication_defaults, a_broker_that_joins_later_changes_no_topic) {
@@ -121,8 +133,16 @@ TEST_F(replication_defaults, an_upgrade_raises_a_stored_1_for_three_replicas) {
   EXPECT_EQ(min_isr("three"), 1U);
 }
 
-TEST_F(replication_defaults, an_upgrade_keeps_a_1_that_overrides_the_file) {
+TEST_F(replication_defaults, an_upgrade_replaces_a_stored_1_with_the_value_in_the_file) {
   c_.config_.settings["min.insync.replicas"] = "2";
+  bootstrap_with_stored_min_isr("1");
+  join_three_with_topics();
+  EXPECT_EQ(min_isr("three"), 2U);
+  EXPECT_EQ(min_isr("two"), 2U);
+}
+
+TEST_F(replication_defaults, an_upgrade_keeps_a_1_that_the_file_sets) {
+  c_.config_.settings["min.insync.replicas"] = "1";
   bootstrap_with_stored_min_isr("1");
   join_three_with_topics();
   EXPECT_EQ(min_isr("three"), 1U);

@@ -68,6 +68,10 @@ task<std::string> encoded_outlook(shard_state& owner, const partition* p) {
   auto outlook = co_await on_worker(owner, work_class::bulk, [&] { return job.run(disk); });
   if (!outlook) co_return std::string();
   outlook->active.rolls_at = std::min(outlook->active.rolls_at, described.rolls_at);
+  if (owner.pools().cluster_time.for_expiry(owner.now, config.retention_ms) == expiry_suspended) {
+    const auto resumes_by = add_ms({message.asked_at_ms}, std::min(config.retention_ms, to_ms(expiry_suspension_max)));
+    outlook->oldest.goes_at = std::max(outlook->oldest.goes_at, resumes_by);
+  }
   add(message, *outlook, config);
   message.uncleanable_because = obstacle;
   std::string bytes(message.encoded_size(0), '\0');

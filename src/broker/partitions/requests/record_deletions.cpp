@@ -86,7 +86,7 @@ task<> record_deletions::begin_after_upload(partition_key key, offset start, tim
   done(partition_problem{
       error_code::request_timed_out,
       "no records were deleted, because the undo period requires their upload first. Check the object "
-      "store and retry, or set jackdaw.remote.backup=none on the topic"});
+      "store and any open transaction, and retry, or set jackdaw.remote.backup=none on the topic"});
 }
 
 // The commit continues after the request has timed out.
