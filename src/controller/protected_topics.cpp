@@ -33,7 +33,9 @@ bool enables_protection(const config_map& configs) {
 
 // They include every default that can discard records.
 config_map log_configs_in(config_map broker_configs) {
-  std::erase_if(broker_configs, [](const auto& config) { return !config.first.starts_with("log."); });
+  std::erase_if(broker_configs, [](const auto& config) {
+    return !config.first.starts_with("log.") && !config.first.starts_with("jackdaw.log.retention.");
+  });
   return broker_configs;
 }
 

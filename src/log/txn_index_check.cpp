@@ -63,7 +63,7 @@ bool has_unindexed_abort(const segment_view& view, std::uint64_t position, open_
     const auto& header = headers.header();
     if (!header.is_transactional()) continue;
     if (!header.is_control()) {
-      open.add_records(header.producer_id());
+      if (header.record_count() > 0) open.add_records(header.producer_id());  // compaction can leave an empty batch
     } else if (open.end(header.producer_id()) && !indexed.contains(header.last_offset()) &&
                is_intact_abort_marker(*view.log_file, headers)) {
       return true;

@@ -74,7 +74,7 @@ class OneNode(unittest.TestCase):
     def test_apis_that_are_never_advertised(self):
         # Jackdaw's own APIs have the keys from 20000.
         own = {name for name, description in codec.apis().items() if description.key > 20_000}
-        self.assertEqual(own - self.hidden - advertised(self.cluster.ports[1]).keys(), ONLY_IN_ENVELOPE | {'call_schema_registry'})
+        self.assertEqual(own - self.hidden - advertised(self.cluster.ports[1]).keys(), ONLY_IN_ENVELOPE)
         for name in sorted(ONLY_IN_ENVELOPE):
             with connect(self.cluster, 'guest') as client:
                 client.send_request(name, 0, **sample_request(name))

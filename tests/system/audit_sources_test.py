@@ -20,7 +20,8 @@ SETTINGS = [*PLAIN_BROKER[:2], PLAIN_BROKER[2].replace(';', ' user_guest="guest-
 AUTHENTICATION = {'sasl_handshake', 'sasl_authenticate'}
 # A user without permissions gets a filtered response, or an error that is not about authorization.
 NEVER_DENIED = {'api_versions', 'describe_cluster', 'list_groups', 'list_transactions', 'get_telemetry_subscriptions', 'push_telemetry',
-                'renew_delegation_token', 'expire_delegation_token', 'describe_delegation_token', 'list_deleted_topics'}
+                'renew_delegation_token', 'expire_delegation_token', 'describe_delegation_token', 'list_deleted_topics',
+                'call_schema_registry'}
 FIELDS = {'resource_type': 2, 'acks': -1, 'replica_id': -1, 'replica_state': {}, 'topic_id': bytes(16), 'cursor': None,
           'session_epoch': -1, 'owner_principal_type': 'User', 'principal_type': 'User'}
 # Later versions identify topics by ID, and an unknown ID is never denied.

@@ -24,6 +24,7 @@ class ClientFiles(unittest.TestCase):
             'inter.broker.listener.name=PLAINTEXT', 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECURE:SASL_PLAINTEXT',
             'listener.name.secure.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER', 'delegation.token.secret.key=of all nodes',
             f'listener.name.secure.plain.sasl.jaas.config={PLAIN} user_alice="a secret";',
+            f'listener.name.secure.oauthbearer.sasl.jaas.config={BEARER} unsecuredLoginStringClaim_sub="broker";',
             'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users=User:ANONYMOUS'])
         self.addCleanup(self.broker.__exit__)
         open_to_all = f'listeners=PLAINTEXT://127.0.0.1:{self.broker.port}'

@@ -98,7 +98,7 @@ class Secrets(ReportTest):
         """Returns the secrets that the cluster generates."""
         self.jackdaw('topic', 'create', 'orders')
         self.jackdaw('config', 'set', 'topic', 'orders', 'retention.ms=123456789')
-        self.jackdaw('produce', 'orders', text=planted('record') + '\n')
+        self.jackdaw('produce', 'orders', '--value-format', 'text', text=planted('record') + '\n')
         node = str(json.loads(self.jackdaw('-o', 'json', 'cluster', 'brokers'))[0]['id'])
         self.jackdaw('config', 'set', 'broker', node, f'listener.name.sasl_ssl.ssl.key.password={planted("key")}',
                      f'listener.name.sasl_ssl.ssl.keystore.key={(self.folder / "key.pem").read_text()}')

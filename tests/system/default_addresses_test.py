@@ -106,7 +106,7 @@ class RegistryDiscovery(unittest.TestCase):
         self.jackdaw('schema', 'register', 'orders-value', self.schema)
         for bootstrap in (FIRST, SECOND):
             self.jackdaw('-b', bootstrap, 'topic', 'create', 'orders')
-            self.jackdaw('-b', bootstrap, 'produce', 'orders', stdin='\0\0\0\0\1\x54\n')  # 42 with schema ID 1
+            self.jackdaw('-b', bootstrap, 'produce', 'orders', '--value-format', 'text', stdin='\0\0\0\0\1\x54\n')  # 42 with schema ID 1
         consume = ('consume', 'orders', '--until', 'end', '--value-format', 'auto')
         self.assertEqual(self.jackdaw('-b', FIRST, *consume), '42\n')
         self.assertNotIn('42', self.jackdaw('-b', SECOND, *consume).splitlines())

@@ -68,7 +68,7 @@ class Case(unittest.TestCase):
         return json.loads(self.call(JACKDAW, '-o', 'json', 'dev', 'status', *arguments).stdout)
 
     def produce(self, servers, records):
-        self.call(JACKDAW, '-b', servers, 'produce', 'orders', text=''.join(f'{record}\n' for record in records))
+        self.call(JACKDAW, '-b', servers, 'produce', 'orders', '--value-format', 'text', text=''.join(f'{record}\n' for record in records))
 
     def assert_records(self, servers, records):
         read = self.call(JACKDAW, '-b', servers, 'consume', 'orders', '--from-beginning', '-c', len(records)).stdout

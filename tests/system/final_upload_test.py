@@ -24,8 +24,11 @@ class FinalUpload(unittest.TestCase):
     def restore(self, name, *options):
         return jackdaw('-b', self.cluster.servers(), '-o', 'json', 'topic', 'restore', name, *options)
 
-    def restored(self, topic, *options):
+    def execute_restore(self, topic, *options):
         wait_for(lambda: (done := self.restore(topic.name, *options, '--execute')).returncode and done.stderr, 0)
+
+    def restored(self, topic, *options):
+        self.execute_restore(topic, *options)
         return TieredTopic(self.cluster, topic.name).read()
 
     def waiting_logs(self):
@@ -53,7 +56,7 @@ class FinalUpload(unittest.TestCase):
         advance([application], 6)   # every third transaction is aborted, and the last one is open
         for topic in topics:
             topic.delete()
-            self.restored(topic)
+            self.execute_restore(topic)
         expected = [(f'east-{order}', 'invoice') for order in range(application.position)]
         self.assertEqual(committed_records(cluster.servers(), 'invoices'), expected)
         self.assertNotIn('aborted', [value for _, value in committed_records(cluster.servers(), 'state')])
@@ -118,10 +121,12 @@ class FinalUpload(unittest.TestCase):
     def test_delete_records_waits_for_an_open_transaction(self):
         cluster = self.start(SNAPSHOTS)
         cluster.topic('orders').write_tail()
-        invoices = cluster.topic('invoices')
+        invoices = cluster.topic('invoices', [1])
         cluster.topic('state', **ORDINARY, cleanup_policy='compact')
         advance([Application(cluster, 'east')], 3)   # the last transaction is open
-        self.assertRaises(api.Refused, invoices.delete_records, -1)
+        with api.Connection(cluster.ports[1]) as client, self.assertRaisesRegex(api.Refused, 'REQUEST_TIMED_OUT'):
+            client.ask('delete_records', 2, timeout_ms=500,
+                       topics=[{'name': 'invoices', 'partitions': [{'partition_index': 0, 'offset': -1}]}])
         invoices.wait_for_offset(EARLIEST, 0)
 
 

@@ -140,8 +140,8 @@ class OffsetsWaitForOutput(LinkTest):
     def block_output(self, source, target):
         source.run('acl', 'add', 'ANONYMOUS', 'read', '--deny', '--topic', 'invoices')
         source.run('acl', 'add', 'ANONYMOUS', 'all', '--topic', 'invoices')
-        self.wait_for(target, lambda: bool(target.mirror('invoices')['fetch_error']))
         source.write('invoices', numbers(4, 10))
+        self.wait_for(target, lambda: bool(target.mirror('invoices')['fetch_error']))
 
     def test_offsets_wait_for_a_transaction_whose_marker_is_not_copied(self):
         source, target = self.processing()

@@ -82,6 +82,9 @@ class Operations(World):
         first = len(topic.logs)
         self.ask('create_partitions', 2, timeout_ms=10_000, topics=[{'name': name, 'count': first + count, 'assignments': None}])
         topic.logs += [promised.Log() for _ in range(count)]
+        for offsets in self.groups.values():
+            if any(key[0] == name for key in offsets):
+                offsets.update({(name, partition): (0, '') for partition in range(first, first + count)})
         self.meet_partitions(topic, first)
 
     # ---- records

@@ -137,7 +137,7 @@ class UserAccess(unittest.TestCase):
         self.assertNotIn('schema', self.jackdaw('produce', 'plain', '-v', 'text') + self.jackdaw('record', 'import', 'plain', rows))
         with api.Connection(self.broker.port) as client, self.assertRaises(api.Refused):
             client.ask('call_schema_registry', 0, method='DELETE', segments=['subjects', 'orders-value'])
-        self.assertEqual(registry.fetch('GET', '/subjects').body, ['orders-value'])
+        self.assertEqual(registry.fetch('GET', '/subjects').body, b'["orders-value"]')
 
     def test_describe_configs_hides_the_password_in_a_url(self):
         with api.Connection(self.broker.port) as client:

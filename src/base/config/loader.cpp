@@ -109,7 +109,9 @@ void read_topics_and_logs(settings& from, broker_config& to) {
   to.log_dirs = from.has("log.dirs") ? from.list("log.dirs") : from.list("log.dir");
   JD_ASSERT(!to.log_dirs.empty(), from.origin("log.dirs"));
   if (to.metadata_log_dir.empty()) to.metadata_log_dir = to.log_dirs.front();
-  to.default_replication_factor = static_cast<std::int16_t>(from.integer("default.replication.factor"));
+  // Without the setting, the controller derives the factor from the number of brokers.
+  if (from.has("default.replication.factor"))
+    to.default_replication_factor = static_cast<std::int16_t>(from.integer("default.replication.factor"));
   to.broker_session_timeout_ms = std::max(to.broker_session_timeout_ms, 100);
 
   for (const std::string_view key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {

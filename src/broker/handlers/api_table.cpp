@@ -122,9 +122,9 @@ constexpr api_entry api_rows[] = {
                        handle_streams_group_topology_description_update, {{read, group}})),
     on_both(repeatable(by_controller(
         row(api_key::unregister_controller, 0, 0, spawned<handle_unregister_controller>, {{alter, cluster}})))),
-    unless(
-        may_be_answered_anywhere,
-        by_controller({api_key::call_schema_registry, 0, 0, spawned<handle_schema_registry>, 0, {}, audience::tools})),
+    unless(may_be_answered_anywhere,
+           by_controller(only_for(audience::tools,
+                                  row(api_key::call_schema_registry, 0, 0, spawned<handle_schema_registry>, {})))),
     node_row(api_key::get_replica_log_info, 0, 0, spawned<handle_get_replica_log_info>),
     on_both({api_key::recover_quorum, 0, 0, spawned<handle_recover_quorum>, 0, {{alter, cluster}}, audience::recovery}),
     node_row(api_key::import_metadata, 0, 0, spawned<handle_import_metadata>),

@@ -16,8 +16,9 @@ inline offset_trail::view trail_of_both_tiers(const metadata::image& image, part
   if (trail.last.at.value > 0) local.push_back(trail.last);
   offset_trail::point_list all;
   for (const auto& range : remote->ranges) {
-    if (!local.empty() && (range.end > local.front().end || range.retention_timestamp > local.front().at)) break;
-    all.push_back({range.end, range.retention_timestamp});
+    const auto at = range.max_timestamp.value >= 0 ? range.max_timestamp : range.retention_timestamp;
+    if (!local.empty() && (range.end > local.front().end || at > local.front().at)) break;
+    all.push_back({range.end, at});
   }
   if (all.empty()) return trail;
   all.insert(all.end(), local.begin(), local.end());

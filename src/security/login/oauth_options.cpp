@@ -214,6 +214,8 @@ class oauth_option_reader {
       const std::string& name = option.first;
       if (name.starts_with("ssl.")) {  // Kafka's options for the JWKS URL
         to_.keys_options.insert(option);
+      } else if (to_.keys_url.empty() && name.starts_with("unsecuredLogin")) {
+        continue;  // it selects unsigned tokens
       } else if (name == "oauth.groups.claim") {
         if (!to_.groups_claim.is_set())
           to_.option_warnings.push_back(name + " has no effect: to enable Group: ACLs, set jackdaw.oauth.groups.claim");

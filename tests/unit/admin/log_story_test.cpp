@@ -52,8 +52,7 @@ TEST(log_story, says_when_the_oldest_segment_goes) {
             "  the active segment starts at offset 700 (1.0 MiB); it rolls at 1.0 GiB (segment.bytes), "
             "or 2024-05-02T11:20:30.123Z (in 1 d 1 h)\n"
             "  the oldest segment, up to offset 300 (2.0 MiB), will be deleted 2024-05-07T10:20:30.124Z (in 6 d): its "
-            "largest "
-            "timestamp is 2024-04-30T10:20:30.123Z, and retention.ms is 7 d\n");
+            "largest timestamp or last arrival is 2024-04-30T10:20:30.123Z, and retention.ms is 7 d\n");
 }
 
 TEST(log_story, says_what_keeps_records_from_being_deleted) {

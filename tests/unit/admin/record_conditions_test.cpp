@@ -63,7 +63,7 @@ TEST(record_conditions, do_not_order_different_types) {
 }
 
 TEST(record_conditions, fold_case_and_resolve_escapes) {
-  EXPECT_TRUE(json_meets(R"("Stra\u00dfe \u0416")", "= STRASSE \xd0\xb6", true));
+  EXPECT_TRUE(json_meets(R"("Stra\u00dfe \u0416")", "= 'STRASSE \xd0\xb6'", true));
   EXPECT_FALSE(json_meets(R"("Abc")", "= abc"));
   EXPECT_FALSE(json_meets(R"("Abcdefghijklmnopqrstuvwxyz")", "= a", true));
   EXPECT_TRUE(json_meets(R"("\ud83d\ude00\n")", "starts_with \xf0\x9f\x98\x80\n"));

@@ -52,11 +52,11 @@ TEST(record_search, rejects_an_ambiguous_operand) {
   for (const std::string operand : {"1,000", "1,000.00", "1000,00", "$1000", "-1 000", "5\u20ac", "5 EUR", "01/02/2024",
                                     "01.02.2024", "1.2.2024", "15.3.2024", "1-2-2024", "1000."}) {
     EXPECT_FALSE(parse_record_condition("value.amount > " + operand)) << operand;
-    EXPECT_TRUE(parse_record_condition("value.amount = " + operand)) << operand;
+    EXPECT_TRUE(parse_record_condition("value.amount = '" + operand + "'")) << operand;
   }
   for (const std::string operand : {"1000.00", "ORD-100", "2024-05", "2024/05/01", "09:30", "-1h", "EUR", "1.2.3",
                                     "10.10.10.1", "2024.05.01", "2024_05_01", "20240501 1200", "2024-05-01T10:20:30Z"})
-    EXPECT_TRUE(parse_record_condition("value.amount > " + operand)) << operand;
+    EXPECT_TRUE(parse_record_condition("value.amount > '" + operand + "'")) << operand;
 }
 
 TEST(record_search, words_versions_and_hex_ids_have_an_order_with_numeric_strings) {

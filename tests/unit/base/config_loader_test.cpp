@@ -106,7 +106,7 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
       "zookeeper.connection.timeout.ms=18000\n"
       "inter.broker.protocol.version=2.8\n"
       "confluent.support.metrics.enable=true\n"
-      "retention.ms=1000\n"
+      "segment.ms=1000\n"
       "bootstrap.servers=localhost:9092\n"
       "group.initial.rebalance.delay.ms=0\n");
   EXPECT_EQ(loaded(in).node_id, broker_id{0});
@@ -121,8 +121,8 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
           ("server.properties:9: inter.broker.protocol.version has no effect: it applies only to older versions of "
            "Kafka"),
           "server.properties:10: confluent.support.metrics.enable has no effect: it is a Confluent Platform setting",
-          ("server.properties:11: retention.ms has no effect: it is a topic setting; the broker equivalent is "
-           "log.retention.ms"),
+          ("server.properties:11: segment.ms has no effect: it is a topic setting; the broker equivalent is "
+           "log.roll.ms"),
           "server.properties:12: bootstrap.servers has no effect: it is a client setting"}));
 }
 

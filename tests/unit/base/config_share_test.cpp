@@ -5,19 +5,23 @@
 namespace jackdaw {
 namespace {
 
-TEST(share_config, is_that_of_kafka_where_nothing_is_set) { EXPECT_EQ(effective_share_config({}), share_config{}); }
+TEST(share_config, differs_from_kafkas_defaults_only_in_the_isolation_level) {
+  share_config expected;
+  expected.read_committed = true;
+  EXPECT_EQ(effective_share_config({}), expected);
+}
 
 TEST(share_config, of_a_group_stays_within_what_brokers_allow) {
   const config_map group{{"share.record.lock.duration.ms", "20000"},
                          {"share.delivery.count.limit", "9"},
-                         {"share.isolation.level", "read_committed"},
+                         {"share.isolation.level", "read_uncommitted"},
                          {"errors.deadletterqueue.topic.name", "dlq.t"}};
   const config_map broker{{"group.share.min.record.lock.duration.ms", "25000"}, {"group.share.max.size", "7"}};
   const auto c = effective_share_config({.resource = &group, .static_broker = &broker});
   EXPECT_EQ(c.record_lock_duration_ms, 25'000);
   EXPECT_EQ(c.delivery_count_limit, 9);
   EXPECT_EQ(c.max_size, 7);
-  EXPECT_TRUE(c.read_committed);
+  EXPECT_FALSE(c.read_committed);
   EXPECT_EQ(c.dead_letter_topic, "dlq.t");
 }
 

@@ -359,7 +359,7 @@ TEST(configs_of_brokers, have_one_min_insync_replicas_while_eligible_replicas_ar
             "40: Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
   EXPECT_EQ(text(incremental(c, {{BROKER, "", {{"min.insync.replicas", DEL}}}}).reply[0].outcome),
             "40: Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
-  EXPECT_EQ(incremental(c, {{BROKER, "", {{"min.insync.replicas", SET, "2"}}}}).records.size(), 1U);
+  EXPECT_EQ(incremental(c, {{BROKER, "", {{"min.insync.replicas", SET, "2"}}}}).records.size(), 2U) << "and its origin";
   EXPECT_EQ(incremental(c, {{BROKER, "1", {{"log.retention.ms", SET, "5"}}}}).records.size(), 1U);
 }
 
