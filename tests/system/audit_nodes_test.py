@@ -22,8 +22,6 @@ ONLY_IN_ENVELOPE = {'create_restored_topic', 'describe_statistics', 'fetch_group
 
 def sample_request(name):
     """The broker IDs, epochs and names in it match nothing in the cluster."""
-    if name == 'call_schema_registry':
-        return {'method': 'GET', 'segments': ['subjects']}
     return sample(codec.apis()[name].messages[0])
 
 

@@ -23,7 +23,7 @@ NEVER_DENIED = {'api_versions', 'describe_cluster', 'list_groups', 'list_transac
                 'renew_delegation_token', 'expire_delegation_token', 'describe_delegation_token', 'list_deleted_topics',
                 'call_schema_registry'}
 FIELDS = {'resource_type': 2, 'acks': -1, 'replica_id': -1, 'replica_state': {}, 'topic_id': bytes(16), 'cursor': None,
-          'session_epoch': -1, 'owner_principal_type': 'User', 'principal_type': 'User'}
+          'session_epoch': -1, 'owner_principal_type': 'User', 'principal_type': 'User', 'method': 'GET', 'segments': ['subjects']}
 # Later versions identify topics by ID, and an unknown ID is never denied.
 VERSIONS = {'produce': 12, 'fetch': 12}
 CONTENT = b'confidential-content'
@@ -40,7 +40,8 @@ def sample(description):
 
 
 def operation_of(name):
-    return name.title().replace('_', '')
+    """A registry call is recorded by its route."""
+    return 'GET /subjects' if name == 'call_schema_registry' else name.title().replace('_', '')
 
 
 @contextlib.contextmanager
