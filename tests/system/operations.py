@@ -65,9 +65,7 @@ class Operations(World):
         self.end_transactions()
         self.ask('delete_topics', 5, timeout_ms=10_000, topic_names=[name])
         del self.topics[name]
-        for offsets in self.groups.values():
-            for key in [key for key in offsets if key[0] == name]:
-                del offsets[key]
+        promised.forget_topic(self.groups, name)
 
     def make_topics_again(self, names: Any = (('a', 'b'), ('c', 'a'), ('b', 'c', 'a')), partitions: Any = (1, 3)) -> None:
         for name in names:
@@ -82,9 +80,7 @@ class Operations(World):
         first = len(topic.logs)
         self.ask('create_partitions', 2, timeout_ms=10_000, topics=[{'name': name, 'count': first + count, 'assignments': None}])
         topic.logs += [promised.Log() for _ in range(count)]
-        for offsets in self.groups.values():
-            if any(key[0] == name for key in offsets):
-                offsets.update({(name, partition): (0, '') for partition in range(first, first + count)})
+        promised.start_partitions(self.groups, name, range(first, first + count))
         self.meet_partitions(topic, first)
 
     # ---- records

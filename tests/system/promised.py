@@ -6,6 +6,7 @@ import dataclasses
 import inventory
 
 Rows = dict[int, tuple[bytes | None, bytes | None]]   # offset: key, value
+Groups = dict[str, dict[tuple[str, int], tuple[int, str]]]   # group: (topic, partition): offset, metadata
 
 
 @dataclasses.dataclass
@@ -89,3 +90,16 @@ def difference(topic: Topic, log: Log, found: inventory.Partition) -> str | None
             return (f'readers of {readers} get {len(seen)} records, not {len(promised)}; the first of {len(wrong)} differences: '
                     f'offset {at} has {seen.get(at, "no record")}, not {promised.get(at, "no record")}')
     return None
+
+
+def forget_topic(groups: Groups, topic: str) -> None:
+    for offsets in groups.values():
+        for key in [key for key in offsets if key[0] == topic]:
+            del offsets[key]
+
+
+def start_partitions(groups: Groups, topic: str, partitions: range) -> None:
+    """New partitions start at offset 0 for the groups that have offsets for the topic."""
+    for offsets in groups.values():
+        if any(key[0] == topic for key in offsets):
+            offsets.update({(topic, partition): (0, '') for partition in partitions})

@@ -191,7 +191,7 @@ class Records(unittest.TestCase):
                 self.assertEqual(resent(destination, *to, *options), expected, options)
         self.jackdaw('topic', 'delete', other)
         self.jackdaw('topic', 'create', other, '-p', '1')
-        self.assertEqual(resent(other, '--to', other), 'abcbde')
+        self.assertIn('has no records', self.jackdaw('record', 'resend', self.topic, '--yes', '--to', other, status=USAGE).stderr)
 
     def test_a_resend_rejects_conditions_that_would_select_everything(self):
         self.jackdaw('produce', self.topic, '-v', '{"status": "PAID"}')

@@ -63,7 +63,7 @@ void observe_settings(net::client& client, broker_id id, observed_node& node) {
   if (!values) throw values.error();
   const auto read = [&](const char* key, std::size_t& value) {
     const auto found = values->find(key);
-    // The defaults follow the number of brokers.
+    // The defaults follow the number of brokers, once the leaving ones are unregistered.
     if (found == values->end() || found->second.source == config_source::default_config) return;
     const auto text = found->second.text.value_or("");
     std::from_chars(text.data(), text.data() + text.size(), value);

@@ -89,7 +89,7 @@ std::vector<node_problem> placement_problems(const std::map<broker_id, std::size
       out.push_back({"broker_cordoned",
                      {fmt::format("Broker {} is cordoned: it holds {} and gets no new ones", id.value(),
                                   counted(count, "replica")),
-                      "",
+                      "a new topic needs as many uncordoned brokers as its replication factor, by default up to 3",
                       fmt::format("to remove it, run: jackdaw cluster decommission {}; to uncordon it, add --cancel",
                                   id.value())}});
     } else if (count == 0 && has_surplus) {

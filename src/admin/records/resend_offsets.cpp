@@ -14,25 +14,19 @@ using resent_by_partition = std::map<partition_id, resent_offsets>;
 
 constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
 
-// A topic name cannot contain a colon. A recreated destination has another ID, and none of the resent records.
-std::string resend_group_of(net::client& client, const resend_request& request) {
-  auto group = "jackdaw-resend." + request.search.topic;
-  if (!request.destination) return group;
-  const auto& name = *request.destination;
-  const auto id_of = [&] {
-    return client.metadata().topic(name) != nullptr ? client.metadata().topic(name)->id : uuid{};
-  };
-  if (id_of().is_zero()) need(client.refresh_metadata(std::vector{name}));
-  return group + ':' + name + ':' + to_string(id_of());
+// A topic name cannot contain a colon.
+std::string resend_group_of(const resend_request& request) {
+  return "jackdaw-resend." + request.search.topic + (request.destination ? ':' + *request.destination : "");
 }
 
 coordinators resend_coordinators(net::client& client, const resend_request& request) {
   return request.is_in_node ? coordinators::in_node(client) : coordinators(client);
 }
 
-resent_by_partition fetch_resent_offsets(coordinators& directory, const std::string& group,
-                                         const resend_request& resend, const std::set<partition_id>& partitions) {
+resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_request& resend,
+                                         const std::set<partition_id>& partitions) {
   constexpr std::int16_t last_version_with_one_group = 7;
+  const auto group = resend_group_of(resend);
   protocol::offset_fetch_request request;
   request.group_id = group;
   auto& wanted = request.topics.emplace().emplace_back();
@@ -57,10 +51,11 @@ resent_by_partition fetch_resent_offsets(coordinators& directory, const std::str
 
 // Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
 // which a commit specifies its own retention.
-void commit_resend_position(coordinators& directory, const std::string& group, const resend_request& resend,
-                            partition_id id, resent_offsets resent) {
+void commit_resend_position(coordinators& directory, const resend_request& resend, partition_id id,
+                            resent_offsets resent) {
   constexpr std::int16_t last_version_with_retention = 4;
   constexpr std::chrono::milliseconds retention = std::chrono::years{10};
+  const auto group = resend_group_of(resend);
   const auto metadata = resent.fit_metadata();
   protocol::offset_commit_request request;
   request.group_id = group;
@@ -112,8 +107,9 @@ std::int64_t wanted_offset_count(const resend_request& request, const std::vecto
   return count;
 }
 
-failure untracked_resend(const std::string& group, const failure& cause) {
-  failure why{cause.status, "Cannot track the resent records in group '" + group + "': " + std::string(cause.reason())};
+failure untracked_resend(const resend_request& request, const failure& cause) {
+  failure why{cause.status, "Cannot track the resent records in group '" + resend_group_of(request) +
+                                "': " + std::string(cause.reason())};
   why.code = cause.code;
   if (cause.code == protocol::error_code::group_authorization_failed) why.text += ". Grant READ on the group";
   if (cause.status != failure_kind::unreachable)
@@ -130,6 +126,16 @@ failure unknown_resend_progress(const resend_request& request, partition_id part
               std::string(include_resent_advice)};
 }
 
+// As after the topic was recreated. Its ID cannot show that, because a mirror or a restored topic has another ID too.
+bool is_unwritten_topic(net::client& client, const std::string& name) {
+  constexpr std::int64_t latest = -1;
+  const auto topic = load_record_topic(client, name);
+  std::vector<partition_id> partitions;
+  for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i) partitions.emplace_back(i);
+  return std::ranges::all_of(list_record_offsets(client, topic, partitions, latest, false),
+                             [](const listed_offset& end) { return end.at == offset{0}; });
+}
+
 }  // namespace
 
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
@@ -137,10 +143,9 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   if (ranges.empty()) return std::nullopt;
   std::set<partition_id> partitions;
   for (const auto& range : ranges) partitions.insert(range.partition);
-  const auto group = resend_group_of(client, request);
   auto directory = resend_coordinators(client, request);
-  auto resent = attempt([&] { return fetch_resent_offsets(directory, group, request, partitions); });
-  if (!resent && request.skips_resent) throw untracked_resend(group, resent.error());
+  auto resent = attempt([&] { return fetch_resent_offsets(directory, request, partitions); });
+  if (!resent && request.skips_resent) throw untracked_resend(request, resent.error());
   if (!resent) return std::nullopt;
   std::vector<resend_range> remaining;
   for (const auto& range : ranges) {
@@ -156,23 +161,26 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   if (request.skips_resent) ranges = std::move(remaining);
   if (count == 0) return std::nullopt;
   const auto covered = counted(static_cast<std::uint64_t>(count), "offset") +
-                       " that an earlier resend already covered (group '" + group + "').";
+                       " that an earlier resend already covered (group '" + resend_group_of(request) + "').";
   if (!request.skips_resent) return "Records may be delivered twice: this range has " + covered;
+  if (request.destination && is_unwritten_topic(client, *request.destination)) {
+    throw usage("Topic '" + *request.destination + "' has no records, but this range has " + covered +
+                " To resend them, " + std::string(include_resent_advice));
+  }
   return "Skipped " + covered + " To resend them, " + std::string(include_resent_advice) + '.';
 }
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
                                                  const resend_state& state) {
   const auto partition = state.batch.offsets.empty() ? state.ranges.front().partition : state.batch.partition;
-  const auto group = resend_group_of(client, request);
   auto directory = resend_coordinators(client, request);
   const auto done = attempt([&] {
-    auto resent = fetch_resent_offsets(directory, group, request, {partition})[partition];
+    auto resent = fetch_resent_offsets(directory, request, {partition})[partition];
     add_written_batch(resent, request, state);
-    commit_resend_position(directory, group, request, partition, std::move(resent));
+    commit_resend_position(directory, request, partition, std::move(resent));
   });
   if (done) return std::nullopt;
-  if (request.skips_resent) throw untracked_resend(group, done.error());
+  if (request.skips_resent) throw untracked_resend(request, done.error());
   return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
 }
 

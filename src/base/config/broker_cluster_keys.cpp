@@ -87,7 +87,7 @@ constexpr key_row broker_cluster_table[] = {
     {"create.topic.policy.class.name", class_name, null, any, read_only, low, ignored, no_java,
      "Java class that validates topic creation."},
     {"default.replication.factor", int32, "3", any, read_only, medium, honoured,
-     "Unless it is set, it is capped at the number of registered brokers that are not cordoned.",
+     "Unless it is set, it is capped at the number of registered brokers",
      "Replication factor of topics that are created without one."},
     {"delete.topic.enable", &broker_config::delete_topic_enable, "true", any, read_only, high, honoured, "",
      "Whether topics can be deleted."},

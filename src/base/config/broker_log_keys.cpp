@@ -123,7 +123,7 @@ constexpr key_row broker_log_table[] = {
     {"message.max.bytes", int32, "1048588", at_least(0), cluster_wide, high, honoured, "",
      "Maximum size of a record batch as stored, after any compression."},
     {"min.insync.replicas", int32, "1", at_least(1), cluster_wide, high, honoured,
-     "Unless it is set, it is 2 for topics with three or more replicas.",
+     "Unless it is set, it is 2 for topics with three or more replicas",
      "Minimum number of in-sync replicas (ISR) required to accept a write with `acks=all`."},
     {"num.recovery.threads.per.data.dir", &dynamic_config::num_recovery_threads_per_data_dir, "2", at_least(1),
      cluster_wide, high, honoured, "",

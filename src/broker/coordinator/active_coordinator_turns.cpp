@@ -92,7 +92,7 @@ void active_coordinator::store_next(const std::shared_ptr<coordinator::new_parti
       store_next(offsets, std::move(done));
     });
   });
-  act(w, [&](auto& effects) { offsets->propose_next(core_, w, host_.now().wall, effects); });
+  act(w, [&](auto& effects) { offsets->propose_next(core_, w, effects); });
 }
 
 }  // namespace jackdaw::broker

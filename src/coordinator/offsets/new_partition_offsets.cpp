@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <variant>
 
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/coordinator/runtime/sweep.hpp"
@@ -22,14 +21,6 @@ const stored_offset* find_any_offset(const group_entry& group, const new_partiti
   return nullptr;
 }
 
-// librdkafka commits nothing until it has consumed a record.
-bool is_subscribed(const group_runtime& groups, const std::string& name, const new_partitions& added) {
-  const auto* kind = groups.find(name);
-  if (kind == nullptr || stored_as<stored_share_group>(groups.newest().find(name)) != nullptr) return false;
-  const auto use = std::visit([](const auto& g) { return use_of_offsets(g); }, *kind);
-  return use.has_members && use.is_by_topic && use.topics && use.topics->contains(added.topic);
-}
-
 // A share group that sets share.auto.offset.reset has chosen its start position.
 bool needs_share_start(const group_runtime& groups, const std::string& name, const new_partitions& added) {
   const auto* group = stored_as<stored_share_group>(groups.newest().find(name));
@@ -46,10 +37,10 @@ bool needs_share_start(const group_runtime& groups, const std::string& name, con
 
 // The offsets have the times of an existing one, so that new partitions do not keep an abandoned group alive.
 void add_initial_offsets(const group_runtime& groups, const std::string& name, const new_partitions& added,
-                         timestamp_ms now, std::vector<metadata::record>& records) {
+                         std::vector<metadata::record>& records) {
   const auto* group = groups.newest().find(name);
   const auto* existing = group != nullptr ? find_any_offset(*group, added) : nullptr;
-  if (existing == nullptr && (group == nullptr || !is_subscribed(groups, name, added))) return;
+  if (existing == nullptr) return;
   metadata::offsets_committed record;
   record.group = name;
   for (auto index = added.first.value(); index < added.end.value(); ++index) {
@@ -57,8 +48,7 @@ void add_initial_offsets(const group_runtime& groups, const std::string& name, c
     // A concurrent request may have created the partition, and the group may have read it.
     if (group->offsets().find(offset_key_view{added.topic, partition}) != nullptr) continue;
     record.offsets.push_back({added.topic, added.topic_id, partition, offset{0}, leader_epoch{-1}, std::string(),
-                              existing != nullptr ? existing->committed_at : now,
-                              existing != nullptr ? existing->expires_at : timestamp_ms{-1}});
+                              existing->committed_at, existing->expires_at});
   }
   if (!record.offsets.empty()) records.emplace_back(std::move(record));
 }
@@ -73,9 +63,7 @@ bool new_partition_offsets::find_next_group(const group_runtime& groups) {
   last_group_ = at.key();
   for (std::size_t i = 0; i < topics_.size(); ++i) {
     const auto& added = topics_[i];
-    if (find_any_offset(*at.value(), added) == nullptr && !is_subscribed(groups, at.key(), added) &&
-        !needs_share_start(groups, at.key(), added))
-      continue;
+    if (find_any_offset(*at.value(), added) == nullptr && !needs_share_start(groups, at.key(), added)) continue;
     remaining_.push_back({at.key(), i, added.first});
     const auto count = static_cast<std::size_t>(added.end.value() - added.first.value());
     bytes_ += count * (initial_offset_bytes + added.topic.size());
@@ -88,8 +76,7 @@ bool new_partition_offsets::fits_in_memory(const group_runtime& groups) const no
   return bytes_ == 0 || use.used_bytes + bytes_ <= use.limit_bytes;
 }
 
-void new_partition_offsets::propose_next(group_coordinator& core, waiter w, timestamp_ms now,
-                                         coordinator_effects& out) {
+void new_partition_offsets::propose_next(group_coordinator& core, waiter w, coordinator_effects& out) {
   constexpr auto per_record = static_cast<std::int32_t>(metadata::offsets_per_record);
   std::vector<metadata::record> records;
   for (sweep_budget budget; !remaining_.empty() && !budget.is_spent();) {
@@ -100,7 +87,7 @@ void new_partition_offsets::propose_next(group_coordinator& core, waiter w, time
     if (needs_share_start(core.groups, range.group, part)) {
       core.share.start_at_zero(range.group, part.topic_id, part.first, part.end, records);
     } else {
-      add_initial_offsets(core.groups, range.group, part, now, records);
+      add_initial_offsets(core.groups, range.group, part, records);
     }
     budget.visit_group(range.group);
     for (auto i = part.first.value(); i < part.end.value(); ++i) budget.add_item(part.topic.size());

@@ -2,7 +2,6 @@
 #include <gtest/gtest.h>
 
 #include "group_fixture.hpp"
-#include "jackdaw/protocol/messages/consumer_group_heartbeat.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 #include "share_fixture.hpp"
 
@@ -35,20 +34,6 @@ TEST_F(new_partitions, start_at_zero_for_the_groups_that_have_offsets_for_the_to
   EXPECT_EQ(committed(b, "reader", "t", 2), 0);
   EXPECT_EQ(committed(b, "reader", "t", 299), 0);
   EXPECT_EQ(committed(b, "unrelated", "t", 2), -1);
-}
-
-TEST_F(new_partitions, start_at_zero_for_a_subscriber_that_has_not_committed) {
-  test_broker b(2);
-  ASSERT_EQ(create_topic(b, "t"), error_code::none);
-  protocol::consumer_group_heartbeat_request join;
-  join.group_id = "reader";
-  join.member_id = "member";
-  join.rebalance_timeout_ms = 1000;
-  join.subscribed_topic_names.emplace().emplace_back("t");
-  join.topic_partitions.emplace();
-  ASSERT_EQ(b.call<protocol::consumer_group_heartbeat_response>(1, join).error_code, error_code::none);
-  ASSERT_EQ(increase_partitions(b, 2), error_code::none);
-  EXPECT_EQ(committed(b, "reader", "t", 1), 0);
 }
 
 TEST_F(new_partitions, a_validation_or_a_rejected_request_stores_no_offsets) {

@@ -33,7 +33,7 @@ class new_partition_offsets {
   bool fits_in_memory(const group_runtime& groups) const noexcept;
   bool is_done() const noexcept { return remaining_.empty(); }
   // The waiter gets a rows_answer without rows.
-  void propose_next(group_coordinator& core, waiter w, timestamp_ms now, coordinator_effects& out);
+  void propose_next(group_coordinator& core, waiter w, coordinator_effects& out);
 
  private:
   struct group_range {

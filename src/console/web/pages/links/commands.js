@@ -13,7 +13,7 @@ export const switchover = ({ link: name }) => [
   muted('Each command prints its plan. Add --execute to apply it. BROKER is an address of this cluster.'),
   card({
     title: 'Planned move',
-    description: 'Stop the producers first. Blocks writes at the source, waits for zero lag, then makes the topics writable.',
+    description: 'Stop the producers first. Fences the source, waits for zero lag, then makes the topics writable.',
   }, command(`link promote ${name} --topics '.*'`)),
   card({
     title: 'Failover',
