@@ -1,7 +1,7 @@
 # Embeds the console's web files. They form a library of their own, so a changed page recompiles nothing else.
 block()
   set(web ${CMAKE_SOURCE_DIR}/src/console/web)
-  set(chart ${CMAKE_SOURCE_DIR}/third_party/chart.js/chart.min.js)
+  set(chart ${CMAKE_SOURCE_DIR}/third_party/chart.js/chart.umd.min.js)
   set(out ${CMAKE_BINARY_DIR}/generated/console_assets)
   set(generator ${CMAKE_SOURCE_DIR}/cmake/embed_console.py)
   file(GLOB_RECURSE files CONFIGURE_DEPENDS ${web}/*.html ${web}/*.js ${web}/*.css ${web}/*.svg)

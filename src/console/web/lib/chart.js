@@ -48,7 +48,8 @@ function chartOptions(times, series, format, style) {
   const max = times.at(-1) ?? Date.now();
   const min = Math.min(times[0] ?? max, max - 60_000);
   const ticks = { color: style.color, font: { family: style.fontFamily, size: 11 }, padding: 6, maxRotation: 0 };
-  const grid = { color: style.borderTopColor, drawBorder: false, drawTicks: false };
+  const grid = { color: style.borderTopColor, drawTicks: false };
+  const border = { display: false };
   const stepSize = valueStep(Math.max(0, ...series.map(peakOf)), format);
   return {
     animation: false,
@@ -56,12 +57,15 @@ function chartOptions(times, series, format, style) {
     interaction: { mode: 'index', intersect: false },
     scales: {
       x: {
-        type: 'linear', min, max,
+        type: 'linear', min, max, border,
         grid: { ...grid, display: false },
         afterBuildTicks: (axis) => { axis.ticks = timeTicks(min, max, Math.max(2, axis.chart.width / 85)); },
         ticks: { ...ticks, callback: (ms) => formats.time(Number(ms)).slice(11, max - min < 300_000 ? 19 : 16) },
       },
-      y: { min: 0, grid, ticks: { ...ticks, stepSize, maxTicksLimit: 5, callback: (value) => format(Number(value)) } },
+      y: {
+        min: 0, grid, border,
+        ticks: { ...ticks, stepSize, maxTicksLimit: 5, callback: (value) => format(Number(value)) },
+      },
     },
     plugins: {
       legend: { display: false },

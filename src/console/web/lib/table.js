@@ -26,7 +26,7 @@ import { currentPage, setQuery } from './route.js';
  * @template T
  * @typedef {object} TableOptions
  * @property {string} label The accessible name.
- * @property {Column<T>[]} columns
+ * @property {Column<NoInfer<T>>[]} columns
  * @property {(row: T) => Scalar} [key] Identifies a row across updates.
  * @property {Parameters<typeof emptyState>[0]} [empty]
  * @property {(row: T) => unknown} [onRowClick] A shortcut for the mouse. The row also needs a link or a button.

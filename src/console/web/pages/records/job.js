@@ -89,7 +89,8 @@ export class JobStore {
       return await navigator.locks.request(this.key, { signal: AbortSignal.timeout(lockWaitMs) }, work);
     } catch (error) {
       if (!(error instanceof DOMException) || error.name !== 'TimeoutError') throw error;
-      throw new Error(`The ${this.kind} is still running, possibly in another tab. Pause it there, or wait.`);
+      throw new Error(`The ${this.kind} is still running, possibly in another tab. Pause it there, or wait.`,
+        { cause: error });
     }
   }
 
