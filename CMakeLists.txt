@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(jackdaw VERSION 0.5.0 LANGUAGES CXX)
 
 option(JACKDAW_TESTS "Configure the tests (needs GoogleTest and RapidCheck)" ON)
@@ -7,9 +7,10 @@ option(JACKDAW_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 option(JACKDAW_QUICK "Compile without optimization and in the fewest units, for the shortest cold build" OFF)
 set(JACKDAW_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, comma-separated (needs clang)")
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and scanning disables unity builds
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)

@@ -1,6 +1,6 @@
 # The third-party libraries of the programs. Those of the tests and benchmarks are in their own directories.
 find_package(Threads REQUIRED)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)  # the generators also run in the image's Debian 12
 find_package(PkgConfig REQUIRED)
 
 # Static archives are preferred: resolving the symbols of shared C++ libraries takes a tenth of a node's startup, and the
@@ -22,7 +22,7 @@ function(jackdaw_prefer_archive PREFIX NAME)
   endif()
 endfunction()
 
-find_package(Boost 1.81 REQUIRED COMPONENTS json url)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
 find_package(Protobuf REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(Snappy REQUIRED)

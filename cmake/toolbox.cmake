@@ -10,14 +10,16 @@ target_compile_options(jackdaw_options INTERFACE
   # No path of this clone gets into objects, by __FILE__ in assertions for one: so ccache's serve every clone.
   -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # A new warning of a compiler or library that CI does not use must not stop a user's build.
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang (16|22)[.]" AND NOT JACKDAW_CONDA)
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang 22[.]" AND NOT JACKDAW_CONDA)
   set(JACKDAW_WERROR -Werror)
   target_compile_options(jackdaw_options INTERFACE -Werror)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # GCC 12 wrongly reports std::optional and inlined moves as maybe uninitialized, and std::string's operator+ as
-  # overlapping (its bugs 105562 and 105651).
-  target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-restrict)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Unsupported compiler: GCC ${CMAKE_CXX_COMPILER_VERSION}. Use GCC 16 or Clang 22.")
+  endif()
+  # GCC wrongly reports std::optional and inlined moves as maybe uninitialized.
+  target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized)
   # GCC collects garbage less often, which shortens large units and does not change the generated code.
   target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
 elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 20)
@@ -280,12 +282,13 @@ function(jackdaw_test NAME)
 endfunction()
 
 # jackdaw_python_test(NAME SCRIPT): CTest reports it as skipped if unittest skips every case, or if it exits with 77.
+# Tests use the python3 on the PATH, which can be newer than the one that the build found.
 function(jackdaw_python_test NAME SCRIPT)
   file(STRINGS ${SCRIPT} uses_unittest REGEX "unittest\\.main\\(" LIMIT_COUNT 1)
   if(uses_unittest)
     set(verbose -v)  # prints the reasons for skipping
   endif()
-  add_test(NAME ${NAME} COMMAND ${Python3_EXECUTABLE} ${SCRIPT} ${verbose})
+  add_test(NAME ${NAME} COMMAND python3 ${SCRIPT} ${verbose})
   # A match overrides the exit status, so the expression covers the whole output. A docstring adds a line to its case.
   set(skipped_case "([^\n]*\\)\n)?[^\n]* \\.\\.\\. skipped [^\n]*\n")
   set_tests_properties(${NAME} PROPERTIES SKIP_RETURN_CODE 77

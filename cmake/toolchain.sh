@@ -3,20 +3,25 @@
 # environment in build/toolchain. ./dev and docker/compile source this file in the root directory.
 
 # Packages always have their Debian 12 names. The programs need only these.
-build_packages=(build-essential clang-22 cmake ninja-build ccache mold pkg-config python3 libboost1.81-dev
+build_packages=(build-essential clang-22 ninja-build ccache mold pkg-config python3-venv libboost1.81-dev
   libboost-json1.81-dev libboost-url1.81-dev libspdlog-dev libfmt-dev libzstd-dev liblz4-dev libsnappy-dev zlib1g-dev
   libprotobuf-dev libprotoc-dev protobuf-compiler libre2-dev libssl-dev libicu-dev libisal-dev libcli11-dev
   libpugixml-dev libkrb5-dev)
+
+# Debian's versions of these are too old. They are installed into build/tools unless the machine has them.
+cmake_version=4.4 python_version=3.15 node_version=26 java_version=25
+for program in cmake/cmake/data python3 nodejs openjdk; do PATH=$PWD/build/tools/$program/bin:$PATH; done
 
 # The pins stay close to Debian 12, which CI tests. Protobuf 22 removed headers that the schema registry includes.
 # An older Boost needs an ICU that conflicts with mold's dependencies.
 conda_platform=linux-${HOSTTYPE/x86_64/64}
 conda_toolchain="clangxx=22 sysroot_$conda_platform=2.34 libstdcxx-devel_$conda_platform=12
-  libgcc-devel_$conda_platform=12 cmake=3 ninja ccache mold pkg-config python=3.11 libboost-devel=1.86 spdlog=1.11
-  fmt=9.1 zstd lz4-c snappy zlib libprotobuf=3.21 re2=2022.06.01 openssl=3 icu isa-l cli11=2.3 pugixml krb5"
+  libgcc-devel_$conda_platform=12 cmake=$cmake_version ninja ccache mold pkg-config python=$python_version
+  libboost-devel=1.86 spdlog=1.11 fmt=9.1 zstd lz4-c snappy zlib libprotobuf=3.21 re2=2022.06.01 openssl=3
+  icu isa-l cli11=2.3 pugixml krb5"
 declare -A conda_equivalent=([libgtest-dev]=gtest=1.17 [libgmock-dev]=gmock=1.17 [librapidcheck-dev]=rapidcheck
   [libbenchmark-dev]=benchmark [librdkafka-dev]=librdkafka [librdkafka1]=librdkafka [kcat]=kafkacat [git]=git
-  [openssl]=openssl [python3-venv]=python [nodejs]=nodejs [npm]=nodejs)
+  [openssl]=openssl)
 for package in "${build_packages[@]}"; do conda_equivalent[$package]=clangxx; done   # installed with the toolchain
 conda_prefix=$PWD/build/toolchain
 micromamba=${MAMBA_EXE:-micromamba}
@@ -106,7 +111,7 @@ apt_install() {
     problem='this system is not Debian 12, Debian 13 or Ubuntu 24.04' && return 1
   fi
   [[ $system != debian13 || " ${missing[*]} " != *'-16 '* ]] ||
-    die "the linters and sanitizers need Debian 12, which has Clang 16"
+    die "the format check needs Debian 12, which has clang-format 16"
   exit_unless_installing "${missing[*]}" \
     "sudo apt-get update && sudo apt-get install --no-install-recommends ${missing[*]}"
   can_be_root || { problem='apt needs root or sudo' && return 1; }
@@ -119,6 +124,30 @@ apt_install() {
     [[ -n $(apt-cache show "$package" 2>/dev/null) ]] || { problem="apt has no $package" && return 1; }
   done
   apt_get install --no-install-recommends "${missing[@]}" > /dev/null || return 2
+}
+
+# VERSION PROGRAM: whether the program is installed, in that version or a later one.
+has_version() {
+  [[ $("$2" --version 2>/dev/null) =~ [0-9]+(\.[0-9]+)* ]] && printf '%s\n' "$1" "${BASH_REMATCH[0]}" | sort -C -V
+}
+
+# From PyPI, so that the image and the packages build on a bare Debian.
+install_cmake() {
+  ! has_version "$cmake_version" cmake || return 0
+  exit_unless_installing "CMake $cmake_version" "pip install 'cmake~=$cmake_version.0'"
+  echo "dev: installing CMake $cmake_version from PyPI into build/tools/cmake"
+  rm -rf build/tools/cmake
+  pip_install --target build/tools/cmake "cmake~=$cmake_version.0" ||
+    die "cannot install CMake $cmake_version: pip failed. Install it yourself, then try again"
+  hash -r
+}
+
+# ARGUMENT...: runs `pip install` in build/tools/venv, which is created again when python3 changes.
+pip_install() {
+  local venv=build/tools/venv
+  [[ $($venv/bin/python3 --version 2>/dev/null) == "$(python3 --version)" && -x $venv/bin/pip ]] ||
+    python3 -m venv --clear $venv || return
+  $venv/bin/python3 -m pip install --quiet --disable-pip-version-check "$@"
 }
 
 has_micromamba() {
@@ -148,7 +177,7 @@ install() {
   if uses_conda; then
     conda_has "$@" || die "this command needs Debian's packages instead of conda-forge. Remove build/toolchain first"
   else
-    apt_install "$@" && return || status=$?
+    apt_install "$@" && install_cmake && return || status=$?
     if (( status != 1 )) || [[ ${JACKDAW_ANY_SYSTEM:-} == 1 ]] || ! conda_has "$@"; then
       die "cannot install $(missing_from_system "$@" | paste -s -d ' '): $problem"
     fi
@@ -171,3 +200,14 @@ install_conda_tool() {
   problem='micromamba failed'
   "${command[@]}" "$2=$3"
 }
+
+# DIRECTORY PACKAGE VERSION PROGRAM: the same, unless the machine has that version of the program or a later one.
+install_runtime() {
+  has_version "$3" "$4" || { install_conda_tool "$1" "$2" "$3" && hash -r; } ||
+    { problem="$4 $3 or later is not on the PATH, and conda-forge cannot provide it: $problem" && return 1; }
+}
+
+# For tests, linters and benchmarks. Building the programs needs only the distribution's Python.
+require_python() { install_runtime python3 python "$python_version" python3 || die "$problem"; }
+install_node() { install_runtime nodejs nodejs "$node_version" node; }
+install_java() { install_runtime openjdk openjdk "$java_version" javac && { has_command mvn || install_tools maven; }; }

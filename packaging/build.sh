@@ -7,6 +7,7 @@ pgo_packages=(libclang-rt-22-dev lld-22 llvm-22 openssl iproute2)
 # functions by their source path.
 train_profile() {
   local profile=$PWD/build/pgo/jackdawd.profdata
+  require_python
   rm -rf build/pgo   # Ninja does not know which objects have an earlier profile
   configure pgo
   cmake build/pgo -D JACKDAW_PROFILE=generate > /dev/null
@@ -32,6 +33,7 @@ build_and_package() {
   apt_install "${packages[@]}" ||
     die "cannot install $(missing_from_system "${packages[@]}" | paste -s -d ' '): $problem.
 Or build the packages in a container, as shown in docs/install/packages.md#build-the-packages"
+  install_cmake
   [[ $preset != pgo ]] || train_profile
   build_preset $preset jackdawd jackdaw launcher
   packaging/package build/$preset build/packages "${kinds[@]}"

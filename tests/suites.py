@@ -31,7 +31,6 @@ NEEDS = {
     'xfsprogs': r"'mkfs\.xfs'",
     'e2fsprogs': r"'mkfs\.ext4'",
     'npm': r"[\[(]'npm'",
-    'venv': r"'-m', 'venv'|^import venv",
     'librdkafka': r'librdkafka\.so\.1',
     'python_libraries': r'^\s*(import|from) (fastavro|google\.protobuf|confluent_kafka)',
     'helm': r"which\('helm'",

@@ -24,12 +24,21 @@ jobs:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
       - uses: actions/checkout@v6
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Build the packages, and run the system tests on their programs
         run: |
           mkdir -p build/packages  # owned by the runner's user, which adds the image
           export JACKDAW_REPOSITORY_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
           docker run --rm --init --privileged --env JACKDAW_REPOSITORY_URL --volume "$PWD:/src" --workdir /src \
-            debian:12 bash -ec '
+            --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" debian:12 bash -ec '
             apt-get update && apt-get upgrade -y  # the mirrors may lack the sources of older library versions
             apt-get install -y --no-install-recommends ca-certificates git
             git config --global --add safe.directory /src
@@ -91,6 +100,12 @@ jobs:
         with:
           name: packages-amd64
           path: build/packages
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: packaging/smoke-test registries build/packages
 
   cross-compile:

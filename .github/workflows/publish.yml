@@ -87,7 +87,7 @@ jobs:
           path: build/packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 24  # trusted publishing needs npm 11.5.1, and Node.js 22 has npm 10
+          node-version: 26
           registry-url: https://registry.npmjs.org
           package-manager-cache: false
       - run: packaging/publish-npm build/packages/jackdaw-kafka{-linux-x64,-linux-arm64,}-"${GITHUB_REF_NAME#v}.tgz"

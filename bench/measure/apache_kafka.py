@@ -55,7 +55,7 @@ class Node:
         (self.directory / 'server.properties').write_text('\n'.join(lines) + '\n')
         dependencies.run([*self.java, '-XX:TieredStopAtLevel=1', 'kafka.tools.StorageTool', 'format', '--config', 'server.properties',
                           '--cluster-id', cluster_id, *quorum], self.directory,
-                         'Check the broker settings. The benchmarks need Kafka 4 and Java 17 or later.')
+                         'Check the broker settings. The benchmarks need Kafka 4 and Java 25.')
 
     def launch(self) -> None:
         heap = shlex.split(os.environ.get('KAFKA_HEAP_OPTS', self.heap))

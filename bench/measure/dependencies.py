@@ -119,7 +119,7 @@ def kafka_version() -> str:
     try:
         jvm = subprocess.check_output([java(), '--version'], text=True).split()[:2]
     except (OSError, subprocess.CalledProcessError) as error:
-        sys.exit(f'Cannot run Java: {error}. Kafka needs Java 17 or later. {INSTALL_PACKAGES}')
+        sys.exit(f'Cannot run Java: {error}. The benchmarks need Java 25. {INSTALL_PACKAGES}')
     return f'Apache Kafka {kafka_release()} on {" ".join(jvm)}'
 
 

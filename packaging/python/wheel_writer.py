@@ -29,7 +29,7 @@ Keywords: kafka,broker,schema-registry,testing
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
-Requires-Python: >=3.9
+Requires-Python: >=3.15
 Description-Content-Type: text/markdown
 """
 PROJECT_URLS = """\

@@ -30,7 +30,7 @@ auto wire_number(Value value) {
   if constexpr (std::is_arithmetic_v<Value>) {
     return value;
   } else if constexpr (std::is_enum_v<Value>) {
-    return static_cast<std::underlying_type_t<Value>>(value);
+    return std::to_underlying(value);
   } else if constexpr (std::is_same_v<Value, timestamp_ms>) {
     return value.value;
   } else {

@@ -46,7 +46,7 @@ class Dev(unittest.TestCase):
         write(self.root / 'build/release/bin/jackdawd', '#!/bin/sh\n')
         self.stub('apt-get')
         self.stub('apt-cache', 'echo "Package: $2"')
-        self.stub('cmake', f'echo "conda=$CONDA_PREFIX path=${{PATH%%:*}}" >> {self.root}/calls')
+        self.stub('cmake', f'echo "conda=$CONDA_PREFIX path=${{PATH%%:*}}" >> {self.root}/calls', version='4.10.0')
         self.stub('micromamba', MICROMAMBA)
         self.stub('sudo', 'exec "$@"')
         self.stub('dpkg-query', ALL_INSTALLED)
@@ -54,8 +54,9 @@ class Dev(unittest.TestCase):
         self.set_debian_version('12.11')
         self.set_tests('unit_log')
 
-    def stub(self, name, script=''):
-        write(self.root / 'stubs' / name, f'#!/bin/sh\necho "{name} $*" >> {self.root}/calls\n{script}\n')
+    def stub(self, name, script='', version=''):
+        write(self.root / 'stubs' / name, f'#!/bin/sh\n[ "$1" != --version ] || exec echo {name} version {version}\n'
+                                          f'echo "{name} $*" >> {self.root}/calls\n{script}\n')
 
     def set_debian_version(self, version, os_release=''):
         self.stub('cat', f'case $1 in /etc/debian_version) echo {version} ;; /etc/os-release) echo {os_release} ;; '
@@ -178,6 +179,19 @@ class Dev(unittest.TestCase):
         self.set_debian_version('')
         self.assertRegex(self.dev('run', status=1, MAMBA_EXE='absent'), 'micromamba not found. Install it .*https://.*\n$')
 
+    def test_installs_cmake_if_the_systems_is_too_old(self):
+        self.stub('cmake', version='3.25.1')
+        self.stub('python3', 'exit 1', version='3.11.2')
+        self.assertIn("pip install 'cmake~=4.4.0'", self.dev('build', status=1, JACKDAW_NO_INSTALL='1'))
+        self.assertIn('cannot install CMake 4.4: pip failed', self.dev('build', status=1))
+
+    def test_requires_a_current_python_for_tests_but_not_for_the_programs(self):
+        self.stub('python3', f'exec {sys.executable} "$@"', version='3.11.2')
+        self.dev('build', MAMBA_EXE='absent')
+        self.assertIn('python3 3.15 or later is not on the PATH', self.dev('test', status=1, MAMBA_EXE='absent'))
+        self.dev('test')
+        self.assertRegex(self.calls(), 'micromamba create .*/build/tools/python3 .* python=3.15\n')
+
     def test_only_lists_missing_packages_on_request(self):
         self.set_missing('mold|ccache')
         output = self.dev('build', status=1, JACKDAW_NO_INSTALL='1', **NON_ROOT)
@@ -262,8 +276,8 @@ class Summary(unittest.TestCase):
     def run_programs(self, **scripts):
         """Runs the Python scripts through the real CMake function and CTest."""
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        lines = ['cmake_minimum_required(VERSION 3.25)', 'project(example NONE)', 'enable_testing()',
-                 f'set(Python3_EXECUTABLE "{sys.executable}")', f'include("{ROOT}/cmake/toolbox.cmake")']
+        lines = ['cmake_minimum_required(VERSION 4.4)', 'project(example NONE)', 'enable_testing()',
+                 f'include("{ROOT}/cmake/toolbox.cmake")']
         for name, text in scripts.items():
             write(root / f'{name}.py', text)
             lines.append(f'jackdaw_python_test({name} {root}/{name}.py)')

@@ -1,13 +1,13 @@
 # The house rules as tests, and two that the compiler and the linker decide: every public header compiles alone (those
 # that a change may have broken: clang_tidy.py builds them), every library links whole against exactly what it declares.
-set(tidy ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py)
+set(tidy python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py)
 foreach(rule layers folders calls coordinator sizes text names messages monitoring headers coroutines)
   add_test(NAME tidy_${rule} COMMAND ${tidy} ${rule})
 endforeach()
 add_test(NAME tidy_built COMMAND ${tidy} --build ${CMAKE_BINARY_DIR} built)
-add_test(NAME tidy_selftest COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/selftest.py)
-add_test(NAME tidy_selftest_messages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.py)
-add_test(NAME tidy_changes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
+add_test(NAME tidy_selftest COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/selftest.py)
+add_test(NAME tidy_selftest_messages COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.py)
+add_test(NAME tidy_changes COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/link.cpp CONTENT "int main() { return 0; }\n")
 foreach(module base metrics protocol events log raft replica schema metadata link tier migration registry controller coordinator security broker disk net http
@@ -61,9 +61,9 @@ target_include_directories(tidy_link_broker_node PRIVATE ${CMAKE_SOURCE_DIR}/src
 # The compiler must refuse these examples: a header that forgets what it uses, a library that links what it doesn't declare.
 set(examples ${CMAKE_CURRENT_SOURCE_DIR}/examples)
 add_test(NAME tidy_selftest_header
-  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -include ${examples}/forgetful.hpp -xc++ ${examples}/undeclared.txt)
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only -include ${examples}/forgetful.hpp -xc++ ${examples}/undeclared.txt)
 set_tests_properties(tidy_selftest_header PROPERTIES PASS_REGULAR_EXPRESSION "error: .*(.string. in namespace .std.|undeclared identifier .std.)")
 add_test(NAME tidy_selftest_link
-  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -o ${CMAKE_CURRENT_BINARY_DIR}/undeclared -xc++ ${examples}/undeclared.txt)
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -o ${CMAKE_CURRENT_BINARY_DIR}/undeclared -xc++ ${examples}/undeclared.txt)
 set_tests_properties(tidy_selftest_link PROPERTIES PASS_REGULAR_EXPRESSION "undefined (reference|symbol)")
 set_tests_properties(tidy_selftest_header tidy_selftest_link PROPERTIES ENVIRONMENT LC_ALL=C)

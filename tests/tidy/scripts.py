@@ -12,7 +12,7 @@ import sys
 from tree import ROOT, Tree
 
 OLD = 'tests/tidy/not_linted.txt'
-TOOLS = ROOT / 'build/tools/bin'   # `./dev deps check` puts there what Debian doesn't have
+TOOLS = ROOT / 'build/tools/venv/bin'   # `./dev deps check` puts there what Debian doesn't have
 INTERPRETER = re.compile(r'#!.*\b(python|bash|sh)')
 
 
@@ -51,7 +51,7 @@ def commands(linter: str, paths: list[str]) -> list[list[str]]:
     folders = sorted({os.path.dirname(path) for path in paths})
     options = ['--scripts-are-modules', '--follow-imports=silent', '--ignore-missing-imports', '--no-error-summary',
                '--cache-dir=build/mypy']
-    return [['mypy', *options, *(path for path in paths if os.path.dirname(path) == folder)] for folder in folders]
+    return [[str(TOOLS / 'mypy'), *options, *(path for path in paths if os.path.dirname(path) == folder)] for folder in folders]
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-// A value or an error: the part of C++23's std::expected that Jackdaw uses.
+// A value or an error. Unlike std::expected, it converts from an error, and value() asserts instead of throwing.
 //
 // Nearly every function returns one, so its cost to compile matters. It is a plain union, because a variant, as in
 // boost::system::result, instantiates about forty functions for each type.

@@ -1,4 +1,4 @@
-// A callable that is moved, not copied, and may hold move-only objects: std::move_only_function, which C++20 lacks.
+// Like std::move_only_function, with twice its inline storage, so that the data path's callbacks do not allocate.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,4 @@
 """Private Kafka-compatible clusters for tests. A thin wrapper around `jackdaw dev`."""
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,6 +1,4 @@
 """The `jackdaw_cluster` fixture. pytest loads this module through the wheel's `pytest11` entry point."""
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any

@@ -101,10 +101,7 @@ struct joined_parts {
 }  // namespace
 
 task<> when_all(std::vector<task<>> parts) {
-  if (parts.size() == 1) {
-    auto only = std::move(parts.front());  // GCC 12 would copy a task that a call returns by reference
-    co_await only;
-  }
+  if (parts.size() == 1) co_await parts.front();
   if (parts.size() <= 1) co_return;
   co_await wait_for([&](resumer<> done) {
     auto& caller = done.waiting();

@@ -14,11 +14,6 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/unique_function.hpp"
 
-// In a unity build GCC 12 takes each source for a header, and warns of every coroutine whose frame holds a lambda.
-#ifndef __clang__
-#pragma GCC diagnostic ignored "-Wsubobject-linkage"
-#endif
-
 namespace jackdaw::broker {
 
 class task_scope;
@@ -141,7 +136,7 @@ class resumer {
   wait_value<T>* into_;
 };
 
-// GCC 12 copies a lambda that is written in a co_await expression bit by bit, and destroys both copies (its bug 99576).
+// A wait copies its callable. The task's variables outlive the wait, so the callable need not own anything.
 template <class F>
 concept captures_by_reference = std::is_trivially_copyable_v<F>;
 

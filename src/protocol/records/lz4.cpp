@@ -134,7 +134,7 @@ class lz4_unpacker final : public unpacker {
     }
     return false;
   }
-  static std::uint32_t load_le_u32(const std::byte* at) { return __builtin_bswap32(load_be<std::uint32_t>(at)); }
+  static std::uint32_t load_le_u32(const std::byte* at) { return std::byteswap(load_be<std::uint32_t>(at)); }
 
   // Feeds a header with the same flags and the right checksum in place of the one that is there.
   result<void> replace_header(unsigned flags) {
