@@ -23,8 +23,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC collects garbage less often, which shortens large units and does not change the generated code.
   target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
 elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 20)
-  # std::stable_sort of libstdc++ 12 calls a deprecated function. The path is relative, because ccache hashes the option.
-  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/suppressed-warnings CONTENT "[deprecated-declarations]\nsrc:*/include/c++/*\n")
+  # Templates of Debian's libraries use deprecated names. The path is relative, because ccache hashes the option.
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/suppressed-warnings
+    CONTENT "[deprecated-declarations]\nsrc:*/include/{c++,boost,rapidcheck}/*\n")
   target_compile_options(jackdaw_options INTERFACE --warning-suppression-mappings=suppressed-warnings)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "aarch64")
