@@ -25,7 +25,6 @@ endfunction()
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
 find_package(Protobuf REQUIRED)
 find_package(CLI11 REQUIRED)
-find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET libisal)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
@@ -36,6 +35,7 @@ pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 jackdaw_prefer_archive(RE2 re2)
 find_library(ICU_LIBRARY NAMES libicuuc.a icuuc REQUIRED)  # without its data library: see case_mapping.cpp
 find_library(PUGIXML_LIBRARY NAMES libpugixml.a pugixml REQUIRED)
+find_library(SNAPPY_LIBRARY NAMES libsnappy.a snappy REQUIRED)
 
 add_library(dtl INTERFACE)
 target_include_directories(dtl SYSTEM INTERFACE ${CMAKE_SOURCE_DIR}/third_party)
@@ -63,4 +63,13 @@ else()
   # fmt.cpp instantiates internal templates, which later versions changed.
   find_package(fmt REQUIRED)
   find_package(spdlog REQUIRED)
+endif()
+
+# With a static libstdc++, programs from a newer GCC still run on Debian 12 and in the image. A shared C++ library would
+# load a second copy, which crashes.
+get_target_property(re2_library PkgConfig::RE2 INTERFACE_LINK_LIBRARIES)
+set(shared_libraries ${PROTOBUF_ARCHIVE} ${BOOST_JSON_ARCHIVE} ${re2_library} ${ICU_LIBRARY} ${PUGIXML_LIBRARY} ${SNAPPY_LIBRARY})
+list(FILTER shared_libraries EXCLUDE REGEX "[.]a$")
+if(TARGET compiled_fmt AND shared_libraries STREQUAL "")
+  set(JACKDAW_STATIC_LIBSTDCXX -static-libstdc++)
 endif()

@@ -247,6 +247,7 @@ endfunction()
 function(jackdaw_program NAME MODULE)
   add_executable(${NAME} ${CMAKE_SOURCE_DIR}/src/${MODULE}/main.cpp)
   target_link_libraries(${NAME} PRIVATE jackdaw_${MODULE} jackdaw_build_info jackdaw_options)
+  target_link_options(${NAME} PRIVATE ${JACKDAW_STATIC_LIBSTDCXX})
   if(MOLD AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT JACKDAW_SANITIZE)
     # The CLI links much of the broker that it never calls, and many template instances are identical.
     target_link_options(${NAME} PRIVATE -Wl,--gc-sections -Wl,--icf=safe)

@@ -33,7 +33,7 @@ class ControllerTls(unittest.TestCase):
         for name, signer in ('old', []), ('new', []), ('renewed', ['-CA', 'old.crt', '-CAkey', 'old.key']):
             subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj',
                             f'/CN={name}', '-addext', 'subjectAltName=IP:127.0.0.1', '-keyout', f'{name}.key', '-out', f'{name}.crt',
-                            *signer], cwd=self.folder, check=True, capture_output=True)
+                            '-addext', 'keyUsage=digitalSignature,keyCertSign', *signer], cwd=self.folder, check=True, capture_output=True)
             (self.folder / f'{name}.pem').write_text(self.read(f'{name}.key') + self.read(f'{name}.crt'))
         (self.folder / 'both.crt').write_text(self.read('old.crt') + self.read('new.crt'))
         cluster = Jackdaws(['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL', 'ssl.client.auth=required',

@@ -11,11 +11,17 @@ from broker import Broker
 CONFIGS = (('segment.bytes', '1048576'), ('index.interval.bytes', '1000'))
 VALUES = [bytes([97 + number % 26]) * 40_000 for number in range(60)]
 TRY = """
-import errno, os, sys
+import ctypes, errno, os, sys
+def read_without_waiting(file):   # some builds of Python lack preadv2 and RWF_NOWAIT (8)
+    buffer = ctypes.create_string_buffer(10)
+    vector = (ctypes.c_size_t * 2)(ctypes.addressof(buffer), 10)
+    if (count := ctypes.CDLL(None, use_errno=True).preadv2(file.fileno(), vector, 1, ctypes.c_long(0), 8)) < 0:
+        raise OSError(ctypes.get_errno(), 'preadv2')
+    return count
 with open(sys.argv[1], 'rb') as file:
     into = bytearray(10)
     for name, call in (('wait', lambda: os.preadv(file.fileno(), [into], 0)),
-                       ('preadv2', lambda: os.preadv(file.fileno(), [into], 0, os.RWF_NOWAIT)),
+                       ('preadv2', lambda: read_without_waiting(file)),
                        ('sendfile', lambda: os.sendfile(os.open('/dev/null', os.O_WRONLY), file.fileno(), 0, 10))):
         try:
             print(name, call())
