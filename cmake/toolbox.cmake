@@ -18,8 +18,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
     message(FATAL_ERROR "Unsupported compiler: GCC ${CMAKE_CXX_COMPILER_VERSION}. Use GCC 16 or Clang 22.")
   endif()
-  # GCC wrongly reports std::optional and inlined moves as maybe uninitialized.
-  target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized)
+  # GCC wrongly reports std::optional and inlined moves as maybe uninitialized. In a unity build it takes each source
+  # for a header, and reports names of other sources as shadowed.
+  target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-subobject-linkage -Wno-shadow)
   # GCC collects garbage less often, which shortens large units and does not change the generated code.
   target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
 elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 20)

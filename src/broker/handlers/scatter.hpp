@@ -2,8 +2,10 @@
 // `topic_id` and `partition`. The work is a plain function, so it holds nothing that two threads could share.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -45,8 +47,12 @@ void begin_items(shard_state& owner, std::vector<Item*> items, Work work, unique
   batch::begin_from(0, owner, std::make_shared<batch>(batch{std::move(items), work, std::move(done)}));
 }
 
+// Not a function pointer: GCC 16 crashes on one in a coroutine's frame if `Item` is in an unnamed namespace.
 template <class Item>
-task<> work_on_owned(shard_state& owner, std::vector<Item*> items, task<> (*work)(shard_state&, Item*)) {
+using item_work = std::type_identity_t<std::reference_wrapper<task<>(shard_state& owner, Item*)>>;
+
+template <class Item>
+task<> work_on_owned(shard_state& owner, std::vector<Item*> items, item_work<Item> work) {
   const auto spawn = [work](shard_state& shard, Item& item, unique_function<void()> finished) {
     shard.tasks.spawn(work(shard, &item), [finished = std::move(finished)](bool has_finished) mutable {
       if (has_finished) finished();
@@ -57,7 +63,7 @@ task<> work_on_owned(shard_state& owner, std::vector<Item*> items, task<> (*work
 
 // Runs `work` for all items side by side, each on its partition's owner.
 template <class Item>
-task<> on_owners(shard_state& shard, std::vector<Item>* items, task<> (*work)(shard_state& owner, Item*)) {
+task<> on_owners(shard_state& shard, std::vector<Item>* items, item_work<Item> work) {
   auto owned = by_owner(shard, *items);
   std::vector<task<>> parts;
   for (auto& group : owned) {
