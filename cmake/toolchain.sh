@@ -10,7 +10,7 @@ build_packages=(build-essential clang-22 ninja-build ccache mold pkg-config pyth
 
 # Debian's versions of these are too old. They are installed into build/tools unless the machine has them.
 cmake_version=4.4 python_version=3.15 node_version=26 java_version=25
-for program in cmake/cmake/data python3 nodejs openjdk; do PATH=$PWD/build/tools/$program/bin:$PATH; done
+for program in cmake/cmake/data python3 nodejs openjdk go; do PATH=$PWD/build/tools/$program/bin:$PATH; done
 
 # The pins stay close to Debian 12, which CI tests. Protobuf 22 removed headers that the schema registry includes.
 # An older Boost needs an ICU that conflicts with mold's dependencies.
@@ -210,4 +210,8 @@ install_runtime() {
 # For tests, linters and benchmarks. Building the programs needs only the distribution's Python.
 require_python() { install_runtime python3 python "$python_version" python3 || die "$problem"; }
 install_node() { install_runtime nodejs nodejs "$node_version" node; }
-install_java() { install_runtime openjdk openjdk "$java_version" javac && { has_command mvn || install_tools maven; }; }
+install_java() {
+  problem="JAVA_HOME=${JAVA_HOME:-} is not a JDK $java_version or later. Change or unset it"
+  [[ -z ${JAVA_HOME:-} ]] || has_version "$java_version" "$JAVA_HOME/bin/javac" || return
+  install_runtime openjdk openjdk "$java_version" javac && { has_command mvn || install_tools maven; }
+}

@@ -7,7 +7,6 @@ pgo_packages=(libclang-rt-22-dev lld-22 llvm-22 openssl iproute2)
 # functions by their source path.
 train_profile() {
   local profile=$PWD/build/pgo/jackdawd.profdata
-  require_python
   rm -rf build/pgo   # Ninja does not know which objects have an earlier profile
   configure pgo
   cmake build/pgo -D JACKDAW_PROFILE=generate > /dev/null
@@ -23,6 +22,7 @@ build_and_package() {
   (( ${#kinds[@]} )) || kinds=(deb tarball wheel npm)
   if [[ $preset == pgo ]]; then
     [[ -z $(other_compiler) ]] || die "--pgo needs Debian's Clang 22, but this build uses $(other_compiler)"
+    require_python   # the training runs benchmarks
     packages+=("${pgo_packages[@]}" "${bench_libraries[@]}")
   fi
   for kind in "${kinds[@]}"; do

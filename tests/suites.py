@@ -81,7 +81,7 @@ def selected_tests(build: str, selection: str) -> dict[str, set[str]]:
     """Maps the name of each selected test to its needs."""
     tests = json.loads(subprocess.check_output([*ctest(build, selection), '--show-only=json-v1']))['tests']
     if not tests:
-        sys.exit(f'No test matches "{selection}". List the tests with: ctest --test-dir {build} -N')
+        sys.exit(f'No test matches "{selection}". List the tests with: ./dev exec ctest --test-dir {build} -N')
     return {test['name']: needs_of(test['name'], test.get('command', [])) for test in tests}
 
 

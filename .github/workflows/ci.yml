@@ -26,11 +26,11 @@ jobs:
       - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
-      # A cold run takes about 50 minutes on two slow cores. This timeout leaves time to save the cache, and stops the
-      # compilers that write to it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      # A cold run takes about 50 minutes on two slow cores. This timeout leaves time to save the cache, and stops the
+      # compilers that write to it.
       - run: timeout --verbose --kill-after=1m 150m .ci/run
       - if: always()
         uses: ./.github/actions/cache

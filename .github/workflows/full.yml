@@ -49,10 +49,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - if: matrix.stage == 'clients'
-        uses: actions/setup-go@v6
-        with:
-          go-version-file: tests/system/drivers/go/go.mod
       - run: timeout --verbose --kill-after=1m 180m .ci/full ${{ matrix.stage }}  # leaves time to save the cache
       - if: always() && (env.CACHE != 'ci' || matrix.stage == 'test')  # only that stage builds the whole release preset
         uses: ./.github/actions/cache

@@ -19,13 +19,17 @@ class UnsupportedOperation(Exception):
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: str | None = None) -> str:
+    if sys.version_info < (3, 15):   # pip would only report this after the build
+        sys.exit(f'jackdaw-kafka requires Python 3.15 or later, but this is {platform.python_version()}.')
     if sys.platform != 'linux':   # a requirements file that a team shares must still install
         version = re.findall(r'project\(jackdaw VERSION (\S+)', (ROOT / 'CMakeLists.txt').read_text(encoding='utf-8'))[0]
         return write_wheel(Path(wheel_directory), version).name
 
-    environment = {**os.environ, 'JACKDAW_NO_INSTALL': '1'}   # never run apt or sudo on behalf of pip
+    environment = dict(os.environ)
     environment.pop('PYTHONPATH', None)   # pip's build isolation is only valid for this interpreter
-    if subprocess.run([ROOT / 'dev', 'package', 'wheel'], env=environment, stdin=subprocess.DEVNULL).returncode != 0:
+    # Never run apt or sudo on behalf of pip. CMake needs neither.
+    script = 'source cmake/toolchain.sh && install_cmake && JACKDAW_NO_INSTALL=1 ./dev package wheel'
+    if subprocess.run(['bash', '-c', script], cwd=ROOT, env=environment, stdin=subprocess.DEVNULL).returncode != 0:
         sys.exit('Failed to build jackdaw-kafka. See the errors above.')
     [wheel] = (ROOT / 'build/packages').glob(f'jackdaw_kafka-*_{platform.machine()}.whl')
     shutil.copy(wheel, wheel_directory)

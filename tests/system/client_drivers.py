@@ -121,7 +121,7 @@ def java_driver() -> list[str]:
 def go_driver(client: str) -> list[str]:
     directory = installed('go', lambda target: dependencies.run(
         ['env', 'CGO_ENABLED=0', 'go', 'build', '-buildvcs=false', '-o', 'driver', '.'], target,
-        'Check that Go 1.26 or later is installed, and access to the module proxy.'))
+        'Check that Go 1.27 or later is installed, and access to the module proxy.'))
     return [str(directory / 'driver'), client]
 
 

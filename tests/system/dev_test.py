@@ -192,6 +192,14 @@ class Dev(unittest.TestCase):
         self.dev('test')
         self.assertRegex(self.calls(), 'micromamba create .*/build/tools/python3 .* python=3.15\n')
 
+    def test_runs_a_command_with_the_installed_tools(self):
+        write(self.root / 'build/tools/python3/bin/python3', '#!/bin/sh\necho "installed $1"\n')
+        self.assertEqual(self.dev('exec', 'python3', 'a b'), 'installed a b\n')
+
+    def test_rejects_an_old_java_home(self):
+        write(self.root / 'jdk/bin/javac', '#!/bin/sh\necho javac 17.0.2\n')
+        self.assertIn('is not a JDK 25', self.dev('deps', 'bench', status=1, JAVA_HOME=f'{self.root}/jdk'))
+
     def test_only_lists_missing_packages_on_request(self):
         self.set_missing('mold|ccache')
         output = self.dev('build', status=1, JACKDAW_NO_INSTALL='1', **NON_ROOT)
