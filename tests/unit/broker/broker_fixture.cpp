@@ -141,7 +141,8 @@ std::vector<std::string> broker_test::values_of(const protocol::fetch_response& 
         EXPECT_TRUE(protocol::validate(**next));
         EXPECT_TRUE(reader.open(**next));
         for (protocol::record_view r; *reader.next(r);) {
-          texts.push_back(std::to_string(r.offset.value()) + ':' + std::string(as_text(r.value.value_or(bytes_view{}))));
+          texts.push_back(std::to_string(r.offset.value()) + ':' +
+                          std::string(as_text(r.value.value_or(bytes_view{}))));
         }
       }
     }
