@@ -15,7 +15,7 @@ SETUP = ROOT / 'bench/setup'
 CACHE = ROOT / 'build/bench'
 DEPENDENCY_PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1'
 PERFORMANCE_SOURCE = 'usr/share/doc/librdkafka-dev/examples/rdkafka_performance.c'
-KIP_848_LIBRDKAFKA = '2.16.2'
+KIP_848_LIBRDKAFKA = '2.17.0'
 INSTALL_PACKAGES = 'Run: ./dev deps bench'
 
 
