@@ -224,6 +224,13 @@ class Coroutines(RuleTest):
         self.assert_reports(self.found('shard_state& shard, row* r, unique_function<void(row&)> done'))
         self.assert_reports(self.found('const key& k', 'return g(k);'))
 
+    def test_forms_that_gcc_compiles_wrongly_are_reported(self):
+        for bad in ('if (co_await g()) h();', 'h(co_await g());', 'a = b && c ? d : co_await g();', 'co_await g(row{s});',
+                    'co_await g(a ? s : t);', 'a = b && co_await g();'):
+            self.assert_reports(self.found(body=bad), 'a.cpp:2')
+        self.assert_reports(self.found(body='for (int i = 0; i < n; ++i) if (g(i)) co_await h([&] { return row{a ? b : c}; });'
+                                            'const auto [a, b] = co_await g(); co_return co_await g();'))
+
 
 class Sizes(RuleTest):
     LIMITS = {'source_file': 12, 'source_function': 4, 'source_class': 5, 'source_members': 3, 'test_file': 12,
