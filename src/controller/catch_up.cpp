@@ -38,7 +38,7 @@ std::optional<partition_cursor> find_lagging_replica(const metadata::image& imag
 bool leadership_return::is_needed(const metadata::image& image, const broker_config& config) const {
   if (!config.auto_leader_rebalance_enable || image.brokers().size() < 2) return false;
   for (const auto& [id, broker] : image.brokers()) {
-    if (is_active(image, id) && !has_current_epoch(elected_, image, id)) return true;
+    if (is_active(image, id) && (broker->is_excluded() || !has_current_epoch(elected_, image, id))) return true;
   }
   return false;
 }
@@ -66,7 +66,9 @@ void leadership_return::end_pass(const metadata::image& image) {
   const auto candidates = std::exchange(in_sync_, {});
   std::erase_if(elected_, [&](const auto& entry) { return image.find_broker(entry.first) == nullptr; });
   for (const auto& [id, broker] : image.brokers()) {
-    if (!is_active(image, id) || lagging_.contains(id) || has_current_epoch(elected_, image, id)) continue;
+    if (broker->is_excluded()) elected_.erase(id);
+    if (!is_active(image, id) || broker->is_excluded() || lagging_.contains(id)) continue;
+    if (has_current_epoch(elected_, image, id)) continue;
     auto& stage = has_current_epoch(candidates, image, id) ? elected_ : in_sync_;
     stage[id] = broker->epoch;
   }

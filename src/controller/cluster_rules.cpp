@@ -17,6 +17,7 @@ cluster_rules::cluster_rules(const metadata::image& image, const broker_config& 
       all_know_directories_(metadata::all_know_directories(image)) {
   for (const auto& [id, broker] : image.brokers()) {
     if (broker->unclean_end) unclean_.push_back(id);
+    if (broker->is_excluded() && !broker->fenced) excluded_ = id;
     if (!broker->missing_directories.empty()) incomplete_.push_back(id);
     if (!broker->fenced) (broker->shutting_down ? stopping_ : active_).push_back(id);
   }
@@ -24,10 +25,11 @@ cluster_rules::cluster_rules(const metadata::image& image, const broker_config& 
 }
 
 bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept {
-  if (!is_stopping(state.leader) || !state.isr.contains(state.leader) || state.lost_replicas.contains(state.leader))
-    return false;
+  if (!is_stopping(state.leader) && !is_excluded(state.leader)) return false;
+  if (!state.isr.contains(state.leader) || state.lost_replicas.contains(state.leader)) return false;
   const auto& leader = *image_.find_broker(state.leader);
-  if (!leader.unreachable || state.is_unallocated) return false;
+  if ((leader.shutting_down && !leader.unreachable) || state.is_unallocated) return false;
+  if (!leader.shutting_down && !can_serve(state, state.leader)) return false;
   if (!leader.fast_failover || !leader.fast_failover->enabled) return true;
   const auto& excluded = leader.fast_failover->excluded_topics;
   return std::find(excluded.begin(), excluded.end(), topic) != excluded.end();

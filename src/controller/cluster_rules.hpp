@@ -25,7 +25,10 @@ class cluster_rules {
   bool is_anybody_active() const noexcept { return !active_.empty(); }
   // Whether the broker is about to stop, but still there: it leads on where no other replica can.
   bool is_stopping(broker_id id) const noexcept { return has(stopping_, id); }
-  // Whether the leader is unreachable, and replacing it before it is fenced could lose acks=0 or acks=1 records.
+  // Whether the broker is the last choice for every partition (excluded_brokers.hpp).
+  bool is_excluded(broker_id id) const noexcept { return id == excluded_ && id != broker_id{}; }
+  // Whether the leader is unreachable or excluded, and replacing it before it is fenced could lose acks=0 or acks=1
+  // records.
   bool must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept;
   // Whether the broker has the data directory with its log of the partition.
   bool has_log(const metadata::partition_state& state, broker_id id) const noexcept;
@@ -77,6 +80,7 @@ class cluster_rules {
   // Some of `active_`, by the low byte of the ID. A walk checks every replica, and a search would dominate its cost.
   std::array<std::optional<broker_id>, 256> active_cache_{};
   sorted_brokers stopping_;
+  broker_id excluded_;
   sorted_brokers unclean_;
   sorted_brokers incomplete_;  // they lack a data directory that they had
   bool has_eligible_replicas_;

@@ -131,6 +131,7 @@ std::vector<metadata::feature_support> features_of_registration() {
   all.push_back({std::string(metadata::directories_feature), 0, 1});
   all.push_back({std::string(handover_feature), 0, 1});
   all.push_back({std::string(protection_feature), 0, 1});
+  all.push_back({std::string(exclusion_feature), 0, 1});
   return all;
 }
 

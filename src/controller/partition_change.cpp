@@ -1,6 +1,7 @@
 #include "partition_change.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
@@ -204,10 +205,14 @@ class partition_step {
   }
 
   void elect(leader_choice choice) {
-    if (choice == leader_choice::preferred && can_lead(next_.replicas[0])) return lead(next_.replicas[0]);
+    const auto is_first_choice = [this](broker_id id) { return can_lead(id) && !rules_.is_excluded(id); };
+    if (choice == leader_choice::preferred && is_first_choice(next_.replicas[0])) return lead(next_.replicas[0]);
     const broker_id leader = next_.leader;
-    if (next_.isr.contains(leader) && can_lead(leader)) return;
+    if (next_.isr.contains(leader) && is_first_choice(leader)) return;
     if (rules_.must_keep_leader(topic_, next_)) return;
+    for (const broker_id id : next_.replicas) {
+      if (is_first_choice(id)) return lead(id);
+    }
     for (const broker_id id : next_.replicas) {
       if (can_lead(id)) return lead(id);
     }
@@ -291,6 +296,18 @@ broker_list isr_in_line(const cluster_rules& rules, const uuid& topic, const par
   return rules.has_eligible_replicas() ? broker_list{} : trusted;
 }
 
+// Removes an excluded broker, unless the partition needs it.
+broker_list without_excluded(cluster_rules& rules, const metadata::topic& topic, const partition_state& s) {
+  auto others = filtered(s.isr, [&rules](broker_id id) { return !rules.is_excluded(id); });
+  if (others.size() == s.isr.size()) return others;
+  const auto needed =
+      std::max(required_isr(s, rules.demands_of(topic).min_insync_replicas), isr_size_without_slow_replica);
+  const auto serving =
+      std::count_if(others.begin(), others.end(), [&](broker_id id) { return rules.can_serve(s, id); });
+  const bool keeps_leading = rules.is_excluded(s.leader) && rules.must_keep_leader(topic.id(), s);
+  return keeps_leading || std::cmp_less(serving, needed) ? s.isr : others;
+}
+
 }  // namespace
 
 std::optional<partition_state> next_state(cluster_rules& rules, const metadata::topic& topic,
@@ -301,7 +318,7 @@ std::optional<partition_state> next_state(cluster_rules& rules, const metadata::
 
 bool may_be_out_of_line(const cluster_rules& rules, const partition_state& s) {
   if (s.is_unallocated && s.isr.size() < s.replicas.size() && s.isr != unallocated_isr(rules, s)) return true;
-  const auto is_active = [&rules](broker_id id) { return rules.is_active(id); };
+  const auto is_active = [&rules](broker_id id) { return rules.is_active(id) && !rules.is_excluded(id); };
   return !rules.can_serve(s, s.leader) || !std::all_of(s.isr.begin(), s.isr.end(), is_active) || !s.elr.empty();
 }
 
@@ -309,7 +326,10 @@ std::optional<partition_state> in_line(cluster_rules& rules, const metadata::top
                                        const partition_state& before, leader_choice choice,
                                        const replica_extents* extents) {
   auto wanted = before;
-  if (!before.is_unallocated) wanted.isr = isr_in_line(rules, topic.id(), before);
+  if (!before.is_unallocated) {
+    wanted.isr = isr_in_line(rules, topic.id(), before);
+    wanted.isr = without_excluded(rules, topic, wanted);
+  }
   return next_state(rules, topic, before, std::move(wanted), choice, extents);
 }
 

@@ -149,7 +149,8 @@ metadata::partition_state first_state(const metadata::image& image, const metada
     if (!b->missing_directories.empty() && !b->directories.empty())
       state.directories.set(id, b->directories[number % b->directories.size()]);
   }
-  if (!in_sync.empty()) state.leader = in_sync.front();
+  const auto is_excluded = [&image](broker_id id) { return image.find_broker(id)->is_excluded(); };
+  if (!in_sync.empty()) state.leader = *std::ranges::min_element(in_sync, {}, is_excluded);
   state.isr = metadata::broker_list(std::span<const broker_id>(in_sync));
   return state;
 }

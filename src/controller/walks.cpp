@@ -38,7 +38,8 @@ class reconciling_walk {
     return visit_partitions(
         image_, from, limits_.partitions, [this] { return out_.records.size() < limits_.changes; },
         [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
-          if (leaders_only ? rules_.can_serve(state, state.leader) : !may_be_out_of_line(rules_, state)) return;
+          const bool keeps_leader = rules_.can_serve(state, state.leader) && !rules_.is_excluded(state.leader);
+          if (leaders_only ? keeps_leader : !may_be_out_of_line(rules_, state)) return;
           auto next = in_line(rules_, topic, state);
           if (!next || (leaders_only && next->leader == state.leader)) return;
           out_.records.push_back(metadata::partition_changed{topic.id(), p, std::move(*next)});

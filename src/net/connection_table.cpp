@@ -299,6 +299,12 @@ void connection_table::part_with_clients() {
   }
 }
 
+void connection_table::close_when_idle(const std::vector<broker::connection_id>& ids) {
+  for (const auto& c : open_) {
+    if (std::ranges::binary_search(ids, c->id())) c->part();
+  }
+}
+
 bool connection_table::has_clients() const noexcept {
   return std::any_of(open_.begin(), open_.end(),
                      [](const auto& c) { return c->socket().use != listener_use::controllers; });

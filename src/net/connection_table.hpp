@@ -46,6 +46,8 @@ class connection_table {
   void set_node_sink(closed_sink sink) { on_node_ = std::move(sink); }
   // As environment::send_on_connection.
   void send(broker::connection_id id, bytes_view frame);
+  // As environment::close_when_idle.
+  void close_when_idle(const std::vector<broker::connection_id>& ids);
 
   // Connections that had more to read or send than one turn allows.
   bool has_turns() const noexcept { return !turns_.empty(); }

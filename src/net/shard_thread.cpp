@@ -198,6 +198,8 @@ void shard_thread::send_on_connection(broker::connection_id id, std::vector<std:
   connections_->send(id, frame);
 }
 
+void shard_thread::close_when_idle(std::vector<broker::connection_id> ids) { connections_->close_when_idle(ids); }
+
 void shard_thread::probe_host(const broker::peer_address& to, duration timeout,
                               unique_function<void(broker::host_state)> done) {
   peers_->knock(to, timeout, std::move(done));

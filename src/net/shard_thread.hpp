@@ -78,6 +78,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void expect_shutdown(broker_id peer) override;
   bool connect_peer(const broker::peer_address& to, broker::peer_lane lane) override;
   void send_on_connection(broker::connection_id id, std::vector<std::byte> frame) override;
+  void close_when_idle(std::vector<broker::connection_id> ids) override;
   void probe_host(const broker::peer_address& to, duration timeout,
                   unique_function<void(broker::host_state)> done) override;
   std::shared_ptr<broker::source_connection> connect_source(const broker::source_address& to) override;

@@ -146,23 +146,39 @@ bool partition_leader::may_join(const follower_state& f) const noexcept {
   return f.eligible && f.end != no_offset && f.end >= high_watermark_ && f.end >= epoch_start_;
 }
 
-std::optional<isr_proposal> partition_leader::propose_isr(time_point now, bool in_any_case) {
+// Those outside the ISR are dropped first, so that one slow follower never replaces another.
+void partition_leader::avoid(std::span<const broker_id> slow) {
+  const auto minimum = resolve_min_isr(settings_.min_insync_replicas, replication_factor_);
+  const auto needed = std::max(static_cast<std::size_t>(minimum), isr_size_without_slow_replica);
+  auto size = 1 + static_cast<std::size_t>(std::ranges::count_if(followers_, &follower_state::is_wanted));
+  offset furthest = no_offset;
+  for (const follower_state& f : followers_) furthest = std::max(furthest, f.end);
+  for (const bool in_isr : {false, true}) {
+    for (follower_state& f : followers_) {
+      if (size <= needed || !f.is_wanted || f.in_isr != in_isr || !has(slow, f.id)) continue;
+      if (in_isr && f.end >= furthest) continue;
+      f.is_wanted = false;
+      --size;
+    }
+  }
+}
+
+std::optional<isr_proposal> partition_leader::propose_isr(time_point now, bool in_any_case,
+                                                          std::span<const broker_id> slow) {
   if (proposal_out_) return std::nullopt;
   // A member of the ISR had all committed records. If it lost some by damage in its log, it mustn't lead before it has
   // them again.
   const auto has_lost_some = [&](const follower_state& f) { return f.end != no_offset && f.end < high_watermark_; };
   if (try_again_at_ && now >= *try_again_at_) try_again_at_.reset();
   // A follower that lags doesn't join: if the high watermark stands still, one that left the ISR would be back at once.
-  const auto is_wanted = [&](const follower_state& f) {
-    return !lags(f, now) && (f.in_isr ? !has_lost_some(f) : may_join(f));
-  };
-  const bool differs = std::any_of(followers_.begin(), followers_.end(),
-                                   [&](const follower_state& f) { return is_wanted(f) != f.in_isr; });
+  for (follower_state& f : followers_) f.is_wanted = !lags(f, now) && (f.in_isr ? !has_lost_some(f) : may_join(f));
+  if (!slow.empty()) avoid(slow);
+  const bool differs = std::ranges::any_of(followers_, [](const follower_state& f) { return f.is_wanted != f.in_isr; });
   if (!differs && !in_any_case) return std::nullopt;
   isr_proposal proposal{{}, partition_epoch_, {}, ++last_proposal_};
   for (const broker_id id : replica_order_) {
     const follower_state* f = find(id);
-    if (f != nullptr && !is_wanted(*f)) continue;
+    if (f != nullptr && !f->is_wanted) continue;
     proposal.isr.push_back(id);
     proposal.epochs.push_back(f != nullptr ? f->epoch : broker_epoch{});
   }

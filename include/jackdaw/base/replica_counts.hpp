@@ -13,6 +13,9 @@ inline constexpr std::string_view min_isr_key = "min.insync.replicas";
 // The default replication factor of a cluster with enough brokers.
 inline constexpr std::int16_t full_replication_factor = 3;
 
+// A slow replica leaves an ISR only if this many remain, whatever min.insync.replicas allows.
+inline constexpr std::size_t isr_size_without_slow_replica = 2;
+
 // Takes the place of min.insync.replicas where no user has set it. It is not a valid value of the setting.
 inline constexpr std::int32_t unset_min_isr = 0;
 

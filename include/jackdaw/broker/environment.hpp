@@ -153,6 +153,9 @@ class environment {
   // shard::on_peer_frame. It is dropped if the connection is closed or congested.
   virtual void send_on_connection(connection_id id, std::vector<std::byte> frame) = 0;
 
+  // Closes each of these accepted connections as soon as it has no request in flight. `ids` is sorted.
+  virtual void close_when_idle(std::vector<connection_id> /*ids*/) {}
+
   // Opens a TCP connection and closes it without sending anything. `done` runs once, on this thread, unless the shard
   // stops.
   virtual void probe_host(const peer_address& to, duration timeout, unique_function<void(host_state)> done) = 0;

@@ -16,9 +16,10 @@ namespace jackdaw::controller {
 std::optional<partition_cursor> find_lagging_replica(const metadata::image& image, broker_id id,
                                                      const partition_cursor& hint = {});
 
-// Runs one preferred leader election per broker epoch, without waiting for leader.imbalance.check.interval.seconds.
-// One pass over the partitions finds the brokers that are in sync, and the next pass elects them. A new controller
-// does not know which brokers have just restarted, so it treats all of them that way.
+// Runs one preferred leader election per broker epoch or exclusion, without waiting for
+// leader.imbalance.check.interval.seconds. One pass over the partitions finds the brokers that are in sync, and the
+// next pass elects them. A new controller does not know which brokers have just restarted, so it treats all of them
+// that way.
 class leadership_return {
  public:
   // Whether an active broker has not had its election.

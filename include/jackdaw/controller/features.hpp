@@ -78,6 +78,8 @@ inline constexpr std::int16_t schemas_level = 1;
 inline constexpr std::string_view handover_feature = "jackdaw.handover";
 // The same for deletion protection.
 inline constexpr std::string_view protection_feature = "jackdaw.protection";
+// The same for the exclusion of slow brokers.
+inline constexpr std::string_view exclusion_feature = "jackdaw.exclusion";
 
 // Only features that Jackdaw really has: clients behave differently at these levels.
 std::span<const feature_range> supported_features() noexcept;

@@ -192,9 +192,14 @@ struct broker_registered {
   // The broker's data directories name this epoch. Directories that name an earlier epoch are older copies.
   bool is_noted = false;
   std::optional<fast_failover_policy> fast_failover = {};  // absent: disabled
-  bool unreachable = false;  // `shutting_down` or `fenced` is set because the broker does not respond
-  bool is_new = false;       // automatic balancing has yet to give the broker its share of the replicas
+  bool unreachable = false;      // `shutting_down` or `fenced` is set because the broker does not respond
+  bool is_new = false;           // automatic balancing has yet to give the broker its share of the replicas
+  broker_list excluded_by = {};  // the leaders that reported it as slow (controller/excluded_brokers.hpp)
+  bool is_unlisted = false;      // it is excluded or unreachable, does not respond, and leads nothing
   bool has_expired_session() const noexcept { return fenced && unreachable; }
+  bool is_excluded() const noexcept { return !excluded_by.empty(); }
+  // Whether Metadata omits it because it does not respond.
+  bool is_omitted() const noexcept { return fenced ? unreachable : is_unlisted; }
   bool operator==(const broker_registered&) const = default;
 };
 

@@ -19,6 +19,9 @@ inline constexpr std::size_t fetch_window_requests = 10;
 // Empty. In a request: it waits behind the session's earlier requests instead of completing them.
 inline constexpr std::uint32_t windowed_fetch_tag = 10'000;
 
+// Empty. In a request: the follower's broker is writing at a high rate, so load can explain its delays.
+inline constexpr std::uint32_t busy_follower_tag = 10'002;
+
 // In a response.
 struct window_status {
   static constexpr std::uint32_t tag = 10'000;

@@ -75,8 +75,9 @@ class partition_leader {
 
   // ---- effects
   // The ISR that this leader wants, if it differs from the one decided or is asked for in any case; one proposal at a
-  // time.
-  std::optional<isr_proposal> propose_isr(time_point now, bool in_any_case = false);
+  // time. A `slow` follower leaves once another one is ahead of it, and does not join, unless the ISR needs it.
+  std::optional<isr_proposal> propose_isr(time_point now, bool in_any_case = false,
+                                          std::span<const broker_id> slow = {});
   // When propose_isr() may have something new without any event; nullopt: never.
   std::optional<time_point> wake_at() const;
 
@@ -129,6 +130,7 @@ class partition_leader {
     bool in_isr = false;
     bool proposed = false;  // in the proposal that is out
     bool eligible = true;
+    bool is_wanted = false;  // by the last call of propose_isr()
     std::int64_t fetch_id = 0;
     offset end = no_offset;  // unknown until its first fetch
     offset log_start = no_offset;
@@ -146,6 +148,7 @@ class partition_leader {
   bool advance();
   bool lags(const follower_state& f, time_point now) const noexcept;
   bool may_join(const follower_state& f) const noexcept;
+  void avoid(std::span<const broker_id> slow);
 
   broker_id self_;
   jackdaw::leader_epoch leader_epoch_;

@@ -45,6 +45,17 @@ class shard_monitor {
   std::uint64_t event_count(shard_id id) const noexcept { return shards_[id.value()].events.load(relaxed); }
   periodic_needs needs(shard_id id) const noexcept { return shards_[id.value()].needs.load(relaxed); }
 
+  void count_appended(shard_id id, std::uint64_t bytes) noexcept {
+    auto& total = shards_[id.value()].appended_bytes;
+    total.store(total.load(relaxed) + bytes, relaxed);
+  }
+  // To all logs of this node, since its start.
+  std::uint64_t appended_bytes() const noexcept {
+    std::uint64_t total = 0;
+    for (const auto& shard : shards_) total += shard.appended_bytes.load(relaxed);
+    return total;
+  }
+
   // When shard 0 last ran without a pause to recover from (node/process_pause.hpp).
   void set_last_serving(now_t now) noexcept {
     serving_steady_.store(now.steady);
@@ -71,6 +82,7 @@ class shard_monitor {
   struct alignas(64) status {
     std::atomic<time_point> busy_since{time_point::max()};
     std::atomic<std::uint64_t> events{0};
+    std::atomic<std::uint64_t> appended_bytes{0};
     std::atomic<periodic_needs> needs{periodic_needs{.retention = true}};
   };
 

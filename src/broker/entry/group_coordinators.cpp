@@ -9,7 +9,7 @@ namespace jackdaw::broker {
 std::optional<broker_id> coordinator_of(const metadata::image& image, coordinator::state_topic topic,
                                         std::string_view key, const std::set<broker_id>& unavailable) {
   const auto may_coordinate = [&](const metadata::broker_registered& b) {
-    return !b.fenced && !b.shutting_down && !unavailable.contains(b.id);
+    return !b.fenced && !b.shutting_down && !b.is_excluded() && !unavailable.contains(b.id);
   };
   if (const auto* found = image.find_topic(coordinator::name_of(topic))) {
     const auto partition = protocol::coordinator_partition(key, found->partition_count());
@@ -28,6 +28,11 @@ std::optional<broker_id> coordinator_of(const metadata::image& image, coordinato
 bool is_leaving(const metadata::image& image, broker_id id) {
   const auto* b = image.find_broker(id);
   return b != nullptr && b->shutting_down;
+}
+
+bool is_excluded(const metadata::image& image, broker_id id) {
+  const auto* b = image.find_broker(id);
+  return b != nullptr && b->is_excluded();
 }
 
 }  // namespace jackdaw::broker

@@ -30,5 +30,7 @@ void keep_own(Rows& rows, const shard_context& shard, coordinator::state_topic t
 
 // Whether the broker is about to stop and hands over its partitions: then it coordinates no groups either.
 bool is_leaving(const metadata::image& image, broker_id id);
+// Neither does an excluded one.
+bool is_excluded(const metadata::image& image, broker_id id);
 
 }  // namespace jackdaw::broker

@@ -71,7 +71,9 @@ task<> quorum_outage::monitor() {
   time_point confirmed_at{};
   for (;;) {
     co_await pause(shard_, outage_poll_interval);
-    if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
+    if (shard_.metadata->raft() == nullptr) co_return;
+    const bool has_groups = !shard_.metadata->state().groups().occupied().empty();
+    if (!has_groups && shard_.image->brokers().size() < 2) co_return;
     const auto evidence = collect_evidence();
     auto status = assess_outage(evidence);
     if (status.verdict == outage_verdict::confirmed) confirmed_at = shard_.now.steady;
@@ -80,13 +82,24 @@ task<> quorum_outage::monitor() {
       status = status_;
     if (status.verdict != status_.verdict) changed_at = shard_.now.steady;
     if (status != status_) publish(status);
-    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= changed_at + outage_logged_after) {
+    if (status.verdict == outage_verdict::partitioned) stop_leading_if_fenced(changed_at);
+    if (has_groups && logged != status.verdict && shard_.is_in_service &&
+        shard_.now.steady >= changed_at + outage_logged_after) {
       logged = status.verdict;
       shard_.log(log_level::warning, outage_warning(status.verdict));
     }
     for (const auto id : evidence.voters) tasks_.spawn(poll(id, true));
     for (const auto id : evidence.brokers) tasks_.spawn(poll(id, false));
   }
+}
+
+// The controller fences a broker after a session timeout, of which the election timeout and the first poll have passed.
+// The time counts from the other nodes' reports, because a newly elected controller restarts every session.
+void quorum_outage::stop_leading_if_fenced(time_point partitioned_since) {
+  const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
+  if (!shard_.is_in_service || shard_.now.steady < partitioned_since + session * 3 / 4) return;
+  if (!shard_.metadata->fencing().fence_as_partitioned()) return;
+  post_to_each_shard(shard_, [](shard_state& s) { s.partitions.roles().reject_waiting_writes(); });
 }
 
 outage_evidence quorum_outage::collect_evidence() const {

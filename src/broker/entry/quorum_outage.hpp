@@ -35,6 +35,7 @@ class quorum_outage {
   };
 
   task<> monitor();
+  void stop_leading_if_fenced(time_point partitioned_since);
   outage_evidence collect_evidence() const;
   task<> poll(broker_id id, bool is_voter);
   task<std::optional<node_report>> request_report(peer_address address, peer_lane lane);

@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "client_release.hpp"
 #include "clients/activity.hpp"
 #include "clients/client_quotas.hpp"
 #include "clients/connection.hpp"
@@ -87,8 +88,8 @@ class shard_state final : public shard_context, private partition_events {
   void update_wake();
   // The wake-up that was asked for has come.
   void forget_wake() noexcept { requested_wake_ = time_point::max(); }
-  // Whether Metadata lists this broker: as in Kafka, until its session expires. A broker that was fenced earlier, as
-  // after a crash, stays listed for a session timeout, because librdkafka can hang if its coordinator is omitted.
+  // Whether Metadata lists this broker. One that was fenced before its session expired, as after a crash, stays listed
+  // for a session timeout, because librdkafka can hang if its coordinator is omitted.
   bool is_named(const metadata::broker_registered& b) const;
   // Applies the changes that this shard has not yet read from the metadata feed.
   void catch_up();
@@ -100,6 +101,7 @@ class shard_state final : public shard_context, private partition_events {
   broker::denials denials;
   broker::legacy_principals legacy_principals;
   broker::refused_logins refused_logins;
+  broker::client_release client_release{*this, connections};
   derived_secrets secrets;
   partition_store partitions;
   fetch_session_cache sessions;
@@ -154,6 +156,7 @@ class shard_state final : public shard_context, private partition_events {
   void log_recovered(std::uint64_t bytes_checked) override;
   void replica_in(const partition_key& key, const uuid& where) override { reports.report(key, where); }
   void disk_erred(std::size_t directory) override;
+  void acks_summarized(std::vector<replica::ack_summary> summaries) override;
   void closed_uncleanly() override { closed_cleanly = false; }
 
   // Takes over a newer image and hosts, drops or changes the partitions that the delta names.

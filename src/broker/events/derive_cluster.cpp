@@ -148,7 +148,7 @@ class cluster_event_builder {
 
   void operator()(const metadata::broker_registered& r) {
     const auto* old = image_.find_broker(r.id);
-    if (old != nullptr && old->epoch == r.epoch) return;  // the same process has updated its registration
+    if (old != nullptr && old->epoch == r.epoch) return add_exclusion(*old, r);
     std::string listeners;
     for (const auto& at : r.endpoints)
       append_to_list(listeners, fmt::format("{}://{}:{}", at.listener, at.host, at.port));
@@ -188,6 +188,15 @@ class cluster_event_builder {
 
  private:
   events::event& add(event_type type) { return out_.emplace_back(type); }
+  // For an update of the same process's registration. A fencing ends an exclusion without an event of its own.
+  void add_exclusion(const metadata::broker_registered& old, const metadata::broker_registered& r) {
+    if (old.is_excluded() == r.is_excluded() || r.fenced) return;
+    std::string leaders;
+    for (const broker_id id : r.excluded_by) append_to_list(leaders, std::to_string(id.value()));
+    add(r.is_excluded() ? event_type::broker_excluded : event_type::broker_readmitted)
+        .with("broker", r.id.value())
+        .with_optional("reported_by", leaders);
+  }
   // The initial feature levels and configs of a new cluster are not changes.
   bool is_bootstrap() const noexcept { return image_.cluster_id().empty(); }
 

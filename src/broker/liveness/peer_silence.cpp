@@ -17,7 +17,7 @@ constexpr duration late_look = milliseconds(100);
 // Sooner than the others can have found this node silent.
 constexpr duration cut_off_after = milliseconds(100);
 constexpr std::size_t witnesses_max = 5;
-// A witness knocks for 200 ms. It is asked twice.
+// A witness probes for 200 ms.
 constexpr duration witnesses_answer_within = milliseconds(300);
 // Longer than two elections take.
 constexpr duration just_now = std::chrono::seconds(2);
@@ -167,10 +167,11 @@ bool peer_silence::ask_witnesses(broker_id about) {
 task<> peer_silence::wait_for_witness(broker_id about) {
   const auto suspected = shard_.now.steady;
   const auto timeout = witnesses_answer_within + 3 * probes_.longest_round_trip(expected_);
-  co_await pause(shard_, timeout);
-  if (peers_[about].suspected != suspected) co_return;
-  if (ask_witnesses(about)) co_await pause(shard_, timeout);
-  if (peers_[about].suspected == suspected) witness_misses(about);
+  do {
+    co_await pause(shard_, timeout);
+    if (peers_[about].suspected != suspected) co_return;
+  } while (quorum_.raft() != nullptr && quorum_.raft()->is_leader() && ask_witnesses(about));
+  witness_misses(about);
 }
 
 void peer_silence::witness_reaches(broker_id about) {

@@ -5,8 +5,8 @@
 //   heard --nothing came for 300 ms--> suspected --its host answers, or another node reaches it--> heard
 //                                          '--neither for 200 ms--> silent --its host answers--> heard
 //
-// The active controller asks other nodes, its witnesses, and needs the word of one that misses the host, too: a
-// question may be lost, and a witness may stand still. Without any word it waits 600 ms.
+// The active controller queries other nodes, its witnesses, until one confirms that the host is unreachable. A missing
+// response confirms nothing, because the controller itself may be losing packets.
 // These are the times on a local network. All but the first grow with the round-trip time (host_probes.hpp).
 //
 // The host's kernel is asked, not the process: one that stands still, or waits for a processor or a disk, hasn't

@@ -28,6 +28,17 @@ void self_fencing::check() {
   tasks_.spawn(query());
 }
 
+bool self_fencing::fence_as_partitioned() {
+  auto& monitor = shard_.monitor();
+  if (!behind_since_ || (monitor.self_fenced_since() && !monitor.keeps_leaderships())) return false;
+  monitor.set_keeps_leaderships(false);
+  monitor.set_self_fenced_since(shard_.now.steady);
+  shard_.log(log_level::error,
+             "Broker cannot reach the active controller, but other nodes can. Other brokers take over its partitions, "
+             "and it serves no clients until it has caught up. Check its connections to the controllers");
+  return true;
+}
+
 task<> self_fencing::query() {
   // Without a broker epoch, the heartbeat is rejected, but the response has the state. With one, a controller of an
   // older release would unfence this broker.

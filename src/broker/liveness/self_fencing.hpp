@@ -1,6 +1,7 @@
 // A broker that cannot apply the metadata log never sees the record that fences it, and would continue to accept writes
-// as a replaced leader. While it is behind, it therefore queries the active controller. If it is fenced, it sends
-// clients to other brokers until it has caught up (shard_monitor::self_fenced_since).
+// as a replaced leader. While it is behind, it therefore queries the active controller, or without one the other nodes
+// (entry/quorum_outage.hpp). If it is fenced, it sends clients to other brokers until it has caught up
+// (shard_monitor::self_fenced_since).
 #pragma once
 
 #include <optional>
@@ -19,6 +20,9 @@ class self_fencing {
 
   // Called when the entries that have arrived are applied. The leader's heartbeats make that happen regularly.
   void check();
+  // This broker has had no controller for about a session timeout, while other nodes have one. False if it is already
+  // fenced.
+  bool fence_as_partitioned();
 
  private:
   task<> query();

@@ -224,6 +224,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (roles_->coordinator) roles_->coordinator->cluster_changed(state_.committed(), *topics);
     roles_->controller.applied(last.index);
     roles_->watch.applied();
+    roles_->exclusions.applied();
     roles_->balancer.applied();
     roles_->appends.committed(last.index);
     if (coordinator() != nullptr && coordinator()->sessions().committed(last.index))

@@ -6,7 +6,7 @@
 //   cluster_clock       the time by which offsets and transactions expire
 //   voter_registration  this node's entry in the voter set
 //   broker_lifecycle    this broker's registration, heartbeats and controlled shutdown
-//   self_fencing        detects that this broker is fenced while its metadata is stale
+//   self_fencing        stops serving while this broker is fenced and its metadata is stale
 //   pause_recovery      holds requests after a process pause or a network partition
 //   peer_liveness       which other nodes are alive
 //   controller_roles    the active controller and coordinator, while this node leads
@@ -103,6 +103,7 @@ class cluster_member final : quorum::listener {
   }
   broker_registrar& registrar() noexcept { return registrar_; }
   peer_liveness& liveness() noexcept { return liveness_; }
+  self_fencing& fencing() noexcept { return self_fencing_; }
   event_recorder& recorder() noexcept { return recorder_; }
   void end_of_batch() {
     quorum_.pump();

@@ -7,6 +7,7 @@
 
 #include "controller/active_controller.hpp"
 #include "controller/auto_balancer.hpp"
+#include "controller/broker_exclusions.hpp"
 #include "controller/broker_watch.hpp"
 #include "controller/leadership_checks.hpp"
 #include "controller/request_fence.hpp"
@@ -27,6 +28,7 @@ struct controller_roles {
         fence(in_term, q.activity().last_data),
         controller(control_shard, q, state, outbox, stopping),
         watch(control_shard, q, state, controller, down),
+        exclusions(control_shard, q, state, controller),
         balancer(control_shard, state, controller, outbox),
         appends(control_shard, q, state, outbox, checks),
         schemas(control_shard, state, &appends),
@@ -55,6 +57,7 @@ struct controller_roles {
   request_fence fence;
   active_controller controller;
   broker_watch watch;
+  broker_exclusions exclusions;
   auto_balancer balancer;
   record_appends appends;
   registry_requests schemas;

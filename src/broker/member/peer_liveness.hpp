@@ -8,6 +8,7 @@
 #include "liveness/crash_detector.hpp"
 #include "liveness/pause_recovery.hpp"
 #include "liveness/peer_silence.hpp"
+#include "liveness/slow_follower_watch.hpp"
 #include "quorum/reverse_calls.hpp"
 
 namespace jackdaw::broker {
@@ -15,7 +16,7 @@ namespace jackdaw::broker {
 class broker_lifecycle;
 
 // Shard 0's thread only.
-class peer_liveness final : peer_silence::listener {
+class peer_liveness final : peer_silence::listener, slow_follower_watch::listener {
  public:
   // Each function acts on every shard.
   struct shard_functions {
@@ -25,6 +26,8 @@ class peer_liveness final : peer_silence::listener {
     unique_function<void()> hold_requests;
     // As unreplicated_writes::note_unreachable.
     unique_function<void(bool bypass_hold)> note_unreachable;
+    // As partition_roles::set_slow_followers.
+    unique_function<void(const std::vector<broker_id>&)> set_slow_followers;
   };
 
   // The constructor only stores the references.
@@ -49,6 +52,9 @@ class peer_liveness final : peer_silence::listener {
   void peer_stopping(broker_id id, const uuid& incarnation);
   // This node may be partitioned from the voters, or no longer is.
   void cut_off(bool is_cut_off) override;
+  void on_slow_follower(broker_id leader, broker_id follower, broker_epoch follower_epoch) override {
+    if (roles_) roles_->exclusions.on_report(leader, follower, follower_epoch);
+  }
 
   bool is_stopping() const { return stopping_.contains(shard_.node_id()); }
   // Whether so many voters have exited that nothing can be committed.
@@ -58,12 +64,14 @@ class peer_liveness final : peer_silence::listener {
   const stopping_nodes& stopping() const noexcept { return stopping_; }
   peer_silence& silence() noexcept { return silence_; }
   crash_detector& crashes() noexcept { return crashes_; }
+  slow_follower_watch& slow_followers() noexcept { return slow_followers_; }
   // They fail when their broker or its connection is lost.
   reverse_calls& broker_calls() noexcept { return broker_calls_; }
 
  private:
   void fell_silent(broker_id id) override;
   void came_back(broker_id id) override;
+  void slow_followers_changed(const std::vector<broker_id>& ids) override { shards_.set_slow_followers(ids); }
   void peer_connected(broker_id id);
   void peer_down(broker_id id);
 
@@ -79,6 +87,7 @@ class peer_liveness final : peer_silence::listener {
   peer_silence silence_{shard_, quorum_, *this};
   crash_detector crashes_{shard_, quorum_, silence_.probes(), [this](broker_id id) { peer_down(id); }};
   reverse_calls broker_calls_{shard_, quorum_};
+  slow_follower_watch slow_followers_{shard_, quorum_, *this};
 };
 
 }  // namespace jackdaw::broker

@@ -7,6 +7,7 @@
 #include "housekeeping.hpp"
 #include "member/cluster_member.hpp"
 #include "metadata_publisher.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 
@@ -19,6 +20,14 @@ void shard_state::cursors_found(fetch_key reader, cursor_news& news) {
 
 void shard_state::post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) {
   env.post(to, [run = std::move(message)](broker::shard& s) mutable { run(s.state().partitions.fetchers()); });
+}
+
+void shard_state::acks_summarized(std::vector<replica::ack_summary> summaries) {
+  env.post(control_shard_id, [sent = std::move(summaries), at = now.steady](broker::shard& control) mutable {
+    auto& s = control.state();
+    const auto timeout = setting<std::int32_t>(*s.image, s.config(), "jackdaw.slow.follower.timeout.ms");
+    if (s.metadata) s.metadata->liveness().slow_followers().add(std::move(sent), at, duration_of_ms(timeout));
+  });
 }
 
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {

@@ -221,6 +221,10 @@ void note_unreachable(shard_state& control_shard, bool bypass_hold) {
   post_to_each_shard(control_shard, [bypass_hold](shard_state& s) { s.unreplicated->note_unreachable(bypass_hold); });
 }
 
+void set_slow_followers(shard_state& control_shard, const std::vector<broker_id>& ids) {
+  post_to_each_shard(control_shard, [ids](shard_state& s) { s.partitions.roles().set_slow_followers(ids); });
+}
+
 // Answers the requests that clients sent before this node was ready.
 void serve_clients(shard_state& control_shard) {
   for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) control_shard.env.post(shard_id{i}, serve_held);
@@ -279,7 +283,8 @@ void shard::start(unique_function<void(result<void>)> ready) {
       [&s = *state_](coordinator::marker_order order) { s.markers->write(std::move(order)); },
       peer_liveness::shard_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
                                      [&s = *state_] { hold_requests(s); },
-                                     [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); }});
+                                     [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); },
+                                     [&s = *state_](const auto& ids) { set_slow_followers(s, ids); }});
   state_->metadata->start([&s = *state_, ready = std::move(ready)](result<void> outcome) mutable {
     if (!outcome) return ready(std::move(outcome));
     s.metadata->share_time();

@@ -170,6 +170,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   image = change->after;
   note_leaving(forwarding->leaders(), *change);
   note_lost_brokers(*change);
+  client_release.apply(*change);
   note_settings(*change);
   mark_unknown_groups(*this, *change);
   reject_revoked_connections(*this, *change);

@@ -8,6 +8,7 @@
 
 #include "context/partition_key.hpp"
 #include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/replica/slow_followers.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 
 namespace jackdaw::broker {
@@ -51,6 +52,8 @@ class partition_events {
   // To the active controller: in which data directory this replica is, or one of the ids in
   // metadata/replica_directories.hpp that say why it can't be used. The cluster's state answers.
   virtual void replica_in(const partition_key& key, const uuid& where) = 0;
+  // To shard 0, which returns the slow followers to partition_roles.
+  virtual void acks_summarized(std::vector<replica::ack_summary> summaries) = 0;
   // To shard 0: an operation failed in this data directory, and not for want of room.
   virtual void disk_erred(std::size_t directory) = 0;
   // While stopping: a log could not be closed, or is left unchecked. The next start must not trust the files.

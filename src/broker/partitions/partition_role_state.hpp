@@ -10,6 +10,7 @@
 #include "jackdaw/replica/partition_follower.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
 #include "partitions/replication/ack_queue.hpp"
+#include "partitions/replication/ack_timer.hpp"
 #include "partitions/replication/follower_position.hpp"
 #include "partitions/requests/sequence_gaps.hpp"
 
@@ -44,6 +45,7 @@ struct leading {
   ack_queue for_all{};   // appends with acks=all, until the high watermark reaches their end
   ack_queue for_sync{};  // other appends, until this broker holds them, synced where the topic asks for that
   sequence_gaps gaps{};
+  ack_timers acks{};
   timer_queue::handle isr_timer{};
   bool is_recovering = false;  // elected unclean: the controller waits for this leader's word that it serves (KIP-704)
 };

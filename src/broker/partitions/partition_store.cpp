@@ -48,6 +48,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
 
 void partition_store::on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) {
   flushes_.on_appended(p, flush);
+  shard.monitor().count_appended(shard.id(), bytes);
   if (p.as_leading() == nullptr) return progress_.follower_appended(p, static_cast<std::int64_t>(bytes));
   table_.activity().topics.count(p.traffic(), {.bytes_in = bytes, .records_in = static_cast<std::uint64_t>(records)},
                                  shard.now.steady);

@@ -67,6 +67,7 @@ class partition_store final : private partition_host {
   leader_handovers& handovers() noexcept { return handovers_; }
   partition_reads& reads() noexcept { return reads_; }
   read_cursors& cursors() noexcept { return progress_.cursors(); }
+  ack_times& acks() noexcept { return progress_.acks(); }
   // Since the start, how many partitions fetches have looked at.
   std::uint64_t looked_at() const noexcept { return reads_.looked_at(); }
   // partition_opener says when `then` is called. Neither allocates a partition: `then` may get a placeholder.

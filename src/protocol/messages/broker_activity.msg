@@ -62,3 +62,15 @@ fields
     topic: string
     partition: int32 as partition_id
     obstacle: string
+  slow_followers: [slow_follower] tag 20
+    follower: int32 as broker_id
+    delay_ms: int64
+    other_delay_ms: int64
+    slow_for_ms: int64
+  excluded_brokers: [excluded_broker] tag 21
+    broker: int32 as broker_id
+    reported_by: [int32] as broker_id
+  awaited_replicas: [awaited_replica] tag 22
+    broker: int32 as broker_id
+    partitions: int32
+    longest_wait_ms: int64

@@ -32,3 +32,5 @@ fields
   leader_id: int32 as broker_id = -1 tag 22
   leader_host: string tag 23
   leader_port: uint16 tag 24
+  slow_follower: int32 as broker_id = -1 tag 30
+  slow_follower_epoch: int64 as broker_epoch = -1 tag 31

@@ -152,6 +152,14 @@ void test_cluster::end_calls_to(broker_id id) {
   }
 }
 
+void test_cluster::sim_environment::end_calls(std::optional<broker_id> to, std::optional<broker::peer_lane> by) {
+  std::vector<std::uint64_t> numbers;
+  for (const auto& [number, c] : calls) {
+    if ((!to || c.to == *to) && (!by || c.lane == *by)) numbers.push_back(number);
+  }
+  for (const auto number : numbers) end_call(number, errc::closed);
+}
+
 void test_cluster::sim_environment::send_on_connection(broker::connection_id connection, std::vector<std::byte> frame) {
   for (const auto& [key, open] : owner.connections) {
     const auto [node, shard, lane] = key;

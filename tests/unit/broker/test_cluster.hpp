@@ -39,6 +39,7 @@ class test_cluster {
   std::uint64_t doubled_percent = 0;
   duration replication_delay{};                                // added in each direction
   std::set<std::pair<broker_id, std::size_t>> stalled_shards;  // they run no messages or timers
+  std::size_t closed_when_idle = 0;                            // connections that a node asked to close
 
   // Settings of one node, which win over those of all; before it starts.
   void set(broker_id id, std::vector<std::string> settings) { node_of(id).own_settings = std::move(settings); }
@@ -161,6 +162,9 @@ class test_cluster {
     }
     bool connect_peer(const broker::peer_address&, broker::peer_lane) override { return true; }
     void send_on_connection(broker::connection_id connection, std::vector<std::byte> frame) override;
+    void close_when_idle(std::vector<broker::connection_id> ids) override {
+      owner.cluster.closed_when_idle += ids.size();
+    }
     void probe_host(const broker::peer_address& to, duration timeout,
                     unique_function<void(broker::host_state)> done) override;
     void answered(std::uint64_t number, std::shared_ptr<buffer> answer) {
@@ -177,13 +181,7 @@ class test_cluster {
         done(error{why, "the connection ended"});
       });
     }
-    void end_calls(std::optional<broker_id> to, std::optional<broker::peer_lane> by = {}) {
-      std::vector<std::uint64_t> numbers;
-      for (const auto& [number, c] : calls) {
-        if ((!to || c.to == *to) && (!by || c.lane == *by)) numbers.push_back(number);
-      }
-      for (const auto number : numbers) end_call(number, errc::closed);
-    }
+    void end_calls(std::optional<broker_id> to, std::optional<broker::peer_lane> by = {});
     void wake_at(time_point when) override { wake = when; }
     time_point read_clock() const override { return owner.cluster.now(); }
     broker::network_use network() const override { return {}; }

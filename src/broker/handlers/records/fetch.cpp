@@ -35,6 +35,9 @@ void fetch_operation::begin() {
   }
   is_windowed_ =
       is_replica() && request_.session_epoch > 0 && request_.unknown_tags.find(protocol::windowed_fetch_tag) != nullptr;
+  if (is_replica() && request_.unknown_tags.find(protocol::busy_follower_tag) != nullptr &&
+      is_allowed(*r_, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource))
+    r_->home().partitions.acks().note_busy(request_.replica_state.replica_id);
   if (is_replica() && !is_windowed_) end_windows(r_->home(), r_->connection());
   if (!open_session()) return;
   // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.

@@ -135,7 +135,7 @@ class metadata_answer {
     const auto* leader = state.leader.value() < 0 ? nullptr : image_->find_broker(state.leader);
     if (leader == nullptr) {
       p.error_code = error_code::leader_not_available;
-    } else if (leader->has_expired_session()) {
+    } else if (leader->is_omitted()) {
       // The response omits this broker, and its partitions get new leaders in later metadata records.
       p.error_code = error_code::leader_not_available;
       p.leader_id = broker_id{};

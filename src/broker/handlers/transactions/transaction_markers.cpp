@@ -158,7 +158,7 @@ void transaction_markers::check_leader_later(const std::shared_ptr<call>& c) {
 bool transaction_markers::is_replaced(const call& c) const {
   const auto& image = *control_shard_.metadata->committed();
   const auto* broker = image.find_broker(c.leader);
-  if (broker != nullptr && !broker->fenced && !broker->unreachable) return false;
+  if (broker != nullptr && !broker->fenced && !broker->unreachable && !broker->is_excluded()) return false;
   return std::ranges::any_of(c.markers, [&](const marker_queue::marker& m) {
     const auto* state = image.find_partition(m.partition.topic_id, m.partition.partition);
     return state == nullptr || (state->leader != c.leader && state->leader != broker_id{});

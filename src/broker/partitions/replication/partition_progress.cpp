@@ -32,6 +32,7 @@ void partition_progress::appended(partition& p, std::int64_t bytes, bool is_held
   auto& l = *p.as_leading();
   const auto end = p.log().log_end_offset();
   JD_ASSERT(end >= l.core.log_end(), end.value(), l.core.log_end().value());
+  acks_.appended(l.acks, end, is_held);
   const bool moved_up = is_held && l.core.appended(end, shard_.now.steady);
   if (moved_up && l.core.high_watermark() == end && p.readers().unseen.empty()) {
     // The usual case: one replica, and no earlier records that clients don't see yet.
@@ -47,6 +48,7 @@ void partition_progress::appended(partition& p, std::int64_t bytes, bool is_held
 void partition_progress::holds(partition& p, offset end) {
   auto* l = p.as_leading();
   if (l == nullptr || p.log().needs_repair()) return;
+  acks_.acknowledged(l->acks, shard_.node_id(), end, p.log().log_end_offset());
   const bool moved_up =
       l->core.appended(std::max(l->core.log_end(), std::min(end, p.log().log_end_offset())), shard_.now.steady);
   if (moved_up) return moved(p);

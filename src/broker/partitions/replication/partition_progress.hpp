@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "ack_times.hpp"
 #include "context/shard_context.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_table.hpp"
@@ -47,6 +48,7 @@ class partition_progress {
   }
 
   read_cursors& cursors() noexcept { return cursors_; }
+  ack_times& acks() noexcept { return acks_; }
 
   // ---- a followed partition's log
   void follower_appended(partition& p, std::int64_t bytes);
@@ -89,6 +91,7 @@ class partition_progress {
   partition_events& events_;
   partition_table& table_;
   read_cursors cursors_{shard_, events_, table_};
+  ack_times acks_{shard_, events_};
   write_failed_function write_failed_;
   std::map<partition_key, ack_queue> flush_waiters_;
   std::vector<partition_key> recovery_points_due_;

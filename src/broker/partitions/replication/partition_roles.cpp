@@ -152,6 +152,7 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   const bool moved = l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(),
                                          shard_.now.steady, uncounted_replicas(state));
   l->is_recovering = state.leader_recovering;
+  measure_followers(p, *l);
   if (moved) progress_.moved(p);
   note_sync(p);
   propose_isr(p);
@@ -184,7 +185,18 @@ void partition_roles::note_sync(partition& p) {
   }
 }
 
+void partition_roles::set_slow_followers(std::vector<broker_id> followers) {
+  slow_ = std::move(followers);
+  brokers_changed();
+}
+
 void partition_roles::brokers_changed() {
+  const auto before = std::exchange(avoided_, slow_);
+  for (const auto& [id, broker] : shard_.image->brokers()) {
+    if (broker->is_excluded()) avoided_.push_back(id);
+  }
+  if (std::ranges::any_of(avoided_, [&before](broker_id id) { return std::ranges::count(before, id) == 0; }))
+    return table_.for_each([this](partition& p) { propose_isr(p); });
   // Proposing an ISR changes no role, so the list stays as it is.
   for (const auto& key : not_in_sync_) {
     if (auto* p = table_.find(key)) propose_isr(*p);
@@ -233,6 +245,18 @@ void partition_roles::resign(partition& p, error_code code, const std::string& w
     progress_.refuse_waiting(*l, code, why);
   }
   progress_.cursors().wake(p);
+}
+
+void partition_roles::reject_waiting_writes() {
+  std::vector<partition_key> waiting;  // a response can open or close partitions
+  table_.for_each([&waiting](partition& p) {
+    if (p.as_leading() != nullptr && !p.as_leading()->for_all.is_empty()) waiting.push_back(p.key());
+  });
+  for (const auto& key : waiting) {
+    auto* p = table_.find(key);
+    if (p != nullptr && p->as_leading() != nullptr)
+      progress_.refuse_waiting(*p->as_leading(), error_code::not_leader_or_follower, "this broker is fenced");
+  }
 }
 
 result<void> partition_roles::restart_log(partition& p, offset start) {
@@ -380,6 +404,9 @@ bool partition_roles::fetched(partition& p, const reader_identity& reader, offse
   const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
   // A 0.3.0 follower may have sent this on a replaced connection. Its current session then reports the offset again.
   if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.cursors().wake(p);
+  const bool is_first_fetch = !l->core.follower_end(reader.replica);
+  if (is_first_fetch) progress_.acks().measure(l->acks, reader.replica, l->core.is_in_sync(reader.replica));
+  progress_.acks().acknowledged(l->acks, reader.replica, from, p.log().log_end_offset());
   if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
   propose_isr(p);
   return again;
@@ -405,11 +432,30 @@ void partition_roles::note_eligible(partition& p, leading& l) const {
   }
 }
 
+// A follower is measured once it follows in this leader epoch, so that opening or truncating its log does not count.
+// Outside the ISR it may be catching up or throttled, so only a broker that has to prove itself is measured there.
+void partition_roles::measure_followers(partition& p, leading& l) {
+  const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr) return;
+  std::erase_if(l.acks, [state](const ack_timer& timed) { return !state->replicas.contains(timed.replica()); });
+  for (const auto id : state->replicas) {
+    const auto* b = shard_.image->find_broker(id);
+    if (id == shard_.node_id()) continue;
+    const bool is_suspect = b != nullptr && !b->fenced && (b->unreachable || std::ranges::count(avoided_, id) != 0);
+    const bool is_expected = !state->lost_replicas.contains(id) && !state->adding_replicas.contains(id);
+    const bool counts = l.core.is_in_sync(id) || (is_suspect && is_expected);
+    progress_.acks().measure(l.acks, id, counts && l.core.follower_end(id));
+  }
+}
+
 void partition_roles::propose_isr(partition& p) {
   auto* l = p.as_leading();
   if (!proposer_ || l == nullptr) return;
-  if (!l->core.has_all_in_sync()) note_eligible(p, *l);
-  if (const auto wanted = l->core.propose_isr(shard_.now.steady, l->is_recovering))
+  if (!l->core.has_all_in_sync()) {
+    note_eligible(p, *l);
+    measure_followers(p, *l);
+  }
+  if (const auto wanted = l->core.propose_isr(shard_.now.steady, l->is_recovering, avoided_))
     proposer_(p.key(), p.epoch(), *wanted);
   wait_for_lag(p);
 }

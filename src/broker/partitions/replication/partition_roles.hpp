@@ -59,6 +59,8 @@ class partition_roles {
   // A replica may be let into the ISR whose broker was fenced, and which has nothing to fetch that would make the
   // leader look.
   void brokers_changed();
+  // These followers leave the ISRs that can spare them, as an excluded broker does (replica/slow_followers.hpp).
+  void set_slow_followers(std::vector<broker_id> followers);
   void settings_changed(partition& p, const metadata::topic& topic);
   // Whether a fetch by a replica is to be believed.
   protocol::error_code check_replica(const partition& p, const reader_identity& reader,
@@ -91,6 +93,8 @@ class partition_roles {
   // The partition gives up its role, e.g. because its log is about to be closed. Requests that wait for it get `code`
   // and `why`.
   void resign(partition& p, protocol::error_code code, const std::string& why);
+  // Other brokers lead by now, although this broker's metadata does not show it (stale_replicas.hpp).
+  void reject_waiting_writes();
   // Calls f(partition) for each one that this broker has been elected to lead, and still prepares.
   template <class F>
   void for_each_unready_leader(F f) const {
@@ -112,6 +116,7 @@ class partition_roles {
   void replace_damaged(partition& p);
   void give_way(partition& p);
   void note_eligible(partition& p, leading& l) const;
+  void measure_followers(partition& p, leading& l);
   void note_sync(partition& p);
   void count_isr_change(const replica::partition_leader& before, const metadata::partition_state& after);
   void propose_isr(partition& p);
@@ -129,6 +134,8 @@ class partition_roles {
   std::set<partition_key> not_in_sync_;  // led here, and some replica isn't in the ISR
   std::set<partition_key> preparing_;    // have a prepare() task
   std::set<partition_key> forced_;       // elected without a replica that had all records, and not led since
+  std::vector<broker_id> slow_;
+  std::vector<broker_id> avoided_;  // `slow_`, and the excluded broker
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
 };

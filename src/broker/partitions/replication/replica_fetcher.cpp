@@ -160,6 +160,7 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
   has_window_ = window() > 1 && !holds_quota_;
   if (has_window_) request.unknown_tags.add({protocol::windowed_fetch_tag, {}});
   const auto number = session_.next(request, config.replica_fetch_max_bytes);
+  if (load_.is_high(shard_.monitor(), shard_.now.steady)) request.unknown_tags.add({protocol::busy_follower_tag, {}});
   const bool opens_session = !session_.is_established() && (!is_session_denied_ || session_.has_news());
   // No second request can end the wait of these, and more partitions may be ready.
   request.max_wait_ms = holds_quota_ || opens_session ? 0 : config.replica_fetch_wait_max_ms;

@@ -19,6 +19,7 @@
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
 #include "jackdaw/protocol/fetch_window.hpp"
+#include "write_load.hpp"
 
 namespace jackdaw::broker {
 
@@ -115,6 +116,7 @@ class replica_fetcher {
   timer_queue::handle owner_timeout_{};
   timer_queue::handle quota_delay_{};
   metrics::recent_sum requests_;
+  write_load load_;
 };
 
 }  // namespace jackdaw::broker

@@ -1,0 +1,49 @@
+// A broker that two leaders report as a slow follower (replica/slow_followers.hpp) is excluded. It coordinates no
+// groups, and is the last choice for every partition: it leads only if no other replica can, or if its fast failover
+// policy requires that, and it stays in an ISR only while that would otherwise be too small. So an exclusion never
+// makes a partition less available. Its partitions follow by the walk (walks.hpp). Pure.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "jackdaw/base/time.hpp"
+#include "jackdaw/metadata/image.hpp"
+
+namespace jackdaw::controller {
+
+// Leaders repeat a report while it holds, so one that ends just expires.
+class slow_follower_reports {
+ public:
+  static constexpr duration lifetime = std::chrono::seconds(3);
+
+  void add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now);
+  void expire(time_point now);
+  bool empty() const noexcept { return reports_.empty(); }
+  // The serving brokers that report this registration.
+  std::vector<broker_id> leaders_against(const metadata::image& image, const metadata::broker_registered& broker) const;
+
+ private:
+  struct report {
+    broker_epoch follower_epoch;
+    time_point received;
+  };
+  std::map<std::pair<broker_id, broker_id>, report> reports_;  // by follower and leader
+};
+
+// Whether every broker that serves can report its write rate and honor an exclusion.
+bool supports_exclusion(const metadata::image& image);
+
+// The one broker that is to be excluded, or -1. `may_readmit` is false while reports may still be on their way to a
+// new controller.
+broker_id broker_to_exclude(const metadata::image& image, const slow_follower_reports& reports, bool may_readmit);
+
+// Excludes that broker and readmits any other. A broker that is excluded or unreachable is omitted from Metadata once
+// it is `unresponsive` and leads nothing: it cannot redirect its clients itself.
+std::vector<metadata::record> update_exclusions(const metadata::image& image, const slow_follower_reports& reports,
+                                                bool may_readmit, const std::set<broker_id>& unresponsive);
+
+}  // namespace jackdaw::controller
