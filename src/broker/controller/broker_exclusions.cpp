@@ -22,7 +22,7 @@ broker_exclusions::broker_exclusions(shard_context& control_shard, quorum& q, co
       controller_(controller),
       started_(shard_.now.steady),
       may_readmit_at_(started_ + controller::slow_follower_reports::lifetime) {
-  applied();
+  check_after(duration::zero());
 }
 
 void broker_exclusions::on_report(broker_id leader, broker_id follower, broker_epoch follower_epoch) {

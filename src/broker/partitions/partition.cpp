@@ -218,6 +218,7 @@ void partition::start_leading(replica::partition_leader core) {
   if (auto* l = as_leading()) {
     l->core = std::move(core);
     l->gaps = {};
+    l->acks.clear();
   } else {
     set_role(leading{std::move(core)});
   }

@@ -27,6 +27,7 @@ class ack_timer {
     std::swap(end_, other.end_);
     std::swap(acknowledged_, other.acknowledged_);
     std::swap(started_, other.started_);
+    std::swap(last_append_, other.last_append_);
     return *this;
   }
   ~ack_timer() { stop(); }
@@ -39,7 +40,7 @@ class ack_timer {
   bool is_running() const noexcept { return end_ != no_offset; }
   void start(offset end, time_point now) noexcept {
     end_ = end;
-    started_ = now;
+    started_ = last_append_;
     if (acks_->awaited++ == 0) acks_->progress_at = now;
   }
   void stop() noexcept {
@@ -50,6 +51,7 @@ class ack_timer {
   offset end_ = no_offset;  // of the append that is being timed
   offset acknowledged_ = no_offset;
   time_point started_{};
+  time_point last_append_{};  // the next one to be timed
 };
 
 // Of the replicas of one partition that are measured.

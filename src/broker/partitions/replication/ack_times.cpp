@@ -32,6 +32,7 @@ void ack_times::appended(ack_timers& timers, offset log_end, bool is_held) {
   if (timers.empty()) return;
   measure(timers, shard_.node_id(), !is_held);
   for (auto& replica : timers) {
+    replica.last_append_ = shard_.now.steady;
     if (!replica.is_running()) replica.start(log_end, shard_.now.steady);
   }
   summarize_later();
