@@ -9,6 +9,7 @@
 
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/requests.hpp"
+#include "jackdaw/admin/sick_brokers.hpp"
 #include "jackdaw/base/corrupt_replica.hpp"
 #include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/store_problems.hpp"
@@ -50,6 +51,7 @@ struct broker_activity {
   std::int32_t pauses = 0;  // of at least a second, in the last 5 minutes
   std::int64_t longest_pause_ms = 0;
   std::vector<disk_problem> disks;
+  sick_brokers sick;
 };
 
 // One look. Times are milliseconds of any steady clock.
@@ -81,6 +83,7 @@ struct top_sample {
 // Lacks the brokers that do not support the request, or deny it.
 std::map<broker_id, broker_activity> read_activity(net::client& client, const std::vector<broker_id>& brokers,
                                                    omissions& omitted);
+sick_brokers sick_brokers_in(const std::map<broker_id, broker_activity>& activities);
 
 struct sample_scope {
   partition_selection partitions;

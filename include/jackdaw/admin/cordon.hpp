@@ -17,7 +17,7 @@ struct cordon_status {
 // Also returns the effective values of `keys`, which saves the caller a request.
 cordon_status read_cordon(net::client& client, broker_id id, std::vector<std::string_view> keys = {});
 // Omits brokers whose configuration the client cannot read.
-std::set<broker_id> cordoned_brokers(net::client& client);
+std::set<broker_id> cordoned_brokers(net::client& client, const std::set<broker_id>& brokers);
 void set_cordon(net::client& client, broker_id id, bool cordoned);
 
 }  // namespace jackdaw::admin

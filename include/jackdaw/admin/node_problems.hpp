@@ -30,8 +30,13 @@ struct cluster_explanation {
   std::vector<partition_finding> partitions;
   std::vector<node_problem> nodes;
 };
+enum class diagnosis_timeout {
+  deadline,     // nodes that do not respond delay the diagnosis by less than three seconds in total
+  per_request,  // each such node costs the client's request timeout
+};
 // Lists every affected partition, and works with any Kafka cluster. Brokers and cluster links are checked only if
 // `selection` is empty. A check that fails or is denied is a finding.
-cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection);
+cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection,
+ diagnosis_timeout timeout = diagnosis_timeout::deadline);
 
 }  // namespace jackdaw::admin

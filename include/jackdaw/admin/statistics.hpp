@@ -18,7 +18,7 @@ namespace jackdaw::admin {
 struct statistics_query {
   bool topics = false;   // fills statistics::topics
   bool groups = false;   // fills statistics::groups
-  bool health = false;   // fills statistics::degraded
+  bool health = false;   // fills statistics::degraded and cluster_summary::sick
   bool brokers = false;  // fills cluster_summary::versions and loads
   // Only this topic, and the groups that have offsets in it. With `topics`, also fills statistics::partitions.
   std::optional<std::string> topic = {};
@@ -120,6 +120,7 @@ struct cluster_summary {
   bool may_describe = false;                       // the caller has DESCRIBE on the cluster
   std::map<broker_id, std::string> versions = {};  // the release of each broker that responded
   std::map<broker_id, broker_load> loads = {};
+  sick_brokers sick = {};
 };
 
 // All lists are sorted. A resource that does not exist, or that the caller may not describe, is absent.
@@ -135,5 +136,7 @@ struct statistics {
 
 // Sends one request to this node, then one to each broker concurrently. Works without a quorum.
 statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted);
+// Queries the brokers that have responded. Finds nothing without DESCRIBE on the cluster.
+sick_brokers read_sick_brokers(net::client& client, const cluster_summary& cluster, omissions& omitted);
 
 }  // namespace jackdaw::admin

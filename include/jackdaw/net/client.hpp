@@ -59,6 +59,13 @@ class client {
   ~client();
 
   const client_options& options() const noexcept { return options_; }
+  // For later requests.
+  void set_request_timeout(std::chrono::milliseconds timeout) noexcept { options_.request_timeout = timeout; }
+  // Requests for any broker go to this one, until its connection fails.
+  void prefer_broker(broker_id id) noexcept { preferred_ = id; }
+  // Gets the brokers from whichever bootstrap server responds first, so that a stalled one causes little delay. Returns
+  // the time that this server took, including the handshake. Only for an idle client.
+  result<clock::duration> race_bootstrap_servers();
 
   // Sends `request` and waits for the answer. Errors as in raw_request; the answer's own error codes are the caller's.
   template <class Response, class Request>
@@ -122,6 +129,7 @@ class client {
   cluster_metadata metadata_;
   std::unique_ptr<client_transport> transport_;
   std::set<std::string> watched_topics_;
+  broker_id preferred_ = any_broker;
   bool refreshing_ = false;
   clock::time_point refreshed_{};
 };

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <utility>
 #include <vector>
 
 #include "jackdaw/base/buffer.hpp"
@@ -51,6 +52,12 @@ class client_transport {
 
   // How many brokers a call to any broker tries while connections fail.
   virtual std::size_t attempts_for_any_broker() const noexcept { return 1; }
+  // `index` is a position in client_options::bootstrap.
+  virtual void send_to_bootstrap_server(raw_request request, std::size_t /*index*/) {
+    send(std::move(request), broker_id{});
+  }
+  // Fails the pending requests, and closes their connections.
+  virtual void abandon_requests() {}
 };
 
 }  // namespace jackdaw::net

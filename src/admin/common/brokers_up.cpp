@@ -1,5 +1,6 @@
 #include "jackdaw/admin/brokers_up.hpp"
 
+#include "jackdaw/admin/failure.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 
 namespace jackdaw::admin {
@@ -16,6 +17,21 @@ std::set<broker_id> brokers_up(net::client& client) {
     for (const auto& b : client.metadata().brokers()) out.insert(b.id);
   }
   return out;
+}
+
+std::set<broker_id> listed_brokers_up(net::client& client) {
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  auto out = brokers_up(client);
+  std::erase_if(out, [&client](broker_id id) { return client.metadata().broker(id) == nullptr; });
+  return out;
+}
+
+void expect_listed_broker(net::client& client, broker_id id) {
+  if (client.metadata().broker(id) != nullptr) return;
+  const auto name = "broker " + std::to_string(id.value());
+  if (brokers_up(client).contains(id))
+    throw failure{failure_kind::unreachable, name + " is not responding", "see: jackdaw cluster explain"};
+  throw failure{failure_kind::not_found, "unknown " + name, "see: jackdaw cluster describe"};
 }
 
 }  // namespace jackdaw::admin

@@ -18,7 +18,22 @@ std::int64_t sample_clock_ms() {
 // docs/development/formats/activity.md
 constexpr std::uint32_t activity_tag = 10000;
 
-broker_activity to_sample(const protocol::broker_activity& m) {
+sick_brokers view_of_broker(broker_id from, const protocol::broker_activity& m) {
+  sick_brokers view;
+  for (const auto& e : m.excluded_brokers) {
+    if (e.reported_by.empty()) {
+      view.unresponsive.insert(e.broker);
+    } else {
+      view.excluded[e.broker] = e.reported_by;
+    }
+  }
+  for (const auto& s : m.slow_followers)
+    view.slow.push_back({from, s.follower, s.delay_ms, s.other_delay_ms, s.slow_for_ms});
+  for (const auto& a : m.awaited_replicas) view.awaited.push_back({from, a.broker, a.partitions, a.longest_wait_ms});
+  return view;
+}
+
+broker_activity to_sample(broker_id from, const protocol::broker_activity& m) {
   broker_activity a;
   a.at_ms = sample_clock_ms();
   a.connections = m.connections;
@@ -42,6 +57,7 @@ broker_activity to_sample(const protocol::broker_activity& m) {
   a.pauses = m.pauses;
   a.longest_pause_ms = m.longest_pause_ms;
   copy_store_problems(m, a.store);
+  a.sick = view_of_broker(from, m);
   return a;
 }
 
@@ -95,9 +111,16 @@ std::map<broker_id, broker_activity> read_activity(net::client& client, const st
     const auto* tag = response.body.unknown_tags.find(activity_tag);
     if (tag == nullptr) continue;
     if (const auto message = protocol::decode_message<protocol::broker_activity>(tag->value, 0))
-      out.emplace(broker, to_sample(*message));
+      out.emplace(broker, to_sample(broker, *message));
   }
   return out;
+}
+
+sick_brokers sick_brokers_in(const std::map<broker_id, broker_activity>& activities) {
+  std::vector<sick_brokers> views;
+  views.reserve(activities.size());
+  for (const auto& [id, activity] : activities) views.push_back(activity.sick);
+  return merge_views(views);
 }
 
 top_sample sample_cluster(coordinators& directory, const sample_scope& scope) {

@@ -58,7 +58,7 @@ struct partition_tally {
     const auto& [cause, share] = *std::ranges::max_element(causes, {}, [](const auto& c) { return c.second; });
     // The count of this kind covers all pairs of brokers, but its cause would name one.
     const auto why = kind == partition_finding::kind::not_preferred
-                         ? "leadership moved while a broker was down or replicas were reassigned"
+                         ? "leadership moved because a broker was unavailable or slow, or replicas were reassigned"
                      : share == count ? cause.first
                                       : fmt::format("for {} of them, {}", share, cause.first);
     return {counted(static_cast<std::uint64_t>(count), "partition") + ' ' + words_for(kind), why, cause.second};
@@ -141,20 +141,21 @@ health_finding finding_from(const node_problem& problem) {
 health_findings broker_findings(const statistics& measured) {
   const auto& cluster = measured.cluster;
   health_findings out;
-  const auto add = [&out](broker_id id, node_problem problem) {
+  const auto to_restart = brokers_to_restart(measured);
+  const auto add = [&](broker_id id, node_problem problem) {
     problem.broker = id;
+    if (to_restart.contains(id)) problem.found.way_out = restart_advice(id);
     out.push_back(finding_from(problem));
   };
-  const auto to_restart = brokers_to_restart(measured);
+  for (const auto& problem : sick_broker_problems(cluster.sick)) add(problem.broker, problem);
   for (const broker_id id : cluster.down) {
-    auto problem = broker_down(id);
-    if (to_restart.contains(id)) problem.found.way_out = restart_advice(id);
-    add(id, std::move(problem));
+    if (cluster.sick.condition_of(id).empty()) add(id, broker_down(id));
   }
   for (const broker_id id : cluster.unresponsive) {
+    if (cluster.sick.unresponsive.contains(id)) continue;
     add(id, {"broker_unresponsive",
              {fmt::format("Broker {} did not report its status", id.value()),
-              "it is stopped, unreachable or overloaded, or it runs a release before 0.2.0",
+              "it is paused, unreachable or overloaded, or it runs a release before 0.2.0",
               "check its server log and the inter-broker network"}});
   }
   return out;
@@ -165,7 +166,7 @@ health_findings degraded_findings(const statistics& measured) {
   const auto to_restart = brokers_to_restart(measured);
   for (const auto& partitions : measured.degraded) {
     // Only the worst problem, so that each partition is counted once.
-    auto found = explain({partitions.example}, measured.cluster.up);
+    auto found = explain({partitions.example}, measured.cluster.up, measured.cluster.sick);
     if (found.empty()) continue;
     auto& worst = found.front();
     const auto& p = partitions.example;

@@ -41,7 +41,8 @@ node_problem not_checked(broker_id broker, const std::string& reason) {
   return {"not_checked",
           {fmt::format("{} could not be checked ({})", subject, reason),
            "its state is unknown. If this command cannot connect, other clients probably cannot either",
-           "check the broker's advertised.listeners and the host names in its certificate. If a request was denied, "
+           "check that the broker is not paused, its network, its advertised.listeners and the host names in its "
+           "certificate. To wait longer, set --timeout. If a request was denied, "
            "run the command as a user with DESCRIBE and DESCRIBE_CONFIGS on the cluster"},
           false,
           broker};
@@ -51,7 +52,7 @@ std::optional<node_problem> voter_behind(broker_id voter, std::optional<std::int
   constexpr std::int64_t behind_after_ms = 5'000;
   if (caught_up_ms_ago && *caught_up_ms_ago < behind_after_ms) return std::nullopt;
   return node_problem{"voter_behind",
-                      {fmt::format("Controller {} is down or behind", voter.value()),
+                      {fmt::format("Controller {} is not responding or is behind", voter.value()),
                        "it is not replicating the metadata log, so the quorum tolerates one failure less",
                        "check its server log and its connection to the active controller"}};
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -9,12 +11,15 @@
 #include <utility>
 
 #include "balance_findings.hpp"
+#include "diagnosis_deadline.hpp"
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cluster_events.hpp"
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/corrupt_records.hpp"
 #include "jackdaw/admin/link_findings.hpp"
+#include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/config.hpp"
@@ -36,80 +41,46 @@ std::set<broker_id> stale_brokers_in(const quorum_status& quorum) {
   return stale;
 }
 
-// Returns those that serve.
-std::vector<broker_id> find_brokers_down(net::client& client, const std::set<broker_id>& stale,
-                                         std::vector<node_problem>& out, omissions& omitted) {
-  std::vector<broker_id> up;
-  protocol::describe_cluster_request request;
-  request.include_fenced_brokers = true;
-  const auto answered = client.call<protocol::describe_cluster_response>(request);
-  if (!answered) {
-    if (answered.error().code != errc::unsupported) omitted.push_back({broker_id{}, answered.error().detail});
-    return up;
-  }
-  for (const auto& b : answered->body.brokers) {
-    if (stale.contains(b.broker_id)) {
-      out.push_back(broker_metadata_stale(b.broker_id));
-    } else if (b.is_fenced) {
-      out.emplace_back(broker_down(b.broker_id)).broker = b.broker_id;
-    } else {
-      up.push_back(b.broker_id);
-    }
-  }
-  return up;
-}
+using broker_settings = std::map<broker_id, std::map<std::string, std::string>>;
 
-std::map<std::string, std::string> read_settings_of_broker(net::client& client, broker_id broker, omissions& omitted) {
-  std::map<std::string, std::string> out;
-  protocol::describe_configs_request request;
-  const auto number = std::to_string(broker.value());
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = 4;  // a broker
-  resource.resource_name = number;
-  const auto answered = client.call<protocol::describe_configs_response>(request, broker);
-  if (!answered) {
-    omitted.push_back({broker, answered.error().detail});
-    return out;
-  }
-  for (const auto& described : answered->body.results) {
-    if (described.error_code != protocol::error_code::none)
-      omitted.push_back({broker, std::string(refused("configs", described.error_code).reason())});
-    for (const auto& c : described.configs) out[std::string(c.name)] = c.value.value_or("");
+broker_settings read_all_settings(net::client& client, const std::vector<broker_id>& brokers, omissions& omitted) {
+  std::map<broker_id, std::string> names;
+  for (const broker_id id : brokers) names[id] = std::to_string(id.value());
+  const auto make = [&names](broker_id to, std::int16_t) {
+    protocol::describe_configs_request request;
+    request.resources.push_back({static_cast<std::int8_t>(resource_type::broker), names.at(to), std::nullopt, {}});
+    return request;
+  };
+  broker_settings out;
+  for (const auto& [id, response] : fan_out<protocol::describe_configs_response>(client, brokers, make, omitted)) {
+    for (const auto& described : response.body.results) {
+      if (described.error_code != protocol::error_code::none)
+        omitted.push_back({id, std::string(refused("configs", described.error_code).reason())});
+      for (const auto& c : described.configs) out[id][std::string(c.name)] = c.value.value_or("");
+    }
   }
   return out;
 }
 
-void check_node_passwords(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
-                          omissions& omitted) {
-  const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
-  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
-    if (!is_from_release_0_1(response.body)) continue;
-    if (auto problem = node_password_exposed(id, read_settings_of_broker(client, id, omitted)))
-      out.emplace_back(std::move(*problem)).broker = id;
-  }
-}
-
-void check_placement(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+void check_placement(const net::cluster_metadata& metadata, const std::vector<broker_id>& brokers, const std::set<broker_id>& cordoned, std::vector<node_problem>& out) {
   std::map<broker_id, std::size_t> replicas;
   for (const broker_id id : brokers) replicas[id] = 0;
-  for (const auto& [name, topic] : client.metadata().topics()) {
+  for (const auto& [name, topic] : metadata.topics()) {
     for (const auto& p : topic.partitions) {
       for (const broker_id id : p.replicas) {
         if (replicas.contains(id)) ++replicas[id];
       }
     }
   }
-  for (auto& problem : placement_problems(replicas, cordoned_brokers(client))) out.push_back(std::move(problem));
+  for (auto& problem : placement_problems(replicas, cordoned)) out.push_back(std::move(problem));
 }
 
-void check_replication_factors(net::client& client, const std::vector<broker_id>& brokers,
-                               std::vector<node_problem>& out, omissions& omitted) {
-  if (brokers.empty()) return;
-  const auto text = read_settings_of_broker(client, brokers.front(), omitted)["default.replication.factor"];
+void check_replication_factors(const net::cluster_metadata& metadata, const std::string& text,
+                               std::vector<node_problem>& out) {
   std::size_t default_factor = 0;
   std::from_chars(text.data(), text.data() + text.size(), default_factor);
   std::map<std::string, std::size_t> replicas;
-  for (const auto& [name, topic] : client.metadata().topics()) {
+  for (const auto& [name, topic] : metadata.topics()) {
     for (const auto& p : topic.partitions) {
       if (p.replicas.empty()) continue;
       auto& lowest = replicas.try_emplace(name, p.replicas.size()).first->second;
@@ -124,8 +95,6 @@ void check_replication_factors(net::client& client, const std::vector<broker_id>
 void check_self_healing(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
                         omissions& omitted) {
   if (brokers.empty()) return;
-  auto settings = read_settings_of_broker(client, brokers.front(), omitted);
-  if (!settings.empty() && settings["jackdaw.self.healing.enable"] != "true") return;
   const std::set<broker_id> some{brokers.front(), brokers[brokers.size() / 2], brokers.back()};
   const auto history = attempt([&] { return read_events_from(client, some, {.limit = 100'000}, omitted); });
   if (!history) return;
@@ -146,11 +115,10 @@ void check_disk_balance(net::client& client, const std::vector<broker_id>& broke
   if (auto problem = disks_uneven(read(std::nullopt))) out.push_back(std::move(*problem));
 }
 
-void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out,
-                      omissions& omitted) {
+void compare_settings(const broker_settings& settings, std::vector<node_problem>& out) {
   std::map<std::string, std::map<broker_id, std::string>> all;
-  for (const broker_id b : brokers) {
-    for (const auto& [name, value] : read_settings_of_broker(client, b, omitted)) {
+  for (const auto& [b, values] : settings) {
+    for (const auto& [name, value] : values) {
       const auto* key = find_key(config_scope::broker, name);
       if (key != nullptr && is_for_coordinator(*key)) all[name][b] = value;
     }
@@ -162,11 +130,16 @@ void compare_settings(net::client& client, const std::vector<broker_id>& brokers
 
 using controller_statuses = std::map<broker_id, protocol::controller_status>;
 
-controller_statuses read_controller_statuses(net::client& client, const std::vector<broker_id>& brokers,
-                                             omissions& omitted) {
-  controller_statuses out;
+using broker_versions = std::map<broker_id, node_versions>;
+
+broker_versions read_broker_versions(net::client& client, const std::vector<broker_id>& brokers, omissions& omitted) {
   const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
-  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
+  return fan_out<protocol::api_versions_response>(client, brokers, make, omitted);
+}
+
+controller_statuses controller_statuses_in(const broker_versions& versions) {
+  controller_statuses out;
+  for (const auto& [id, response] : versions) {
     if (const auto status = protocol::controller_status_of(response.body)) out.emplace(id, *status);
   }
   return out;
@@ -236,18 +209,7 @@ std::vector<node_problem> directory_problems(net::client& client, const std::vec
   return out;
 }
 
-bool has_hung_metadata_disk(const broker_activities::value_type& broker) {
-  return std::ranges::any_of(broker.second.disks, [](const auto& d) { return d.is_hung && d.has_metadata_log; });
-}
-
-// Empty if the request fails or is denied. A Kafka cluster can have ZooKeeper instead of a quorum.
-quorum_status try_read_quorum(net::client& client, bool is_jackdaw, omissions& omitted) {
-  const auto quorum = attempt([&client] { return read_quorum(client); });
-  if (!quorum && is_jackdaw) omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
-  return quorum ? *quorum : quorum_status{};
-}
-
-// A voter that is also a broker has been reported as down.
+// A voter that is also a broker already has its finding.
 void add_voters_behind(const quorum_status& quorum, std::vector<node_problem>& out) {
   for (const auto& member : quorum.members) {
     if (member.role != "voter" || std::ranges::count(out, member.id, &node_problem::broker) != 0) continue;
@@ -255,56 +217,7 @@ void add_voters_behind(const quorum_status& quorum, std::vector<node_problem>& o
   }
 }
 
-// One finding for each broker, because its failures usually have one cause.
-void add_failed_checks(const omissions& omitted, std::vector<node_problem>& out) {
-  std::map<broker_id, std::string> reasons;
-  for (const auto& [node, reason] : omitted) reasons.try_emplace(node, reason);
-  for (const auto& [node, reason] : reasons) out.push_back(not_checked(node, reason));
-}
-
-void check_cluster_wide(net::client& client, const std::vector<broker_id>& up, const broker_activities& activities,
-                        std::vector<node_problem>& out, omissions& omitted) {
-  compare_settings(client, up, out, omitted);
-  check_node_passwords(client, up, out, omitted);
-  check_placement(client, up, out);
-  check_replication_factors(client, up, out, omitted);
-  check_self_healing(client, up, out, omitted);
-  if (without_hung_disks(up, activities) == up) check_disk_balance(client, up, out);
-  for (auto& problem : check_links(client, omitted))
-    out.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
-}
-
-}  // namespace
-
-// Apache Kafka has no Jackdaw features, and every later release reports the controller status.
-bool is_from_release_0_1(const protocol::api_versions_response& response) {
-  const auto is_own = [](const auto& feature) { return std::string_view(feature.name).starts_with("jackdaw."); };
-  return std::ranges::any_of(response.supported_features, is_own) &&
-         response.unknown_tags.find(protocol::controller_status_tag) == nullptr;
-}
-
-// A node that has just started holds this request until it has joined its cluster.
-void check_serving(net::client& client, std::string_view name) {
-  constexpr std::int8_t controller_endpoint = 2;
-  protocol::describe_cluster_request request;
-  const auto send = [&] { return need(client.call<protocol::describe_cluster_response>(request)).body.error_code; };
-  auto code = send();
-  if (code == protocol::error_code::mismatched_endpoint_type) {
-    request.endpoint_type = controller_endpoint;
-    code = send();
-  }
-  if (code != protocol::error_code::none) throw refused(name, code);
-}
-
-std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
-                                               omissions& omitted) {
-  return controller_problem_in(read_controller_statuses(client, brokers, omitted));
-}
-
-std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
-                                                        omissions& omitted) {
-  const auto activities = read_activity(client, brokers, omitted);
-  auto out = directory_problems(client, without_hung_disks(brokers, activities), omitted);
+void add_activity_problems(const broker_activities& activities, std::vector<node_problem>& out) {
   const auto add = [&out](broker_id broker, std::optional<node_problem> problem) {
     if (problem) out.emplace_back(std::move(*problem)).broker = broker;
   };
@@ -332,44 +245,228 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
     if (!store.undecided_root.empty() && !std::exchange(has_root_problem, true))
       add(id, remote_root_undecided(store.undecided_root));
   }
+}
+
+// Each request goes to all brokers concurrently, and none goes to a broker that has failed an earlier one. Small
+// requests share a deadline. Responses that grow with the cluster get the client's timeout, and healthy brokers
+// provide them.
+class cluster_diagnosis {
+ public:
+  cluster_diagnosis(net::client& client, diagnosis_timeout timeout)
+      : client_(client), has_deadline_(timeout == diagnosis_timeout::deadline) {}
+  cluster_diagnosis(const cluster_diagnosis&) = delete;
+  cluster_diagnosis& operator=(const cluster_diagnosis&) = delete;
+  ~cluster_diagnosis() { without_deadline().prefer_broker(net::client::any_broker); }
+
+  cluster_explanation run(const partition_selection& selection) {
+    connect();
+    query_brokers();
+    const auto no_controller = controller_problem_in(statuses_);
+    if (no_controller) {
+      // The metadata may be stale, and the other checks rely on it.
+      problems_.push_back(*no_controller);
+      add_slow_disks(activities_, problems_);
+    } else {
+      query_controller();
+    }
+    const bool checks_nodes = selection.empty() && !no_controller;
+    if (checks_nodes) check_nodes();
+    auto partitions = partition_states(without_deadline(), selection, moves_);
+    if (!no_controller) note_corrupt_leaders(activities_, partitions);
+    note_unready_leaders(activities_, partitions);
+    auto running = brokers_up(client_);
+    running.insert(sick_.stale.begin(), sick_.stale.end());
+    if (checks_nodes) {
+      check_placement(client_.metadata(), responding(), cordoned_, problems_);
+      check_replication_factors(client_.metadata(), setting("default.replication.factor"), problems_);
+    }
+    cluster_explanation out{partitions.size(), explain(partitions, running, sick_), sick_broker_problems(sick_)};
+    std::ranges::move(problems_, std::back_inserter(out.nodes));
+    add_failed_checks(out.nodes);
+    if (checks_nodes) add_voters_behind(quorum_, out.nodes);
+    return out;
+  }
+
+ private:
+  using clock = net::client::clock;
+
+  net::client& with_timeout(std::chrono::milliseconds timeout) {
+    client_.set_request_timeout(has_deadline_ ? std::min(timeout, client_timeout_) : client_timeout_);
+    return client_;
+  }
+  net::client& with_deadline() { return with_timeout(deadline_.timeout_at(clock::now())); }
+  net::client& without_deadline() { return with_timeout(client_timeout_); }
+
+  std::vector<broker_id> responding() const {
+    auto out = up_;
+    for (const auto& failed : omitted_) std::erase(out, failed.node);
+    return out;
+  }
+  std::string setting(const std::string& key) const {
+    for (const auto& [id, values] : settings_) {
+      if (const auto found = values.find(key); found != values.end()) return found->second;
+    }
+    return {};
+  }
+
+  void connect() {
+    const auto start = clock::now();
+    deadline_ = {start, need(with_timeout(diagnosis_deadline::on_local_network).race_bootstrap_servers())};
+    const auto listed = attempt([this] { return list_nodes(with_deadline(), node_kind::broker, true); });
+    if (!listed) {
+      // Older Kafka releases do not list fenced brokers.
+      if (listed.error().status == failure_kind::unreachable) omit(listed.error());
+      for (const auto& b : client_.metadata().brokers()) up_.push_back(b.id);
+      return;
+    }
+    bootstrap_broker_ = listed->controller;  // Jackdaw returns the broker that responds
+    for (const auto& b : listed->nodes) (b.is_fenced ? fenced_ : up_).push_back(b.id);
+  }
+
+  void query_brokers() {
+    versions_ = read_broker_versions(with_deadline(), up_, omitted_);
+    statuses_ = controller_statuses_in(versions_);
+    activities_ = read_activity(with_deadline(), brokers_past_startup(statuses_), omitted_);
+    sick_ = sick_brokers_in(activities_);
+    prefer_healthy_broker();
+  }
+
+  // A healthy bootstrap server stays the source of the metadata, because its user may just have changed something there.
+  void prefer_healthy_broker() {
+    const auto suspects = sick_.suspects();
+    const auto rank = [&](broker_id id) {
+      const auto status = statuses_.find(id);
+      const auto activity = activities_.find(id);
+      return std::tuple(activity == activities_.end(),
+                        status != statuses_.end() && status->second != protocol::controller_status::known,
+                        suspects.contains(id), activity != activities_.end() && !activity->second.disks.empty(),
+                        id != bootstrap_broker_);
+    };
+    const auto candidates = responding();
+    client_.prefer_broker(candidates.empty() ? net::client::any_broker : std::ranges::min(candidates, {}, rank));
+  }
+
+  void query_controller() {
+    const auto quorum = attempt([this] { return read_quorum(with_deadline()); });
+    if (quorum) quorum_ = *quorum;
+    sick_.stale = stale_brokers_in(quorum_);
+    if (!quorum && quorum.error().status == failure_kind::unreachable) {
+      omitted_.push_back({broker_id{}, "no response from the active controller: " + std::string(quorum.error().reason())});
+      return;
+    }
+    // A Kafka cluster can have ZooKeeper instead of a quorum.
+    if (!quorum && !statuses_.empty()) omit(quorum.error());
+    auto moves = attempt([this] { return list_moves(with_deadline()); });
+    if (!moves) return omit(moves.error());
+    moves_ = std::move(*moves);
+  }
+
+  void check_nodes() {
+    for (const broker_id id : sick_.stale) {
+      if (contains(up_, id) || contains(fenced_, id)) problems_.push_back(broker_metadata_stale(id));
+    }
+    for (const broker_id id : fenced_) {
+      if (sick_.condition_of(id).empty()) problems_.emplace_back(broker_down(id)).broker = id;
+    }
+    auto directories = directory_problems(with_deadline(), without_hung_disks(responding(), activities_), omitted_);
+    std::ranges::move(directories, std::back_inserter(problems_));
+    add_activity_problems(activities_, problems_);
+    for (const auto& disk : quorum_.leader_disks) {
+      if (!contains(up_, quorum_.leader)) problems_.push_back(disk_slow_or_saturated(quorum_.leader, disk, "controller"));
+    }
+    check_settings();
+    prefer_healthy_broker();
+    check_features();
+  }
+
+  void check_settings() {
+    settings_ = read_all_settings(with_deadline(), responding(), omitted_);
+    compare_settings(settings_, problems_);
+    for (const auto& [id, response] : versions_) {
+      if (!is_from_release_0_1(response.body)) continue;
+      if (auto problem = node_password_exposed(id, settings_[id])) problems_.emplace_back(std::move(*problem)).broker = id;
+    }
+    const auto brokers = responding();
+    cordoned_ = cordoned_brokers(with_deadline(), {brokers.begin(), brokers.end()});
+  }
+
+  // These responses can be large, but they also depend on more brokers than one.
+  void check_features() {
+    const bool is_well = responding() == up_ && sick_.suspects().empty() && without_hung_disks(up_, activities_) == up_;
+    const auto client = [&]() -> net::client& { return is_well ? without_deadline() : with_deadline(); };
+    if (setting("jackdaw.self.healing.enable") == "true") check_self_healing(client(), responding(), problems_, omitted_);
+    if (is_well) check_disk_balance(client(), up_, problems_);
+    for (auto& problem : check_links(client(), omitted_))
+      problems_.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
+  }
+
+  void omit(const failure& cause) { omitted_.push_back({broker_id{}, std::string(cause.reason())}); }
+
+  // One finding for each broker, because its failures usually have one cause.
+  void add_failed_checks(std::vector<node_problem>& out) const {
+    std::map<broker_id, std::string> reasons;
+    for (const auto& [node, reason] : omitted_) {
+      if (!sick_.unresponsive.contains(node)) reasons.try_emplace(node, reason);
+    }
+    for (const auto& [node, reason] : reasons) out.push_back(not_checked(node, reason));
+  }
+
+  net::client& client_;
+  bool has_deadline_;
+  std::chrono::milliseconds client_timeout_ = client_.options().request_timeout;
+  diagnosis_deadline deadline_{{}, {}};
+  broker_id bootstrap_broker_;
+  std::vector<broker_id> up_;
+  std::vector<broker_id> fenced_;
+  broker_versions versions_;
+  controller_statuses statuses_;
+  broker_activities activities_;
+  sick_brokers sick_;
+  quorum_status quorum_;
+  std::vector<ongoing_move> moves_;
+  broker_settings settings_;
+  std::set<broker_id> cordoned_;
+  std::vector<node_problem> problems_;
+  omissions omitted_;
+};
+
+}  // namespace
+
+// Apache Kafka has no Jackdaw features, and every later release reports the controller status.
+bool is_from_release_0_1(const protocol::api_versions_response& response) {
+  const auto is_own = [](const auto& feature) { return std::string_view(feature.name).starts_with("jackdaw."); };
+  return std::ranges::any_of(response.supported_features, is_own) &&
+         response.unknown_tags.find(protocol::controller_status_tag) == nullptr;
+}
+
+// A node that has just started holds this request until it has joined its cluster.
+void check_serving(net::client& client, std::string_view name) {
+  constexpr std::int8_t controller_endpoint = 2;
+  protocol::describe_cluster_request request;
+  const auto send = [&] { return need(client.call<protocol::describe_cluster_response>(request)).body.error_code; };
+  auto code = send();
+  if (code == protocol::error_code::mismatched_endpoint_type) {
+    request.endpoint_type = controller_endpoint;
+    code = send();
+  }
+  if (code != protocol::error_code::none) throw refused(name, code);
+}
+
+std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
+                                               omissions& omitted) {
+  return controller_problem_in(controller_statuses_in(read_broker_versions(client, brokers, omitted)));
+}
+
+std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
+                                                        omissions& omitted) {
+  const auto activities = read_activity(client, brokers, omitted);
+  auto out = directory_problems(client, without_hung_disks(brokers, activities), omitted);
+  add_activity_problems(activities, out);
   return out;
 }
 
-cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection) {
-  omissions omitted;
-  need(client.refresh_metadata(std::vector<std::string>()));
-  const auto serving = brokers_up(client);
-  const auto statuses = read_controller_statuses(client, {serving.begin(), serving.end()}, omitted);
-  const auto no_controller = controller_problem_in(statuses);
-  const auto activities = read_activity(client, brokers_past_startup(statuses), omitted);
-  // Requests to the active controller can queue behind the writes that a hung disk blocks.
-  const bool can_query_controller = !no_controller && std::ranges::none_of(activities, has_hung_metadata_disk);
-  const auto moves = can_query_controller ? list_moves(client) : std::vector<ongoing_move>();
-  auto partitions = partition_states(client, selection, moves);
-  if (!no_controller) note_corrupt_leaders(activities, partitions);
-  note_unready_leaders(activities, partitions);
-  const auto quorum = can_query_controller ? try_read_quorum(client, !statuses.empty(), omitted) : quorum_status{};
-  const auto stale = stale_brokers_in(quorum);
-  auto running = brokers_up(client);
-  running.insert(stale.begin(), stale.end());
-  cluster_explanation out{partitions.size(), explain(partitions, running), {}};
-  if (no_controller) {
-    // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
-    out.nodes.push_back(*no_controller);
-    add_slow_disks(activities, out.nodes);
-    return out;
-  }
-  if (selection.empty()) {
-    const auto up = find_brokers_down(client, stale, out.nodes, omitted);
-    add_voters_behind(quorum, out.nodes);
-    for (auto& problem : disk_and_certificate_problems(client, up, omitted)) out.nodes.push_back(std::move(problem));
-    for (const auto& disk : quorum.leader_disks) {
-      if (!contains(up, quorum.leader)) out.nodes.push_back(disk_slow_or_saturated(quorum.leader, disk, "controller"));
-    }
-    if (can_query_controller) check_cluster_wide(client, up, activities, out.nodes, omitted);
-  }
-  add_failed_checks(omitted, out.nodes);
-  return out;
+cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection, diagnosis_timeout timeout) {
+  return cluster_diagnosis(client, timeout).run(selection);
 }
 
 }  // namespace jackdaw::admin

@@ -21,16 +21,6 @@ broker_ids select(const broker_ids& all, const Wanted& is_wanted) {
   return out;
 }
 
-// "broker 1", "brokers 1, 2 and 3"
-std::string named(const broker_ids& all) {
-  std::string text = all.size() == 1 ? "broker " : "brokers ";
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (i != 0) text += i + 1 == all.size() ? " and " : ", ";
-    text += std::to_string(all[i].value());
-  }
-  return text;
-}
-
 const char* verb_for(const broker_ids& all) { return all.size() == 1 ? " is " : " are "; }
 
 class findings {
@@ -60,7 +50,16 @@ constexpr std::string_view if_gone_for_good =
     "; if the data is permanently lost, run an unclean leader election, which loses unreplicated records: jackdaw "
     "topic elect TOPIC:PARTITION --unclean";
 
-void explain_offline(const partition_state& p, const std::set<broker_id>& up, findings& out) {
+// A broker that does not respond may only be paused.
+std::string why_offline(const broker_ids& offline, const sick_brokers& sick) {
+  const broker_ids silent = select(offline, [&](broker_id b) { return sick.unresponsive.contains(b); });
+  const broker_ids down = select(offline, [&](broker_id b) { return !contains(silent, b); });
+  std::string text = down.empty() ? "" : name_brokers(down) + verb_for(down) + "down";
+  if (!silent.empty()) text += (text.empty() ? "" : ", ") + name_brokers(silent) + verb_for(silent) + "not responding";
+  return text;
+}
+
+void explain_offline(const partition_state& p, const std::set<broker_id>& up, const sick_brokers& sick, findings& out) {
   const auto is_down = [&](broker_id b) { return !up.contains(b) || contains(p.offline, b); };
   const broker_ids down = select(p.replicas, is_down);
   broker_ids last = p.in_sync;
@@ -76,18 +75,19 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
     return out.add(finding_kind::offline, p, "its replicas are online, but no leader has been elected yet",
                    "try again shortly; if this persists, run: jackdaw quorum describe");
   }
-  const broker_ids without_disk = select(last, [&](broker_id b) { return up.contains(b); });
+  const broker_ids without_disk = select(last, [&](broker_id b) { return up.contains(b) && !sick.unresponsive.contains(b); });
   if (!last.empty() && without_disk == last) {
-    return out.add(finding_kind::offline, p, "the only complete copy is on a disk that " + named(last) + " cannot use",
+    return out.add(finding_kind::offline, p, "the only complete copy is on a disk that " + name_brokers(last) + " cannot use",
                    "restore that disk and restart the broker" + std::string(if_gone_for_good));
   }
-  std::string reason = named(down) + verb_for(down) + "down";
-  if (!last.empty() && last != down) reason += ", and only " + named(last) + " had all acknowledged records";
+  std::string reason = why_offline(down, sick);
+  if (!last.empty() && last != down) reason += ", and only " + name_brokers(last) + " had all acknowledged records";
   if (last == down && down.size() < p.replicas.size())
     reason += ", and the other replicas may lack acknowledged records";
   const broker_ids& missed = last.empty() ? down : last;
+  const bool may_run = std::ranges::any_of(missed, [&](broker_id b) { return sick.unresponsive.contains(b); });
   std::string way_out =
-      std::string("start ") + (missed.size() == 1 || (needs_all && !last.empty()) ? "" : "one of ") + named(missed);
+      std::string(may_run ? "resume, reconnect or restart " : "start ") + (missed.size() == 1 || (needs_all && !last.empty()) ? "" : "one of ") + name_brokers(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;
   out.add(finding_kind::offline, p, std::move(reason), std::move(way_out));
 }
@@ -98,11 +98,11 @@ struct cause {
 };
 
 // Why some replicas aren't in sync.
-cause why_missing(const partition_state& p, const std::set<broker_id>& up, const broker_ids& missing) {
+cause why_missing(const partition_state& p, const std::set<broker_id>& up, const sick_brokers& sick, const broker_ids& missing) {
   if (p.corruption) {
     return {"followers cannot replicate past corrupt records. " + p.corruption->what, p.corruption->way_out};
   }
-  const broker_ids down = select(missing, [&](broker_id b) { return !up.contains(b); });
+  const broker_ids down = select(missing, [&](broker_id b) { return !up.contains(b) && sick.condition_of(b).empty(); });
   if (!down.empty()) {
     std::string ids;
     for (const broker_id b : down) ids += (ids.empty() ? "" : ",") + std::to_string(b.value());
@@ -111,32 +111,39 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
     const char* const others = up.size() >= wanted       ? "reassign"
                                : up.size() + 1 == wanted ? "add a broker and reassign"
                                                          : "add brokers and reassign";
-    return {named(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
+    return {name_brokers(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
                                                        others + " the replicas: jackdaw cluster decommission " + ids};
   }
-  const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
+  // Metadata also lists the replicas of a fenced broker as offline.
+  const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b) && sick.condition_of(b).empty(); });
   if (!failed.empty()) {
-    return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
+    return {name_brokers(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
             "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs. To rebuild the replicas "
             "on other brokers, run: jackdaw reassign run --balance"};
   }
+  for (const broker_id b : missing) {
+    if (const auto condition = sick.condition_of(b, p.leader); !condition.empty())
+      return {name_brokers({b}) + ' ' + condition, "it rejoins the ISR automatically when it has recovered"};
+  }
   const broker_ids copied = select(missing, [&](broker_id b) { return contains(p.adding, b); });
   if (copied == missing) {
-    return {"a reassignment is copying it to " + named(copied),
+    return {"a reassignment is copying it to " + name_brokers(copied),
             "no action needed; check progress with: jackdaw reassign status"};
   }
   const broker_ids behind = select(missing, [&](broker_id b) { return !contains(p.adding, b); });
   return {
-      named(behind) + verb_for(behind) + "online, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
+      name_brokers(behind) + verb_for(behind) + "online, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
           " caught up with the leader",
       "followers catch up automatically; if the lag persists, check the broker's server log, its disk and jackdaw top"};
 }
 
-void explain_leader(const partition_state& p, findings& out) {
+void explain_leader(const partition_state& p, const sick_brokers& sick, findings& out) {
   const broker_id first = p.replicas.front();
   if (p.leader == first) return;
   const std::string leads =
       "broker " + std::to_string(p.leader.value()) + " leads instead of " + std::to_string(first.value()) + ", which ";
+  if (const auto condition = sick.condition_of(first); !condition.empty())
+    return out.add(finding_kind::not_preferred, p, leads + condition, "wait for the preferred replica to recover");
   if (contains(p.in_sync, first)) {
     return out.add(finding_kind::not_preferred, p, leads + "is in sync again",
                    "run jackdaw topic elect, or wait if auto.leader.rebalance.enable is true");
@@ -155,7 +162,7 @@ std::string wants(const partition_state& p) {
          (p.in_sync.size() == 1 ? " is" : " are") + " in sync";
 }
 
-void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, findings& out) {
+void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, const sick_brokers& sick, findings& out) {
   const broker_ids missing = select(p.replicas, [&](broker_id b) { return !contains(p.in_sync, b); });
   const auto in_sync = static_cast<std::int32_t>(p.in_sync.size());
   if (missing.empty()) {
@@ -165,7 +172,7 @@ void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, fi
         wants(p) + ": all replicas are healthy, but if one stops, writes with acks=all are rejected",
         "increase the replication factor: jackdaw reassign run TOPIC --replicas " + std::to_string(in_sync + 1));
   }
-  const cause why = why_missing(p, up, missing);
+  const cause why = why_missing(p, up, sick, missing);
   if (in_sync < demanded(p)) {
     return out.add(finding_kind::below_min_in_sync, p, wants(p) + ": writes with acks=all are rejected; " + why.reason,
                    why.way_out);
@@ -206,21 +213,21 @@ const char* name_of(finding_kind kind) noexcept {
   return "";
 }
 
-std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up) {
+std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up, const sick_brokers& sick) {
   findings out;
   for (const auto& p : partitions) {
     if (p.replicas.empty()) continue;
     if (p.leader.value() < 0) {
-      explain_offline(p, up, out);
+      explain_offline(p, up, sick, out);
       continue;
     }
     if (!p.obstacle.empty()) {
-      out.add(finding_kind::offline, p, named({p.leader}) + " was elected, but reports that " + p.obstacle,
+      out.add(finding_kind::offline, p, name_brokers({p.leader}) + " was elected, but reports that " + p.obstacle,
               "wait for the recovery; if this persists, see that broker's server log");
       continue;
     }
-    explain_in_sync(p, up, out);
-    explain_leader(p, out);
+    explain_in_sync(p, up, sick, out);
+    explain_leader(p, sick, out);
   }
   return out.take();
 }

@@ -139,7 +139,7 @@ std::vector<group_listing> ask_brokers_for_groups(net::client& client, const std
     return request;
   };
   std::map<std::string, group_listing> found;
-  for (const broker_id broker : brokers_up(client)) {
+  for (const broker_id broker : listed_brokers_up(client)) {
     for (int tries = 1;; ++tries) {
       auto answered = need(client.call_as<protocol::list_groups_response>(make, broker));
       if (is_moving(answered.body.error_code) && tries < coordinators::tries_max) {
@@ -170,7 +170,6 @@ std::vector<group_listing> list_groups(net::client& client, const std::vector<st
   const auto until =
       net::client::clock::now() + std::min(client.options().request_timeout, coordinators::tries_max * retry_pause);
   while (true) {
-    need(client.refresh_metadata(std::vector<std::string>{}));
     auto listed = attempt([&] { return ask_brokers_for_groups(client, states, type_names); });
     if (listed) return std::move(*listed);
     if (listed.error().status != failure_kind::unreachable || net::client::clock::now() >= until)

@@ -25,9 +25,9 @@ cordon_status read_cordon(net::client& client, broker_id id, std::vector<std::st
   return out;
 }
 
-std::set<broker_id> cordoned_brokers(net::client& client) {
+std::set<broker_id> cordoned_brokers(net::client& client, const std::set<broker_id>& brokers) {
   std::set<broker_id> out;
-  for (const auto& [id, values] : read_broker_configs(client, brokers_up(client), {cordon_key})) {
+  for (const auto& [id, values] : read_broker_configs(client, brokers, {cordon_key})) {
     if (values && has_cordon(*values)) out.insert(id);
   }
   return out;
@@ -35,8 +35,8 @@ std::set<broker_id> cordoned_brokers(net::client& client) {
 
 void set_cordon(net::client& client, broker_id id, bool cordoned) {
   resource broker{resource_type::broker, std::to_string(id.value())};
-  // Any broker forwards this change for one that is down.
-  broker.is_at_controller = !brokers_up(client).contains(id);
+  // Any broker forwards this change for one that is down or does not respond.
+  broker.is_at_controller = !listed_brokers_up(client).contains(id);
   change_configs(client, broker, {{cordon_key, cordoned ? config_operation::set : config_operation::remove, "*"}},
                  false);
 }

@@ -45,10 +45,7 @@ std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std
   need(client.refresh_metadata(std::vector<std::string>{}));
   std::vector<broker_id> out;
   for (const std::int32_t id : wanted) {
-    if (client.metadata().broker(broker_id{id}) == nullptr) {
-      throw failure{failure_kind::not_found,
-                    "unknown broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
-    }
+    expect_listed_broker(client, broker_id{id});
     out.emplace_back(id);
   }
   if (wanted.empty()) {

@@ -161,7 +161,7 @@ std::map<broker_id, plan_broker> survey_brokers(net::client& client) {
   for (auto& [id, b] : brokers) {
     if (!live.contains(id)) b.is = plan_broker::state::down;
   }
-  for (const broker_id id : cordoned_brokers(client))
+  for (const broker_id id : cordoned_brokers(client, live))
     brokers.try_emplace(id, plan_broker{id}).first->second.is = plan_broker::state::cordoned;
   return brokers;
 }

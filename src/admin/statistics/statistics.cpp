@@ -1,8 +1,10 @@
 #include "jackdaw/admin/statistics.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 
+#include "jackdaw/admin/activity.hpp"
 #include "jackdaw/protocol/messages/describe_statistics.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
 #include "stuck_consumers.hpp"
@@ -224,7 +226,7 @@ void collect_statistics(net::client& client, const statistics_query& query, cons
 statistics measure_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
   auto merged = read_catalog(client, query);
   auto& cluster = merged.cluster();
-  for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is down"});
+  for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is fenced"});
   if (!query.topics && !query.groups && !query.brokers) return merged.take(omitted);
 
   auto targets = cluster.up;
@@ -284,8 +286,17 @@ void confirm_stuck_groups(net::client& client, const statistics_query& query, st
 
 statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
   auto measured = measure_statistics(client, query, omitted);
+  if (query.health) measured.cluster.sick = read_sick_brokers(client, measured.cluster, omitted);
   confirm_stuck_groups(client, query, measured);
   return measured;
+}
+
+sick_brokers read_sick_brokers(net::client& client, const cluster_summary& cluster, omissions& omitted) {
+  // Each refresh would otherwise log authorization failures.
+  if (!cluster.may_describe) return {};
+  std::vector<broker_id> responding;
+  std::ranges::set_difference(cluster.up, cluster.unresponsive, std::back_inserter(responding));
+  return sick_brokers_in(read_activity(client, responding, omitted));
 }
 
 }  // namespace jackdaw::admin

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 #include "jackdaw/protocol/messages/list_config_resources.hpp"
 
@@ -31,9 +32,7 @@ broker_id broker_for(net::client& client, const resource& of) {
   need(client.refresh_metadata(std::vector<std::string>{}));
   std::int32_t id = -1;
   std::from_chars(of.name.data(), of.name.data() + of.name.size(), id);
-  if (client.metadata().broker(broker_id{id}) == nullptr) {
-    throw failure{failure_kind::not_found, "unknown broker " + of.name, "see: jackdaw cluster describe"};
-  }
+  expect_listed_broker(client, broker_id{id});
   return broker_id{id};
 }
 

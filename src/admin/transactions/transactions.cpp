@@ -90,7 +90,7 @@ std::vector<transaction_listing> list_transactions(net::client& client, const tr
     return request;
   };
   std::map<std::string, transaction_listing> found;
-  const auto brokers = brokers_up(client);
+  const auto brokers = listed_brokers_up(client);
   omissions retried;
   auto responses = fan_out<protocol::list_transactions_response>(
       client, brokers, [&](broker_id, std::int16_t version) { return make(version); },

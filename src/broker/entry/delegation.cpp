@@ -87,6 +87,7 @@ result<peer_address> address_for_delegated(const shard_state& shard, broker_id i
   if (found == nullptr) return unavailable("is not registered");
   if (found->fenced) return unavailable("is fenced");
   if (found->unreachable) return unavailable("is unreachable");
+  if (found->is_omitted()) return unavailable("is not responding");
   auto address = shard.node_address_of(*found);
   if (!address) return unavailable("does not have this broker's inter.broker.listener.name");
   return std::move(*address);

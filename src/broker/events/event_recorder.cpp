@@ -50,7 +50,7 @@ void event_recorder::log(const events::event& e) {
   // Otherwise the summary of one broker's restart could follow the shutdown of the next.
   using enum events::event_type;
   if (e.type == broker_shutting_down || e.type == broker_fenced || e.type == broker_unreachable ||
-      e.type == broker_unfenced)
+      e.type == broker_unfenced || e.type == broker_excluded || e.type == broker_readmitted)
     flush();
   if (!window_end_.is_set()) window_end_.set(shard_.now.steady + events::log_limiter::window, [this] { flush(); });
   const auto delay_ms = subtract_ms(shard_.now.wall, e.time.value).value;

@@ -140,7 +140,8 @@ std::string_view partition_transitions::why_unavailable(broker_id id, const stat
   if (b->fenced) return "broker fenced";
   // A controller that started after the announcement can't tell which.
   if (b->shutting_down) return "broker stopping or unreachable";
-  return now.lost_replicas.contains(id) ? "replica offline" : otherwise;
+  if (now.lost_replicas.contains(id)) return "replica offline";
+  return b->is_excluded() ? "broker excluded" : otherwise;
 }
 
 void partition_transitions::append_events(events::event_list& out) const {

@@ -1,8 +1,10 @@
 #include "partition_metrics.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "tiered_trail.hpp"
+#include "waiting_writes.hpp"
 
 namespace jackdaw::broker {
 
@@ -74,6 +76,8 @@ void partition_metrics::add_log(partition& p, label_set place) {
   out_.add(metric::log_size, p.log().size_bytes(), place);
   if (const auto* l = p.as_leading()) {
     sums_.waiting_appends += l->for_all.size() + l->for_sync.size();
+    if (const auto oldest = oldest_waiting_write(*l, shard_.now.steady))
+      sums_.longest_ack_wait = std::max(sums_.longest_ack_wait, oldest->age);
     out_.add(metric::high_watermark, p.high_watermark().value(), place);
     out_.add(metric::oldest_offset, start.value(), place);
     if (wants_lag_)
@@ -101,6 +105,7 @@ void partition_metrics::add_sums() {
   out_.add(metric::corrupt_ranges, corrupt_ranges);
   out_.add(metric::replica_max_lag, sums_.replica_lag, out_.keep({"Replica"}));
   out_.add(metric::delayed_operations, sums_.waiting_appends, out_.keep({"Produce"}));
+  out_.add(metric::acks_wait_max, std::chrono::duration<double>(sums_.longest_ack_wait).count());
   if (wants_lag_) gaps_.look_up_changed(shard_, ends_.size());
 }
 

@@ -34,6 +34,7 @@ class partition_metrics {
     std::int64_t under_min_isr = 0;
     std::int64_t replica_lag = 0;
     std::size_t waiting_appends = 0;
+    duration longest_ack_wait{};
   };
   std::size_t min_isr(const metadata::topic& topic, const metadata::partition_state& state);
   void add_state(const metadata::topic& topic, const metadata::partition_state& state, label_set place);

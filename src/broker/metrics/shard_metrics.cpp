@@ -238,10 +238,12 @@ void add_quorum_activity(quorum_activity& activity, time_point now, chosen_sampl
 
 void add_brokers(const metadata::image& image, std::string_view listener, chosen_samples& out) {
   std::int64_t serving = 0;
+  std::int64_t excluded = 0;
   for (auto at = image.brokers().begin(); at != image.brokers().end(); ++at) {
     const auto& b = *at.value();
     if (b.fenced) continue;
     ++serving;
+    if (b.is_excluded()) ++excluded;
     const auto end = std::find_if(b.endpoints.begin(), b.endpoints.end(),
                                   [listener](const auto& e) { return e.listener == listener; });
     if (end == b.endpoints.end()) continue;
@@ -249,6 +251,7 @@ void add_brokers(const metadata::image& image, std::string_view listener, chosen
     out.add(metric::broker_addresses, 1, out.keep({label_value(b.id.value()), address}));
   }
   out.add(metric::brokers, serving);
+  out.add(metric::excluded_brokers, excluded);
 }
 
 void add_disks(const disk_monitor& disks, chosen_samples& out) {
@@ -279,6 +282,10 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
   if (control_shard.metadata && control_shard.metadata->raft() != nullptr)
     add_quorum(*control_shard.metadata->raft(), out);
   if (control_shard.metadata) add_quorum_activity(control_shard.metadata->activity(), control_shard.now.steady, out);
+  if (control_shard.metadata) {
+    for (const auto& slow : control_shard.metadata->liveness().slow_followers().slow())
+      out.add(metric::slow_followers, 1, out.keep({label_value(slow.follower.value())}));
+  }
   out.add(metric::offline_log_directories, control_shard.storage().failed_count());
   add_disks(*control_shard.disks, out);
   for (const auto& [directory, scrub] : control_shard.scrubs) {

@@ -9,14 +9,14 @@ namespace jackdaw::cli {
 
 namespace {
 
-// Fenced brokers are known to DescribeCluster only, which old brokers don't offer.
-void add_fenced_brokers(net::client& client, table& rows, const partition_totals& t) {
+// Fenced and unresponsive brokers are known to DescribeCluster only, which old brokers don't offer.
+void add_unlisted_brokers(net::client& client, table& rows, const partition_totals& t) {
   const auto listed = attempt([&] { return list_nodes(client, node_kind::broker, true); });
   if (!listed) return;
   for (const auto& b : listed->nodes) {
-    if (!b.is_fenced) continue;
+    if (!b.is_fenced && client.metadata().broker(b.id) != nullptr) continue;
     rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack.value_or(""),
-              std::string("fenced"), std::int64_t{0}, t.load_of(b.id).replicas});
+              std::string(b.is_fenced ? "fenced" : "unresponsive"), std::int64_t{0}, t.load_of(b.id).replicas});
   }
 }
 
@@ -66,7 +66,7 @@ void describe(context& ctx, const no_options&) {
     rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack,
               std::string(b.id == metadata.controller() ? "controller" : "up"), of.leaders, of.replicas});
   }
-  add_fenced_brokers(client, rows, t);
+  add_unlisted_brokers(client, rows, t);
   if (ctx.is_json()) {
     print_json(metadata, t, rows);
   } else {

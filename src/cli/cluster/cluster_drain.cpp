@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/decommission_survey.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -104,7 +105,8 @@ void drain(context& ctx, const drain_options& o) {
   const broker_id at{o.broker};
   auto& client = ctx.client();
   need(client.refresh_metadata(std::nullopt));
-  if (client.metadata().broker(at) == nullptr) {
+  // Metadata omits a broker that does not respond, which is a good reason to drain it.
+  if (client.metadata().broker(at) == nullptr && !brokers_up(client).contains(at)) {
     throw failure{exit_status::not_found,
                   "cannot drain " + named(at) + ": not a live broker; see: jackdaw cluster describe"};
   }

@@ -40,7 +40,8 @@ namespace {
 
 void explain_cluster(context& ctx, const explain_cluster_options& o) {
   const auto selection = parse_selection(o.topics);
-  auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection);
+  const auto timeout = ctx.is_timeout_given ? diagnosis_timeout::per_request : diagnosis_timeout::deadline;
+  auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection, timeout);
   for (const auto& problem : of_nodes) {
     if (problem.is_hint) ctx.note(problem.found.what + ": " + problem.found.way_out);
   }
@@ -54,13 +55,12 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   if (found.empty() && of_nodes.empty()) {
     ctx.note(counted(count, "partition") + (count == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
-  } else {
-    print_findings(ctx, found);
   }
-  bool is_first = found.empty();
-  for (const auto& n : of_nodes) {
-    context::print((std::exchange(is_first, false) ? "" : "\n") + n.found.paragraph());
-  }
+  // Brokers come first, because they are usually the cause, and the lists of partitions can be long.
+  bool is_first = true;
+  for (const auto& n : of_nodes) context::print((std::exchange(is_first, false) ? "" : "\n") + n.found.paragraph());
+  if (!found.empty() && !is_first) context::print("\n");
+  print_findings(ctx, found);
 }
 
 }  // namespace

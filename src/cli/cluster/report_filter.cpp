@@ -19,10 +19,11 @@ constexpr std::string_view reported_text_settings =
 constexpr std::string_view reported_event_fields =
     "added brokers cause compatibility deletion destination feature group isr_size link listeners mechanism min_isr "
     "mode new_leader new_offsets new_replicas old_leader old_offsets old_replicas operation partitions pattern_type "
-    "permission previous_shutdown rack reason removed resource resource_type source state subject topic topic_id";
+    "permission previous_shutdown rack reason removed reported_by resource resource_type source state subject topic topic_id";
 
 constexpr std::string_view reported_findings =
-    "broker_cordoned broker_down broker_empty broker_metadata_stale broker_pausing certificate_ends "
+    "broker_cordoned broker_down broker_empty broker_excluded broker_metadata_stale broker_pausing "
+    "broker_unresponsive certificate_ends follower_slow network_slow writes_waiting "
     "controller_unreachable corrupt_records directory_failed disk_nearly_full disk_saturated disk_slow disks_uneven "
     "link_incomplete link_paused link_source_only_records link_source_unchecked "
     "link_sync_failing mirror_failing mirror_lagging mirror_stopped no_active_controller "

@@ -6,6 +6,7 @@
 #include <future>
 
 #include "jackdaw/admin/activity.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/cluster_events.hpp"
 #include "jackdaw/admin/configs.hpp"
@@ -54,11 +55,12 @@ std::vector<std::int64_t> report_ids(const std::vector<broker_id>& brokers) {
   return ids;
 }
 
-std::vector<broker_id> brokers_in_metadata(net::client& client) {
+// Includes the brokers that Metadata omits, so that the report lists their sections as missing.
+std::vector<broker_id> brokers_to_report(net::client& client) {
   need(client.refresh_metadata(std::vector<std::string>{}));
-  std::vector<broker_id> ids;
-  for (const auto& broker : client.metadata().brokers()) ids.push_back(broker.id);
-  return ids;
+  auto ids = brokers_up(client);
+  for (const auto& broker : client.metadata().brokers()) ids.insert(broker.id);
+  return {ids.begin(), ids.end()};
 }
 
 void omit_brokers(report_files& out, std::string_view file, const omissions& omitted) {
@@ -124,7 +126,7 @@ void report_activity(const report_source& from) {
   from.out.collect("activity.json", [&] {
     omissions omitted;
     table rows({{"broker"}, {"metric"}, {"value"}});
-    for (const auto& entry : read_activity(from.client, brokers_in_metadata(from.client), omitted)) {
+    for (const auto& entry : read_activity(from.client, brokers_to_report(from.client), omitted)) {
       const auto add = [&](const std::string& metric, std::int64_t value) {
         rows.add({std::int64_t{entry.first.value()}, metric, value});
       };
@@ -229,7 +231,7 @@ const described_resource& described_broker(const result<net::answer<protocol::de
 }
 
 void report_each_broker(const report_source& from) {
-  const auto ids = brokers_in_metadata(from.client);
+  const auto ids = brokers_to_report(from.client);
   std::map<broker_id, std::string> names;
   for (const broker_id id : ids) names[id] = std::to_string(id.value());
   const auto make = [&names](broker_id to, std::int16_t) {
@@ -244,7 +246,8 @@ void report_each_broker(const report_source& from) {
     const auto& name = names.at(entry.first);
     from.out.collect("configs/broker-" + name + ".json",
                      [&] { return reported_broker_configs(described_broker(entry.second)); });
-    const auto scrape = [&from, &entry, host = from.client.metadata().broker(entry.first)->at.host] {
+    const auto* listed = from.client.metadata().broker(entry.first);
+    const auto scrape = [&from, &entry, host = listed != nullptr ? listed->at.host : std::string()] {
       return scrape_metrics(metrics_address(described_broker(entry.second), host, from.metrics.broker_login),
                             from.metrics.options);
     };

@@ -25,6 +25,7 @@ class context {
   std::string client_id = "jackdaw";
   std::chrono::milliseconds patience{0};  // so long client() waits for a broker that isn't up yet
   bool is_bootstrap_given = false;
+  bool is_timeout_given = false;
   std::string version;
   // What the verb does with the cluster, as `acl explain` takes it: "consume orders --group billing".
   std::string use = "OPERATION RESOURCE";

@@ -73,6 +73,7 @@ std::string_view variable_named(const char* name) {
 void choose_cluster(const CLI::App& app, context& ctx) {
   const auto is_typed = [&app](const char* option) { return app.get_option(option)->count() != 0; };
   const bool is_exported = !variable_named("JACKDAW_BOOTSTRAP").empty();
+  ctx.is_timeout_given = is_typed("--timeout");
   if (!is_typed("--config")) ctx.config = variable_named("JACKDAW_CONFIG");
   ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
   // The registry URL that `jackdaw dev` exports is wrong for other bootstrap servers, so discover the registry instead.

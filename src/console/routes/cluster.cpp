@@ -23,7 +23,7 @@ inline json_type describe(tag<broker_row>) {
   using T = broker_row;
   return object_type("Broker",
                      {field("id", &T::id), field("host", &T::host).searchable(), field("port", &T::port),
-                      field("rack", &T::rack).searchable(), field("state", &T::state, "up, fenced or unresponsive"),
+                      field("rack", &T::rack).searchable(), field("state", &T::state, "up, slow, excluded, unresponsive or fenced"),
                       field("active_controller", &T::active_controller), field("version", &T::version),
                       field("leaders", &T::leaders, "Counts only topics that the caller may describe"),
                       field("replicas", &T::replicas, "Counts only topics that the caller may describe")});
@@ -69,10 +69,14 @@ namespace {
 page<broker_row> list_brokers(api_call& call, const nothing&) {
   auto cluster = admin::read_statistics(call.client, {.brokers = true}, call.omitted).cluster;
   const auto listed = admin::list_nodes(call.client, admin::node_kind::broker, true);
+  const auto sick = admin::read_sick_brokers(call.client, cluster, call.omitted);
+  const auto suspects = sick.suspects();
   std::vector<broker_row> rows;
   for (const auto& b : listed.nodes) {
     broker_row row{b.id, b.at.host, b.at.port, b.rack, "up", b.id == cluster.controller};
-    if (cluster.unresponsive.contains(b.id)) row.state = "unresponsive";
+    if (suspects.contains(b.id)) row.state = "slow";
+    if (cluster.unresponsive.contains(b.id) || sick.unresponsive.contains(b.id)) row.state = "unresponsive";
+    if (sick.excluded.contains(b.id)) row.state = "excluded";
     if (b.is_fenced) row.state = "fenced";
     if (const auto found = cluster.versions.find(b.id); found != cluster.versions.end()) row.version = found->second;
     row.leaders = cluster.loads[b.id].leaders;

@@ -148,6 +148,12 @@ client_link::clock::time_point client_link::next_deadline() const noexcept {
   return next;
 }
 
+void client_link::postpone_deadlines(clock::duration delay) noexcept {
+  if (deadline_ != clock::time_point::max()) deadline_ += delay;
+  for (auto& pending : queued_) pending.deadline += delay;
+  for (auto& pending : waiting_) pending.deadline += delay;
+}
+
 void client_link::on_time(clock::time_point now) {
   if (is_failed() || now < next_deadline()) return;
   if (state_ == state::connecting) return fail_with(closed("connection timed out"));

@@ -32,6 +32,8 @@ class client_link final : public std::enable_shared_from_this<client_link>, outb
   // Fails if a deadline has passed.
   void on_time(clock::time_point now);
   clock::time_point next_deadline() const noexcept;
+  void postpone_deadlines(clock::duration delay) noexcept;
+  void abandon() { fail_with(closed("the request was abandoned")); }
 
  private:
   enum class state { connecting, handshake, ready, failed };

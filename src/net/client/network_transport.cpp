@@ -23,6 +23,8 @@ class network_transport final : public client_transport {
   bool poll(milliseconds wait, int also_fd) override;
   bool is_idle() const noexcept override;
   std::size_t attempts_for_any_broker() const noexcept override;
+  void send_to_bootstrap_server(raw_request request, std::size_t index) override;
+  void abandon_requests() override;
 
  private:
   using clock = client::clock;
@@ -45,8 +47,12 @@ client_link* network_transport::open(const endpoint& at, client_lane lane) {
   for (auto& c : connections_) {
     if (c->at() == at && c->lane() == lane && !c->is_failed()) return c.get();
   }
-  connections_.push_back(std::make_shared<client_link>(loop_, at, lane, options_, clock::now()));
+  const auto started = clock::now();
+  connections_.push_back(std::make_shared<client_link>(loop_, at, lane, options_, started));
   connections_.back()->start();
+  // No connection makes progress while a host name is resolved, and that adds up over many brokers.
+  const auto blocked = clock::now() - started;
+  for (const auto& c : connections_) c->postpone_deadlines(blocked);
   return connections_.back().get();
 }
 
@@ -77,10 +83,23 @@ std::size_t network_transport::attempts_for_any_broker() const noexcept {
 void network_transport::send(raw_request request, broker_id to) {
   client_link* on = connection_to(to, request.lane);
   if (on == nullptr) {
-    return request.done(
-        fail(errc::closed, "broker " + std::to_string(to.value()) + " is not in the current cluster metadata"));
+    return request.done(fail(errc::closed, "broker " + std::to_string(to.value()) +
+                                               " is not in the current cluster metadata: it is offline or not responding"));
   }
   on->send(std::move(request), clock::now());
+}
+
+void network_transport::send_to_bootstrap_server(raw_request request, std::size_t index) {
+  client_link* on = open(options_.bootstrap.at(index), request.lane);
+  on->send(std::move(request), clock::now());
+}
+
+void network_transport::abandon_requests() {
+  // A callback may open a connection.
+  for (const auto& c : std::vector(connections_)) {
+    if (!c->is_idle()) c->abandon();
+  }
+  drop_failed();
 }
 
 bool network_transport::is_idle() const noexcept {

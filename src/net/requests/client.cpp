@@ -1,6 +1,7 @@
 #include "jackdaw/net/client.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace jackdaw::net {
 
@@ -10,6 +11,8 @@ namespace {
 
 constexpr milliseconds refresh_interval_min{100};
 constexpr milliseconds retry_pause{50};
+// A healthy first bootstrap server on a local network is the only one that gets a connection.
+constexpr milliseconds bootstrap_head_start{200};
 
 bool is_elsewhere_better(errc code, bool may_be_sent) noexcept {
   return code == errc::closed || code == errc::unreachable || (code == errc::timed_out && !may_be_sent);
@@ -26,7 +29,9 @@ client::client(client_options options, std::unique_ptr<client_transport> transpo
 
 client::~client() = default;
 
-void client::send(raw_request request, broker_id to) { transport_->send(std::move(request), to); }
+void client::send(raw_request request, broker_id to) {
+  transport_->send(std::move(request), to == any_broker ? preferred_ : to);
+}
 
 bool client::is_idle() const noexcept { return transport_->is_idle(); }
 
@@ -77,8 +82,48 @@ result<raw_reply> client::wait_for(raw_request request, broker_id to) {
     auto reply = wait_once(request, to);
     if (reply || !is_elsewhere_better(reply.error().code, may_be_sent)) return reply;
     if (i == 0) first = reply.error();
+    if (to == any_broker) preferred_ = any_broker;
   }
   return first;
+}
+
+result<client::clock::duration> client::race_bootstrap_servers() {
+  const auto count = std::max<std::size_t>(options_.bootstrap.size(), 1);
+  std::optional<result<raw_reply>> outcome;
+  std::map<std::size_t, error> failures;
+  clock::duration took{};
+  const auto start = [&](std::size_t index) {
+    raw_request raw;
+    raw.key = protocol::api_key::metadata;
+    raw.encode = [this](std::int16_t version, correlation_id id) {
+      protocol::metadata_request request;
+      request.allow_auto_topic_creation = version < 4;  // before 4 there is no choice
+      return encode_frame(request, version, id);
+    };
+    raw.done = [&, index, sent = clock::now()](result<raw_reply> reply) {
+      if (!reply && is_elsewhere_better(reply.error().code, false)) {
+        failures.emplace(index, reply.error());
+      } else if (!outcome) {
+        outcome = std::move(reply);
+        took = clock::now() - sent;
+      }
+    };
+    transport_->send_to_bootstrap_server(std::move(raw), index);
+  };
+  const auto others_at = clock::now() + bootstrap_head_start;
+  for (std::size_t started = 0; !outcome && failures.size() < count;) {
+    const bool is_due = started < count && (started == 0 || !failures.empty() || clock::now() >= others_at);
+    if (is_due) start(started++);
+    poll(is_due ? milliseconds(0) : retry_pause);
+  }
+  transport_->abandon_requests();
+  if (!outcome) return failures.begin()->second;
+  if (!*outcome) return outcome->error();
+  const auto response = decode_answer<protocol::metadata_response>(std::move(**outcome));
+  if (!response) return response.error();
+  metadata_.update(response->body, false);
+  refreshed_ = clock::now();
+  return took;
 }
 
 result<void> client::refresh_metadata(const std::optional<std::vector<std::string>>& topics, bool may_create) {

@@ -22,8 +22,7 @@ using protocol::error_code;
 
 namespace {
 
-void add_activity(request& r, protocol::describe_cluster_response& answer, const activity_report& report) {
-  const auto message = to_message(report);
+void add_activity(request& r, protocol::describe_cluster_response& answer, const protocol::broker_activity& message) {
   const auto kept = r.keep(std::string(message.encoded_size(0), '\0'));
   const std::span<std::byte> into(reinterpret_cast<std::byte*>(const_cast<char*>(kept.data())), kept.size());
   protocol::writer out(into);
@@ -138,7 +137,9 @@ task<> handle_describe_cluster(request_ptr r) {
     co_return respond_with_hidden_replicas(*r, std::move(answer));
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
   const auto report = co_await gather_activity(r->home());
-  add_activity(*r, answer, report);
+  auto activity = to_message(report);
+  co_await add_sick_brokers(r->home(), &activity);
+  add_activity(*r, answer, activity);
   r->respond(answer);
 }
 

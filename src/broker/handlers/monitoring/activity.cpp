@@ -6,6 +6,8 @@
 #include "coordinator/active_coordinator.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers/handlers.hpp"
+#include "member/cluster_member.hpp"
+#include "metrics/waiting_writes.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -38,7 +40,45 @@ activity_report report_of(shard_state& s) {
   return r;
 }
 
+struct replica_delays {
+  std::vector<replica::slow_followers::evidence> slow;
+  std::map<broker_id, replica_wait> awaited;
+};
+
+replica_delays replica_delays_of(shard_state& s) {
+  replica_delays out{{}, find_awaited_replicas(s)};
+  if (s.id() == control_shard_id && s.metadata) out.slow = s.metadata->liveness().slow_followers().slow();
+  return out;
+}
+
+void add_excluded_brokers(const metadata::image& image, protocol::broker_activity& out) {
+  for (const auto& [id, b] : image.brokers()) {
+    if (b->is_excluded() && !b->fenced) out.excluded_brokers.push_back({id, {b->excluded_by.begin(), b->excluded_by.end()}, {}});
+    if (b->unreachable || b->is_omitted()) out.excluded_brokers.push_back({id, {}, {}});
+  }
+}
+
 }  // namespace
+
+task<> add_sick_brokers(shard_state& shard, protocol::broker_activity* out) {
+  const auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return replica_delays_of(there); });
+  const auto now = shard.now.steady;
+  std::map<broker_id, replica_wait> awaited;
+  duration stall{};
+  for (std::uint32_t i = 0; i < parts.size(); ++i) {
+    if (!parts[i]) {
+      stall = std::max({stall, shard_monitor::stalled_after, now - std::min(now, shard.monitor().busy_since(shard_id{i}))});
+      continue;
+    }
+    for (const auto& s : parts[i]->slow)
+      out->slow_followers.push_back({s.follower, to_ms(s.delay), to_ms(s.other_delay), to_ms(now - s.since), {}});
+    for (const auto& [id, wait] : parts[i]->awaited)
+      awaited[id] = {awaited[id].partitions + wait.partitions, std::max(awaited[id].longest, wait.longest)};
+  }
+  for (const auto& [id, wait] : awaited) out->awaited_replicas.push_back({id, wait.partitions, to_ms(wait.longest), {}});
+  if (stall != duration::zero()) out->awaited_replicas.push_back({shard.node_id(), 0, to_ms(stall), {}});
+  add_excluded_brokers(*shard.image, *out);
+}
 
 task<activity_report> gather_activity(shard_state& shard) {
   activity_report sum;

@@ -12,5 +12,7 @@ namespace jackdaw::broker {
 task<activity_report> gather_activity(shard_state& shard);
 // The message has views of `report`.
 protocol::broker_activity to_message(const activity_report& report);
+// Adds this broker's evidence against slow and unresponsive brokers.
+task<> add_sick_brokers(shard_state& shard, protocol::broker_activity* out);
 
 }  // namespace jackdaw::broker

@@ -12,7 +12,10 @@ import transactions from './transactions.js';
 /** @import { Child, Page } from '../lib/kit.js' */
 
 /** @type {Record<string, Parameters<typeof badge>[1]>} */
-const tones = { up: 'ok', online: 'ok', leader: 'info', unresponsive: 'warning', fenced: 'danger', offline: 'danger' };
+const tones = {
+  up: 'ok', online: 'ok', leader: 'info', slow: 'warning', unresponsive: 'warning', excluded: 'danger',
+  fenced: 'danger', offline: 'danger',
+};
 const stateBadge = (/** @type {string} */ state) => badge(format.label(state), tones[state]);
 
 const brokers = () => pagedTable({
