@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/broker/readiness.hpp"
 #include "jackdaw/http/routes.hpp"
 #include "jackdaw/net/log.hpp"
 #include "listener_addresses.hpp"
@@ -28,10 +29,6 @@ bool wants_current_state(const http::request& request) {
   return std::ranges::any_of(request.query, [](const auto& p) { return p.first == "current" && p.second == "true"; });
 }
 
-http::response lag_response(bool is_lagging) {
-  return sync_response(is_lagging ? broker::sync_status::waiting_for_replicas : broker::sync_status::in_sync);
-}
-
 http::server_options with_routes(std::vector<http::listener_options> listeners, const http::routes& answers) {
   http::server_options o;
   o.listeners = std::move(listeners);
@@ -45,13 +42,13 @@ http::server_options with_routes(std::vector<http::listener_options> listeners, 
 
 http_service::http_service(std::vector<http::listener_options> listeners, const broker_config& config,
                            broker::node_host& host, const http_admission& admission)
-    : metrics_(config, host), server_(with_routes(std::move(listeners), [this, &admission] {
+    : host_(host), metrics_(config, host), server_(with_routes(std::move(listeners), [this, &admission] {
         http::routes answers;
         answers.add("GET", "/healthz", [](const http::request&, http::responder respond) {
           respond(status_response(200, "up", "The process is running."));
         });
         answers.add("GET", "/readyz", [this](const http::request&, http::responder respond) {
-          answer_readiness(phase_, std::move(respond));
+          if (auto* node = serving_node(respond)) respond_with_health(*node, false, std::move(respond));
         });
         answers.add("GET", "/readyz/in-sync", [this](const http::request& request, http::responder respond) {
           respond_in_sync(wants_current_state(request), std::move(respond));
@@ -99,24 +96,23 @@ void http_service::stop() {
   metrics_.stop();
 }
 
-void http_service::answer_readiness(phase now, http::responder respond) {
-  switch (now) {
-    case phase::starting:
-      return respond(status_response(
-          503, "starting",
-          "The node is starting: it is loading its data or waiting for other nodes. See the server log for details."));
-    case phase::serving: return respond(status_response(200, "ready", "The node is serving clients."));
-    case phase::stopping:
-      return respond(
-          status_response(503, "stopping", "The node is shutting down and transferring leadership to other nodes."));
+broker::node* http_service::serving_node(http::responder& respond) {
+  const auto now = phase_.load();
+  if (auto* node = node_.load(); now == phase::serving && node != nullptr) return node;
+  if (now == phase::starting) {
+    respond(status_response(
+        503, "starting",
+        "The node is starting: it is loading its data or waiting for other nodes. See the server log for details."));
+  } else {
+    respond(status_response(503, "stopping", "The node is shutting down and transferring leadership to other nodes."));
   }
+  return nullptr;
 }
 
 void http_service::respond_in_sync(bool reports_lag, http::responder respond) {
-  if (const auto now = phase_.load(); now != phase::serving) return answer_readiness(now, std::move(respond));
-  auto* node = node_.load();
-  if (node == nullptr) return answer_readiness(phase::stopping, std::move(respond));
-  if (*is_in_sync_ && reports_lag) return respond_with_lag(*node, std::move(respond));
+  auto* node = serving_node(respond);
+  if (node == nullptr) return;
+  if (*is_in_sync_ && reports_lag) return respond_with_health(*node, true, std::move(respond));
   // Once passed, the check stays passed: neither a busy shard nor a fault elsewhere may make every node unready.
   if (*is_in_sync_) return respond(sync_response(broker::sync_status::in_sync));
   node->check_sync([is_in_sync = is_in_sync_, respond = std::move(respond)](broker::sync_status status) mutable {
@@ -125,14 +121,26 @@ void http_service::respond_in_sync(bool reports_lag, http::responder respond) {
   });
 }
 
-void http_service::respond_with_lag(broker::node& node, http::responder respond) {
+http::response http_service::response_to(health state) {
+  if (state == health::ready) return status_response(200, "ready", "The node is serving clients.");
+  if (state == health::lagging) return sync_response(broker::sync_status::waiting_for_replicas);
+  return status_response(503, "outside_cluster",
+                         "The broker is fenced, or cannot reach the active controller that other nodes have. Check its "
+                         "server log and its connections to the controllers.");
+}
+
+void http_service::respond_with_health(broker::node& node, bool reports_lag, http::responder respond) {
+  const auto& check = reports_lag ? lag_ : readiness_;
   // While shard 0 is busy, the last result applies: probes that time out under load would make every node unready.
-  if (lag_->is_pending.exchange(true)) return respond(lag_response(lag_->is_lagging));
-  node.check_lag([lag = lag_, respond = std::move(respond)](bool is_lagging) mutable {
-    lag->is_lagging = is_lagging;
-    lag->is_pending = false;
-    respond(lag_response(is_lagging));
-  });
+  if (check->is_pending.exchange(true)) return respond(response_to(check->last));
+  auto finish = [&node, check, respond = std::move(respond)](bool is_lagging = false) mutable {
+    const auto inside = is_lagging ? health::lagging : health::ready;
+    const auto state = broker::is_outside_cluster(node.at(shard_id{0})) ? health::outside_cluster : inside;
+    check->last = state;
+    check->is_pending = false;
+    respond(response_to(state));
+  };
+  reports_lag ? node.check_lag(std::move(finish)) : host_.run_at(shard_id{0}, std::move(finish));
 }
 
 http::response status_response(int status, std::string_view state, std::string_view why) {

@@ -41,20 +41,25 @@ class http_service {
 
  private:
   enum class phase { starting, serving, stopping };
-  struct lag_check {
+  enum class health { ready, lagging, outside_cluster };
+  struct health_check {
     std::atomic<bool> is_pending = false;
-    std::atomic<bool> is_lagging = false;
+    std::atomic<health> last = health::ready;
   };
 
-  static void answer_readiness(phase now, http::responder respond);
+  static http::response response_to(health state);
+  // Null after it has responded that the node is starting or stopping.
+  broker::node* serving_node(http::responder& respond);
   void respond_in_sync(bool reports_lag, http::responder respond);
-  void respond_with_lag(broker::node& node, http::responder respond);
+  void respond_with_health(broker::node& node, bool reports_lag, http::responder respond);
 
+  broker::node_host& host_;
   metrics_page metrics_;
   std::atomic<phase> phase_ = phase::starting;
   std::atomic<broker::node*> node_ = nullptr;
   std::shared_ptr<std::atomic<bool>> is_in_sync_ = std::make_shared<std::atomic<bool>>(false);  // set by shard 0
-  std::shared_ptr<lag_check> lag_ = std::make_shared<lag_check>();                              // the same
+  std::shared_ptr<health_check> readiness_ = std::make_shared<health_check>();                  // the same
+  std::shared_ptr<health_check> lag_ = std::make_shared<health_check>();                        // the same
   http::server server_;  // the last: its thread uses the others
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "connection_table.hpp"
+#include "peer_ping.hpp"
 
 namespace jackdaw::net {
 
@@ -112,6 +113,7 @@ void connection::read() {
   charge_reader();
   note_progress(turn, was_inside_frame);
   if (turn != 0) table_.touch(*this);
+  if (turn != 0 && has_pinged_) acknowledge_bytes();
   if (!is_readable_ && !is_ending_) wait_until_readable();
   is_quiet_ = turn == 0 && !is_readable_;
   if (is_parting_) table_.flush_later(*this);
@@ -175,11 +177,14 @@ std::size_t connection::read_limit() const noexcept {
   return may_read_ahead ? SIZE_MAX : reader_.bytes_to_next_size();
 }
 
+bool connection::is_from_node() const noexcept {
+  return origin_ == connection_origin::node || socket_.use == listener_use::controllers;
+}
+
 bool connection::may_start_request() const noexcept {
   if (is_muted()) return false;
   // A request that lets others pass keeps only its ticket. Nodes may have any number: they send those of many clients.
-  const bool is_node = origin_ == connection_origin::node || socket_.use == listener_use::controllers;
-  const auto in_flight = is_node ? replies_.size() : std::max<std::size_t>(replies_.size(), tickets_);
+  const auto in_flight = is_from_node() ? replies_.size() : std::max<std::size_t>(replies_.size(), tickets_);
   if (in_flight == 0) return true;
   if (is_stranger_) return false;
   const auto& o = table_.options();
@@ -188,15 +193,20 @@ bool connection::may_start_request() const noexcept {
 }
 
 void connection::start(std::shared_ptr<buffer> frame) {
-  const auto ticket = replies_.reserve();
-  const std::size_t cost = frame->size() + request_overhead;
-  replies_[ticket].cost = cost;
+  const bool is_node_ping = is_ping(frame->view()) && is_from_node() && !is_stranger_;
+  const std::size_t cost = is_node_ping ? 0 : frame->size() + request_overhead;
   hold(cost);
   budget_->end_admission(*this);
   waiting_since.reset();
   charge_reader();
   progress_at_ = table_.now().steady;
   has_waited_long_ = false;
+  if (is_node_ping) {
+    has_pinged_ = true;
+    return send_pong();
+  }
+  const auto ticket = replies_.reserve();
+  replies_[ticket].cost = cost;
   table_.handler().handle(id_, std::move(frame), reply_ticket(*this, ticket), table_.now());
 }
 
@@ -299,6 +309,7 @@ void connection::flush() {
   }
   if (outcome == reply_writer::status::more) table_.take_turn_later(*this);
   if (sent != 0) table_.touch(*this);
+  if (sent != 0) pong_due_ = time_point::max();
   resume_if_drained();
 }
 

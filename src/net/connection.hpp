@@ -94,6 +94,10 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void set_slot(slot_state slot);
   void change_budget(memory_budget& to);
 
+  // connection_pongs.cpp
+  void send_pong();
+  void acknowledge_bytes();
+
   // connection_greeting.cpp
   void wait_for_name();
   // The TLS handshake, if there is one. True once it is over.
@@ -107,6 +111,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void mute(duration wait);
   void unmute();
   bool start_requests();
+  bool is_from_node() const noexcept;
   bool may_start_request() const noexcept;
   void resume_if_drained();
   bool is_exempt_from_pool() const noexcept;
@@ -148,8 +153,9 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   std::size_t overdraft_bytes_ = 0;  // of reader_bytes_
   std::size_t progress_bytes_ = 0;   // received since progress_at_
   time_point progress_at_{};
-  std::uint32_t ready_ = 0;  // answers that are not sent whole
-  time_point last_left_{};   // the batch in which the last answer left
+  time_point pong_due_ = time_point::max();  // max(): nothing was received since the last write
+  std::uint32_t ready_ = 0;                  // answers that are not sent whole
+  time_point last_left_{};                   // the batch in which the last answer left
   std::uint32_t place_in_table_ = 0;
   std::uint32_t tickets_ = 0;                       // not dropped yet; a step of the handshake has one, too
   std::uint16_t identification_bytes_left_ = 4096;  // enough for ApiVersions and SCRAM
@@ -166,6 +172,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool is_refused_ = false;   // and told so: it has a moment to read that
   bool is_readable_ = false;  // as far as known: there may be bytes in the kernel
   bool is_quiet_ = false;     // nothing had come when it was last read
+  bool has_pinged_ = false;   // so the peer accepts pongs at any time
   bool is_parting_ = false;
   bool is_blocked_ = false;  // the socket takes no more for now
   bool is_paused_ = false;   // by its own limits

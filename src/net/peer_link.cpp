@@ -8,8 +8,10 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/net/log.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
 #include "peer_links.hpp"
+#include "peer_ping.hpp"
 
 namespace jackdaw::net {
 
@@ -19,6 +21,18 @@ using std::chrono::milliseconds;
 
 // Something to send is worth another attempt after this.
 constexpr duration soonest_again = milliseconds(50);
+
+constexpr const char* lane_name(broker::peer_lane lane) noexcept {
+  switch (lane) {
+    case broker::peer_lane::quorum: return "quorum";
+    case broker::peer_lane::forward: return "forward";
+    case broker::peer_lane::replication: return "replication";
+    case broker::peer_lane::relay: return "relay";
+    case broker::peer_lane::console: return "console";
+    case broker::peer_lane::console_fetch: return "console_fetch";
+  }
+  std::unreachable();
+}
 
 }  // namespace
 
@@ -80,14 +94,18 @@ void peer_link::use_address(const broker::peer_address& to) {
 }
 
 void peer_link::renew() {
-  if (stage_ != stage::up) return;
-  close("the connection was closed in order to reconnect");
+  if (stage_ == stage::up) replace_connection("the connection was closed in order to reconnect");
+}
+
+void peer_link::replace_connection(const std::string& why) {
+  close(why);
   if (monitors_peer()) retry_after(duration::zero());
 }
 
 void peer_link::flush() {
   if (stage_ == stage::idle && requests_.has_frames()) begin_attempt();
   if (stage_ != stage::up) return;
+  if (requests_.has_frames() && watchdog_.on_request(table_.now(), connection_->received_bytes())) schedule_check();
   if (const auto failure = connection_->flush()) {
     failed_write_ = failure->error != 0 ? failure->error : EPIPE;
     table_.take_turn_later(*this);
@@ -104,10 +122,34 @@ void peer_link::on_writable() { table_.flush_later(*this); }
 
 // ---- what comes back
 
-// Besides responses, a node sends quorum messages, and the reason why it rejects this node.
+void peer_link::schedule_check() {
+  table_.timers().cancel(timer_);
+  timer_ = table_.timers().schedule(watchdog_.next_check(), [this] { check_connection(); });
+}
+
+void peer_link::check_connection() {
+  const auto timeout_ms = watchdog_.timeout() / milliseconds(1);
+  const auto action = watchdog_.check(table_.now(), connection_->received_bytes(), requests_.call_count() != 0);
+  if (action == peer_watchdog::action::replace) {
+    log_of(log_component::nodes)
+        .warn(
+            "Connection to node timed out (node={} address={}:{} lane={} timeout_ms={}): no response to a ping; "
+            "reconnecting. If this recurs, check that node's load, and firewalls or proxies between the nodes",
+            to_.id.value(), to_.host, to_.port, lane_name(lane_), timeout_ms);
+    return replace_connection("the connection stopped responding");
+  }
+  if (action == peer_watchdog::action::ping) {
+    requests_.send(make_ping());
+    table_.flush_later(*this);
+  }
+  schedule_check();
+}
+
+// Besides responses, a node sends pongs, quorum messages, and the reason why it rejects this node.
 bool peer_link::admit(std::shared_ptr<buffer>& frame) {
   if (stage_ != stage::up || frame->size() < sizeof(std::int32_t)) return true;
   const auto id = load_be<std::int32_t>(frame->data());
+  if (id == ping_correlation_id) return false;
   static const auto message_key = protocol::peer_message{}.api_key;
   if (is_quorum() && id >> 16 == message_key) {
     connection_->allow_any_size();
@@ -145,6 +187,7 @@ void peer_link::drop_all(const std::string& why) {
 }
 
 void peer_link::drop_connection() noexcept {
+  table_.timers().cancel(timer_);
   stage_ = stage::idle;
   has_more_to_read_ = false;
   failed_write_ = failed_connect_ = 0;
@@ -154,7 +197,6 @@ void peer_link::drop_connection() noexcept {
 }
 
 void peer_link::close(const std::string& why) {
-  table_.timers().cancel(timer_);
   drop_connection();
   drop_all(why);
 }

@@ -14,6 +14,7 @@
 #include "jackdaw/net/options.hpp"
 #include "outbound_connection.hpp"
 #include "peer_status_log.hpp"
+#include "peer_watchdog.hpp"
 
 namespace jackdaw::net {
 
@@ -21,7 +22,7 @@ class peer_links;
 
 //   idle --something to send--> looking_up --its addresses--> connecting --connected--> up
 //   connecting --refused, out of reach, too late--> connecting (its next address); after the last: idle
-//   up --ended by the other side--> idle
+//   up --ended by the other side, or stops responding (peer_watchdog.hpp)--> idle
 //   any --another address is given--> idle
 // On the quorum's lane an idle link goes on by itself: at once after a connection that had lasted, else after a pause
 // that doubles from 20 ms to about a second. It stops when nothing was to be sent for a minute. On other lanes it waits
@@ -72,7 +73,13 @@ class peer_link final : outbound_connection::user {
   // Whether the link reconnects by itself and reports if the node is up. A bootstrap address is no node.
   bool monitors_peer() const noexcept { return is_quorum() && to_.id != broker_id{}; }
   bool may_queue(std::size_t bytes) const noexcept;
+  // A bootstrap server's ID is unknown. It checks the cluster ID in each message instead.
+  bool verifies_identity() const;
   void use_address(const broker::peer_address& to);
+  // up
+  void schedule_check();
+  void check_connection();
+  void replace_connection(const std::string& why);
   // connecting
   void begin_attempt();
   void addresses_found(const result<std::vector<ip_address>>& found);
@@ -108,11 +115,12 @@ class peer_link final : outbound_connection::user {
   std::uint64_t attempt_ = 0;    // a look-up that was for an earlier one is late
   bool was_rejected_ = false;    // in this attempt
   bool is_known_dead_ = true;    // of this attempt: every failure so far says so
-  timer_queue::handle timer_{};  // the attempt's, or the next one's
+  timer_queue::handle timer_{};  // the attempt's, the next attempt's, or the watchdog's
   std::uint32_t failures_ = 0;   // attempts in a row
   std::uint32_t short_lives_ = 0;
   backoff failure_backoff_{std::chrono::milliseconds(20), std::chrono::milliseconds(1280)};
   backoff short_life_backoff_ = failure_backoff_;
+  peer_watchdog watchdog_;
   peer_status_log status_log_;    // on other lanes only of refused logins
   time_point connect_started_{};  // zero once TCP has connected
   duration round_trip_{};         // of the last TCP handshake

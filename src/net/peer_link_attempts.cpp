@@ -8,6 +8,7 @@
 #include "peer_entry.hpp"
 #include "peer_link.hpp"
 #include "peer_links.hpp"
+#include "peer_ping.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -19,8 +20,8 @@ constexpr duration local_response_timeout = milliseconds(200);
 // The kernel resends the SYN after one second, and next after two more. A new attempt finds a restored network sooner.
 constexpr duration connect_timeout = milliseconds(1800);
 constexpr duration syn_retransmission = milliseconds(1000);
-// For each step after TCP has connected: TLS, ApiVersions and each SASL exchange.
-constexpr duration handshake_step_timeout = std::chrono::seconds(10);
+// For each step after TCP has connected: TLS, ApiVersions and each SASL exchange. Doubles with each failed attempt.
+constexpr backoff handshake_step_timeout{std::chrono::seconds(3), std::chrono::seconds(10)};
 // A timer that comes so late says that this process stood still, not that the other node is silent.
 constexpr duration late_wake = milliseconds(100);
 // A connection that ended sooner than this after it began isn't made again at once: the node may refuse this one.
@@ -64,14 +65,14 @@ void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
   connect_to_next();
 }
 
+bool peer_link::verifies_identity() const { return to_.id != broker_id{} && !table_.cluster_id().empty(); }
+
 void peer_link::connect_to_next() {
   const auto& ip = addresses_[next_address_++];
   int error = 0;
   outbound_options how{table_.scratch(), table_.options().answer_bytes_max, trusted_response_bytes, "node"};
   how.is_in_order = false;
-  // The ID of a bootstrap server is unknown. It checks the cluster ID in each message instead.
-  if (to_.id != broker_id{} && !table_.cluster_id().empty())
-    how.versions = identity_request({table_.cluster_id(), to_.id});
+  if (verifies_identity()) how.versions = identity_request({table_.cluster_id(), to_.id});
   connect_started_ = table_.now();
   connection_ = outbound_connection::open(table_.sockets(), {ip, to_.port, &to_.host, security_.tls}, how, *this,
                                           requests_, error);
@@ -81,7 +82,6 @@ void peer_link::connect_to_next() {
 }
 
 void peer_link::connect_failed(int error, const std::string& why) {
-  table_.timers().cancel(timer_);
   const bool is_wrong_peer = error == wrong_peer_error;
   if (is_quorum() || error == EACCES || is_wrong_peer)
     status_log_.add_refusal(is_wrong_peer ? EACCES : error, why, false, table_.now());
@@ -139,11 +139,10 @@ void peer_link::on_progress() {
   // later attempts into the kernel's backoff.
   const time_point started = std::exchange(connect_started_, {});
   if (started != time_point{} && table_.now() - started < syn_retransmission) round_trip_ = table_.now() - started;
-  watch_attempt(handshake_step_timeout, &peer_link::on_timeout);
+  watch_attempt(handshake_step_timeout.after(failures_ + 1), &peer_link::on_timeout);
 }
 
 void peer_link::on_connected() {
-  table_.timers().cancel(timer_);
   stage_ = stage::up;
   connected_at_ = logged_in_at_ = table_.now();
   failures_ = 0;
@@ -151,6 +150,11 @@ void peer_link::on_connected() {
   was_rejected_ = false;
   std::swap(addresses_.front(), addresses_[next_address_ - 1]);
   tell_up();
+  watchdog_.on_connected(table_.now(), connection_->received_bytes(), round_trip_);
+  schedule_check();
+  // After a first ping, the peer also acknowledges the bytes of a large request. Without the identity check, the first
+  // request must be one by which the peer recognizes a node (node_claim.hpp).
+  if (verifies_identity()) requests_.send_first(make_ping());
   table_.flush_later(*this);
 }
 

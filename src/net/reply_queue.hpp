@@ -30,6 +30,14 @@ class reply_queue {
     slots_[(begin_ + size_) & (capacity_ - 1)] = slot{};
     return first_ + size_++;
   }
+  // A place ahead of all others, whose tickets stay valid. No byte of the first response may have been sent.
+  ticket reserve_first() {
+    if (size_ == capacity_) grow();
+    begin_ = (begin_ - 1) & (capacity_ - 1);
+    slots_[begin_] = slot{};
+    ++size_;
+    return --first_;
+  }
   slot& operator[](ticket t) {
     JD_ASSERT(t - first_ < size_, t, first_, size_);
     return at(static_cast<std::size_t>(t - first_));

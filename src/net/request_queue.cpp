@@ -16,6 +16,12 @@ void request_queue::call(std::vector<std::byte> frame, done_function done) {
   push(std::move(frame), true);
 }
 
+void request_queue::send_first(std::vector<std::byte> frame) {
+  JD_ASSERT(is_between_frames(), front_written_);
+  frame_bytes_ += frame.size();
+  frames_.push_front({std::move(frame), false});
+}
+
 void request_queue::push(std::vector<std::byte> frame, bool is_call) {
   frame_bytes_ += frame.size();
   frames_.push_back({std::move(frame), is_call});

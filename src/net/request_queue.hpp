@@ -22,6 +22,8 @@ class request_queue {
   using done_function = unique_function<void(result<std::shared_ptr<buffer>>)>;
 
   void send(std::vector<std::byte> frame) { push(std::move(frame), false); }
+  // Ahead of the queued frames, none of which may be partly written.
+  void send_first(std::vector<std::byte> frame);
   // Assigns the correlation ID, which is never 0.
   void call(std::vector<std::byte> frame, done_function done);
 

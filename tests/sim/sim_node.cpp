@@ -8,6 +8,8 @@
 #include "entry/shard_state.hpp"
 #include "files_of_logs.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "net/peer_ping.hpp"
+#include "plant_frames.hpp"
 #include "plants.hpp"
 
 namespace jackdaw::sim {
@@ -240,6 +242,11 @@ void sim_node::accept(link& l) {
 void sim_node::take(const link_ptr& l, frame_ptr frame) {
   if (l->life != life_ || !is_up()) return;
   connections_.try_emplace(l->connection, l);
+  if (net::is_ping(frame->view())) {
+    return environment_at(shard_id{l->shard}).put([this, l](broker::shard&) {
+      if (l->is_open && !has_failed_) world_.network.answer(*l, unsized_copy(net::make_pong().view()));
+    });
+  }
   if (world_.planted != nullptr) frame = world_.planted->request(*this, l, std::move(frame));
   if (!frame) return;
   environment_at(shard_id{l->shard}).put([this, l, frame = std::move(frame)](broker::shard& s) mutable {

@@ -179,7 +179,7 @@ constexpr key_row broker_cluster_table[] = {
     {"replica.socket.receive.buffer.bytes", int32, "65536", any, read_only, high, ignored,
      "the kernel sizes the buffers of inter-broker connections", "Receive buffer size of replication connections."},
     {"replica.socket.timeout.ms", &broker_config::replica_socket_timeout_ms, "30000", any, read_only, high, honoured,
-     "a connection that is at least 5 seconds slower than usual may be replaced earlier",
+     "a connection that stops responding is replaced earlier, after about 3 seconds",
      "Timeout for a follower's fetch request, after which the follower retries."},
     {"replication.quota.window.num", &broker_config::replication_quota_window_num, "11", at_least(1), read_only, low,
      honoured, "unused throttle allowance carries over for this many windows",

@@ -71,7 +71,7 @@ task<> quorum_outage::monitor() {
   time_point confirmed_at{};
   for (;;) {
     co_await pause(shard_, outage_poll_interval);
-    if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
+    if (shard_.metadata->raft() == nullptr) co_return;
     const auto evidence = collect_evidence();
     auto status = assess_outage(evidence);
     if (status.verdict == outage_verdict::confirmed) confirmed_at = shard_.now.steady;
@@ -80,7 +80,8 @@ task<> quorum_outage::monitor() {
       status = status_;
     if (status.verdict != status_.verdict) changed_at = shard_.now.steady;
     if (status != status_) publish(status);
-    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= changed_at + outage_logged_after) {
+    const bool affects_groups = shard_.is_in_service && !shard_.metadata->state().groups().occupied().empty();
+    if (logged != status.verdict && affects_groups && shard_.now.steady >= changed_at + outage_logged_after) {
       logged = status.verdict;
       shard_.log(log_level::warning, outage_warning(status.verdict));
     }

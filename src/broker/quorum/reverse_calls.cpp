@@ -1,5 +1,6 @@
 #include "reverse_calls.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "jackdaw/protocol/frames.hpp"
@@ -10,6 +11,16 @@ namespace {
 
 // Only for a message that was dropped from a full queue. Longer than a broker waits for replication.
 constexpr duration reverse_call_timeout = std::chrono::seconds(60);
+// Only the broker can replace its connection, and a proxy keeps that of a dead broker open. A live broker responds to
+// Raft's heartbeats, however long a call takes.
+constexpr duration broker_silence_max = std::chrono::seconds(3);
+
+// When a call to this broker fails, unless the broker responds to Raft before then.
+time_point silence_deadline(const quorum& q, broker_id id, time_point sent) {
+  const auto* raft = q.raft();
+  const bool is_follower = raft != nullptr && raft->followers().contains(id);
+  return std::max(sent, is_follower ? raft->followers().at(id).heard : sent) + broker_silence_max;
+}
 
 }  // namespace
 
@@ -22,8 +33,15 @@ reverse_calls::reverse_calls(shard_context& control_shard, quorum& q)
 void reverse_calls::call(broker_id to, bytes_view request, response_function done) {
   const call_id id{++last_id_};
   const bool can_send = quorum_.raft() != nullptr && quorum_.routes().route_to(to);
-  const auto deadline = shard_.now.steady + (can_send ? reverse_call_timeout : std::chrono::milliseconds(1));
-  pending_[to][id] = {std::move(done), shard_.timers.schedule(deadline, [this, to, id] { on_response(to, id, {}); })};
+  const auto sent = shard_.now.steady;
+  const auto limit = sent + (can_send ? reverse_call_timeout : std::chrono::milliseconds(1));
+  const auto watch = [this, to, id, sent, limit](this const auto& self) -> void {
+    const auto deadline = std::min(limit, silence_deadline(quorum_, to, sent));
+    if (shard_.now.steady >= deadline) return on_response(to, id, {});
+    pending_[to].at(id).timeout = shard_.timers.schedule(deadline, self);
+  };
+  pending_[to][id].done = std::move(done);
+  watch();
   if (!can_send) return;
   auto message = quorum_.message_to(to);
   message.call_id = id.value();

@@ -2,8 +2,11 @@
 // controller is.
 #include <algorithm>
 
+#include "context/calls.hpp"
 #include "forwarding_fixture.hpp"
+#include "jackdaw/broker/readiness.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
+#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
@@ -149,6 +152,30 @@ TEST_P(own_controllers, what_the_brokers_files_say_of_groups_and_transactions_co
             error_code::none);
   EXPECT_EQ(begin("slow", 1'800'000).error_code, error_code::none);
   EXPECT_EQ(begin("slower", 3'600'001).error_code, error_code::invalid_transaction_timeout);
+}
+
+// Its host accepts connections and keeps them open, as a proxy does for a dead broker.
+TEST_P(own_controllers, a_call_to_a_silent_broker_fails_within_the_session_timeout) {
+  const auto active = *controller();
+  const auto failed = std::make_shared<bool>(false);
+  cluster.pause(first_broker);
+  cluster.state(active).env.post(shard_id{0}, [failed](broker::shard& s) {
+    broker::start_call(s.state(), broker::to_broker(first_broker), protocol::describe_log_dirs_request(),
+                       [failed](const auto& response) { *failed = !response; });
+  });
+  EXPECT_FALSE(cluster.run_until([&] { return *failed; }, std::chrono::seconds(2)));
+  EXPECT_TRUE(cluster.run_until([&] { return *failed; }, std::chrono::seconds(2)));
+}
+
+TEST_P(own_controllers, a_broker_is_not_ready_while_only_its_peers_have_a_controller) {
+  const auto is_outside = [this](broker_id id) { return broker::is_outside_cluster(cluster.shard(id, 0)); };
+  for (const auto id : cluster.ids()) EXPECT_FALSE(is_outside(id));
+  for (std::int32_t id = 1; id <= 3; ++id) cluster.cut_between(first_broker, broker_id{id});
+  EXPECT_TRUE(cluster.run_until([&] { return is_outside(first_broker); }, std::chrono::seconds(9)));
+  EXPECT_FALSE(is_outside(second_broker));
+  cluster.end_cuts_between_nodes();
+  cluster.run_for(std::chrono::seconds(10));
+  EXPECT_FALSE(is_outside(first_broker));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, own_controllers, ::testing::Values(1, 2, 3));

@@ -1,4 +1,5 @@
 // Group membership while a broker has no active controller.
+#include "jackdaw/broker/readiness.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "quorum_outage_fixture.hpp"
@@ -9,6 +10,7 @@ namespace {
 TEST_F(groups_without_quorum, members_outlast_their_session_timeout) {
   stop_majority();
   expect_heartbeats(error_code::none, seconds(120));
+  EXPECT_FALSE(broker::is_outside_cluster(cluster.shard(home, 0)));
   EXPECT_EQ(commit(), error_code::coordinator_load_in_progress);
   restart_majority();
   EXPECT_EQ(commit(), error_code::none);

@@ -116,16 +116,6 @@ TEST_P(shared_fetchers, move_away_from_a_stalled_host_and_back) {
   EXPECT_EQ(hosts(), usual);
 }
 
-TEST_P(shared_fetchers, replace_a_silent_connection_before_the_socket_timeout) {
-  ASSERT_NO_FATAL_FAILURE(begin());
-  configure("num.replica.fetchers", "4");
-  cluster.run_for(std::chrono::seconds(3));
-  cluster.deafen(n2, n1);
-  cluster.run_for(std::chrono::seconds(1));
-  write_all(std::chrono::seconds(8));
-  EXPECT_EQ(replicated_to(offset{1}), partitions);
-}
-
 TEST_P(shared_fetchers, the_leader_caches_its_newest_batch_until_it_is_replicated) {
   ASSERT_NO_FATAL_FAILURE(begin());
   EXPECT_EQ(write(n1, "a").error_code, error_code::none);

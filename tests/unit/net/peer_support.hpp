@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "peer_ping.hpp"
 #include "support.hpp"
 
 namespace jackdaw::net::testing {
@@ -55,8 +56,10 @@ struct peer_request {
   std::int32_t correlation_id = 0;
   std::string body;
 };
+// Skips pings.
 inline std::optional<peer_request> receive_request(client& from) {
-  const auto frame = from.receive_frame();
+  auto frame = from.receive_frame();
+  while (frame && is_ping(as_bytes(*frame))) frame = from.receive_frame();
   if (!frame || frame->size() < 8) return std::nullopt;
   return peer_request{load_be<std::int32_t>(reinterpret_cast<const std::byte*>(frame->data() + 4)), frame->substr(8)};
 }

@@ -17,7 +17,6 @@ constexpr std::int16_t fetch_version = inter_node_version(protocol::api_key::fet
 constexpr std::size_t named_max = 20'000;
 // How long the next request waits for the positions of other shards.
 constexpr duration owner_wait_max = std::chrono::milliseconds(5);
-constexpr duration fetch_timeout_margin = std::chrono::seconds(5);
 
 // The epoch of this process's registration; nothing before the image has it. With the epoch of an earlier process a
 // leader would take this process's log for the earlier one's.
@@ -184,7 +183,6 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
 void replica_fetcher::on_response(follower_session::request_number number,
                                   const std::shared_ptr<replica_response>& response) {
   response_deadline_.reset();
-  slowest_response_ = std::max(slowest_response_ - slowest_response_ / 64, shard_.now.steady - waiting_since_);
   if (--*in_flight_ > 0) arm_request_timeout();
   auto decoded = protocol::decode_response<protocol::fetch_response>(response->frame->view(), fetch_version);
   if (!decoded) {
@@ -243,37 +241,23 @@ void replica_fetcher::reset_session() {
   response_deadline_.reset();
 }
 
-// A connection that is much slower than usual is replaced early. The retry gets the full timeout.
-duration replica_fetcher::request_timeout() const {
-  const duration configured = duration_of_ms(shard_.config().replica_socket_timeout_ms);
-  if (!session_.is_established()) return configured;
-  const auto margin = std::max(fetch_timeout_margin, 4 * slowest_response_);
-  return std::min<duration>(configured,
-                            duration_of_ms(std::max(shard_.config().replica_fetch_wait_max_ms, 0)) + margin);
-}
-
 void replica_fetcher::arm_request_timeout() {
   if (response_deadline_) return;
-  waiting_since_ = shard_.now.steady;
-  response_deadline_ = waiting_since_ + request_timeout();
-  if (request_timeout_ == timer_queue::handle{} || request_timeout_.when > *response_deadline_)
-    schedule_timeout_check();
+  response_deadline_ = shard_.now.steady + duration_of_ms(shard_.config().replica_socket_timeout_ms);
+  if (request_timeout_ == timer_queue::handle{}) schedule_timeout_check();
 }
 
 void replica_fetcher::schedule_timeout_check() {
-  shard_.timers.cancel(request_timeout_);
   request_timeout_ = shard_.timers.schedule(*response_deadline_, [this] { check_request_timeout(); });
 }
 
-// The retry uses a new connection: this one may be dead in one direction, or belong to a stalled shard of the leader.
+// The retry uses a new connection: on this one, its response would wait behind the overdue one.
 void replica_fetcher::check_request_timeout() {
   request_timeout_ = {};
   if (!response_deadline_) return;
   if (shard_.now.steady < *response_deadline_) return schedule_timeout_check();
-  const duration timeout = *response_deadline_ - waiting_since_;
-  slowest_response_ = timeout;
   shard_.log(log_level::warning, fmt::format("Replica fetch timed out; retrying (leader={} timeout_ms={})",
-                                             leader_.value(), timeout / std::chrono::milliseconds(1)));
+                                             leader_.value(), shard_.config().replica_socket_timeout_ms));
   failed();
   shard_.env.renew_connection(leader_, peer_lane::replication);
 }

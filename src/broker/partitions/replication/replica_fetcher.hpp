@@ -86,7 +86,6 @@ class replica_fetcher {
   void lend(shard_id owner, std::size_t bytes);
   void reset_session();
   void failed();
-  duration request_timeout() const;
   void arm_request_timeout();
   void schedule_timeout_check();
   void check_request_timeout();
@@ -105,9 +104,7 @@ class replica_fetcher {
   bool has_window_ = false;         // the latest request is part of one
   bool is_session_denied_ = false;  // the leader has no slot for it
   std::size_t last_response_bytes_ = 0;
-  time_point waiting_since_;
   std::optional<time_point> response_deadline_;  // while a request is in flight
-  duration slowest_response_{};                  // decays with each response
   backoff retries_ = backoff::up_to(duration_of_ms(shard_.config().replica_fetch_backoff_ms));
   broker_epoch epoch_{};  // of this broker's registration when the session began
   timer_queue::handle backoff_{};
