@@ -14,6 +14,7 @@
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
 #include "jackdaw/writeback/device.hpp"
+#include "producer_id_pool.hpp"
 #include "request_stamp.hpp"
 #include "session_pools.hpp"
 
@@ -89,6 +90,7 @@ struct node_pools {
   shared_budget telemetry_clients{16'384};
   shared_budget telemetry_bytes{32 << 20};
 
+  guarded<producer_id_pool> producer_ids;
   guarded<broker::leader_clock> leader_clock;
   shared_cluster_time cluster_time;
 

@@ -51,14 +51,6 @@ struct group_state_sessions;
 struct node_statistics;
 struct remote_group_cache;
 
-// Producer ids that the controller gave to this shard and that no producer has yet: next to end - 1.
-struct producer_id_block {
-  producer_id next{0};
-  producer_id end{0};
-  bool requested = false;  // a new block is on its way
-  std::vector<unique_function<void(std::optional<producer_id>)>> waiting;
-};
-
 class shard_state final : public shard_context, private partition_events {
  public:
   // Finds an api by its key; null: this broker doesn't answer it.
@@ -111,7 +103,7 @@ class shard_state final : public shard_context, private partition_events {
   std::unordered_map<std::uint64_t, std::unique_ptr<fetch_operation>> fetches;  // parked or being read, by id
   std::vector<std::uint64_t> woken_fetches;  // they resume when the batch of events ends
   std::uint64_t last_fetch_id = 0;
-  producer_id_block producer_ids;
+  std::vector<unique_function<void(std::optional<producer_id>)>> producer_id_waiters;  // they found the pool empty
   internal_writer no_writer;
   std::optional<internal_topics> internal{internal_topics{no_writer}};  // never empty; a feature may replace it
   std::unique_ptr<unreplicated_writes> unreplicated;

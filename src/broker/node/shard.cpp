@@ -17,6 +17,7 @@
 #include "entry/unreplicated_writes.hpp"
 #include "handlers/records/fetch_operation.hpp"
 #include "handlers/security/sasl.hpp"
+#include "handlers/transactions/producer_ids.hpp"
 #include "handlers/transactions/transaction_markers.hpp"
 #include "housekeeping.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -285,6 +286,7 @@ void shard::start(unique_function<void(result<void>)> ready) {
     s.metadata->share_time();
     serve_clients(s);
     begin_recovery(s);
+    if (s.config().is_broker) prefetch_producer_ids(s);
     s.metadata->when_vote_is_settled([ready = std::move(ready)]() mutable { ready({}); });
   });
 }

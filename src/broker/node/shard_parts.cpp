@@ -18,6 +18,7 @@
 #include "features.hpp"
 #include "handlers/records/fetch_operation.hpp"
 #include "handlers/transactions/marker_survey.hpp"
+#include "handlers/transactions/producer_ids.hpp"
 #include "handlers/transactions/transaction_lookup.hpp"
 #include "handlers/transactions/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -184,6 +185,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     if (is_in_service) server().feed->allow_coalescing(id());
   }
   for (const auto& feature : features) feature->apply(*change);
+  if (id() == control_shard_id && config().is_broker && !held.is_first()) prefetch_producer_ids(*this);
   forwarding->leaders().look_again();
   next_image.wake_all();
 }

@@ -1,7 +1,7 @@
 // InitProducerId: an id that nobody had before.
 #include <set>
 
-#include "broker_fixture.hpp"
+#include "forwarding_fixture.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 
 namespace jackdaw::testing {
@@ -78,6 +78,48 @@ TEST_F(init_producer_id, an_empty_transactional_id_is_refused) {
   auto asked = idempotent();
   asked.transactional_id = "";
   EXPECT_EQ(b.call<protocol::init_producer_id_response>(5, asked).error_code, error_code::invalid_request);
+}
+
+class producer_ids_without_quorum : public forwarding {
+ protected:
+  void start_producers(int count) {
+    protocol::init_producer_id_request request;
+    request.transactional_id.reset();
+    for (int i = 0; i < count; ++i) {
+      const auto response = ask<protocol::init_producer_id_response>(far, i % 2 == 0 ? 0 : 1, 4, request);
+      ASSERT_EQ(response->body.error_code, error_code::none) << "producer " << i;
+      ASSERT_TRUE(issued.insert(response->body.producer_id).second);
+    }
+  }
+  void kill_other_nodes() {
+    cluster.run_for(std::chrono::seconds(1));
+    for (const auto id : cluster.ids()) {
+      if (id != far) cluster.kill(id, crash_kind::process);
+    }
+  }
+
+  std::set<producer_id> issued;
+};
+
+TEST_F(producer_ids_without_quorum, a_restarted_broker_has_a_block_for_all_shards) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  cluster.shut_down(far);
+  client.forget(far);
+  cluster.start(far);
+  ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
+  kill_other_nodes();
+  start_producers(1000);
+}
+
+TEST_F(producer_ids_without_quorum, the_next_block_arrives_before_the_last_one_is_used_up) {
+  ASSERT_NO_FATAL_FAILURE(start_producers(990));
+  kill_other_nodes();
+  start_producers(1000);
+}
+
+TEST_F(producer_ids_without_quorum, an_unused_cluster_allocates_none) {
+  cluster.run_for(std::chrono::seconds(10));
+  EXPECT_EQ(cluster.state(far).image->next_producer_id(), producer_id{0});
 }
 
 }  // namespace
