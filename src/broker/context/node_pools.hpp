@@ -53,6 +53,7 @@ struct node_pools {
 
   fetch_session_pools fetch_sessions;
   shared_budget large_metadata_responses{2};  // that are being built
+  shared_budget overdue_commits;              // bytes, see entry/commit_timeouts.hpp
 
   // Bytes per second.
   shared_rate leader_replication;

@@ -4,6 +4,8 @@
 
 #include <boost/intrusive/list.hpp>
 #include <cstdint>
+#include <map>
+#include <string>
 #include <utility>
 
 #include "context/timer.hpp"
@@ -23,8 +25,8 @@ class commit_timeouts {
   void start(std::uint64_t number, request& r);
   // For a commit that the coordinator on this node still holds. Returns the request that responds in its place.
   request_ptr take_over(request& r);
-  // Whether the coordinator still holds a commit that has timed out.
-  bool is_stalled() const noexcept { return !overdue_.empty(); }
+  // Whether a new commit must fail without waiting, because the coordinator holds too many that have timed out.
+  bool must_reject(const request& r) const;
 
  private:
   using list = boost::intrusive::list<commit_timeout, boost::intrusive::constant_time_size<false>>;
@@ -35,6 +37,8 @@ class commit_timeouts {
   unique_function<void(std::uint64_t, request&)> on_timeout_;
   list running_;
   list overdue_;
+  // By client address and port, since `overdue_` was last empty.
+  std::map<std::string, std::size_t> overdue_by_client_;
   timer first_deadline_{shard_.timers, shard_.tasks};
 };
 

@@ -26,7 +26,7 @@ void forwarding::handle_forwarded(request_ptr r, const api_entry& entry) {
 
 // The coordinator holds a commit until it is stored, so the retries of clients would accumulate without a limit.
 void forwarding::execute(request_ptr r, const api_entry& entry) {
-  if (commits_.is_stalled() && is_offset_commit(*r)) r->timeout().has_expired = true;
+  if (is_offset_commit(*r) && commits_.must_reject(*r)) r->timeout().has_expired = true;
   entry.handle(std::move(r));
 }
 

@@ -18,6 +18,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/broker/reply.hpp"
 #include "jackdaw/broker/shard.hpp"
@@ -36,6 +37,7 @@ struct commit_timeout : boost::intrusive::list_base_hook<boost::intrusive::link_
   request* owner = nullptr;
   std::uint64_t number = 0;
   time_point deadline{};
+  budget_lease memory;       // once the commit is overdue
   bool has_expired = false;  // the handler must fail the request instead of submitting it
 };
 

@@ -24,6 +24,7 @@ node_pools::node_pools(const server_info& server, post_function post)
       fetch_sessions(static_cast<std::size_t>(server.config.max_incremental_fetch_session_cache_slots),
                      static_cast<std::size_t>(server.config.memory_fetch_sessions_bytes),
                      static_cast<std::size_t>(server.config.memory_requests_bytes / 2)),
+      overdue_commits(static_cast<std::size_t>(server.config.memory_requests_bytes / 8)),
       leader_replication(replication_rate_of(server.config)),
       follower_replication(replication_rate_of(server.config)),
       balancing(replication_rate_of(server.config)),

@@ -1,4 +1,5 @@
 // offsets.commit.timeout.ms, while the fsyncs of the metadata log hang.
+#include "context/node_pools.hpp"
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
@@ -64,7 +65,8 @@ TEST_F(commit_timeout_test, each_pipelined_commit_times_out_from_its_arrival) {
   }
 }
 
-TEST_F(commit_timeout_test, retries_are_not_queued_while_a_commit_is_overdue) {
+TEST_F(commit_timeout_test, retries_are_not_queued_while_overdue_commits_fill_their_budget) {
+  for (const auto id : cluster.ids()) cluster.state(id).pools().overdue_commits.set_limit(1);
   std::int64_t next = 0;
   for (const auto& [node, shard] : routes()) {
     hang_disks();
@@ -76,6 +78,31 @@ TEST_F(commit_timeout_test, retries_are_not_queued_while_a_commit_is_overdue) {
     EXPECT_EQ(committed(node, shard, "g"), overdue);
     EXPECT_EQ(error_of(send_commit(node, shard, ++next)), error_code::none);
     EXPECT_EQ(committed(node, shard, "g"), next);
+  }
+}
+
+TEST_F(commit_timeout_test, a_retry_waits_for_the_end_of_a_short_stall) {
+  for (const auto& [node, shard] : routes()) {
+    hang_disks();
+    ASSERT_EQ(error_of(send_commit(node, shard, 1)), error_code::coordinator_not_available);
+    const auto retry = send_commit(node, shard, 1);
+    cluster.run_for(seconds(1));
+    hang_disks(false);
+    EXPECT_EQ(error_of(retry), error_code::none);
+  }
+}
+
+TEST_F(commit_timeout_test, only_a_client_with_many_overdue_commits_is_rejected_immediately) {
+  cluster_client other(cluster, "PLAINTEXT", "client:2");
+  for (const auto& [node, shard] : routes()) {
+    hang_disks();
+    for (int next = 1; next <= 200; ++next) send_commit(node, shard, next);
+    cluster.run_for(seconds(6));
+    EXPECT_EQ(error_of(send_commit(node, shard, 201)), error_code::coordinator_load_in_progress);
+    const auto waiting = other.send<protocol::offset_commit_response>(node, shard, 8, commit("other", "t", 1));
+    cluster.run_for(seconds(1));
+    hang_disks(false);
+    EXPECT_EQ(error_of(waiting), error_code::none);
   }
 }
 
