@@ -58,10 +58,21 @@ broker_id longest_log(const metadata::broker_list& candidates, const replica_ext
     const log_extent own = extents.contains(id) ? extents.at(id) : log_extent{};
     const bool is_current = std::ranges::none_of(
         extents, [&](const auto& other) { return supersedes(other.second, last_in_sync.contains(other.first), own); });
-    return std::tuple(is_current, own.last, own.end);
+    return std::tuple(is_current, own.last, own.end, own.has_lost_tail, last_in_sync.contains(id));
   };
   return *std::max_element(candidates.begin(), candidates.end(),
                            [&](broker_id a, broker_id b) { return rank(a) < rank(b); });
+}
+
+bool is_tie(broker_id winner, const replica_extents& extents, const metadata::broker_list& last_in_sync) {
+  // Logs that were never synced are all empty after a power failure.
+  if (!last_in_sync.contains(winner) || !extents.contains(winner) || extents.at(winner).end <= offset{0}) return false;
+  const auto is_equal = [&, own = extents.at(winner)](broker_id id) {
+    return extents.contains(id) && extents.at(id).last == own.last && extents.at(id).end == own.end;
+  };
+  return std::all_of(last_in_sync.begin(), last_in_sync.end(), is_equal) &&
+         std::ranges::count_if(extents, [&](const auto& entry) { return is_equal(entry.first); }) > 1 &&
+         std::ranges::none_of(extents, [](const auto& entry) { return entry.second.has_lost_tail; });
 }
 
 bool may_precede_deleted_decrease(broker_id id, const replica_extents& extents,

@@ -58,6 +58,7 @@ class partition_step {
       };
       const bool may_compare = !recovers_ && rules_.has_eligible_replicas() && is_below_min(next_.isr.size());
       next_.last_known_elr = may_compare ? filtered(next_.last_known_elr, is_awaited) : broker_list{};
+      if (has_won_tie()) next_.last_known_elr = {next_.leader};  // see is_elected_uncleanly()
     }
     // A leader whose process ended unclean goes on in a new epoch: its new records aren't the ones that it lost.
     const bool begins_anew = recovers_ || (next_.leader != broker_id{} && rules_.has_unclean_end(next_.leader));
@@ -244,6 +245,12 @@ class partition_step {
     // Several are compared first (longest_logs.hpp).
     if (usable.size() > 1 && choice != leader_choice::unclean) return std::nullopt;
     return extents_ == nullptr ? usable[0] : longest_log(usable, *extents_, before_.last_known_elr);
+  }
+
+  // A replica in the ISR or ELR that was not available may have a longer log.
+  bool has_won_tie() const {
+    return recovers_ && extents_ != nullptr && before_.isr.empty() && before_.elr.empty() &&
+           is_tie(next_.leader, *extents_, before_.last_known_elr);
   }
 
   void lead(broker_id id) {

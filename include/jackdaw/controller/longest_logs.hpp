@@ -30,6 +30,8 @@ struct log_extent {
   superseded_prefix superseded{};
   // Set in an imported cluster, where retention or compaction can have deleted a decrease before this offset.
   offset last_epoch_start{-1};
+  // The replica has evidence that its log was longer, such as a checkpoint beyond its end.
+  bool has_lost_tail = false;
   auto operator<=>(const log_extent&) const = default;
 };
 
@@ -38,10 +40,20 @@ using replica_extents = std::map<broker_id, log_extent>;
 using partition_number = std::pair<uuid, partition_id>;
 using log_extents = std::map<partition_number, replica_extents>;
 
-// Returns the candidate with the most records, and the first of several equal ones. `candidates` must not be empty.
-// `last_in_sync` is the last known ELR.
+// Returns the candidate with the most records. `candidates` must not be empty, and `last_in_sync` is the last known
+// ELR. Only the leader decides whether open transactions may lack records. So of equal logs, one that is known to have
+// lost its tail wins, then one that was last in sync, and then the first.
 broker_id longest_log(const metadata::broker_list& candidates, const replica_extents& extents,
                       const metadata::broker_list& last_in_sync);
+
+// Whether the winner's log equals another one and all those of the last known ELR, and no replica knows of a loss.
+bool is_tie(broker_id winner, const replica_extents& extents, const metadata::broker_list& last_in_sync);
+
+// Whether the partition's leader is recovering from an election that may have lost records. The winner of a tie
+// recovers too, so that it checks the backup, but it stays in the last known ELR until the partition's next change.
+inline bool is_elected_uncleanly(const metadata::partition_state& state) noexcept {
+  return state.leader_recovering && state.leader != broker_id{} && !state.last_known_elr.contains(state.leader);
+}
 
 // Whether the replica is outside the last known ELR and ends before the last epoch of a longer log. It then either
 // follows a later election or is stale and ends before a deleted epoch decrease. The logs do not show which.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "value_lists.hpp"
@@ -106,7 +107,7 @@ void partition_transitions::compare_leaders(const state& old, const state& now) 
   if (now.leader == broker_id{})
     return note_leaders(event_type::partition_offline, why_unavailable(old.leader, now, {}));
   const bool was_complete = old.isr.contains(now.leader) || old.elr.contains(now.leader);
-  if (now.leader_recovering && !was_complete && now.replicas.size() > 1 && stores_records_)
+  if (controller::is_elected_uncleanly(now) && !was_complete && now.replicas.size() > 1 && stores_records_)
     note_leaders(event_type::unclean_election, "the new leader may lack acknowledged records");
   if (old.leader == broker_id{}) return note_leaders(event_type::partition_online, {});
   const auto* planned = now.leader == now.replicas[0] ? "preferred leader election" : "";

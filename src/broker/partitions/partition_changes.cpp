@@ -4,6 +4,7 @@
 
 #include "context/deleted_logs.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 
@@ -122,7 +123,7 @@ void partition_changes::apply_partitions(const metadata::delta& change) {
 void partition_changes::count_election(const metadata::topic& topic, const metadata::partition_state& before,
                                        const metadata::partition_state& after) {
   auto& counted = table_.activity().changes;
-  if (after.leader_recovering && after.leader != broker_id{} && before.leader_epoch != after.leader_epoch &&
+  if (controller::is_elected_uncleanly(after) && before.leader_epoch != after.leader_epoch &&
       !coordinator::find_state_topic(topic.name()))
     counted.add<metrics::metric::unclean_elections>();
   if (after.leader == before.leader || after.leader.value() < 0) return;

@@ -25,3 +25,4 @@ response
       superseded_end_offset: int64 as offset = -1 tag 0
       superseded_leader_epoch: int32 as leader_epoch = -1 tag 1
       last_epoch_start_offset: int64 as offset = -1 tag 2
+      has_lost_tail: boolean tag 3

@@ -41,6 +41,17 @@ class lost_tail : public damaged_replicas {
     EXPECT_TRUE(content_at(n1).at(1).ends_with(":b"));
     expect_equal();
   }
+  // In the server logs, and in the metric.
+  std::pair<bool, bool> reports_unclean_election() {
+    const auto is_report = [](const std::string& line) { return line.starts_with("Unclean leader election"); };
+    std::pair found{false, false};
+    for (const auto id : cluster.ids()) {
+      const auto& changes = cluster.state(id, shard_of(0)).partitions.activity().changes;
+      found.first = found.first || std::ranges::any_of(cluster.said(id), is_report);
+      found.second = found.second || changes.of<metrics::metric::unclean_elections>() != 0;
+    }
+    return found;
+  }
   broker_id any_node() { return cluster.ids()[GetParam() % 3]; }
 
   const std::string path = "/data/t-0/00000000000000000000.log";
@@ -52,6 +63,24 @@ TEST_P(lost_tail, the_longest_log_leads) {
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(any_node(), end_of_a));
   for (const auto id : {n1, n2, n3}) cluster.start(id);
   expect_no_loss();
+}
+
+TEST_P(lost_tail, a_tie_is_no_unclean_election) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches(GetParam() % 2 == 0 ? "1" : "2"));
+  for (const auto id : {n1, n2, n3}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  expect_no_loss();
+  EXPECT_EQ(reports_unclean_election(), std::pair(false, false));
+}
+
+TEST_P(lost_tail, a_tie_below_the_checkpointed_high_watermark_is_an_unclean_election) {
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  cluster.run_for(seconds(11));
+  ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(broker_id{}, end_of_a));
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  EXPECT_EQ(write_to_leader("c"), "1");
+  cluster.run_for(seconds(1));
+  EXPECT_TRUE(reports_unclean_election().first);
 }
 
 TEST_P(lost_tail, an_emptied_log_does_not_lead) {

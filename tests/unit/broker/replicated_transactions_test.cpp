@@ -238,6 +238,20 @@ TEST_P(replicated_transactions, a_kill_of_all_nodes_aborts_no_ongoing_transactio
   EXPECT_TRUE(aborted_below(offset{3}).empty());
 }
 
+TEST_P(replicated_transactions, a_tie_with_a_replica_that_left_the_isr_fences_no_producer) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  cluster.shut_down(n1);
+  client.forget(n1);
+  cluster.run_for(std::chrono::seconds(1));
+  for (const auto id : {n2, n3}) kill(id);
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_TRUE(cluster.run_until([&] { return leader_of(0) && state_at(*leader_of(0))->isr.size() == 3; }));
+  ASSERT_NO_FATAL_FAILURE(expect_write(*leader_of(0), 0, 1, error_code::none));
+  ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
+  EXPECT_TRUE(aborted_below(offset{3}).empty());
+}
+
 // With protocol 1, consecutive transactions have the same epoch, so the coordinator cannot tell them apart.
 TEST_P(replicated_transactions, an_unclean_election_of_a_killed_replica_exposes_no_aborted_record) {
   const auto leader = leaders[0];

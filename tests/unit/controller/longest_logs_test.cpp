@@ -52,6 +52,27 @@ TEST(longest_log_choice, the_last_leader_is_trusted_after_an_unclean_election) {
   EXPECT_TRUE(may_precede_deleted_decrease(broker_id(2), extents, {broker_id(3)}));
 }
 
+TEST(longest_log_choice, of_equal_logs_one_with_a_known_loss_wins_and_then_one_that_was_in_sync) {
+  const log_extent equal{leader_epoch(7), offset(10)};
+  replica_extents extents{{broker_id(1), equal}, {broker_id(2), equal}, {broker_id(3), equal}};
+  EXPECT_EQ(longest_of_three(extents, {broker_id(3)}), 3);
+  extents[broker_id(2)].has_lost_tail = true;
+  EXPECT_EQ(longest_of_three(extents, {broker_id(3)}), 2);
+}
+
+TEST(longest_log_choice, a_tie_needs_an_equal_log_at_each_replica_that_was_in_sync) {
+  const broker_id winner(1);
+  const broker_id other(2);
+  const log_extent own{leader_epoch(7), offset(10)};
+  const log_extent shorter{leader_epoch(7), offset(9)};
+  EXPECT_TRUE(is_tie(winner, {{winner, own}, {other, own}, {broker_id(3), shorter}}, {winner}));
+  EXPECT_FALSE(is_tie(winner, {{winner, own}, {other, own}, {broker_id(3), shorter}}, {winner, broker_id(3)}));
+  EXPECT_FALSE(is_tie(winner, {{winner, own}, {other, own}}, {winner, broker_id(3)}));
+  EXPECT_FALSE(is_tie(winner, {{winner, own}, {other, own}}, {}));
+  EXPECT_FALSE(is_tie(winner, {{winner, own}, {other, shorter}}, {winner}));
+  EXPECT_FALSE(is_tie(winner, {{winner, {}}, {other, {}}}, {winner}));
+}
+
 TEST(longest_log_choice, the_complete_log_wins_with_any_epoch_history) {
   for (unsigned seed = 0; seed < 5000; ++seed) {
     std::mt19937 random(seed);

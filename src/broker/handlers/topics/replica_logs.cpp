@@ -79,6 +79,7 @@ task<> measure_log(shard_state& owner, log_question* q) {
   // As leader, this replica would discard its log, however recent its epoch is.
   const auto* remote = owner.image->find_remote_log(p->topic_id(), p->name().partition);
   if (remote != nullptr && !tier::continues_remote_log(p->log(), *remote)) q->extent = {};
+  q->extent.has_lost_tail = p->health().has_lost_tail();
 }
 
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.
@@ -94,7 +95,7 @@ task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_in
       const controller::superseded_prefix superseded{p.superseded_end_offset, p.superseded_leader_epoch};
       (*found)[{t.topic_id, p.partition}][replica] =
           is_known ? controller::log_extent{p.last_written_leader_epoch, p.log_end_offset, superseded,
-                                            p.last_epoch_start_offset}
+                                            p.last_epoch_start_offset, p.has_lost_tail}
                    : controller::log_extent{{}, offset{-1}};
     }
   }
@@ -138,6 +139,7 @@ task<> handle_get_replica_log_info(request_ptr r) {
     row.superseded_end_offset = q.extent.superseded.end;
     row.superseded_leader_epoch = q.extent.superseded.highest;
     row.last_epoch_start_offset = q.extent.last_epoch_start;
+    row.has_lost_tail = q.extent.has_lost_tail;
   }
   r->respond(response);
 }

@@ -7,6 +7,7 @@
 #include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -193,7 +194,7 @@ void partition_roles::brokers_changed() {
 
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (must_prepare(p, replica::role::leading, state)) return;
-  if (state.leader_recovering && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
+  if (controller::is_elected_uncleanly(state) && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
   if (forced_.erase(p.key()) != 0 && state.leader_recovering) p.report(health_event::tail_lost);
   replica::partition_leader::start start;
   start.self = shard_.node_id();
