@@ -14,6 +14,8 @@ void health::apply(health_event event) noexcept {
     case elected_uncleanly: tail_ = tail_ == tail_state::complete ? tail_state::truncated : tail_; break;
     case role_started: tail_ = std::min(tail_, tail_state::truncated); break;
     case tail_confirmed: tail_ = tail_state::complete; break;
+    case records_missing: is_incomplete_ = true; break;
+    case records_resolved: is_incomplete_ = false; break;
     case reported_loss: unreported_ = fault::lost_records; break;
     case reported_unusable: unreported_ = std::max(unreported_, fault::unusable); break;
     case report_recorded: unreported_ = fault::none; break;

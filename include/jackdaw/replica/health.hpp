@@ -16,6 +16,9 @@ enum class health_event : std::uint8_t {
   elected_uncleanly,
   role_started,
   tail_confirmed,  // the replica is in sync with a leader, or has settled its transactions with the coordinator
+  // ---- the rest of the log
+  records_missing,   // it lacks records that another replica can probably serve
+  records_resolved,  // they were repaired or deleted, or no other replica has them
   // ---- the report to the controller
   reported_loss,
   reported_unusable,
@@ -45,6 +48,8 @@ class health {
   bool lacks_discarded(offset log_end) const noexcept;
   // Whether only this process knows that the log may be incomplete. Its shutdown must then not count as clean.
   bool has_unresolved_loss(offset log_end, bool has_open_transaction) const noexcept;
+  // Another replica would be a better leader.
+  bool is_incomplete() const noexcept { return is_incomplete_; }
   // Other replicas take over where possible.
   bool is_unwritable() const noexcept { return is_unwritable_; }
   bool is_move_announced() const noexcept { return is_move_announced_; }
@@ -57,6 +62,7 @@ class health {
   missing_ranges missing_;
   fault unreported_ = fault::none;
   tail_state tail_ = tail_state::complete;
+  bool is_incomplete_ = false;
   bool is_unwritable_ = false;
   bool is_move_announced_ = false;
 };

@@ -4,6 +4,7 @@
 //   in a failed directory   until the next start, and then until the directory is back or isn't among log.dirs any more
 //   with a damaged log      the log lost records, or can't be written to: once the controller knows, and the log can be
 //                           used, it is a replica like any other, that has to catch up
+//   with an incomplete log  the preferred replica, until it is repaired or the ISR needs it. It continues to fetch
 //
 // The cluster's state answers (partition_state::lost_replicas): a replica that is lost there and can be used here is
 // reported back.
@@ -65,6 +66,7 @@ class lost_replicas {
 
  private:
   bool give_up(const partition_key& key);
+  bool must_stay_out_of_isr(const partition& p, const metadata::partition_state& state) const;
   uuid named_by(const metadata::partition_state& state) const;
   bool has_its_directory(const partition_key& key, const metadata::partition_state& state) const;
 

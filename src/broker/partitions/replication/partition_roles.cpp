@@ -139,6 +139,9 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   if (is_settled) p.resolve_missing(missing_range::cause::discarded);
   if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
+  // A lost replica may have just declined for the same reason, and would get the leadership back.
+  if (l == nullptr && p.health().is_incomplete() && state.lost_replicas.empty() && lost_.mark_unwritable(p))
+    return steps_.end(p);
   if (l == nullptr || p.epoch() != state.leader_epoch) {
     steps_.end(p);
     p.set_epoch(state.leader_epoch);
@@ -250,6 +253,8 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
   p.maintain([&](log::partition_log& log) { log.set_config(configs_.of_logs(topic)); });
   auto* l = p.as_leading();
   if (l != nullptr && l->core.settings_changed(configs_.of_leaders(topic))) progress_.moved(p);
+  if (p.health().is_incomplete())
+    lost_.follow(p, topic.partition(p.name().partition));  // the minimum ISR may be higher
 }
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
@@ -316,6 +321,12 @@ void partition_roles::check_latest_epoch(partition& p) {
   if (p.health().has_unreported_fault()) resign(p, error_code::not_leader_or_follower, "this replica is corrupt");
   fetch_again(p,
               std::max(std::min(latest.start_offset, p.log().log_end_offset() - 1), p.log().local_log_start_offset()));
+}
+
+void partition_roles::set_incomplete(partition& p, bool is_incomplete) {
+  if (is_incomplete == p.health().is_incomplete()) return;
+  p.report(is_incomplete ? health_event::records_missing : health_event::records_resolved);
+  if (const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition)) lost_.follow(p, *state);
 }
 
 bool partition_roles::resign_as_corrupt(partition& p) {

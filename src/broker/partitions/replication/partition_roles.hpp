@@ -83,6 +83,8 @@ class partition_roles {
   // No checksum covers a batch's leader epoch. A log opens only once the metadata is current, so an epoch above the
   // partition's is corrupt. It would hide every later divergence.
   void check_latest_epoch(partition& p);
+  // Whether the log lacks records that another replica can serve. It is then not elected if that can be avoided.
+  void set_incomplete(partition& p, bool is_incomplete);
   // False unless this replica leads, and another one is in sync.
   bool resign_as_corrupt(partition& p);
   // The log's disk takes no writes: until it does again other replicas lead and are in sync instead, if there are any.

@@ -229,6 +229,19 @@ void log_repairer::publish(partition& p, const damaged_log& state) {
   }
 }
 
+// Between two attempts. A log that was incomplete stays so until every source has responded.
+bool log_repairer::is_incomplete(const partition& p, const damaged_log& state) {
+  const auto ranges = p.health().missing().all(missing_cause::corrupt);
+  const auto is_any = [&](copy_state copy) { return std::ranges::count(ranges, copy, &missing_range::copy) != 0; };
+  const bool lacks_start = log::has_lost_start(p.log());
+  const bool lacks_txn_index = std::ranges::any_of(state.segments, [](const auto& entry) {
+    return entry.second.failed_attempts > 0 && entry.second.damage.corrupt_txn_index == entry.first;
+  });
+  if (is_any(copy_state::found) || (lacks_start && state.has_found_start) || lacks_txn_index) return true;
+  return p.health().is_incomplete() && (is_any(copy_state::unknown) || !state.to_scan.empty() ||
+                                        (lacks_start && state.start_searches <= attempts_for_unavailable_source));
+}
+
 // ---- repairing
 
 task<> log_repairer::run(partition_key key) {
@@ -240,6 +253,7 @@ task<> log_repairer::run(partition_key key) {
     const auto& state = state_of(*p);
     const offset diverged_at = find_divergence(*p);
     if (state.to_scan.empty()) publish(*p, state);
+    roles_.set_incomplete(*p, is_incomplete(*p, state));
     const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
     const bool has_records = state.to_scan.empty() && state.segments.empty() && !log::has_lost_start(p->log());
     if (has_records && diverged_at == no_offset && has_producers) break;
@@ -406,6 +420,7 @@ task<> log_repairer::find_lost_start(const log_lease* lease) {
     report_lost_start(shard_, p, log_level::warning, "restoring them from a replica or the backup");
   const auto prepended = co_await rewriter_.prepend_segment(lease, found.first);
   if (!rewriter_.may_continue(*lease)) co_return;
+  if (!prepended && prepended.error().code != errc::busy) resign(p);
   if (!prepended) co_return report_failed_repair(shard_, p, found.first, prepended.error());
   set_copy_state(p, {{start, end}}, copy_state::unknown);
   state_of(p).to_scan.emplace(p.log().local_log_start_offset(), false);

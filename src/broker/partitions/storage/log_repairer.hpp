@@ -12,7 +12,8 @@
 //     in-sync replica has served all the records intact.
 //   - The partition's corrupt ranges (replica/missing_ranges.hpp) are those of the latest scans.
 //
-// The replica keeps its role, unless another leader would help.
+// The replica keeps its role, unless another leader would help. If one attempt does not restore records that exist
+// elsewhere, the log is incomplete (replica/health.hpp), and the replica avoids the next election.
 #pragma once
 
 #include <map>
@@ -81,6 +82,7 @@ class log_repairer {
   task<> scan_reported(const log_lease* lease);
   void note(partition& p, log::segment_damage damage);
   void publish(partition& p, const damaged_log& state);
+  static bool is_incomplete(const partition& p, const damaged_log& state);
   // True if it has restored records.
   task<bool> repair(const log_lease* lease, damaged_segment segment);
   task<std::vector<log::range_copy>> fetch_copies(const log_lease* lease, const damaged_segment* segment);

@@ -288,6 +288,7 @@ void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const 
   if (!was_clean) p.report(health_event::unclean_shutdown);
   if (o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset()) p.report(health_event::tail_lost);
   if (is_only_replica && o.has_lost_synced_records()) p.report(health_event::only_copy_truncated);
+  if (!o.report.corrupt_batches.empty() || log::has_lost_start(p.log())) p.report(health_event::records_missing);
 }
 
 void start_repairs(partition& p, const log::recovery_report& report) {

@@ -1,0 +1,88 @@
+// A replica that lacks segments, and has no disk space to restore them, does not lead while another one can.
+#include "damaged_replicas.hpp"
+#include "jackdaw/protocol/messages/elect_leaders.hpp"
+
+namespace jackdaw::testing {
+namespace {
+
+using std::chrono::seconds;
+
+// Broker 1 is the preferred replica, and has lost its first segment.
+class incomplete_replicas : public damaged_replicas {
+ protected:
+  void lose_segment(const std::string& min_isr) {
+    ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", min_isr}}));
+    write(n1, "a");
+    ASSERT_TRUE(log_at(n1).roll(cluster.wall_clock(n1)));
+    write(n1, "b");
+    stop(n1);
+    ASSERT_TRUE(cluster.disk(n1).remove("/data/t-0/00000000000000000000.log"));
+    cluster.disk(n1).set_fault_hook([](disk_operation, const std::string& path) {
+      return path.ends_with(".log.cleaned") ? std::optional(errc::no_space) : std::nullopt;
+    });
+    start(n1);
+  }
+  void stop(broker_id id) {
+    cluster.shut_down(id);
+    client.forget(id);
+  }
+  void start(broker_id id) {
+    cluster.start(id);
+    cluster.run_for(seconds(10));
+  }
+  error_code elect_preferred() {
+    protocol::elect_leaders_request request;
+    request.topic_partitions.emplace().push_back({"t", {partition_id{0}}, {}});
+    const auto response = client.send<protocol::elect_leaders_response>(n2, 0, 2, request);
+    EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
+    return response->body.replica_election_results.at(0).partition_result.at(0).error_code;
+  }
+};
+
+TEST_P(incomplete_replicas, are_not_elected_until_they_are_repaired) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment("1"));
+  EXPECT_EQ(elect_preferred(), error_code::preferred_leader_not_available);
+  stop(n1);
+  cluster.start(n1);
+  EXPECT_FALSE(cluster.run_until([this] { return state_at(n2)->isr.contains(n1); }, seconds(60)));
+  cluster.disk(n1).set_fault_hook({});
+  ASSERT_TRUE(cluster.run_until([this] { return is_whole(); }));
+  EXPECT_EQ(elect_preferred(), error_code::none);
+  expect_equal();
+}
+
+TEST_P(incomplete_replicas, are_in_the_isr_while_it_needs_them) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment("2"));
+  stop(n3);
+  EXPECT_EQ(write_to_leader("c"), "2");
+  EXPECT_TRUE(has_isr(n2, {n1, n2}));
+  start(n3);
+  EXPECT_TRUE(has_isr(n2, {n2, n3}));
+}
+
+TEST_P(incomplete_replicas, decline_each_election_while_they_are_in_the_isr) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment("3"));
+  for (int i = 0; i < 3; ++i) {
+    ASSERT_EQ(elect_preferred(), error_code::none);
+    EXPECT_FALSE(cluster.run_until([this] { return leads(n1); }, seconds(2)));
+    EXPECT_TRUE(is_whole());
+  }
+}
+
+TEST_P(incomplete_replicas, lead_if_no_other_replica_can) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment("1"));
+  decide([](auto& s) {
+    s.replicas = broker_list{n1, n2};
+    s.isr = broker_list{n2};
+    s.leader = n2;
+    ++s.leader_epoch;
+  });
+  cluster.run_for(seconds(2));
+  kill(n2);
+  EXPECT_EQ(write_to_leader("c"), "2");
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, incomplete_replicas, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));
+
+}  // namespace
+}  // namespace jackdaw::testing
