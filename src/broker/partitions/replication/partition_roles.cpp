@@ -7,6 +7,7 @@
 #include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/backoff.hpp"
+#include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -138,6 +139,9 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   if (is_settled) p.resolve_missing(missing_range::cause::discarded);
   if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
+  // A lost replica may have just declined for the same reason, and would get the leadership back.
+  if (l == nullptr && p.health().is_incomplete() && state.lost_replicas.empty() && lost_.mark_unwritable(p))
+    return steps_.end(p);
   if (l == nullptr || p.epoch() != state.leader_epoch) {
     steps_.end(p);
     p.set_epoch(state.leader_epoch);
@@ -205,7 +209,7 @@ void partition_roles::brokers_changed() {
 
 void partition_roles::lead(partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   if (must_prepare(p, replica::role::leading, state)) return;
-  if (state.leader_recovering && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
+  if (controller::is_elected_uncleanly(state) && p.as_leading() == nullptr) p.report(health_event::elected_uncleanly);
   if (forced_.erase(p.key()) != 0 && state.leader_recovering) p.report(health_event::tail_lost);
   replica::partition_leader::start start;
   start.self = shard_.node_id();
@@ -273,6 +277,8 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
   p.maintain([&](log::partition_log& log) { log.set_config(configs_.of_logs(topic)); });
   auto* l = p.as_leading();
   if (l != nullptr && l->core.settings_changed(configs_.of_leaders(topic))) progress_.moved(p);
+  if (p.health().is_incomplete())
+    lost_.follow(p, topic.partition(p.name().partition));  // the minimum ISR may be higher
 }
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
@@ -339,6 +345,12 @@ void partition_roles::check_latest_epoch(partition& p) {
   if (p.health().has_unreported_fault()) resign(p, error_code::not_leader_or_follower, "this replica is corrupt");
   fetch_again(p,
               std::max(std::min(latest.start_offset, p.log().log_end_offset() - 1), p.log().local_log_start_offset()));
+}
+
+void partition_roles::set_incomplete(partition& p, bool is_incomplete) {
+  if (is_incomplete == p.health().is_incomplete()) return;
+  p.report(is_incomplete ? health_event::records_missing : health_event::records_resolved);
+  if (const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition)) lost_.follow(p, *state);
 }
 
 bool partition_roles::resign_as_corrupt(partition& p) {
