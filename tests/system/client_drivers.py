@@ -12,8 +12,13 @@ consumer or producer, and each event has that `id`:
 
     read   topic, partition, offset, timestamp, committed, group   ->  `started`, and any `record`, `position` and `error`
     open   transactional_id                                        ->  `done`, after an `error` if it failed
-    write  topic, partition, records, commit                       ->  the same
+    write  topic, partition, records, commit, group                ->  the same
     close                                                          ->  `closed`, which also follows a fatal `error`
+
+With `group`, a transaction also commits an offset for that group, except with franz-go. The drivers of Java, librdkafka,
+KafkaJS, franz-go and sarama can also read all partitions (-1), emit `assigned` after each rebalance, and send asynchronously:
+
+    send   topic, partition, number                                ->  `acknowledged` or `failed` with the number, and any `error`
 """
 import base64
 import concurrent.futures

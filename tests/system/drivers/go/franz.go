@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -14,7 +15,10 @@ func franzConsume(s *session) error {
 	}
 	if s.Group != "" {
 		options = append(options, kgo.ConsumerGroup(s.Group), kgo.ConsumeTopics(s.Topic),
-			kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { s.emit("started", true) }))
+			kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) {
+				s.emit("started", true)
+				s.emit("assigned", true)
+			}))
 	} else {
 		offset := kgo.NewOffset().AtStart()
 		if s.Timestamp != nil {
@@ -66,5 +70,8 @@ func franzProduce(s *session) error {
 			}
 		}
 		return errors.Join(err, producer.EndTransaction(s.ctx, kgo.TryAbort))
+	}, func(send request) {
+		producer.Produce(s.ctx, &kgo.Record{Topic: send.Topic, Partition: send.Partition, Value: []byte(strconv.Itoa(send.Number))},
+			func(_ *kgo.Record, err error) { s.reportSend(send, err) })
 	})
 }

@@ -48,5 +48,5 @@ func kafkaGoProduce(s *session) error {
 			messages = append(messages, kafka.Message{Topic: write.Topic, Partition: int(write.Partition), Key: r.Key, Value: r.Value})
 		}
 		return writer.WriteMessages(s.ctx, messages...)
-	})
+	}, nil)
 }

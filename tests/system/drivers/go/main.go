@@ -27,7 +27,10 @@ type request struct {
 	TransactionalID string `json:"transactional_id"`
 	Records         []record
 	Commit          bool
+	Number          int
 }
+
+const allPartitions = -1
 
 // A session is one consumer or producer. The `close` request cancels its context.
 type session struct {
@@ -65,18 +68,32 @@ func (s *session) report(err error) {
 }
 
 func (s *session) deliver(partition int32, offset int64, key, value []byte) {
-	if partition == s.Partition {
+	if partition == s.Partition || s.Partition == allPartitions {
 		s.emit("record", record{offset, key, value})
 	}
 }
 
-// serveWrites completes the `open` request, and then each `write` until the session is closed.
-func (s *session) serveWrites(write func(request) error) error {
+// reportSend reports the result of a `send` request.
+func (s *session) reportSend(send request, err error) {
+	if s.report(err); err != nil {
+		s.emit("failed", send.Number)
+	} else {
+		s.emit("acknowledged", send.Number)
+	}
+}
+
+// serveWrites completes the `open` request, and then each `write` until the session is closed. `send` must not block.
+func (s *session) serveWrites(write func(request) error, send func(request)) error {
+	s.emit("done", true)
 	for {
-		s.emit("done", true)
 		select {
 		case next := <-s.writes:
+			if next.Op == "send" {
+				send(next)
+				continue
+			}
 			s.report(write(next))
+			s.emit("done", true)
 		case <-s.ctx.Done():
 			return nil
 		}
@@ -107,7 +124,7 @@ func main() {
 			sessions[next.ID] = start(next, library.consume)
 		case "open":
 			sessions[next.ID] = start(next, library.produce)
-		case "write":
+		case "write", "send":
 			sessions[next.ID].writes <- next
 		case "close":
 			sessions[next.ID].cancel()

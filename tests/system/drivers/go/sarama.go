@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"strconv"
 
 	"github.com/IBM/sarama"
 )
@@ -60,7 +61,11 @@ func saramaConsumeAlone(s *session, connection sarama.Client) error {
 
 type saramaHandler struct{ *session }
 
-func (h saramaHandler) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (h saramaHandler) Setup(sarama.ConsumerGroupSession) error {
+	h.emit("assigned", true)
+	return nil
+}
+
 func (h saramaHandler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
 func (h saramaHandler) ConsumeClaim(member sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
@@ -110,12 +115,21 @@ func saramaProduce(s *session) error {
 			return err
 		}
 		err := saramaSend(producer, write)
+		if err == nil && write.Group != "" {
+			err = producer.AddOffsetsToTxn(map[string][]*sarama.PartitionOffsetMetadata{write.Topic: {{Partition: write.Partition}}}, write.Group)
+		}
 		if err == nil && write.Commit {
 			if err = producer.CommitTxn(); err == nil {
 				return nil
 			}
 		}
 		return errors.Join(err, producer.AbortTxn())
+	}, func(send request) {
+		go func() {
+			_, _, err := producer.SendMessage(&sarama.ProducerMessage{
+				Topic: send.Topic, Partition: send.Partition, Value: sarama.StringEncoder(strconv.Itoa(send.Number))})
+			s.reportSend(send, err)
+		}()
 	})
 }
 

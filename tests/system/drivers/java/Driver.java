@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -22,14 +26,15 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The Java client, behind the protocol of client_drivers.py. An instance is one consumer or producer, with its own thread. */
-public class Driver extends Thread {
+public class Driver extends Thread implements ConsumerRebalanceListener {
     record Entry(long offset, String key, String value) {}
 
     record Request(String op, int id, String topic, int partition, Long offset, Long timestamp, boolean committed, String group,
-                   String transactional_id, List<Entry> records, boolean commit) {}
+                   String transactional_id, List<Entry> records, boolean commit, int number) {}
 
     static final Gson JSON = new GsonBuilder().serializeNulls().create();
     static final Duration POLL = Duration.ofMillis(200);
+    static final int ALL_PARTITIONS = -1;
 
     final Request request;
     final Map<String, Object> settings = new HashMap<>();
@@ -82,6 +87,14 @@ public class Driver extends Thread {
         emit("closed", true);
     }
 
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        emit("assigned", true);
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+
     void consume() {
         settings.put("auto.offset.reset", "earliest");
         settings.put("isolation.level", request.committed ? "read_committed" : "read_uncommitted");
@@ -89,7 +102,7 @@ public class Driver extends Thread {
         var partition = new TopicPartition(request.topic, request.partition);
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             if (request.group != null) {
-                consumer.subscribe(List.of(request.topic));
+                consumer.subscribe(List.of(request.topic), this);
             } else {
                 consumer.assign(List.of(partition));
                 if (request.timestamp != null) {
@@ -100,7 +113,8 @@ public class Driver extends Thread {
             }
             long position = -1;
             while (inbox.isEmpty()) {   // a consumer's only further request is `close`
-                for (var record : consumer.poll(POLL).records(partition)) {
+                for (var record : consumer.poll(POLL)) {
+                    if (request.partition != ALL_PARTITIONS && record.partition() != request.partition) continue;
                     emit("record", new Entry(record.offset(), encode(record.key()), encode(record.value())));
                 }
                 if (consumer.assignment().contains(partition) && consumer.position(partition) != position) {
@@ -111,13 +125,30 @@ public class Driver extends Thread {
         }
     }
 
+    void send(KafkaProducer<byte[], byte[]> producer, Request send) {
+        producer.send(new ProducerRecord<>(send.topic, send.partition, null, String.valueOf(send.number).getBytes()), (_, error) -> {
+            if (error != null) report(error);
+            emit(error == null ? "acknowledged" : "failed", send.number);
+        });
+    }
+
+    @SuppressWarnings("removal")   // the only other source of ConsumerGroupMetadata is a consumer
+    void sendOffset(KafkaProducer<byte[], byte[]> producer, Request write) {
+        producer.sendOffsetsToTransaction(Map.of(new TopicPartition(write.topic, write.partition), new OffsetAndMetadata(0)),
+                                          new ConsumerGroupMetadata(write.group));
+    }
+
     void produce() throws InterruptedException {
         boolean transactional = request.transactional_id != null;
         if (transactional) settings.put("transactional.id", request.transactional_id);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             if (transactional) producer.initTransactions();
             emit("done", true);
-            for (Request write; (write = inbox.take()).op.equals("write"); emit("done", true)) {
+            for (Request write; !(write = inbox.take()).op.equals("close");) {
+                if (write.op.equals("send")) {
+                    send(producer, write);
+                    continue;
+                }
                 try {
                     if (transactional) producer.beginTransaction();
                     var results = new ArrayList<Future<?>>();
@@ -125,12 +156,14 @@ public class Driver extends Thread {
                         results.add(producer.send(new ProducerRecord<>(write.topic, write.partition, decode(entry.key), decode(entry.value))));
                     }
                     for (var result : results) result.get();
+                    if (write.group != null) sendOffset(producer, write);
                     if (transactional && write.commit) producer.commitTransaction();
                     else if (transactional) producer.abortTransaction();
                 } catch (KafkaException | ExecutionException error) {
                     report(error);
                     if (transactional) producer.abortTransaction();
                 }
+                emit("done", true);
             }
         }
     }

@@ -6,7 +6,7 @@ import './codecs.cjs';
 
 /**
  * @typedef {object} Request
- * @property {'read' | 'open' | 'write' | 'close'} op
+ * @property {'read' | 'open' | 'write' | 'send' | 'close'} op
  * @property {number} id
  * @property {string} topic
  * @property {number} partition
@@ -17,8 +17,10 @@ import './codecs.cjs';
  * @property {string | null} transactional_id
  * @property {{key: string | null, value: string | null}[]} records
  * @property {boolean} commit
+ * @property {number} number
  */
 
+const ALL_PARTITIONS = -1;
 const kafka = new Kafka({
   brokers: process.argv[2].split(','),
   logLevel: logLevel.WARN,
@@ -26,7 +28,7 @@ const kafka = new Kafka({
 });
 /** @type {Map<number, import('kafkajs').Consumer>} */
 const consumers = new Map();
-/** @type {Map<number, {producer: import('kafkajs').Producer, transactional: boolean}>} */
+/** @type {Map<number, {producer: import('kafkajs').Producer, transactional: boolean, lastSend?: Promise<void>}>} */
 const producers = new Map();
 
 const emit = (/** @type {number} */ id, /** @type {object} */ event) => console.log(JSON.stringify({ id, ...event }));
@@ -56,14 +58,14 @@ async function read(request) {
   consumer.on(consumer.events.GROUP_JOIN, () => {
     // The consumer forgets a pending seek when it restarts after a retriable error.
     if (start !== undefined) consumer.seek({ topic, partition, offset: start });
-    emit(id, { started: true });
+    emit(id, { started: true, assigned: true });
   });
   consumer.on(consumer.events.CRASH, ({ payload }) => emit(id, { error: String(payload.error) }));
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({
     eachMessage: async ({ partition: source, message: { offset, key, value } }) => {
-      if (source !== partition) return;
+      if (source !== partition && partition !== ALL_PARTITIONS) return;
       start = undefined;
       emit(id, { record: { offset: Number(offset), key: encode(key), value: encode(value) } });
     },
@@ -78,7 +80,7 @@ async function open({ id, transactional_id: transactionalId }) {
 }
 
 /** @param {Request} request */
-async function write({ id, topic, partition, records, commit }) {
+async function write({ id, topic, partition, records, commit, group }) {
   const session = producers.get(id);
   if (!session) throw new Error(`Unknown producer: ${id}`);
   const messages = records.map(({ key, value }) => ({ partition, key: decode(key), value: decode(value) }));
@@ -89,11 +91,24 @@ async function write({ id, topic, partition, records, commit }) {
   const transaction = await session.producer.transaction();
   try {
     await transaction.send({ topic, messages });
+    if (group) await transaction.sendOffsets({ consumerGroupId: group, topics: [{ topic, partitions: [{ partition, offset: '0' }] }] });
     await (commit ? transaction.commit() : transaction.abort());
   } catch (error) {
     emit(id, { error: String(error) });
     await transaction.abort();
   }
+}
+
+/**
+ * Waits for the previous send, because concurrent ones can write duplicates (docs/clients.md).
+ * @param {Request} request
+ */
+function send({ id, topic, partition, number }) {
+  const session = producers.get(id);
+  if (!session) throw new Error(`Unknown producer: ${id}`);
+  session.lastSend = Promise.resolve(session.lastSend)
+    .then(() => session.producer.send({ topic, messages: [{ partition, value: String(number) }] }))
+    .then(() => emit(id, { acknowledged: number }), (error) => emit(id, { error: String(error), failed: number }));
 }
 
 /** @param {Request} request */
@@ -105,6 +120,10 @@ for await (const line of createInterface({ input: process.stdin })) {
   /** @type {Request} */
   const request = JSON.parse(line);
   const { op, id } = request;
+  if (op === 'send') {
+    send(request);
+    continue;
+  }
   const completion = { [op === 'open' || op === 'write' ? 'done' : 'closed']: true };
   ({ read, open, write, close })[op](request).then(
     () => op === 'read' || emit(id, completion),

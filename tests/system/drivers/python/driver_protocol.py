@@ -9,6 +9,7 @@ from typing import Any
 
 SERVERS = sys.argv[1]
 POLL_S = 0.2
+ALL_PARTITIONS = -1
 OUTPUT_LOCK = threading.Lock()
 
 Message = dict[str, Any]
@@ -42,7 +43,7 @@ class Session:
         self.emit(error=repr(error))
 
     def record(self, partition: int, offset: int, key: bytes | None, value: bytes | None) -> None:
-        if partition == self.request['partition']:
+        if self.request['partition'] in (partition, ALL_PARTITIONS):
             self.emit(record={'offset': offset, 'key': encode(key), 'value': encode(value)})
 
     def position(self, position: int | None) -> None:
@@ -53,12 +54,15 @@ class Session:
     def is_reading(self) -> bool:
         return self.inbox.empty()   # a consumer's only further request is `close`
 
-    def writes(self) -> Iterator[Message]:
+    def writes(self, on_send: Callable[[Message], None] | None = None) -> Iterator[Message]:
         """Completes the previous request, `open` or `write`, before it waits for the next."""
         self.emit(done=True)
-        while (request := self.inbox.get())['op'] == 'write':
-            yield request
-            self.emit(done=True)
+        while (request := self.inbox.get())['op'] != 'close':
+            if on_send and request['op'] == 'send':
+                on_send(request)
+            else:
+                yield request
+                self.emit(done=True)
 
     def run(self, function: Callable[['Session'], None]) -> None:
         try:

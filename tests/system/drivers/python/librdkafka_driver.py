@@ -1,5 +1,7 @@
 """librdkafka, through confluent-kafka."""
 import contextlib
+import functools
+import threading
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from driver_protocol import POLL_S, SERVERS, Message, Session, records_of, serve
@@ -16,7 +18,7 @@ def consume(session: Session) -> None:
     settings |= {'group.id': read['group']} if read['group'] else {'group.id': 'unused', 'enable.auto.commit': False}
     with contextlib.closing(Consumer(settings)) as consumer:
         if read['group']:
-            consumer.subscribe([read['topic']], on_assign=lambda *_: session.emit(started=True))
+            consumer.subscribe([read['topic']], on_assign=lambda *_: session.emit(started=True, assigned=True))
         else:
             consumer.assign([start_of(consumer, read)])
             session.emit(started=True)
@@ -46,17 +48,48 @@ def send(producer: Producer, write: Message) -> None:
         raise KafkaException(error)
 
 
+class AsyncSender(threading.Thread):
+    """Polls for delivery reports, from the first `send` until the driver exits."""
+
+    def __init__(self, session: Session, producer: Producer) -> None:
+        super().__init__(daemon=True)
+        self.session, self.producer = session, producer
+
+    def run(self) -> None:
+        while True:
+            self.producer.poll(POLL_S)
+
+    def send(self, request: Message) -> None:
+        def report(error: KafkaError | None, _: object) -> None:
+            if error:
+                self.session.emit(error=repr(error), failed=request['number'])
+            else:
+                self.session.emit(acknowledged=request['number'])
+        if self.ident is None:
+            self.start()
+        self.producer.produce(request['topic'], str(request['number']), partition=request['partition'], on_delivery=report)
+
+
+@functools.cache
+def group_metadata(group: str) -> bytes:
+    """confluent-kafka creates it only through a consumer."""
+    with contextlib.closing(Consumer({'group.id': group})) as consumer:
+        return consumer.consumer_group_metadata()
+
+
 def produce(session: Session) -> None:
     transactional_id = session.request['transactional_id']
     settings = {'bootstrap.servers': SERVERS, 'enable.idempotence': True}
     producer = Producer(settings | ({'transactional.id': transactional_id} if transactional_id else {}))
     if transactional_id:
         producer.init_transactions()
-    for write in session.writes():
+    for write in session.writes(AsyncSender(session, producer).send):
         try:
             if transactional_id:
                 producer.begin_transaction()
             send(producer, write)
+            if group := write.get('group'):
+                producer.send_offsets_to_transaction([TopicPartition(write['topic'], write['partition'], 0)], group_metadata(group))
             if transactional_id:
                 (producer.commit_transaction if write['commit'] else producer.abort_transaction)()
         except KafkaException as error:
