@@ -10,6 +10,8 @@ namespace jackdaw::admin {
 
 class diagnosis_deadline {
  public:
+  using time_point = std::chrono::steady_clock::time_point;
+
   static constexpr std::chrono::milliseconds on_local_network{2500};
 
   // `setup` is the time for a new connection and its first response. It scales the limits for a distant cluster.
