@@ -28,7 +28,11 @@ const kafka = new Kafka({
 });
 /** @type {Map<number, import('kafkajs').Consumer>} */
 const consumers = new Map();
-/** @type {Map<number, {producer: import('kafkajs').Producer, transactional: boolean, lastSend?: Promise<void>}>} */
+/**
+ * @type {Map<number, {
+ *   producer: import('kafkajs').Producer, transactional: boolean, queued: Request[], lastSend: Promise<void>
+ * }>}
+ */
 const producers = new Map();
 
 const emit = (/** @type {number} */ id, /** @type {object} */ event) => console.log(JSON.stringify({ id, ...event }));
@@ -75,7 +79,7 @@ async function read(request) {
 /** @param {Request} request */
 async function open({ id, transactional_id: transactionalId }) {
   const producer = kafka.producer({ idempotent: true, transactionalId: transactionalId ?? undefined });
-  producers.set(id, { producer, transactional: transactionalId !== null });
+  producers.set(id, { producer, transactional: transactionalId !== null, queued: [], lastSend: Promise.resolve() });
   await producer.connect();
 }
 
@@ -91,7 +95,8 @@ async function write({ id, topic, partition, records, commit, group }) {
   const transaction = await session.producer.transaction();
   try {
     await transaction.send({ topic, messages });
-    if (group) await transaction.sendOffsets({ consumerGroupId: group, topics: [{ topic, partitions: [{ partition, offset: '0' }] }] });
+    const topics = [{ topic, partitions: [{ partition, offset: '0' }] }];
+    if (group) await transaction.sendOffsets({ consumerGroupId: group, topics });
     await (commit ? transaction.commit() : transaction.abort());
   } catch (error) {
     emit(id, { error: String(error) });
@@ -100,15 +105,25 @@ async function write({ id, topic, partition, records, commit, group }) {
 }
 
 /**
- * Waits for the previous send, because concurrent ones can write duplicates (docs/clients.md).
+ * Sends the queued records of one partition at a time, because concurrent sends can write duplicates (docs/clients.md).
  * @param {Request} request
  */
-function send({ id, topic, partition, number }) {
+function send(request) {
+  const { id, topic, partition } = request;
   const session = producers.get(id);
   if (!session) throw new Error(`Unknown producer: ${id}`);
-  session.lastSend = Promise.resolve(session.lastSend)
-    .then(() => session.producer.send({ topic, messages: [{ partition, value: String(number) }] }))
-    .then(() => emit(id, { acknowledged: number }), (error) => emit(id, { error: String(error), failed: number }));
+  session.queued.push(request);
+  session.lastSend = session.lastSend.then(async () => {
+    const numbers = session.queued.filter((entry) => entry.partition === partition).map(({ number }) => number);
+    if (numbers.length === 0) return;
+    session.queued = session.queued.filter((entry) => entry.partition !== partition);
+    try {
+      await session.producer.send({ topic, messages: numbers.map((number) => ({ partition, value: String(number) })) });
+      for (const number of numbers) emit(id, { acknowledged: number });
+    } catch (error) {
+      for (const number of numbers) emit(id, { error: String(error), failed: number });
+    }
+  });
 }
 
 /** @param {Request} request */
