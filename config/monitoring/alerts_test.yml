@@ -15,6 +15,10 @@ tests:
         values: '2x90'
       - {series: 'kafka_server_replicamanager_underreplicatedpartitions{job="jackdaw", instance="a"}', values: '0x90'}
       - {series: 'kafka_server_replicamanager_underminisrpartitioncount{job="jackdaw", instance="a"}', values: '0x90'}
+      # A broker that paused once.
+      - {series: 'jackdaw_excluded_brokers{job="jackdaw", instance="a"}', values: '0x49 1 0x40'}
+      - {series: 'jackdaw_slow_followers{job="jackdaw", instance="a", follower="3"}', values: '_x50 1 stale'}
+      - {series: 'jackdaw_acks_wait_max_seconds{job="jackdaw", instance="a"}', values: '0.02x49 1.2 0.02x40'}
       # One replica that fell behind once, an hour ago.
       - {series: 'kafka_server_replicamanager_isrshrinks_total{job="jackdaw", instance="a"}', values: '5x30 6x60'}
       - {series: 'kafka_log_logmanager_offlinelogdirectorycount{job="jackdaw", instance="a"}', values: '0x90'}
@@ -651,3 +655,38 @@ tests:
               summary: Link dr is paused with 2 mirrors
               description: A mirror skips the records that the source's retention deletes before they are copied.
               command: jackdaw link describe dr
+
+  - name: a slow follower delays writes, and is then excluded
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_slow_followers{job="jackdaw", instance="a", follower="3"}', values: '1x20'}
+      - {series: 'jackdaw_acks_wait_max_seconds{job="jackdaw", instance="a"}', values: '20x9 0x10'}
+      - {series: 'jackdaw_excluded_brokers{job="jackdaw", instance="b"}', values: '0x9 1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: JackdawFollowerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, instance: a, follower: "3"}
+            exp_annotations:
+              summary: Broker 3 is a slow follower of a
+              description: It is much slower than the other replicas. Check it and the network between the two brokers.
+              command: jackdaw cluster explain
+      - eval_time: 5m
+        alertname: JackdawWritesWaiting
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: Writes with acks=all are waiting on a
+              description: A replica that cannot leave the ISR, or the leader's own disk, is not acknowledging them.
+              command: jackdaw cluster explain
+      - {eval_time: 5m, alertname: JackdawBrokerExcluded, exp_alerts: []}
+      - eval_time: 15m
+        alertname: JackdawBrokerExcluded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw}
+            exp_annotations:
+              summary: A slow broker is excluded
+              description: Two leaders reported it as a slow follower. Its partitions have one in-sync replica less.
+              command: jackdaw cluster explain
+      - {eval_time: 15m, alertname: JackdawFollowerSlow, exp_alerts: []}
+      - {eval_time: 15m, alertname: JackdawWritesWaiting, exp_alerts: []}

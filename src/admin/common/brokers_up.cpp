@@ -20,8 +20,10 @@ std::set<broker_id> brokers_up(net::client& client) {
 }
 
 std::set<broker_id> listed_brokers_up(net::client& client) {
-  need(client.refresh_metadata(std::vector<std::string>{}));
+  if (client.metadata().brokers().empty()) need(client.refresh_metadata(std::vector<std::string>{}));
   auto out = brokers_up(client);
+  // In this order, a broker that has just started is not mistaken for one that does not respond.
+  need(client.refresh_metadata(std::vector<std::string>{}));
   std::erase_if(out, [&client](broker_id id) { return client.metadata().broker(id) == nullptr; });
   return out;
 }

@@ -80,7 +80,6 @@ void collect_producers(const protocol::describe_producers_response& response, st
 std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter,
                                                    omissions* omitted) {
   auto wanted = exact_states(filter.states);
-  need(client.refresh_metadata(std::vector<std::string>{}));
   const auto make = [&](std::int16_t version) {
     protocol::list_transactions_request request;
     request.state_filters.assign(wanted.begin(), wanted.end());

@@ -110,6 +110,9 @@ TEST(node_health, alerts_say_what_cluster_explain_says) {
       disk_slow_or_saturated(broker_id{3}, {.directory = "/data", .is_slow = true}).found.what,
       disk_slow_or_saturated(broker_id{3}, {.directory = "/data", .is_saturated = true}).found.what,
       certificate_ends(broker_id{3}, "TLS", timestamp_ms{now.value + day_ms}, now)->found.what};
+  sick_brokers sick;
+  sick.slow = {{broker_id{1}, broker_id{3}}};
+  told.push_back(sick_broker_problems(sick).at(0).found.what);
   for (const auto kind : {problem::offline, problem::below_min_in_sync, problem::at_min_in_sync,
                           problem::under_replicated, problem::not_preferred}) {
     told.push_back(counted(2, "partition") + ' ' + words_for(kind));

@@ -60,6 +60,16 @@ groups:
           description: A disk, network or broker cannot keep up with the produce rate.
           command: jackdaw top
 
+      - alert: JackdawBrokerExcluded
+        expr: max by (job) (jackdaw_excluded_brokers) > 0
+        # An exclusion after a single pause ends within this time.
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A slow broker is excluded
+          description: Two leaders reported it as a slow follower. Its partitions have one in-sync replica less.
+          command: jackdaw cluster explain
+
       - alert: JackdawUncleanElection
         expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
         labels: {severity: critical}
@@ -190,6 +200,26 @@ groups:
           summary: "{{ $labels.instance }}: p99 produce latency is {{ $value | humanize }} ms"
           description: Check disk latency, follower lag and CPU usage.
           command: jackdaw top
+
+      - alert: JackdawFollowerSlow
+        # Every leader reports an excluded broker, which has its own alert.
+        expr: jackdaw_slow_followers > 0 unless on (job) jackdaw_excluded_brokers > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.follower }} is a slow follower of {{ $labels.instance }}"
+          description: It is much slower than the other replicas. Check it and the network between the two brokers.
+          command: jackdaw cluster explain
+
+      - alert: JackdawWritesWaiting
+        # The latency metrics count only requests that have completed.
+        expr: jackdaw_acks_wait_max_seconds > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Writes with acks=all are waiting on {{ $labels.instance }}"
+          description: A replica that cannot leave the ISR, or the leader's own disk, is not acknowledging them.
+          command: jackdaw cluster explain
 
       - alert: JackdawProduceFailures
         expr: rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[5m]) > 1
