@@ -43,7 +43,7 @@ struct connection {
   bool is_delegated = false;                // stands for a console user, for one request
   bool is_audited_as_node = false;
   bool has_group_heartbeats = false;
-  bool has_unacknowledged_writes = false;  // it has carried a Produce request with acks=0
+  bool must_stay_open = false;  // see client_release
   std::unique_ptr<client_login> login{};   // null: its listener has no logins
   std::string refusal{};                   // why nothing is answered on it; empty: it is
   // Requests that wait for the active controller or are there, by forwarding's numbers; they go when the connection

@@ -29,9 +29,10 @@ std::optional<duration> release_delay(const metadata::image& image, broker_id se
   return std::nullopt;
 }
 
-// A closed connection can lose acks=0 records, or fail a group's request. Clients that predate KIP-511 gain nothing.
+// A closed connection can lose acks=0 records, or make a consumer look for its coordinator on the omitted broker.
+// Clients that predate KIP-511 gain nothing.
 bool may_close(const connection& c) {
-  return !c.is_for_controller && !c.has_unacknowledged_writes && !c.has_group_heartbeats &&
+  return !c.is_for_controller && !c.must_stay_open && !c.has_group_heartbeats &&
          c.software_name != "unknown" && c.software_name != protocol::own_software_name;
 }
 

@@ -25,6 +25,7 @@ class client_release {
   void apply(const metadata::delta& change);
   void on_request(connection& c, protocol::api_key key) {
     c.added_offsets_at.reset();
+    if (key == protocol::api_key::offset_commit || key == protocol::api_key::join_group) c.must_stay_open = true;
     if (key == protocol::api_key::add_offsets_to_txn) watch_transaction(c);
   }
 
